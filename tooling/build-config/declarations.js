@@ -22,6 +22,7 @@ export async function writeDeclarations(folder, entries) {
       if (warning.code !== 'EMPTY_BUNDLE' && !warning.message.includes('private shared type exports')) warn(warning)
     },
   })
+
   const dir = path.join(folder, 'dist')
   for (const extension of ['d.ts', 'd.cts'])
     await bundle.write({ dir, entryFileNames: `[name].${extension}`, chunkFileNames: `types-[hash].${extension}` })
@@ -40,6 +41,7 @@ function isolatedDeclarations() {
       const file = id.replace(/\.d\.ts$/, '.ts')
       const { code, errors } = isolatedDeclarationSync(file, readFileSync(file, 'utf8'))
       if (errors.length > 0) this.error(errors.map(({ codeframe, message }) => codeframe ?? message).join('\n'))
+
       // oxc repeats a private method for each of its overloads, which TypeScript rejects.
       return code.replace(/^(\s*private [\w ]+;\n)\1+/gm, '$1')
     },

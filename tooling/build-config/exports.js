@@ -15,6 +15,7 @@ export function entryPoints(exports) {
   return Object.entries(exports).flatMap(([subpath, conditions]) => {
     const source = conditions?.[sourceCondition]
     if (source === undefined || source.endsWith('/instruments.ts') || !source.startsWith('./src/')) return []
+
     const output = subpath === '.' ? 'index' : subpath.slice('./'.length)
     return [{ subpath, source, output }]
   })
@@ -35,6 +36,7 @@ export function entryPointFields(exports) {
     ]),
   )
   const others = entries.filter(({ subpath }) => subpath !== '.')
+
   return {
     // TypeScript reads these three when it resolves modules as Node.js 10 did, which does not know `exports`.
     main: './dist/index.cjs',

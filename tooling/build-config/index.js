@@ -29,11 +29,13 @@ export function tsupConfig({ entry, onSuccess } = {}) {
     // esbuild remembers the folder in which it was loaded, but `install-into` builds many packages in one process.
     esbuildOptions: (options) => void (options.absWorkingDir = folder),
   }
+
   const writeOtherFiles = async () => {
     // pnpm packs the repository's LICENSE by itself, but not its NOTICE.
     await copyFile(path.join(folder, '../../NOTICE'), path.join(folder, 'dist/NOTICE'))
     await Promise.all([writeSbom(folder), writeDeclarations(folder, exported)])
   }
+
   return [
     { ...code, format: 'esm', sourcemap: true, clean: true, onSuccess },
     // With `treeshake`, Rollup writes the CommonJS. Without it, Sucrase does, and leaves `import.meta` there: a syntax error.

@@ -34,5 +34,6 @@ export function removeInstruments(text, file) {
   const code = result.replaceAll(/^\s*(\/\/|\/?\*).*/gm, '')
   if (code.includes(specifier) || /\b(buggify|cover)\b/.test(code))
     throw new Error(`${file}: import buggify and cover under their own names, and only call them with a string literal`)
+
   return result
 }

@@ -22,6 +22,7 @@ export function withBundled(sbom, host, { name, version, license }) {
   const refs = [sbom.metadata.component, ...sbom.components].map((component) => component['bom-ref'])
   const hostRef = refs.find((ref) => decodeURIComponent(ref).startsWith(`pkg:npm/${host}@`))
   if (hostRef === undefined) return sbom
+
   const purl = `pkg:npm/${name}@${version}`
   const component = { type: 'library', name, version, purl, 'bom-ref': purl, licenses: [{ license: { id: license } }] }
   const dependencies = sbom.dependencies.map((one) =>

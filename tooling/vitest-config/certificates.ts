@@ -75,6 +75,7 @@ function certificate({ issuer, subject, publicKey, issuerKey, extension, notAfte
     subjectPublicKeyInfo: AsnConvert.parse(publicKey.export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo),
     extensions: new x509.Extensions([extension]),
   })
+
   const signatureValue = Uint8Array.from(sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), issuerKey)).buffer
   const signed = new x509.Certificate({ tbsCertificate, signatureAlgorithm: ecdsaWithSha256, signatureValue })
   return new X509Certificate(Buffer.from(AsnConvert.serialize(signed))).toString()

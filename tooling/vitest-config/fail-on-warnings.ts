@@ -8,6 +8,7 @@ function failOnWarnings(): void {
 }
 
 recordWarnings()
+
 // These hooks are the first ones of each file, so they run after all others, and also see the warnings of closing.
 afterEach(failOnWarnings)
 afterAll(failOnWarnings)

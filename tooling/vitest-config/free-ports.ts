@@ -11,5 +11,6 @@ export async function freePorts(count: number): Promise<number[]> {
     if (await once(server, 'listening').catch(() => undefined)) ports.add(port)
     await new Promise((closed) => server.close(closed))
   }
+
   return [...ports]
 }

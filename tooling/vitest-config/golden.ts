@@ -28,8 +28,10 @@ export function readGolden<T>(file: URL, current: () => T): T {
     mkdirSync(new URL('.', file), { recursive: true })
     if (!isDeepStrictEqual(JSON.parse(text), read())) writeFileSync(file, `${text}\n`)
   }
+
   const golden = read()
   if (golden === undefined) throw new Error(`${file.pathname} is missing. ${goldenAdvice}`)
+
   return golden
 }
 
@@ -46,6 +48,7 @@ export function sample<T>(value: T, encode: (value: T) => Uint8Array, decode: (b
 export function describeGolden(file: URL, samples: Readonly<Record<string, Sample>>): void {
   const hexOf = (one: Sample): string => Buffer.from(one.encode()).toString('hex')
   const golden = readGolden(file, () => Object.fromEntries(Object.entries(samples).map(([name, one]) => [name, hexOf(one)])))
+
   describe('the format', () => {
     it('has golden bytes for each sample, and a sample for all golden bytes', () => {
       expect(Object.keys(samples).sort(), goldenAdvice).toEqual(Object.keys(golden).sort())

@@ -16,14 +16,17 @@ export interface TemporaryFiles {
 /** Makes the folder. Called once in a file, outside of its tests. */
 export function temporaryFiles(): TemporaryFiles {
   const directory = mkdtempSync(path.join(tmpdir(), 'copycat-test-'))
+
   // The directory may hold a whole installation, with tens of thousands of files.
   afterAll(() => rmSync(directory, { recursive: true, force: true }), 120_000)
   let count = 0
+
   const descriptors = (): string[] =>
     readdirSync('/proc/self/fd')
       .map(target)
       .filter((file) => file.startsWith(directory))
       .sort()
+
   return Object.assign(() => path.join(directory, `${count++}.bin`), { descriptors })
 }
 

@@ -21,6 +21,7 @@ describe('@copycat/all', () => {
     await using copycat = await all.openCopycat({ resources: [Counter], logger: { warn: vi.fn() }, handleSignals: false })
     const counter = await copycat.create('/counter', Counter)
     expect(await counter.add()).toBe(1)
+
     const map = await copycat.create('/map', all.DistributedMap)
     expect(await map.size()).toBe(0)
   })
@@ -28,9 +29,11 @@ describe('@copycat/all', () => {
   it("starts the program of a replica's thread from its entry point for bundlers", async () => {
     // The real program would take the test runner's thread for its own.
     const program = vi.fn(() => ({}))
+
     vi.doMock('@copycat/replica/replica-thread', program)
     onTestFinished(() => vi.doUnmock('@copycat/replica/replica-thread'))
     await vi.importActual('../src/replica-thread.ts')
+
     await expect.poll(() => program).toHaveBeenCalledOnce()
   })
 
@@ -38,6 +41,7 @@ describe('@copycat/all', () => {
     const resources = Object.entries(all)
       .filter(([name]) => name.startsWith('Distributed'))
       .map(([, exported]) => exported)
+
     expect(new Set(all.allResources)).toEqual(new Set(resources))
     expect(new all.ResourceManager(all.allResources).resourceTypes).toHaveLength(all.allResources.length)
   })

@@ -22,11 +22,13 @@ describe('Keys that a writer has chosen to collide', () => {
   it('never become Map keys in a local copy, whether it loads or follows them', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
+
     await map.setAll(keys.map((key) => [key, 'old']))
     const count = countRiskyKeys()
     const copy = await map.local()
     await map.setAll(keys.map((key) => [key, 'new']))
     await map.delete(numberKeys[0])
+
     expect(count()).toBe(0)
     expect(keys.map((key) => copy.get(key))).toEqual(keys.map((key) => (key === numberKeys[0] ? undefined : 'new')))
     expect(copy.size).toBe(39)
@@ -37,10 +39,12 @@ describe('Keys that a writer has chosen to collide', () => {
   it('never become Map keys in a watch', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
+
     await map.setAll(keys.map((key) => [key, 1]))
     const count = countRiskyKeys()
     let seen = 0
     for await (const { type } of map.watch({ initial: true })) if (type === 'gap' || ++seen === keys.length) break
+
     expect(count()).toBe(0)
     expect(seen).toBe(keys.length)
   })
@@ -49,10 +53,12 @@ describe('Keys that a writer has chosen to collide', () => {
     const [{ copycat }] = await openShops()
     const multiMap = await copycat.create('/multi', DistributedMultiMap)
     const count = countRiskyKeys()
+
     await multiMap.replaceValues('values', [...longKeys, ...longKeys])
     for (const key of keys) await multiMap.add(key, 1)
     let seen = 0
     for await (const key of multiMap.keys()) if (key !== undefined) seen++
+
     expect(count()).toBe(0)
     expect(seen).toBe(41)
     expect(await multiMap.size()).toBe(60)
@@ -63,6 +69,8 @@ it('the local copy of a large group lists the oldest member first', async () => 
   const [{ copycat }] = await openShops()
   const group = await copycat.create('/group', DistributedGroup<number>)
   const order = Array.from({ length: 4_200 }, (_, at) => at)
+
   await Promise.all(order.map((at) => group.join(at)))
+
   expect((await group.local()).members().map(({ metadata }) => metadata)).toEqual(order)
 })

@@ -78,13 +78,16 @@ it.each(Object.entries(fills))(
   async (_, fill) => {
     const manager = new ResourceManager(allResources)
     const empty = [...manager.snapshot()]
+
     await fill(new ResourceClient(new StateMachineClient(manager), new Serializer()))
     const filled = await liveBytes()
     const count = manager.countMemory(false)
+
     let step = count.next()
     while (step.done !== true) step = count.next()
     manager.install(empty)
     const real = filled - (await liveBytes())
+
     expect(step.value / real).toBeGreaterThan(0.85)
     expect(step.value / real).toBeLessThan(2.5)
   },
@@ -96,15 +99,19 @@ it('an entry of 100 bytes with a time to live takes at most 420 bytes, also afte
   const manager = new ResourceManager(allResources)
   const empty = [...manager.snapshot()]
   const map = await new ResourceClient(new StateMachineClient(manager), new Serializer()).create('/map', DistributedMap)
+
   const batch = (at: number): [string, string][] =>
     Array.from({ length: 100 }, (_, key) => [`key ${100 * at + key}`, 'x'.repeat(100)])
   const fill = (): Promise<void> => times(count / 100, (at) => map.setAll(batch(at), { ttl: 60_000 + ((at * 7_919) % 1_000) }))
   const restore = (): Promise<void> => Promise.resolve(manager.install([...manager.snapshot()]))
   const sizes: number[] = []
+
   for (const change of [fill, fill, restore]) {
     await change()
     sizes.push(await liveBytes())
   }
+
   manager.install(empty)
+
   expect((Math.max(...sizes) - (await liveBytes())) / count).toBeLessThanOrEqual(420)
 }, 120_000)

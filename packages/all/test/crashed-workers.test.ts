@@ -5,16 +5,19 @@ import { type Copycat, DistributedJobQueue } from '../src/index.ts'
 async function open(size: number) {
   const cluster = await TestCluster.open({ size, resources: [DistributedJobQueue] })
   onTestFinished(() => cluster.close())
+
   const ran: number[] = []
   const work = async (copycat: Copycat): Promise<DistributedJobQueue<number>> => {
     const queue = await cluster.until(copycat.create('/jobs', DistributedJobQueue<number>))
     await cluster.until(queue.work(({ data }) => void ran.push(data), { concurrency: 5 }))
     return queue
   }
+
   const addFour = async (queue: DistributedJobQueue<number>): Promise<void> => {
     for (const data of [1, 2, 3, 4]) await cluster.until(queue.add(data, { atMostOnce: true }))
     await cluster.advance(100)
   }
+
   return { cluster, ran, work, addFour }
 }
 
@@ -27,11 +30,13 @@ describe('a crashed worker', () => {
       const member = place.includes('leader') ? leader : (leader % 3) + 1
       const { address } = cluster.replica(member).server
       const client = place.endsWith('client') ? await cluster.client({ strategy: () => [address] }) : undefined
+
       await work(client ?? cluster.replica(member))
       const queue = await work(cluster.replica((member % 3) + 1))
       await cluster.kill(client ?? member)
       await cluster.advance(50)
       await addFour(queue)
+
       expect(ran).toEqual([1, 2, 3, 4])
     },
   )
@@ -39,12 +44,15 @@ describe('a crashed worker', () => {
   it.each([[[1]], [[1, 2, 3]]])('gets no jobs after members %j restart, not even those that fell due meanwhile', async (ids) => {
     const { cluster, ran, work, addFour } = await open(ids.length)
     await cluster.until((await work(cluster.replica(1))).add(0, { delay: 20_000, atMostOnce: true }))
+
     for (const id of ids.toReversed()) await cluster.kill(id)
     await cluster.advance(60_000)
     await cluster.restart(...ids)
+
     const queue = await work(cluster.replica(1))
     await cluster.advance(1_500)
     await addFour(queue)
+
     expect(ran).toEqual([0, 1, 2, 3, 4])
   })
 })
@@ -52,8 +60,10 @@ describe('a crashed worker', () => {
 it('a worker that has outlived a restart of the cluster gets jobs again', async () => {
   const { cluster, ran, work, addFour } = await open(1)
   const queue = await work(await cluster.client())
+
   await cluster.kill(1)
   await cluster.restart(1)
   await addFour(queue)
+
   expect(ran).toEqual([1, 2, 3, 4])
 })

@@ -33,6 +33,7 @@ it.each([
   const ports = await freePorts(6)
   const members = [1, 2, 3].map((id) => ({ id, host, port: ports[id - 1]! }))
   const recordings: Buffer[][] = []
+
   for (const { id, port } of members) recordingProxy(port, ports[id + 2]!, recordings)
   const logger = silentLogger
   const newTransport = (): TcpTransport => {
@@ -40,6 +41,7 @@ it.each([
     onTestFinished(() => transport.close())
     return transport
   }
+
   const instances = await Promise.all([
     CopycatClient.open({ members, transport: newTransport(), logger }),
     ...members.map(({ id }) =>
@@ -59,6 +61,7 @@ it.each([
   const maps = await Promise.all(instances.map((instance) => instance.create(path, DistributedMap<string, string>)))
   await maps[0]!.set(key, value)
   for (const map of maps) expect(await map.get(key)).toBe(value)
+
   const streams = recordings.map((chunks) => Buffer.concat(chunks))
   expect([path, key, value].filter((text) => streams.some((bytes) => bytes.includes(text)))).toEqual(visible)
 })

@@ -15,6 +15,7 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     const paths = numbers(8).map((at) => `/topic/${at}`)
     const topics = await Promise.all(paths.map((path) => copycat.create(path, DistributedTopic<number>)))
     const heard = { messages: 0, gaps: 0 }
+
     for (let count = 0; count < 250; count++) {
       const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer(), silentLogger)
       for (const path of paths) {
@@ -22,9 +23,11 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
         await topic.onMessage(() => heard.messages++, { onGap: () => heard.gaps++ })
       }
     }
+
     await copycat.transaction((t) => numbers(1_024).forEach((at) => t.on(topics[at % 8]!).publish(at)))
     await settled()
     expect(heard).toEqual({ messages: 200_000, gaps: 8 * 250 })
+
     await topics[0]!.publish(0)
     await settled()
     expect(heard).toEqual({ messages: 200_250, gaps: 8 * 250 })
@@ -35,6 +38,7 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     const { copycat } = shops[0]
     const maps = await Promise.all(numbers(20).map((at) => copycat.create(`/map/${at}`, DistributedMap)))
     const heard: string[][] = [[], []]
+
     for (const map of maps) {
       await map.set('k', new Uint8Array(1024 * 1024))
       for (const [at, shop] of shops.entries()) {
@@ -43,9 +47,11 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
         await watched.onChange(({ type }) => heard[at]!.push(type), { onGap })
       }
     }
+
     await copycat.transaction((t) => maps.forEach((map) => t.on(map).delete('k')))
     await settled()
     const expected = numbers(20).map((at) => (at < 16 ? 'delete' : 'gap'))
+
     expect(heard).toEqual([expected, expected])
   })
 })

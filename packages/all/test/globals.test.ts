@@ -10,11 +10,14 @@ function allGlobals(): Map<string, unknown> {
   const queue: [path: string, object: object][] = [['', globalThis]]
   const note = (path: string, value: unknown): void => {
     if (changing.test(path)) return
+
     found.set(path, value)
     if (Object(value) !== value || seen.has(value)) return
+
     seen.add(value)
     queue.push([`${path}.`, value as object])
   }
+
   for (const [path, object] of queue) {
     note(`${path}[[Prototype]]`, Object.getPrototypeOf(object))
     for (const key of Reflect.ownKeys(object)) {
@@ -24,6 +27,7 @@ function allGlobals(): Map<string, unknown> {
         note(field === 'value' ? `${path}${String(key)}` : `${path}${String(key)}:${field}`, value)
     }
   }
+
   return found
 }
 
@@ -37,11 +41,14 @@ it('no global, prototype or listener of the process changes by the import, by op
   allGlobals()
   const before = allGlobals()
   expect([...before.keys()]).toEqual(expect.arrayContaining(['Date.prototype.getTimezoneOffset', 'process._events.warning']))
+
   const { openClient, openReplica, TrapProbe } = await import('./real-replica.ts')
   expect(changesSince(before)).toEqual([])
+
   await using replica = await openReplica()
   await using client = await openClient(replica)
   expect(changesSince(before)).toEqual([])
+
   const probe = await client.create('/probe', TrapProbe)
   expect(await probe.isTrapped()).toBe(true)
   expect(changesSince(before)).toEqual([])
@@ -56,11 +63,13 @@ it('the handlers of built-in resources run without the determinism guard, but no
   expect(machineClasses.filter((type) => !Object.hasOwn(type, 'deterministic'))).toEqual([])
 
   const LongMachine = DistributedAtomicLong.stateMachine().constructor as new () => object
+
   class OwnLong extends DistributedAtomicLong {
     static override stateMachine(): ReturnType<typeof DistributedAtomicLong.stateMachine> {
       return new (class extends LongMachine {})() as never
     }
   }
+
   const isGuarded = async (type: typeof DistributedAtomicLong): Promise<boolean> => {
     const determinismGuard = new DeterminismGuard()
     const enter = vi.spyOn(determinismGuard, 'enter')
@@ -69,6 +78,7 @@ it('the handlers of built-in resources run without the determinism guard, but no
     )
     const counter = await copycat.create('/long', type)
     await counter.increment()
+
     return enter.mock.calls.length > 0
   }
   expect(await isGuarded(DistributedAtomicLong)).toBe(false)

@@ -46,8 +46,10 @@ it('a lock pauses while it restores the timers of its requests and finds them ag
       for (let count = 0; count < 2_560; count++) void request(lock).catch(() => undefined)
       await nextTurn()
     })
+
   const patient = await waiting((lock) => lock.lock())
   const timed = await waiting((lock) => lock.tryLock({ timeout: 60_000 }))
+
   expect(pausesOf(timed) - pausesOf(patient)).toBeGreaterThan(20)
 })
 
@@ -64,6 +66,7 @@ it('an aborted installation leaves no timer behind', async () => {
   const empty = [...manager.snapshot()]
   const installation = manager.installInSlices(chunks)
   while (manager.nextDue === Infinity) expect(installation.next().done).toBe(false)
+
   manager.install(empty)
   expect(manager.nextDue).toBe(Infinity)
   expect([...manager.snapshot()]).toEqual(empty)

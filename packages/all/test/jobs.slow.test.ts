@@ -20,6 +20,7 @@ async function open(size: number = 1) {
   const resources = [DistributedJobQueue, DistributedMap, DistributedRateLimiter]
   const cluster = await TestCluster.open({ size, resources, logger: { warn: write, error: write }, ioTimeout: 0 })
   onTestFinished(() => cluster.close())
+
   const queueOf = (copycat: Pick<CopycatClient, 'create'>) => copycat.create('/jobs', DistributedJobQueue<string>)
   const queue = await queueOf(cluster.replica(1))
   const sleep = (milliseconds: number, signal?: AbortSignal): Promise<void> =>
@@ -27,11 +28,14 @@ async function open(size: number = 1) {
       const timer = queue['~context'].after(milliseconds, resolve)
       signal?.addEventListener('abort', () => [timer.cancel(), reject(signal.reason as Error)])
     })
+
   const problems = async (member: number = 1): Promise<string[]> => {
     const health = await cluster.until(cluster.replica(member).health())
+
     expect(health.isReady).toBe(true)
     return health.problems.map(({ code }) => code).filter((code) => /JOBS|SCHEDULE/.test(code))
   }
+
   return { cluster, queue, queueOf, lines, sleep, problems }
 }
 
@@ -44,25 +48,31 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       if (data === 'short') longestWait = Math.max(longestWait, cluster.now() - addedAt)
       else await sleep(3 * minute, signal).then(() => videos++)
     }
+
     const startPod = async (): Promise<CopycatClient> => {
       const pod = await cluster.client()
       const podQueue = await queueOf(pod)
       await podQueue.work(handler, { concurrency: 10 })
       return pod
     }
+
     const live = async (milliseconds: number): Promise<void> => {
       for (let passed = 0; passed < milliseconds; passed += 10 * second)
         await queue.add('short').then(() => cluster.advance(10 * second))
     }
+
     const pods = [await startPod(), await startPod(), await startPod()]
+
     await queue.addBulk(Array.from({ length: 12 }, () => ({ data: 'video', attempts: 1 })))
     for (const pod of pods) {
       await live(20 * second)
       await cluster.until(pod.drain())
       await startPod()
     }
+
     // A job that all three drains have interrupted waits up to a minute before it starts again.
     await live(4 * minute + 10 * second)
+
     expect(videos).toBe(12)
     expect((await queue.counts()).failed).toBe(0)
     expect(longestWait).toBeLessThan(second)
@@ -76,24 +86,29 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       const own = await queueOf(client)
       const receipts = await client.create('/receipts', DistributedMap<number, number>)
       let mails = 0
+
       await own.work(async (job) => {
         mails += 1
         await sleep(11 * second)
         if (!how.includes('transaction')) return
+
         await client.transaction(async (t) => {
           t.on(receipts).set(job.id, ((await t.on(receipts).get(job.id)) ?? 0) + 1)
           t.on(own).complete(job)
         })
       })
+
       const { id } = await queue.add('report', { attempts: 1 })
       await queue.work(() => void (mails += 1))
       await cluster.advance(second)
       const session = client.session.id
+
       if (how.includes('drains')) void client.drain({ timeout: 30 * second })
       cluster.pause(client)
       await cluster.advance(10 * second + 100)
       cluster.resume(client)
       await cluster.advance(minute)
+
       expect(mails).toBe(1)
       expect(await queue.get(id)).toMatchObject({ state: 'completed', interruptions: 0 })
       if (!how.includes('drains')) expect(client.session.id).not.toBe(session)
@@ -105,6 +120,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     const { cluster, queue, queueOf, lines } = await open(3)
     const client = await cluster.client()
     const times: Record<string, number> = {}
+
     const clientQueue = await queueOf(client)
     await clientQueue.work(
       ({ signal }) => new Promise((end) => signal.addEventListener('abort', () => end((times['signal'] = cluster.now())))),
@@ -112,9 +128,11 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await queue.add('job')
     await queue.work(() => void (times['elsewhere'] = cluster.now()))
     await cluster.advance(100)
+
     const start = cluster.now()
     cluster.partition([client], cluster.members)
     await cluster.advance(40 * second)
+
     expect(times['signal']! - start).toSatisfy((after: number) => after > 20 * second && after <= 22_500)
     expect(times['elsewhere']! - start).toSatisfy((after: number) => after > 33 * second && after < 37 * second)
     expect(lines.filter((line) => line.includes('stalled'))).toHaveLength(1)
@@ -122,11 +140,13 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
 
   it('a job whose handler hangs in each attempt occupies no slot permanently, and health and the log say so', async () => {
     const { cluster, queue, lines, problems } = await open()
+
     await queue.work(({ data }) => (data === 'bad' ? new Promise(() => undefined) : 'done'), { concurrency: 2 })
     await queue.add('bad', { attemptTimeout: 10 * second, attempts: 4 })
     await cluster.advance(4 * minute)
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'good' })))
     await cluster.advance(second)
+
     expect(await queue.counts()).toMatchObject({ completed: 20, failed: 1, abandoned: 4 })
     expect(await problems()).toEqual(['COPYCAT_JOBS_ABANDONED'])
     expect(lines.join()).toMatch('was abandoned')
@@ -135,9 +155,11 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it('a typing mistake in a handler is logged at once, and the job keeps the stack', async () => {
     const { cluster, queue, lines } = await open()
     const renderGreeting = (order: string): string => (order as unknown as { custmer: { name: string } }).custmer.name
+
     await queue.work(({ data }) => renderGreeting(data))
     const { id } = await queue.add('order')
     await cluster.advance(100)
+
     expect(lines.join()).toMatch(/in '\/jobs' failed \(attempt 1 of 15[^]*renderGreeting/)
     expect((await queue.get(id))!.error).toMatchObject({ name: 'TypeError', stack: expect.stringContaining('renderGreeting') })
   })
@@ -145,12 +167,14 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it('a delayed job is moved by cancel and add, and a date that has just passed means now', async () => {
     const { cluster, queue } = await open()
     const sent: string[] = []
+
     await queue.work(({ data }) => void sent.push(data))
     const options = { key: 'remind grace', keyTtl: hour }
     await queue.cancel((await queue.add('at ten', { ...options, delay: minute })).id)
     await queue.add('at eleven', { ...options, delay: 2 * minute })
     await queue.add('now', { delay: -3 })
     await cluster.advance(3 * minute)
+
     expect(sent).toEqual(['now', 'at eleven'])
   })
 
@@ -158,6 +182,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     const { cluster, queue } = await open()
     const rate = { max: 10, duration: minute }
     const api = (await cluster.replica(1).create('/limits', DistributedRateLimiter)).of('api', rate)
+
     if (way === 'groupRateLimit') await queue.configure({ groupRateLimit: rate })
     let waited = Infinity
     await queue.work(
@@ -168,11 +193,13 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       },
       { concurrency: 10 },
     )
+
     const jobOf = (data: string) => ({ data, group: data, attemptTimeout: 30 * second, attempts: 1 })
     await queue.addBulk(Array.from({ length: 40 }, () => jobOf('big')))
     await cluster.advance(2 * second)
     await queue.addBulk([jobOf('small')])
     await cluster.advance(4 * minute)
+
     expect(await queue.counts()).toMatchObject({ completed: 41, failed: 0 })
     expect(waited).toBeLessThan(second)
   })
@@ -181,6 +208,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     const { cluster, queue, sleep } = await open()
     let version = 0
     let indexed = 0
+
     await queue.work(
       async () => {
         const read = version
@@ -189,12 +217,14 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       },
       { concurrency: 5 },
     )
+
     for (let save = 0; save < 2; save++) {
       version += 1
       await queue.add('7', { key: 'document 7', onDuplicate: 'replace' })
       await cluster.advance(second)
     }
     await cluster.advance(10 * second)
+
     expect(indexed).toBe(2)
   })
 })
@@ -205,9 +235,12 @@ describe('health', { timeout: 120_000 }, () => {
     await queue.add('job')
     await cluster.advance(59 * second)
     expect(await problems()).toEqual([])
+
     await cluster.advance(2 * second)
     for (const member of cluster.members) expect(await problems(member)).toEqual(['COPYCAT_JOBS_NO_WORKER'])
+
     await queue.pause()
+
     // A member reports its own state, and a follower learns of the commit with the next heartbeat.
     await cluster.advance(150)
     for (const member of cluster.members) expect(await problems(member)).toEqual([])
@@ -218,11 +251,14 @@ describe('health', { timeout: 120_000 }, () => {
     await queue.work(({ schedule }) => (schedule === undefined ? undefined : sleep(11 * minute)))
     await queue.schedule('sweep', { every: 10 * second }, 'sweep')
     await cluster.advance(20 * second)
+
     await queue.add('job')
     await cluster.advance(9.5 * minute)
     expect(await problems()).toEqual([])
+
     await cluster.advance(40 * second)
     expect(await problems()).toEqual(['COPYCAT_JOBS_BACKLOG', 'COPYCAT_SCHEDULE_SKIPPING'])
+
     await cluster.advance(minute)
     expect(await problems()).toEqual([])
   })
@@ -238,16 +274,19 @@ it('a subscriber of the channel carries a trace from add to the handler', async 
     else event.wrap((run) => trace.run(event.job.traceContext, run))
     event.onEnd((end: object) => void ends.push(end))
   }
+
   subscribe(jobsChannel, listener)
   onTestFinished(() => void unsubscribe(jobsChannel, listener))
   await trace.run('request 1', () => queue.add('a'))
   await trace.run('request 2', () => cluster.replica(1).transaction((t) => t.on(queue).add('b')))
   await trace.run('x'.repeat(513), () => queue.addBulk([{ data: 'c' }, { data: 'd', traceContext: 'own' }]))
+
   const seen: unknown[] = []
   const workerQueue = await queueOf(await cluster.client())
   await workerQueue.work((job) => (seen.push(trace.getStore()) === 4 ? job.snooze(hour) : 0))
   await cluster.advance(100)
   expect(seen).toEqual(['request 1', 'request 2', undefined, 'own'])
+
   const outcomes = ['completed', 'completed', 'completed', 'snoozed'].map((outcome) => ({ outcome }))
   expect(ends).toMatchObject([{ added: [{}] }, {}, { added: [{}, {}] }, ...outcomes])
 })

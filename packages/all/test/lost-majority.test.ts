@@ -18,6 +18,7 @@ function watch(calls: Readonly<Record<string, PromiseLike<unknown>>>): Record<st
       },
     )
   }
+
   return fates
 }
 
@@ -27,6 +28,7 @@ describe('Without any member', () => {
     const client = await cluster.client()
     const map = await cluster.until(client.create('/map', DistributedMap<string, number>))
     const lock = await cluster.until(client.create('/lock', DistributedLock))
+
     await cluster.kill(1)
     const controller = new AbortController()
     const calls = watch({
@@ -36,8 +38,10 @@ describe('Without any member', () => {
       abortedLock: lock.lock({ signal: controller.signal }),
     })
     await cluster.advance(50)
+
     controller.abort()
     await cluster.advance(60)
+
     expect(calls).toEqual({
       put: 'TIMEOUT not-applied',
       lock: 'TIMEOUT not-applied',
@@ -53,6 +57,7 @@ describe('Without a majority', () => {
       resources: [DistributedMap, DistributedQueue, DistributedLock, DistributedLeaderElection],
     })
     const leader = await cluster.leader()
+
     const [stays, goes] = cluster.members.filter((id) => id !== leader)
     const copycat = cluster.replica(stays!)
     const [map, queue, lock, other, election] = await cluster.until(
@@ -64,11 +69,13 @@ describe('Without a majority', () => {
         copycat.create('/election', DistributedLeaderElection),
       ]),
     )
+
     const handle = await cluster.until(lock.lock())
     const lost = await cluster.until(copycat.create('/lost', DistributedLock).then((resource) => resource.lock()))
     const heard: number[] = []
     const elected: number[] = []
     await cluster.until(map.onChange('late', ({ value }) => heard.push(value!)))
+
     await cluster.until(election.campaign())
     await cluster.until(election.onElection((epoch) => void elected.push(epoch)))
     const patient = queue.take({ timeout: Infinity })
@@ -77,6 +84,7 @@ describe('Without a majority', () => {
 
     await cluster.kill(leader)
     await cluster.kill(goes!)
+
     const calls = watch({
       put: map.set('late', 1),
       get: map.get('late'),
@@ -87,6 +95,7 @@ describe('Without a majority', () => {
     })
     await cluster.advance(1_001)
     expect(calls['quick']).toBe('TIMEOUT unknown')
+
     await cluster.advance(29_000)
     expect(calls).toEqual({
       put: 'TIMEOUT unknown',
@@ -111,6 +120,7 @@ describe('Without a majority', () => {
     await cluster.restart(leader, goes!)
     await cluster.until(queue.add('item'))
     await cluster.advance(1_000)
+
     expect(waiting['patient']).toBe('ok')
     expect(calls['onChange']).toBe('ok')
     expect(await cluster.until(map.get('late'))).toBeUndefined()

@@ -21,17 +21,21 @@ const refused = { code: 'COPYCAT_UNKNOWN_RESOURCE', outcome: 'not-applied' }
 async function open(updated: readonly number[] = [1]) {
   const cluster = await TestCluster.open({ resources: oldRelease })
   onTestFinished(() => cluster.close())
+
   const update = async (ids: readonly number[], release = allResources): Promise<void> => {
     for (const id of ids) await cluster.update(id, release)
   }
+
   await update(updated)
   const logged: string[] = []
   const log = (line: string): void => void logged.push(line)
   const client = await cluster.client({ logger: { ...silentLogger, warn: log, error: log } })
+
   const finishUpdate = async (): Promise<void> => {
     await update(cluster.members.filter((id) => !updated.includes(id)))
     await cluster.advance(1_000)
   }
+
   return { cluster, client, logged, update, finishUpdate }
 }
 
@@ -40,10 +44,12 @@ async function startUp(copycat: Copycat) {
   const seen: string[] = []
   const jobs = await copycat.create('/jobs', DistributedJobQueue<string>)
   await jobs.work(({ data }) => void seen.push(`job ${data}`))
+
   const news = await copycat.create('/news', DistributedTopic<string>)
   await news.onMessage((message) => void seen.push(`message ${message}`), { onGap: () => void seen.push('gap') })
   const election = await copycat.create('/election', DistributedLeaderElection)
   await election.onElection(() => void seen.push('elected'))
+
   const settings = await copycat.create('/settings', Settings)
   const copy = await settings.local()
   copy.onChange(({ key }) => void seen.push(`copy ${key}`))
@@ -57,14 +63,17 @@ describe('a new type in a rolling update', () => {
     async () => {
       const { cluster, update } = await open([])
       const applications = []
+
       for (const id of cluster.members) {
         await update([id])
         applications.push(await cluster.until(startUp(cluster.replica(id)), 2_000))
         expect(await cluster.replica(id).health()).toMatchObject({ isReady: true })
       }
+
       // The last member has nobody to wait for, so its calls work at once.
       await cluster.until(applications[2]!.settings.set('color', 'blue'))
       await cluster.advance(1_000)
+
       expect(applications.map(({ copy }) => copy.get('color'))).toEqual(['blue', 'blue', 'blue'])
     },
   )
@@ -73,9 +82,11 @@ describe('a new type in a rolling update', () => {
     const { cluster, client, finishUpdate } = await open()
     const { jobs, news, settings, copy, seen } = await cluster.until(startUp(client))
     expect(() => copy.get('color')).toThrow(expect.objectContaining(refused))
+
     await finishUpdate()
     await cluster.until(Promise.all([jobs.add('a'), news.publish('b'), settings.set('color', 'blue')]))
     expect(copy.get('color')).toBe('blue')
+
     await cluster.advance(100)
     expect(seen.sort()).toEqual(['copy color', 'elected', 'gap', 'job a', 'message b'])
   })
@@ -85,6 +96,7 @@ describe('a new type in a rolling update', () => {
     const client = await cluster.client({ recovery: 'recover', sessionTimeout: 2_000 })
     const { copy, jobs, seen } = await cluster.until(startUp(client))
     const { id } = client.session
+
     cluster.pause(client)
     await update([2, 3])
     await cluster.until(
@@ -94,10 +106,12 @@ describe('a new type in a rolling update', () => {
         .then((settings) => settings.set('color', 'blue')),
     )
     await cluster.advance(10_000)
+
     cluster.resume(client)
     await cluster.advance(5_000)
     await cluster.until(jobs.add('a'))
     await cluster.advance(100)
+
     expect(client.session.id).not.toBe(id)
     expect(copy.get('color')).toBe('blue')
     expect(seen).toEqual(expect.arrayContaining(['copy color', 'elected', 'job a']))
@@ -108,8 +122,10 @@ describe('a new type in a rolling update', () => {
     const settings = await client.create('/settings', Settings)
     const queue = await client.create('/q', DistributedQueue<string>)
     const results = Promise.all([settings.watch().next(), queue.take()])
+
     await finishUpdate()
     await cluster.until(Promise.all([settings.set('color', 'blue'), queue.add('item')]))
+
     expect(await cluster.until(results)).toMatchObject([{ value: { key: 'color' } }, 'item'])
   })
 
@@ -117,12 +133,14 @@ describe('a new type in a rolling update', () => {
     const { cluster, client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const lock = await client.create('/lock', DistributedLock)
+
     const counter = await client.create('/counter', DistributedAtomicLong)
     const both = () =>
       client.transaction((tx) => {
         tx.on(counter).set(1)
         tx.on(settings).set('color', 'blue')
       })
+
     const message = expect.stringMatching(
       /not been created yet.*member 2 and member 3\. Add the type.*waitUntilCreated/,
     ) as string
@@ -134,11 +152,13 @@ describe('a new type in a rolling update', () => {
       both,
     ])
       await expect(call()).rejects.toMatchObject({ ...refused, message })
+
     const { lastIndex } = cluster.replica(1).server.status
     await cluster.advance(35_000)
     expect(cluster.replica(1).server.status.lastIndex).toBeLessThan(lastIndex + 5)
     expect(await counter.get()).toBe(0n)
     expect(await client.exists('/settings')).toBe(false)
+
     await finishUpdate()
     await cluster.until(both())
     expect(await counter.get()).toBe(1n)
@@ -149,8 +169,10 @@ describe('a new type in a rolling update', () => {
   it('repeatedly reports a type that no member has, and stays ready', async () => {
     const { cluster, client, logged } = await open([])
     const settings = await client.create('/settings', Settings)
+
     const message = expect.stringContaining("'/settings' has not been created yet: no member has map") as string
     await cluster.advance(61_000)
+
     expect(logged).toEqual([message, message])
     expect(await client.health()).toMatchObject({ isReady: true, problems: [{ code: refused.code, message }] })
     await expect(cluster.until(settings.waitUntilCreated({ timeout: 900 }))).rejects.toMatchObject({
@@ -164,12 +186,15 @@ describe('a new type in a rolling update', () => {
   it('survives a rollback, which stores nothing, and goes on with the next update', async () => {
     const { cluster, client, update } = await open([1, 2])
     const settings = await client.create('/settings', Settings)
+
     expect((await cluster.replica(1).health()).problems).toContainEqual(
       expect.objectContaining({ message: expect.stringContaining('you cannot roll back') as string }),
     )
+
     await update([1, 2], oldRelease)
     await cluster.advance(1_000)
     await expect(settings.get('a')).rejects.toThrow('no member has map')
+
     await update([1, 2, 3])
     await cluster.until(settings.waitUntilCreated(), 1_000)
     expect((await client.health()).problems).toEqual([])
@@ -178,9 +203,11 @@ describe('a new type in a rolling update', () => {
   it.each(['close', 'drain'] as const)('ends waiting calls on %s, and creates nothing afterwards', async (end) => {
     const { cluster, client, finishUpdate } = await open()
     const { settings, seen } = await cluster.until(startUp(client))
+
     const waits = Promise.allSettled([settings.waitUntilCreated(), settings.watch().next()])
     await cluster.until(client[end](), 200)
     expect(await waits).toMatchObject([{ reason: { code: 'COPYCAT_CLOSED' } }, { value: { done: true } }])
+
     await finishUpdate()
     expect(await cluster.replica(1).keys()).toEqual([])
     expect(seen).toEqual([])
@@ -191,12 +218,14 @@ describe('a new type in a rolling update', () => {
     const seen: unknown[] = []
     const jobs = await client.create('/jobs', DistributedJobQueue)
     const news = await client.create('/news', DistributedTopic)
+
     const worker = await jobs.work((job) => void seen.push(job))
     await worker.close()
     ;(await news.onMessage((message) => void seen.push(message))).close()
     await finishUpdate()
     await cluster.until(Promise.all([jobs.add('a'), news.publish('b')]))
     await cluster.advance(1_000)
+
     expect(seen).toEqual([])
   })
 
@@ -204,10 +233,12 @@ describe('a new type in a rolling update', () => {
     const { client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const told: string[] = []
+
     await settings.onChange(() => {}, { onDelete: () => void told.push('listener') })
     await settings.local({ onDelete: () => void told.push('copy') })
     await client.delete('/settings')
     await finishUpdate()
+
     await expect(settings.get('a')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect(await client.exists('/settings')).toBe(false)
     expect(told.sort()).toEqual(['copy', 'listener'])
@@ -216,8 +247,10 @@ describe('a new type in a rolling update', () => {
   it('fails permanently, and says so, if another type takes the path', async () => {
     const { cluster, client, logged } = await open()
     const jobs = await client.create('/jobs', DistributedJobQueue)
+
     const worker = await jobs.work(() => {})
     await cluster.until(cluster.replica(1).create('/jobs', DistributedAtomicLong))
+
     await expect(cluster.until(jobs.waitUntilCreated())).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })
     await expect(jobs.add('a')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })
     expect(worker.isOpen).toBe(false)

@@ -62,10 +62,12 @@ describe('a quiet cluster', () => {
       const isOver = await cluster.until(delays[delay]!(await cluster.client()))
       const start = cluster.now()
       await cluster.advance(20_900)
+
       await faults[fault]!(cluster)
       const outage = cluster.now() - start - 20_900
       await cluster.advance(Math.floor(start + 39_000 - cluster.now()))
       expect(await cluster.until(isOver())).toBe(false)
+
       await cluster.advance(Math.floor(start + 42_000 + outage - cluster.now()))
       expect(await cluster.until(isOver())).toBe(true)
     },
@@ -79,17 +81,23 @@ describe('a quiet cluster', () => {
       await cluster.advance(millis)
       return server.status.lastIndex - before
     }
+
     const queue = await cluster.replica(1).create('/mails', DistributedJobQueue)
+
     await queue.schedule('report', { cron: '0 0 29 2 *' }, 'report')
     await queue.add('reminder', { delay: 86_400_000 })
     const codes = await cluster.replica(1).create('/codes', DistributedMap)
+
     // The session acknowledges its last results first.
     await cluster.advance(120_000)
     expect(await entriesIn(30_000)).toBe(0)
+
     await codes.set('code', 4711, { ttl: 86_400_000 })
     expect(await entriesIn(30_000)).toBe(0)
+
     await codes.set('soon', 1, { ttl: 90_000 })
     expect(await entriesIn(30_500)).toBe(30)
+
     await codes.clear()
     expect(await entriesIn(30_000)).toBe(0)
   })
@@ -97,12 +105,14 @@ describe('a quiet cluster', () => {
   it('counts the age of a waiting job up to now, on each member and after a crash of the leader', async () => {
     await using cluster = await open()
     const queues = await Promise.all(cluster.members.map((id) => cluster.replica(id).create('/mails', DistributedJobQueue)))
+
     await queues[0]!.add('mail')
     const addedAt = cluster.now()
     const error = async (id: number): Promise<number> =>
       Math.abs((await cluster.until(queues[id - 1]!.counts())).oldestWaitingAge - (cluster.now() - addedAt))
     await cluster.advance(30_000)
     for (const id of cluster.members) expect(await error(id)).toBeLessThan(500)
+
     await faults['the leader']!(cluster)
     await cluster.advance(10_000)
     expect(await error(await cluster.leader())).toBeLessThan(500)
@@ -112,8 +122,10 @@ describe('a quiet cluster', () => {
     await using cluster = await open()
     const queue = await cluster.replica(1).create('/mails', DistributedJobQueue)
     const { id } = await queue.add('reminder', { delay: 40_000 })
+
     const { dueAt } = (await queue.get(id))!
     await cluster.advance(2_700)
+
     expect((await queue.get(id))!.dueAt).toBe(dueAt)
   })
 })

@@ -41,13 +41,17 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
     const flooded = await client.create('/flooded', DistributedMap)
     const value = 'x'.repeat(20_000)
     await untilRefused(130, (n) => quiet.set(n, value))
+
     const named = { ...refused, message: expect.stringMatching(/^'\/flooded' is over quota: .* MiB.*delete/) as unknown }
     expect(await untilRefused(100, (n) => flooded.set(n, value))).toMatchObject(named)
+
     const checkAlarm = async (): Promise<void> => {
       await cluster.advance(5_000)
+
       await expect(cluster.until(flooded.set('more', 1))).rejects.toMatchObject(named)
       await quiet.set(0, value)
     }
+
     await checkAlarm()
     expect(usedPart(cluster)).toBeGreaterThan(0.85)
     expect(usedPart(cluster)).toBeLessThan(0.9)
@@ -58,11 +62,13 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
         { path: '/flooded', isOverQuota: true },
       ])
     }
+
     const leader = await cluster.leader()
     await cluster.kill(leader)
     await checkAlarm()
     await cluster.restart(leader)
     for (const member of [1, 2, 3]) await cluster.kill(member)
+
     await cluster.restart(1, 2, 3)
     await checkAlarm()
     await flooded.clear()
@@ -75,10 +81,13 @@ describe('new paths without end', { timeout: 120_000 }, () => {
   it('are refused, while the resources that exist can be opened and written', async () => {
     await using cluster = await open()
     const client = await cluster.client()
+
     const quiet = await client.create('/quiet', DistributedMap)
     await untilRefused(100, (n) => quiet.set(n, 'x'.repeat(20_000)))
+
     // Each of these maps is too small for an alarm of its own.
     expect(await untilRefused(1_000, (n) => client.create(`/${n}`, DistributedMap))).toMatchObject(refused)
+
     const quietClient = await cluster.client()
     const opened = await quietClient.create('/quiet', DistributedMap)
     await opened.onChange(() => {})
@@ -92,10 +101,13 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     const client = await cluster.client()
     const create = (n: number): Promise<unknown> => client.create(`/${n}`.padEnd(1_000, '.'), DistributedMap)
     await untilRefused(300, create)
+
     const quiet = await client.create('/quiet', DistributedMap)
     while (usedPart(cluster) < 0.75) await quiet.set(await quiet.size(), 'x'.repeat(100_000))
     const message = expect.stringContaining('the table of resources is over quota') as unknown
+
     expect(await untilRefused(5_000, (n) => create(300 + n))).toMatchObject({ ...refused, message })
+
     await quiet.set('more', 1)
   })
 })
@@ -107,6 +119,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const points = await client.create('/points', DistributedMap<number, number>)
     const settings = await client.create('/settings', DistributedMap)
     await settings.local()
+
     const queue = await client.create('/chores', DistributedJobQueue)
     await queue.schedule('report', { cron: '0 3 * * *' }, 'report')
     return { client, orders, points, settings }
@@ -115,7 +128,9 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   async function fill(cluster: TestCluster, data: string, attempts: number) {
     const first = await start(await cluster.client())
     const jobs = Array.from({ length: 20 }, () => ({ data, attempts }))
+
     expect(await untilRefused(1_000, () => first.orders.addBulk(jobs))).toMatchObject(refused)
+
     return first
   }
 
@@ -132,6 +147,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await using cluster = await open()
     const first = await fill(cluster, 'x'.repeat(4_000), 1)
     const { client, orders, points } = await start(await cluster.client())
+
     await orders.work(
       async (job) => {
         if (kind === 'plain handlers' || job.data === 'a mail') return
@@ -143,7 +159,9 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
       },
       { concurrency: 10 },
     )
+
     expect(await drained(cluster, orders)).toMatchObject({ failed: 0 })
+
     await cluster.advance(2_000)
     await first.settings.set('a', 1)
     await first.orders.add('again')
@@ -152,9 +170,11 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   it('keeps only the names of errors when all its jobs fail (P3)', async () => {
     await using cluster = await open(1, quota / 4)
     const { orders } = await fill(cluster, 'x', 1)
+
     await orders.work(() => Promise.reject(new RangeError('e'.repeat(2_000))), { concurrency: 10 })
     await drained(cluster, orders)
     await cluster.advance(2_000)
+
     expect(usedPart(cluster)).toBeLessThan(0.95)
     expect((await orders.list('failed')).jobs[0]!.error).toEqual({ name: 'RangeError', message: '' })
   })
@@ -164,10 +184,13 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const { orders } = await fill(cluster, 'x'.repeat(2_000), 1)
     const failing = await orders.work(() => Promise.reject(new Error('the mail server is down')), { concurrency: 10 })
     const { failed } = await drained(cluster, orders)
+
     await failing.close()
     await expect(orders.add('more')).rejects.toMatchObject(refused)
+
     const { id } = (await orders.list('failed')).jobs[0]!
     await orders.retry(id)
+
     const result = orders.result(id)
     await orders.work(() => 'sent', { concurrency: 10 })
     expect(await result).toBe('sent')
@@ -181,6 +204,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const queue = await client.create('/queue', DistributedJobQueue)
     const reminders = (n: number) => Array.from({ length: 20 }, (_, at) => ({ data: 1, group: `user ${n} ${at}`, delay: 30_000 }))
     expect(await untilRefused(1_000, (n) => queue.addBulk(reminders(n)))).toMatchObject(refused)
+
     await cluster.advance(40_000)
     expect(await queue.counts()).toMatchObject({ delayed: 0 })
     expect(usedPart(cluster)).toBeLessThan(0.93)
@@ -190,10 +214,12 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await using cluster = await open(1, quota / 8)
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
+
     await queue.configure({ groupRateLimit: { max: 100, duration: 100_000 } })
     await queue.work((job) => job.snooze(2_000), { concurrency: 50 })
     const jobs = (n: number) => Array.from({ length: 10 }, (_, at) => ({ data: 1, group: `user ${n} ${at}` }))
     expect(await untilRefused(1_000, (n) => queue.addBulk(jobs(n)))).toMatchObject(refused)
+
     await cluster.advance(10_000)
     expect(usedPart(cluster)).toBeLessThan(0.95)
   })
@@ -203,15 +229,18 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
     const every = { every: 1_000, overlap: true }
+
     // All are due together, and together they add a quarter of the quota.
     await Promise.all(Array.from({ length: 500 }, (_, n) => queue.schedule(`s${n}`, every, 'x'.repeat(1_000))))
     await client.close()
     await cluster.advance(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
+
     await cluster.kill(1)
     await cluster.restart(1)
     await cluster.advance(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
+
     const newClient = await cluster.client()
     const again = await newClient.create('/queue', DistributedJobQueue)
     await again.schedule('s0', every, 'x'.repeat(1_000))
@@ -224,8 +253,10 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
     const data = 'x'.repeat(40_000)
+
     for (let n = 0; n < 600; n++) await queue.schedule(`s${n}`, { every: 60_000 }, data)
     await cluster.advance(65_000)
+
     expect(usedPart(cluster)).toBeGreaterThan(0.8)
     expect(usedPart(cluster)).toBeLessThan(1)
   })
@@ -264,11 +295,14 @@ it('workers without end are refused when the reserve is used up (P3)', { timeout
   await using cluster = await open(1, quota / 4)
   const client = await cluster.client()
   const other = await client.create('/other', DistributedMap)
+
   const register = async (): Promise<unknown> => {
     const client = await cluster.client()
     return (await client.create('/queue', BesiegedQueue)).addWorkers()
   }
+
   expect(await untilRefused(150, register)).toMatchObject(refused)
   expect(usedPart(cluster)).toBeLessThan(0.95)
+
   await other.set('key', 1)
 })

@@ -47,21 +47,25 @@ describe('Operations with random fields', () => {
       const random = randomOf(type.type.length)
       const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)]!
       const first = new Server(type)
+
       let other = new Server(type)
       const names = first.executor.operations
       const position = { index: 0, time: 1_000_000 }
       const sessions: SessionId[] = []
+
       const both = (run: (server: Server) => unknown): void => {
         const one = run(first)
         const two = run(other)
         const told = first.events.splice(0)
         const toldToo = other.events.splice(0)
+
         // A call of `expect` for each operation would take most of the time.
         if (one !== two || told.join() !== toldToo.join()) {
           expect(two).toEqual(one)
           expect(toldToo).toEqual(told)
         }
       }
+
       for (let step = 0; step < steps; step++) {
         position.index += 1
         const chance = random()
@@ -77,11 +81,14 @@ describe('Operations with random fields', () => {
         } else {
           const bytes = operation(pick(names), () => pick(numbers), random)
           const session = pick(sessions)
+
           // One of them finds no such operation.
           for (const kind of ['command', 'query'] as const) both((server) => server.submit(kind, bytes, { ...position }, session))
         }
+
         if (step % 50 !== 0) continue
         expect(other.executor.stateHash()).toBe(first.executor.stateHash())
+
         // The other server goes on from a snapshot.
         other = new Server(type)
         other.executor.restoreSessions(sessions)
@@ -98,6 +105,7 @@ function operation(name: string, number: () => number, random: () => number): Ui
     if (random() < 0.7) bytes.push(...varint(number()))
     else bytes.push(2, 1, 107 + Math.floor(random() * 2))
   }
+
   return Uint8Array.from(bytes)
 }
 

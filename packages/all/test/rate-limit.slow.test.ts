@@ -13,19 +13,23 @@ it.each(seeds)(
   async (seed) => {
     await using cluster = await TestCluster.open({ resources: [DistributedRateLimiter], seed, sessionTimeout: 2_000 })
     const random = SeededRandom.of(seed)
+
     const clients = [await cluster.client(), await cluster.client(), await cluster.client(), await cluster.client()]
     const limiters = await cluster.until(Promise.all(clients.map((client) => client.create('/limits', DistributedRateLimiter))))
     const limits = limiters.map((limiter) => limiter.of('api', rule))
     const allowedAt: number[] = []
     const seen = { unreachable: 0, recoveries: 0 }
+
     for (const client of clients) client.onRecover(() => void (seen.recoveries += 1))
     let paused: CopycatClient | undefined
     const calls: Promise<void>[] = []
+
     const call = async (at: number): Promise<void> => {
       const { allowed, isUnreachable } = await limits[at]!.take('ada')
       if (allowed) allowedAt.push(cluster.now())
       if (isUnreachable) seen.unreachable += 1
     }
+
     /** Quiet times leave blocks unused, and the bursts after them find the edges of windows. */
     const load = async (milliseconds: number): Promise<void> => {
       for (const end = cluster.now() + milliseconds; cluster.now() < end;) {
@@ -35,6 +39,7 @@ it.each(seeds)(
         await cluster.advance(random.integer(40))
       }
     }
+
     for (let round = 0; round < 3; round++) {
       const leader = await cluster.leader()
       await cluster.kill(leader)
@@ -59,8 +64,10 @@ it.each(seeds)(
       await load(2_000)
     }
     await cluster.until(Promise.all(calls))
+
     // Any max + 1 calls in a row must be spread over at least a window.
     const spans = allowedAt.slice(rule.max).map((time, at) => time - allowedAt[at]!)
+
     expect(Math.min(...spans)).toBeGreaterThanOrEqual(rule.duration)
     expect(Math.min(...spans), 'the calls come close to the limit').toBeLessThan(1.15 * rule.duration)
     expect(seen.unreachable).toBeGreaterThan(0)
@@ -74,9 +81,11 @@ it('an instance gives its unused tokens back when it drains', async () => {
   const staying = await cluster.client()
   const limitOf = async (client: CopycatClient) => (await client.create('/limits', DistributedRateLimiter)).of('api', rule)
   const limit = await limitOf(leaving)
+
   for (let call = 0; call < 16; call++) await limit.take('ada')
   await cluster.until(leaving.drain())
   const stayingLimit = await limitOf(staying)
+
   expect(await stayingLimit.take('ada')).toMatchObject({ remaining: rule.max - 17 })
   await expect(limit.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
 })

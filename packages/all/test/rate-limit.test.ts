@@ -31,6 +31,7 @@ it.each([
     const limits = await cluster.until(replica.create('/limits', DistributedRateLimiter))
     const orders = await cluster.until(replica.create('/orders', DistributedJobQueue))
     const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
+
     const api = limits.of('api', { max: 100, duration: 600_000, onUnreachable: 'allow' })
     await cluster.until(times(40, () => api.take('10.0.0.9')))
 
@@ -43,8 +44,10 @@ it.each([
     await cluster.until(orders.add('an order'))
     expect(tally(await cluster.until(times(6, () => logins.take('ada'))))).toEqual({ allowed: 5, unreachable: 0 })
     expect(tally(await cluster.until(times(300, () => api.take('10.0.0.9'))))).toEqual({ allowed: 60, unreachable: 0 })
+
     const codes = async (): Promise<string[]> => (await replica.health()).problems.map(({ code }) => code)
     expect(await codes()).toContain('COPYCAT_RATE_KEYS_EVICTED')
+
     await cluster.advance(910_000)
     expect(await codes()).not.toContain('COPYCAT_RATE_KEYS_EVICTED')
     expect(await codes()).not.toContain('COPYCAT_QUOTA')
@@ -60,6 +63,7 @@ it.each([
   async (count, keys, length, maxShare) => {
     await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * 2 ** 20, logger: {} })
     const replica = cluster.replica(1)
+
     for (let limiter = 0; limiter < count; limiter++) {
       const limits = await cluster.until(replica.create(`/limits/${limiter}`, DistributedRateLimiter))
       const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
@@ -70,6 +74,7 @@ it.each([
     }
     await cluster.advance(3_000)
     const { usedBytes, quotaBytes } = replica.server.status.memory!
+
     expect(usedBytes / quotaBytes).toSatisfy((share: number) => share > 0.1 && share < maxShare)
     expect(await replica.health()).toMatchObject({ isReady: true, canWrite: true })
   },
@@ -92,6 +97,7 @@ it.each([
   const honest = times(50, (call) => logins.take(`user ${call}`))
   const greedy = times(500, () => sms.take('one number'))
   await cluster.advance(0)
+
   cluster.pause(client)
   cluster.resume(1)
   await cluster.advance(milliseconds)

@@ -10,6 +10,7 @@ const recorded = ['atomic', 'collections', 'coordination', 'jobs'].flatMap((grou
   const { operations } = JSON.parse(readFileSync(file, 'utf8')) as { operations: Readonly<Record<string, string>> }
   return Object.values(operations).map((digits) => Buffer.from(digits, 'hex'))
 })
+
 /** An encoded value that nobody can decode without a deep stack. */
 const deepValue = Buffer.alloc(3000, 0x91)
 const rounds = 400
@@ -33,21 +34,25 @@ function outcomes(type: ResourceType): string[] {
       seen.push(String(error), String((error as Error).cause))
     }
   }
+
   const executor = new StateMachineExecutor(type.stateMachine(), {
     serializer: new ResultSerializer(),
     host: { publish: (session, event) => void seen.push(`${session}: ${Buffer.from(event).toString('hex')}`) },
   })
   const known = recorded.filter((bytes) => executor.operations.includes(bytes.toString('latin1', 1, 1 + bytes[0]!)))
+
   for (const session of sessions) executor.sessionRegistered(session, { index: session, time: 1 })
   for (let round = 1; round <= rounds; round++) {
     const operation = known[(round * 7919) % known.length]!
     const bytes = round % 3 === 0 ? Buffer.concat([operation, deepValue]) : operation
     const position = { index: 10 + round, time: round * 10 }
     executor.advance(position.time, position.index)
+
     note(() => executor.command(bytes, 0, bytes.length, position, sessions[round % 2]!))
     note(() => executor.query(bytes, 0, bytes.length, position, sessions[round % 2]!))
     seen.push(String(executor.stateHash()))
   }
+
   return seen
 }
 
@@ -70,6 +75,7 @@ describe('the remaining stack', () => {
     const expected = outcomes(type)
     expect(expected.filter((line) => line.includes('has decoded an operation'))).toEqual([])
     expect(new Set(expected).size).toBeGreaterThan(10)
+
     const most = maxCalls()
     for (const share of [0.3, 0.6, 0.8]) expect(below(Math.floor(most * share), () => outcomes(type))).toEqual(expected)
   })

@@ -29,6 +29,7 @@ const request = new AsyncLocalStorage<{ readonly tenant: string }>()
 const tenant = (): string | undefined => request.getStore()?.tenant
 
 let replica: CopycatReplica
+
 beforeAll(async () => {
   replica = await request.run({ tenant: 'opener' }, openReplica)
 }, 30_000)
@@ -39,17 +40,20 @@ it.each([
   ['a client', () => request.run({ tenant: 'opener' }, openClient, replica)],
 ])('with %s, handlers and listeners never run as the tenant whose request has woken them', async (name, open) => {
   const copycat = await open()
+
   if (copycat !== replica) onTestFinished(() => copycat.close())
   const queue = await copycat.create(`/invoices of ${name}`, DistributedJobQueue<string>)
   const map = await copycat.create(`/map of ${name}`, DistributedMap<string, string>)
   const handlers: unknown[] = []
   const listeners: unknown[] = []
+
   const worker = await queue.work(({ data }) => {
     handlers.push(tenant())
     request.enterWith({ tenant: data })
   })
   using copy = await map.local()
   copy.onChange(() => listeners.push(tenant()))
+
   const tenants = Array.from({ length: 20 }, (_, at) => `tenant ${at}`)
   for (const own of tenants) {
     await request.run({ tenant: own }, async () => {
@@ -59,11 +63,14 @@ it.each([
         t.on(map).set(own, own)
         return tenant()
       })
+
       expect(inTransaction).toEqual(own)
       expect(tenant()).toEqual(own)
     })
   }
+
   await worker.close()
+
   expect(handlers).toEqual(tenants.map(() => undefined))
   expect(listeners).toEqual(tenants.map(() => undefined))
 })
@@ -141,6 +148,7 @@ describe('the context of a request is collected', () => {
   async function isCollected(work: () => Promise<unknown>): Promise<boolean> {
     const kept: unknown[] = []
     let context!: WeakRef<object>
+
     // No promise that the request has made may stay here: before Node.js 24 it has the context.
     await new Promise((resolve, reject) => {
       request.run({ tenant: 'passing' }, () => {
@@ -148,12 +156,14 @@ describe('the context of a request is collected', () => {
         work().then((result) => resolve(kept.push(result)), reject)
       })
     })
+
     for (let attempt = 0; attempt < 5 && context.deref() !== undefined; attempt++) {
       // What the request has sent without waiting must be answered first.
       await (client.isOpen ? client : replica).delete('/nothing')
       await setImmediate()
       gc()
     }
+
     return kept.length === 1 && context.deref() === undefined
   }
 

@@ -18,10 +18,12 @@ async function open(resources: RestoreResourceOptions['resources']) {
     resources,
     logger: silentLogger,
   })
+
   onTestFinished(async () => {
     await replica.close()
     await rm(folder, { recursive: true })
   })
+
   const file = join(folder, 'backup')
   const restore = (path: string, options?: Partial<RestoreResourceOptions>) =>
     restoreResource(replica, { file, path, resources: allResources, ...options })
@@ -46,11 +48,13 @@ describe('restoreResource', () => {
       queries: { read: (c) => [c.state.expired, c.state.books.size, c.state.books.get('1999')] },
     })
     const { replica, restore, backup } = await open([Shelf])
+
     const shelf = await replica.create('/shelf', Shelf)
     await shelf.fill()
     await backup()
     await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
     expect((await restore('/shelf', { to: '/copy' })).commands).toBeGreaterThan(1)
+
     const copy = await replica.create('/copy', Shelf)
     await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
     expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
@@ -73,6 +77,7 @@ describe('restoreResource', () => {
       },
       queries: { read: (c) => [...new Set(Array.from(c.state.lines.entries(), ([, value]) => value))] },
     })
+
     const OldLog = defineResource({
       ...definition,
       commands: {
@@ -83,11 +88,13 @@ describe('restoreResource', () => {
     })
     const before = await open([OldLog])
     const after = await open([Log])
+
     const oldLog = await before.replica.create('/log', OldLog)
     await oldLog.fill()
     await before.backup()
     await after.restore('/log', { file: before.file })
     await expect((await after.replica.create('/log', Log)).read()).rejects.toMatchObject({ code: 'COPYCAT_MIGRATING' })
+
     await after.backup()
     await after.restore('/log', { to: '/copy' })
     isStuck = false

@@ -85,7 +85,9 @@ class MixedCluster {
     await this.stop(id, 'SIGKILL')
     this.project.loseDisk(id)
     await this.start(id)
+
     await expect.poll(() => this.process(id).ask('voters'), patiently).toEqual(ids)
+
     await this.checkProgress()
   }
 

@@ -38,6 +38,7 @@ async function openShop(cluster: StateMachineCluster): Promise<Shop> {
   const log = (message: string): void => void logged.push(message)
   const logger: Logger = { ...silentLogger, warn: log, error: log }
   const copycat = new ResourceClient(client, serializer, logger)
+
   return {
     cluster,
     client,

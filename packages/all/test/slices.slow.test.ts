@@ -38,12 +38,15 @@ class Bench {
   async tick(millis = 1): Promise<void> {
     const { cluster } = this
     const before = cluster.runtime
+
     cluster.restart(new ResourceManager(allResources))
     before.attach({ publish: () => {} })
     cluster.time += millis
     cluster.index += 1
     for (const runtime of [before, cluster.runtime]) runtime.advance(cluster.time, cluster.index)
+
     expect(cluster.runtime.stateHash()).toBe(before.stateHash())
+
     await turn()
   }
 
@@ -60,13 +63,16 @@ describe('values that expire together', () => {
     const bench = new Bench()
     const large = await bench.greedy.create('/large', DistributedMap)
     const small = await bench.other.create('/small', DistributedMap)
+
     await large.setAll(pairs(many), { ttl: 10 })
     await small.set('k', 1, { ttl: 11 })
+
     const expired: unknown[] = []
     await large.onChange(({ key }) => expired.push(key))
     await bench.tick(11)
     expect(expired.length).toBeLessThanOrEqual(500)
     expect(await small.size()).toBe(0)
+
     await bench.finish()
     expect(expired).toEqual(numbers(many))
   })
@@ -74,10 +80,12 @@ describe('values that expire together', () => {
   it('are removed in slices across many resources, and a command never sees an expired value', async () => {
     const bench = new Bench()
     const maps = await Promise.all(numbers(30).map((at) => bench.greedy.create(`/${at}`, DistributedMap)))
+
     for (const map of maps) await map.setAll(pairs(100), { ttl: 10 })
     const small = await bench.other.create('/small', DistributedMap)
     await small.set('k', 1, { ttl: 10 })
     await bench.tick(10)
+
     expect(await maps.at(-1)!.size()).toBe(100)
     expect(await small.setIfAbsent('k', 2)).toBe(true)
     expect(await bench.finish()).toBe(2)
@@ -90,6 +98,7 @@ describe('values that expire together', () => {
       const maps = await Promise.all(numbers(3).map((at) => greedy.create(`/${at}`, DistributedMap<number, number>)))
       for (const [at, map] of maps.entries())
         await map.onChange(({ type, key }) => type === 'expire' && heard.push(`${at} ${key}`))
+
       for (const step of numbers(120)) {
         await maps[(step * step + (step >> 2)) % 3]!.set(step % 7, 1, { ttl: 1 + ((step * 5) % 3) })
         if (restarts) cluster.restart(new ResourceManager(allResources))
@@ -98,7 +107,9 @@ describe('values that expire together', () => {
       await turn()
       return heard
     }
+
     const heard = await heardWith(false)
+
     expect(heard.length).toBeGreaterThan(50)
     expect(await heardWith(true)).toEqual(heard)
   })
@@ -106,12 +117,15 @@ describe('values that expire together', () => {
   it('are not removed between the parts of a transaction', async () => {
     const bench = new Bench()
     const map = await bench.greedy.create('/map', DistributedMap)
+
     await map.setAll(pairs(many), { ttl: 1 })
     const heard: string[] = []
     await map.onChange(({ type }) => heard.push(type))
     await bench.tick()
+
     await bench.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).set(key, 1)))
     await turn()
+
     expect(heard.slice(-3)).toEqual(['expire', 'set', 'set'])
   })
 
@@ -130,9 +144,11 @@ describe('timers that a small command sets', () => {
   class Remind extends Command {
     static readonly operation = 'remind'
   }
+
   class Ring extends ScheduledCommand {
     static readonly operation = 'ring'
   }
+
   class Alarms extends Resource {
     static readonly type = 'alarms'
 
@@ -168,19 +184,23 @@ describe('the end of a session', () => {
     const bench = new Bench()
     const greedyMap = await bench.greedy.create('/map', DistributedMap)
     await greedyMap.setAll(pairs(many), { persistence: 'EPHEMERAL' })
+
     const map = await bench.other.create('/map', DistributedMap)
     const expired: unknown[] = []
     let gaps = 0
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
     bench.greedySession.end('expired')
+
     const last = many - 1
     expect(await map.size()).toBe(0)
     expect(await map.get(last)).toBeUndefined()
+
     expect(await map.has(last)).toBe(false)
     expect(await map.keys().next()).toMatchObject({ done: true })
     expect(expired.length).toBeLessThanOrEqual(1_000)
     expect(gaps).toBe(1)
     expect(await map.setIfAbsent(last, 'new')).toBe(true)
+
     await bench.finish()
     expect(expired).toHaveLength(many)
     expect(new Set(expired).size).toEqual(many)
@@ -191,24 +211,30 @@ describe('the end of a session', () => {
   it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
     const bench = new Bench()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
+
     const greedyMap = await bench.greedy.create('/map', DistributedSortedMap)
     await greedyMap.setAll(entries, { persistence: 'EPHEMERAL' })
+
     const map = await bench.other.create('/map', DistributedSortedMap)
     await map.setAll(['a', 'b5x', 'c'].map((key) => [key, 1]))
     bench.greedySession.end('expired')
     const query = vi.spyOn(bench.cluster.runtime, 'query')
+
     const keys = async (options: RangeOptions): Promise<string[]> => {
       const found: string[] = []
       for await (const key of map.keys(options)) found.push(key)
       return found
     }
+
     expect(await keys({})).toEqual(['a', 'b5x', 'c'])
     expect(query).toHaveBeenCalledTimes(6)
     expect(await keys({ reverse: true, limit: 2, pageSize: 1 })).toEqual(['c', 'b5x'])
+
     const { index } = bench.cluster
     await map.clear({ from: 'b' })
     expect(bench.cluster.index - index).toBe(6)
     expect(await map.size()).toBe(1)
+
     await bench.finish()
   })
 
@@ -218,12 +244,15 @@ describe('the end of a session', () => {
     const group = await greedy.create('/group', DistributedGroup)
     const lock = await greedy.create('/lock', DistributedLock)
     const queue = await greedy.create('/queue', DistributedQueue)
+
     void Promise.allSettled(numbers(many).flatMap((at) => [group.join(at), lock.lock(), queue.take()]))
     await turn()
     const locking = (await other.create('/lock', DistributedLock)).lock()
     bench.greedySession.end('expired')
+
     const seen = await other.create('/group', DistributedGroup)
     expect(await seen.members()).toHaveLength(many - 1_000)
+
     const items = await other.create('/queue', DistributedQueue)
     await items.add('item')
     await bench.finish()
@@ -235,11 +264,13 @@ describe('the end of a session', () => {
   it('goes on removing its subscriptions after the map was cleared', async () => {
     const bench = new Bench()
     const map = await bench.greedy.create('/map', DistributedMap)
+
     await Promise.all(numbers(many).map((key) => map.onChange(key, () => {})))
     bench.greedySession.end('expired')
     const otherMap = await bench.other.create('/map', DistributedMap)
     await otherMap.clear()
     await bench.finish()
+
     expect(Buffer.concat([...bench.cluster.runtime.snapshot()]).length).toBeLessThan(200)
   })
 })
@@ -267,12 +298,15 @@ describe('many waiting requests', () => {
     const bench = new Bench()
     const gathering = await gatherings[name]!(bench.greedy)
     const released: number[] = []
+
     for (const at of numbers(many)) void gathering.wait().then(() => released.push(at))
     await turn()
+
     await gathering.release()
     void gathering.wait().then(() => released.push(-1))
     await turn()
     expect(released.length).toBeLessThanOrEqual(1_000)
+
     await bench.finish()
     expect(released).toEqual(numbers(many))
   })
@@ -282,13 +316,16 @@ describe('a large map', () => {
   it('is cleared in one step with its timers, and notifies listeners and watches of a gap', async () => {
     const { cluster, greedy } = new Bench()
     const map = await greedy.create('/map', DistributedMap)
+
     for (const from of [0, 6_000]) await map.setAll(pairs(6_000, from), { ttl: 10 })
     const heard: unknown[] = []
     await map.onChange(({ type }) => heard.push(type), { onGap: () => heard.push('gap') })
+
     const watched = map.watch().next()
     await turn()
     await map.clear()
     await map.set('k', 1)
+
     expect((await watched).value).toEqual({ type: 'gap' })
     expect(await map.size()).toBe(1)
     expect(cluster.runtime.nextDue).toBe(Infinity)
@@ -297,27 +334,34 @@ describe('a large map', () => {
 
   it('publishes only so many bytes for one command, and then a gap', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMap)
+
     // Larger values would not be part of their events.
     for (const key of numbers(20)) await map.set(key, new Uint8Array(1024 * 1024))
+
     const heard: unknown[] = []
     await map.onChange(({ key }) => heard.push(key), { onGap: () => heard.push('gap') })
     await map.clear()
     await turn()
+
     expect(heard).toEqual([...numbers(16), 'gap'])
   })
 
   it('takes 12,000 listeners of one client, and calls only the one of the key', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMap)
     const heard: number[] = []
+
     await Promise.all(numbers(12_000).map((at) => map.onChange(`order/${at}/status`, () => heard.push(at))))
     await map.set('order/11999/status', 'sent')
     await turn()
+
     expect(heard).toEqual([11_999])
   })
 
   it('counts any number of values of a key, and refuses to list or remove too many at once', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMultiMap)
+
     await Promise.all([map.add('a', 1), map.add('z', 1), ...numbers(20_001).map((at) => map.add('k', at))])
+
     await expect(map.get('k')).rejects.toThrow(/more than 20000 values/)
     await expect(map.deleteAll('k')).rejects.toMatchObject({ outcome: 'not-applied' })
     expect(await map.count('k')).toBe(20_001)
@@ -329,15 +373,18 @@ describe('a transaction', () => {
     const { cluster, greedy } = new Bench()
     const topic = await greedy.create('/topic', DistributedTopic)
     const heard: unknown[] = []
+
     await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push('gap') })
     for (let count = 1; count < 400; count++) {
       const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer())
       const topic = await listener.create('/topic', DistributedTopic)
       await topic.onMessage(() => {})
     }
+
     await greedy.transaction((t) => numbers(1_000).forEach((at) => t.on(topic).publish(at)))
     await topic.publish('later')
     await turn()
+
     expect(heard).toEqual([...numbers(500), 'gap', 'later'])
   })
 })

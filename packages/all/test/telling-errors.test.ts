@@ -10,6 +10,7 @@ async function open(size: number) {
   const cluster = await TestCluster.open({ size, resources, logger: { warn: (line) => warnings.push(line) } })
   onTestFinished(() => cluster.close())
   const client = await cluster.client()
+
   return {
     cluster,
     client,
@@ -33,10 +34,13 @@ async function theCaller(call: () => Promise<unknown>): Promise<Error> {
 
 it('a time-out names the operation, the path and the reason, and has the caller in its stack', async () => {
   const { cluster, client, map, queue, lock, election, warnings } = await open(3)
+
   expect(warnings.filter((line) => !line.includes('bootstrapped the new cluster'))).toEqual([])
+
   await cluster.kill(1)
   await cluster.kill(2)
   await cluster.advance(10_000)
+
   const limit = { timeout: 500 }
   const calls: Record<string, () => Promise<unknown>> = {
     'set on /settings': () => map.set('a', 1, limit),
@@ -52,6 +56,7 @@ it('a time-out names the operation, the path and the reason, and has the caller 
     'get on /new': () => client.get('/new', DistributedMap, limit),
     'keys on /n': () => client.keys('/n', limit),
   }
+
   for (const [name, call] of Object.entries(calls)) {
     const error = await cluster.until(theCaller(call))
     expect(error).toBeInstanceOf(TimeoutError)
@@ -64,6 +69,7 @@ it('a call that waits for its turn says so, and other errors have the caller in 
   const { cluster, client, map, queue } = await open(1)
   const late = await cluster.until(theCaller(() => queue.take({ timeout: 100 })))
   expect(late.stack).toMatch(/take on \/jobs: the request is still waiting.*theCaller/s)
+
   const failing = theCaller(() => map.get('a'))
   await cluster.until(client.close())
   expect(await failing).toBeInstanceOf(ClosedError)
@@ -74,11 +80,13 @@ it('calls that wait by design take their callTimeout also when the cluster has b
   const { cluster, queue, lock, election } = await open(1)
   await cluster.kill(1)
   await cluster.advance(60_000)
+
   const errors: unknown[] = []
   for (const call of [lock.lock(), lock.tryLock(), queue.take(), election.campaign()])
     call.catch((error: unknown) => errors.push(error))
   await cluster.advance(29_900)
   expect(errors).toEqual([])
+
   await cluster.advance(200)
   const message = expect.stringContaining('no server is available') as unknown
   expect(errors).toMatchObject(Array.from({ length: 4 }, () => ({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied', message })))
@@ -87,6 +95,7 @@ it('calls that wait by design take their callTimeout also when the cluster has b
 it('a promise in a key or a value is reported as a missing await', async () => {
   const { map } = await open(1)
   const promise = Promise.resolve(1)
+
   await expect(map.set('a', promise)).rejects.toThrow('did you forget an await?')
   await expect(map.set('a', { list: [promise] })).rejects.toThrow('did you forget an await?')
   await expect(map.get(promise as never)).rejects.toThrow('did you forget an await?')

@@ -94,9 +94,12 @@ async function refusal({ copycat, orders }: Shop, body: (t: Transaction) => unkn
     t.on(orders).set(0, 'must not be stored')
     return body(t)
   })
+
   const error: unknown = await call.catch((reason: unknown) => reason)
+
   expect(error).toMatchObject({ outcome: 'not-applied' })
   expect(await orders.has(0)).toBe(false)
+
   return error
 }
 
@@ -115,6 +118,7 @@ describe('A handler that throws keeps its changes', () => {
   ])('so all parts are checked before the first one runs: %j', async (commands, reason) => {
     const [shop] = await openShops(Seats)
     const seats = await shop.copycat.create('/seats', Seats)
+
     expect(String(await refusal(shop, (t) => commands.map((command) => t.on(seats).write(command))))).toContain(reason)
     expect(await shop.copycat.transaction((t) => t.on(seats).read(new FirstFree()))).toBe(1)
   })
@@ -123,6 +127,7 @@ describe('A handler that throws keeps its changes', () => {
     const [shop] = await openShops()
     await shop.revenue.set(2n ** 63n - 2n)
     expect(String(await refusal(shop, (t) => [1, 1].map((delta) => t.on(shop.revenue).increment(delta))))).toContain('64 bits')
+
     await shop.copycat.transaction((t) => [5, -4].map((delta) => t.on(shop.revenue).increment(delta)))
     expect(await shop.revenue.get()).toBe(2n ** 63n - 1n)
   })
@@ -136,6 +141,7 @@ describe('A handler that throws keeps its changes', () => {
       t.on(stock).set('apples', 1)
       t.on(revenue).increment(1)
     })
+
     const damaged = [...entry.keys()]
       .slice(1)
       .flatMap((at) => [entry.slice(0, at), ...[0, 1, 255].map((to) => entry.with(at, to))])
@@ -152,7 +158,9 @@ describe('A handler that throws keeps its changes', () => {
   it('so a handler that throws after its check is reported as applied, and the other parts run', async () => {
     const [{ copycat, revenue }] = await openShops(Seats)
     const seats = await copycat.create('/seats', Seats)
+
     const call = copycat.transaction((t) => [t.on(seats).write(new Careless(3)), t.on(revenue).increment(1)])
+
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION', outcome: 'applied' })
     expect(await revenue.get()).toBe(1n)
   })
@@ -162,6 +170,7 @@ describe('Machines that compact by live entries', () => {
   it('cannot be used in a transaction', async () => {
     const [shop] = await openShops(LoggedSeats)
     const seats = await shop.copycat.create('/seats', LoggedSeats)
+
     expect(String(await refusal(shop, (t) => t.on(seats).write(new Book(1))))).toContain('compacted by entries')
   })
 })
@@ -169,7 +178,9 @@ describe('Machines that compact by live entries', () => {
 describe('Exactly once', () => {
   it('the function of a transaction does not run again after an unknown outcome (Z14)', async () => {
     const [{ client, copycat, revenue }] = await openShops()
+
     client.failNext(new IndeterminateError('the answer was lost'))
+
     await expect(copycat.transaction((t) => t.on(revenue).increment(1))).rejects.toMatchObject({ outcome: 'unknown' })
     expect(await revenue.get()).toBe(1n)
   })
@@ -181,6 +192,7 @@ describe('Inconsistent reads', () => {
     const keys = 'abcdefghijkl'.split('')
     let runs = 0
     let round = 0
+
     const different = await copycat.transaction(async (t) => {
       runs += 1
       const seen = new Set<number | undefined>()
@@ -189,9 +201,11 @@ describe('Inconsistent reads', () => {
         round += 1
         await other.stock.setAll(keys.map((each) => [each, round]))
       }
+
       if (how === 'throws' && seen.size > 1) throw new Error('this state never existed')
       return seen.size
     })
+
     expect(different).toBe(1)
     expect(runs).toBe(2)
   })
@@ -199,11 +213,13 @@ describe('Inconsistent reads', () => {
   it('are noticed when the second run reads a key that the first one has not read', async () => {
     const [{ copycat, stock }, other] = await openShops()
     let runs = 0
+
     const seen = await copycat.transaction(async (t) => {
       const first = await t.on(stock).get('a')
       if (++runs < 3) await other.stock.setAll(Object.entries({ a: runs, b: runs, c: runs }))
       return [first, await t.on(stock).get(runs === 1 ? 'b' : 'c')]
     })
+
     expect(seen).toEqual([2, 2])
   })
 
@@ -212,21 +228,25 @@ describe('Inconsistent reads', () => {
     const seats = await copycat.create('/seats', Seats)
     const book = async (t: Transaction): Promise<number> => {
       if ((await t.on(revenue).get()) === 2n) return 0
+
       const seat = await t.on(seats).read(new FirstFree())
       t.on(seats).write(new Book(seat))
       t.on(revenue).increment(1)
       return seat
     }
+
     expect(await Promise.all([book, book, book].map((body) => copycat.transaction(body)))).toEqual([1, 2, 0])
   })
 
   it('are refused when more than 8 MiB must be read again', async () => {
     const [shop, other] = await openShops()
+
     for (const key of [1, 2]) await shop.orders.set(key, new Uint8Array(4 << 20))
     const error = await refusal(shop, async (t) => {
       await t.on(shop.orders).getAll([1, 2, 3])
       await other.orders.set(3, 'changed')
     })
+
     expect(error).toMatchObject({ code: 'COPYCAT_TOO_LARGE' })
   })
 })
@@ -240,6 +260,7 @@ describe('Transactions with a guard', () => {
   it.each(Object.entries(kinds))('are never repeated when the %s is lost', async (_, obtain) => {
     const [shop, other] = await openShops()
     const held = await obtain(shop)
+
     await shop.copycat.transaction((t) => [t.require(held), t.on(shop.revenue).increment(1)])
     const body = vi.fn(async (t: Transaction) => {
       await t.on(shop.revenue).get()
@@ -248,6 +269,7 @@ describe('Transactions with a guard', () => {
       shop.client.end('expired')
       shop.client.recover()
     })
+
     expect(await refusal(shop, body)).toBeInstanceOf(LockLostError)
     expect(body.mock.calls).toHaveLength(1)
     expect(await shop.revenue.get()).toBe(2n)
@@ -257,7 +279,9 @@ describe('Transactions with a guard', () => {
   it.each(Object.entries(kinds))('fail even if the function catches the error about its %s', async (_, obtain) => {
     const [shop] = await openShops()
     const held = await obtain(shop)
+
     await held[Symbol.asyncDispose]()
+
     expect(await refusal(shop, (t) => expect(() => t.require(held)).toThrow(LockLostError))).toBeInstanceOf(LockLostError)
   })
 })
@@ -266,6 +290,7 @@ describe('Permissions', () => {
   it('are `read` for each condition and `write` for each command', async () => {
     const [shop] = await openShops()
     const entry = await entryOf(shop, async (t) => t.on(shop.orders).set(1, await t.on(shop.stock).size()))
+
     expect(shop.cluster.runtime.accessOf(entry, 0, entry.length)).toMatchObject([
       { access: 'read', path: '/stock' },
       { access: 'write', path: '/orders' },
@@ -280,6 +305,7 @@ describe('Quotas, limits', () => {
       await entryOf(shop, async (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).delete(await t.on(shop.mails).size())]),
       await entryOf(shop, (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).set(1, 1)]),
     ]
+
     expect(entries.map((entry) => shop.cluster.runtime.growthOf(entry, 0, entry.length).length === 0)).toEqual([true, false])
   })
 
@@ -288,9 +314,12 @@ describe('Quotas, limits', () => {
     const fill = (t: Transaction): void => {
       for (let at = 0; at < 2048; at++) t.on(shop.stock).set(String(at % 1024), at)
     }
+
     expect(await refusal(shop, fill)).toMatchObject({ code: 'COPYCAT_TOO_LARGE' })
+
     const entry = await entryOf(shop, fill)
     expect(await shop.stock.size()).toBe(1024)
+
     const oneMore = shop.client.submitCommand((out) => out.writeBytes(entry.with(2, entry[2]! + 1)), String)
     await expect(oneMore).rejects.toMatchObject({ code: 'COPYCAT_TOO_LARGE', outcome: 'not-applied' })
   })
@@ -300,6 +329,7 @@ describe('Order of watches', () => {
   it('watchers get the parts in order, with one version, before the answer, and nothing of a refused run (Z15)', async () => {
     const [{ cluster, copycat, stock, orders, revenue }, other] = await openShops()
     const told: unknown[] = []
+
     await stock.onChange(({ key, value, version }) => void told.push([key, value, version]))
     await orders.onChange(({ key, value, version }) => void told.push([key, value, version]))
     await copycat.transaction(async (t) => {
@@ -309,6 +339,7 @@ describe('Order of watches', () => {
       t.on(orders).set(7, 3)
       t.on(stock).set('a', 4)
     })
+
     expect(told).toEqual(
       [
         ['b', 2],
@@ -324,9 +355,11 @@ describe('A key that many change', () => {
     const [{ cluster, copycat, stock, revenue }] = await openShops()
     const twenty = (body: (t: Transaction) => unknown): Promise<unknown> =>
       Promise.all(Array.from({ length: 20 }, () => copycat.transaction(body)))
+
     await twenty(async (t) => t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1))
     const { index } = cluster
     await twenty((t) => t.on(revenue).increment(1))
+
     expect(await stock.get('a')).toBe(20)
     expect(await revenue.get()).toBe(20n)
     expect(cluster.index - index).toBe(20)
@@ -340,10 +373,12 @@ describe('A key that many change', () => {
       if (++runs === 120) impatient.abort()
       t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1)
     }
+
     const calls = Array.from({ length: 100 }, (_, at) =>
       copycat.transaction(count, at >= 50 && at < 60 ? { signal: impatient.signal } : {}),
     )
     const ends = await Promise.allSettled(calls)
+
     expect(ends.filter(({ status }) => status === 'rejected')).toHaveLength(10)
     expect(await stock.get('a')).toBe(90)
     expect(runs).toBe(189)
@@ -356,10 +391,12 @@ describe('A key that many change', () => {
       waits.push(average)
       cluster.advance(average)
     }
+
     const losing = async (t: Transaction): Promise<void> => {
       t.on(revenue).set((await t.on(revenue).get()) + 1_000n)
       await other.revenue.increment(1)
     }
+
     await expect(copycat.transaction(losing, { timeout: 600 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       outcome: 'not-applied',
@@ -374,17 +411,20 @@ describe('A resource of another client, or deleted meanwhile', () => {
     const [shop, other] = await openShops()
     const lock = await other.copycat.create('/lock', DistributedLock)
     const handle = await lock.lock()
+
     expect(await refusal(shop, (t) => t.on(other.stock))).toBeInstanceOf(ConfigurationError)
     expect(await refusal(shop, (t) => t.require(handle))).toBeInstanceOf(ConfigurationError)
   })
 
   it.each(['read', 'written'])('fails the whole transaction if it was %s before its deletion', async (how) => {
     const [shop, other] = await openShops()
+
     const error = await refusal(shop, async (t) => {
       if (how === 'read') await t.on(shop.stock).get('a')
       else t.on(shop.stock).set('a', 1)
       await other.copycat.delete('/stock')
     })
+
     expect(error).toBeInstanceOf(ResourceDeletedError)
   })
 })

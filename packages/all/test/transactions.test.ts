@@ -6,16 +6,19 @@ import { openShops } from './shop.ts'
 describe('A transaction', () => {
   it('changes several resources with one log entry, and returns what its function returns (Z13)', async () => {
     const [{ cluster, copycat, stock, orders, revenue, mails }] = await openShops()
+
     await stock.set('apples', 2)
     const { index } = cluster
     const left = await copycat.transaction(async (t) => {
       expectTypeOf(t.on(stock)).toEqualTypeOf<MapView<string, number>>()
+
       t.on(stock).set('apples', (await t.on(stock).get('apples'))! - 1)
       t.on(orders).set(1, 'apples')
       t.on(revenue).increment(3)
       t.on(mails).add('thanks')
       return t.on(stock).get('apples')
     })
+
     expect(left).toBe(1)
     expect(cluster.index).toBe(index + 1)
     expect(await Promise.all([stock.get('apples'), orders.get(1), revenue.get(), mails.peek()])).toEqual([
@@ -28,7 +31,9 @@ describe('A transaction', () => {
 
   it('has no effect if its function ends before one of its reads', async () => {
     const [{ copycat, stock }] = await openShops()
+
     const incomplete = copycat.transaction((t) => t.on(stock).set('apples', Number(t.on(stock).get('apples')) - 1))
+
     await expect(incomplete).rejects.toMatchObject({
       outcome: 'not-applied',
       message: expect.stringContaining('await') as string,
@@ -40,6 +45,7 @@ describe('A transaction', () => {
     const [{ cluster, copycat, stock, revenue }] = await openShops()
     const { index } = cluster
     expect(await copycat.transaction(async (t) => [await t.on(stock).size(), await t.on(revenue).get()])).toEqual([0, 0n])
+
     const failing = copycat.transaction((t) => {
       t.on(revenue).increment(1)
       throw new Error('sold out')
@@ -56,6 +62,7 @@ describe('A transaction', () => {
     ['another key was written', (view) => view.get('apples'), 'pears', 1],
   ])('runs again only if its reads are outdated: %s', async (_, read, key, expected) => {
     const [{ copycat, stock, revenue }, other] = await openShops()
+
     await stock.set('apples', 1)
     let runs = 0
     await copycat.transaction(async (t) => {
@@ -63,26 +70,31 @@ describe('A transaction', () => {
       if (++runs === 1) await other.stock.set(key, 1)
       t.on(revenue).increment(1)
     })
+
     expect(await revenue.get()).toBe(1n)
     expect(runs).toEqual(expected)
   })
 
   it('sees its own writes in a map, through all instances, and keeps their options', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
+
     await stock.setAll(Object.entries({ a: 1, b: 2, c: 3 }))
     await copycat.transaction(async (t) => {
       const view = t.on(stock)
+
       view.delete('a')
       view.delete('nothing')
       view.set('b', 20, { ttl: 10 })
       t.on(stock.withOptions({ ttl: 10 })).set('d', 4)
       view.set('e', 5)
+
       expect(Object.fromEntries(await view.getAll([...'abcd']))).toEqual({ b: 20, c: 3, d: 4 })
       expect(await view.size()).toBe(4)
       expect(await view.has('a')).toBe(false)
       expect(await view.has('d')).toBe(true)
     })
     cluster.advance(10)
+
     expect(Object.fromEntries(await stock.getAll([...'abcde']))).toEqual({ c: 3, e: 5 })
   })
 
@@ -91,11 +103,13 @@ describe('A transaction', () => {
     const set = await copycat.create('/set', DistributedSet<string>)
     const tags = await copycat.create('/tags', DistributedMultiMap<string, number>)
     const motto = await copycat.create('/motto', DistributedAtomicValue<string>)
+
     await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.add('a', 1), revenue.set(5)])
     await copycat.transaction(async (t) => {
       t.on(set).delete('renewed')
       expect(await t.on(set).has('renewed')).toBe(false)
       expect(await t.on(set).size()).toBe(1)
+
       for (const value of ['renewed', 'kept']) t.on(set).add(value)
       t.on(tags).delete('a', 1)
       t.on(tags).add('a', 2)
@@ -103,11 +117,13 @@ describe('A transaction', () => {
       t.on(revenue).increment(1)
       t.on(revenue).set(10n * (await t.on(revenue).get()))
       t.on(revenue).increment(2)
+
       for (const mail of [1, 1]) t.on(mails).add(mail)
       const seen = [t.on(tags).hasEntry('a', 2), t.on(motto).get(), t.on(revenue).get(), t.on(mails).size()]
       expect(await Promise.all(seen)).toEqual([true, 'not undefined', 62n, 2])
     })
     cluster.advance(10)
+
     expect(await set.has('renewed')).toBe(true)
     expect(await set.has('kept')).toBe(false)
     expect(await Promise.all([tags.get('a'), motto.get(), revenue.get(), mails.size()])).toEqual([[2], 'not undefined', 62n, 2])
@@ -117,14 +133,17 @@ describe('A transaction', () => {
     const [{ cluster, copycat, orders, mails }] = await openShops()
     const topic = await copycat.create('/sent', DistributedTopic<string>)
     const heard: string[] = []
+
     await topic.onMessage((message) => void heard.push(message))
     const taken = mails.take()
     const { index } = cluster
+
     await copycat.transaction((t) => {
       t.on(orders).set(1, 'hello')
       t.on(mails).add('hello')
       t.on(topic).publish('sent')
     })
+
     expect(await taken).toBe('hello')
     expect((await orders.getVersioned(1))?.version).toBe(index + 1)
     expect(heard).toEqual(['sent'])
@@ -133,12 +152,15 @@ describe('A transaction', () => {
   it('keeps its place among the calls of its client if its function does not wait', async () => {
     const [{ copycat, stock }] = await openShops()
     const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).set('a', 1)), stock.getAndSet('a', 2)])
+
     expect(previous).toBe(1)
   })
 
   it('cannot be used after its function has ended', async () => {
     const [{ copycat, stock }] = await openShops()
+
     const [ended, view] = await copycat.transaction((t) => [t, t.on(stock)] as const)
+
     expect(() => ended.on(stock)).toThrow('has already returned')
     expect(() => view.set('a', 1)).toThrow('has already returned')
     await expect(view.get('a')).rejects.toThrow('has already returned')
@@ -148,16 +170,20 @@ describe('A transaction', () => {
     const [{ copycat, revenue }] = await openShops()
     const controller = new AbortController()
     const call = copycat.transaction((t) => new Promise(() => t.on(revenue).increment(1)), { signal: controller.signal })
+
     controller.abort()
+
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied' })
     expect(await revenue.get()).toBe(0n)
   })
 
   it('is logged with the same bytes as in earlier versions', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
+
     await stock.set('a', 1)
     const commands = vi.spyOn(cluster, 'command')
     await copycat.transaction(async (t) => t.on(stock).set('b', (await t.on(stock).get('a'))!))
+
     const parts = [
       // one condition and one command
       '10 01 01',
@@ -166,12 +192,14 @@ describe('A transaction', () => {
       // of entry 2: set 'b', 1
       '12000000 04 0200000000000000 03736574 00 02a162 01',
     ]
+
     expect(Buffer.from(commands.mock.lastCall![0]).toString('hex')).toBe(parts.join('').replaceAll(' ', ''))
   })
 
   it('names what is wrong with its arguments', async () => {
     const [{ copycat, stock }] = await openShops()
     const lock = await copycat.create('/lock', DistributedLock)
+
     await expect(copycat.transaction((t) => t.on(lock as never))).rejects.toThrow('supports transactions')
     await expect(copycat.transaction((t) => t.require(lock as never))).rejects.toThrow('must be a lock handle')
     await expect(copycat.transaction((t) => t.on(stock).set('a', 1, { ttl: -1 }))).rejects.toThrow('ttl')

@@ -23,11 +23,14 @@ describe('two copies of Copycat in one process', () => {
       typeof value === 'function' && /^class\b/.test(Function.prototype.toString.call(value)) ? [name as keyof Copy] : [],
     )
     expect(classes.length).toBeGreaterThan(40)
+
     const unknown = classes.filter((name) => {
       const type = second[name] as unknown as abstract new () => object
+
       expect(first[name]).not.toBe(type)
       return !(Object.create((first[name] as unknown as { prototype: object }).prototype) instanceof type)
     })
+
     // A class in this list needs `shareClass`.
     expect(unknown).toEqual([])
   })
@@ -43,8 +46,10 @@ describe('two copies of Copycat in one process', () => {
       resources: second.allResources,
     })
     onTestFinished(() => replica.close())
+
     const map = await replica.create('/map', second.DistributedMap<string, number>)
     const heard: unknown[] = []
+
     await map.onChange(({ value }) => heard.push(value))
     await map.set('a', 1)
     await map.set('a', 2)

@@ -48,6 +48,7 @@ describe('An unreadable value', () => {
   function expectReports(...keys: unknown[]): void {
     const bytes = new Uint8Array(newer.serializer.encode(new Invoice()))
     const error = { code: 'COPYCAT_SERIALIZATION' }
+
     expect(reports).toMatchObject(keys.map((key) => ({ key, bytes, error })))
     expect(older.logged).toEqual([])
   }
@@ -58,8 +59,10 @@ describe('An unreadable value', () => {
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
     expect(await listed(map.entries(options))).toEqual([['b', 'fine']])
     expect(heard).toEqual(['fine'])
+
     const watch = map.watch({ ...options, initial: true })
     expect((await watch.next()).value).toMatchObject({ key: 'b' })
+
     for (const value of values) await writer.set('c', value)
     expect((await watch.next()).value).toMatchObject({ key: 'c', value: 'fine', previous: undefined, isPreviousMissing: true })
     expectReports('a', 'a', 'a', 'c', 'c')
@@ -67,7 +70,9 @@ describe('An unreadable value', () => {
 
   it('does not stop readers if it is a key', async () => {
     const [map, writer] = await open(DistributedMap)
+
     for (const key of values) await writer.set(key, 1)
+
     expect(await listed(map.keys(options))).toEqual(['fine'])
     expect(await listed(map.entries(options))).toEqual([['fine', 1]])
     expectReports(undefined, undefined)
@@ -76,18 +81,22 @@ describe('An unreadable value', () => {
   it('is left out of a local copy, and reported once', async () => {
     await newer.orders.set(1, 'outdated')
     const copy = await older.orders.local(options)
+
     for (const [at, value] of values.entries()) await newer.orders.set(at + 1, value)
     await copy.refresh()
     older.client.miss(false)
     await copy.refresh()
+
     expect([...copy]).toEqual([[2, 'fine']])
     expectReports(1)
   })
 
   it('does not stop the readers of a set', async () => {
     const [set, writer] = await open(DistributedSet)
+
     await set.onAdd(hear, options)
     for (const value of values) await writer.add(value)
+
     expect(await listed(set.values(options))).toEqual(['fine'])
     expect([...(await set.local(options))]).toEqual(['fine'])
     expect(heard).toEqual(['fine'])
@@ -96,8 +105,10 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a multimap', async () => {
     const [map, writer] = await open(DistributedMultiMap)
+
     await map.onChange('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
+
     expect(await listed(map.values(options))).toEqual(['fine'])
     expect(heard).toEqual(['fine'])
     expectReports('a', 'a')
@@ -105,8 +116,10 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a group, or change which member is the oldest', async () => {
     const [group, writer] = await open(DistributedGroup)
+
     await group.onJoin(hear, options)
     const [first] = await Promise.all(values.map((value) => writer.join(value)))
+
     for (const members of [await group.members(options), (await group.local(options)).members(), heard])
       expect(members).toMatchObject([{ metadata: 'fine' }])
     await expect(group.oldest()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
@@ -115,33 +128,40 @@ describe('An unreadable value', () => {
 
   it('does not hide the next change of an atomic value', async () => {
     const [atomic, writer] = await open(DistributedAtomicValue)
+
     await atomic.onChange(hear, options)
     for (const value of values) await writer.set(value)
     await settled()
+
     expect(heard).toMatchObject([{ value: 'fine', isPreviousMissing: true }])
     expectReports(undefined)
   })
 
   it('does not hide a leader', async () => {
     const [election, writer] = await open(DistributedLeaderElection)
+
     await election.onChange(hear, options)
     const { epoch } = await writer.campaign({ data: new Invoice() })
     await settled()
+
     expect(heard).toMatchObject([{ epoch, data: undefined }])
     expectReports(epoch)
   })
 
   it('fails the call that takes it from a queue, and does not hold up the next item', async () => {
     for (const value of values) await newer.mails.add(value)
+
     await expect(older.mails.take()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION', outcome: 'applied' })
     expect(await older.mails.take()).toBe('fine')
   })
 
   it('is logged by default, but only eight times at first', async () => {
     const [topic, writer] = await open(DistributedTopic)
+
     await topic.onMessage(hear)
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
+
     expect(heard).toHaveLength(40)
     expect(older.logged).toHaveLength(8)
     expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable \d+-byte value.*8 so far/)

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import * as all from '../src/index.ts'
 
 const Tally = all.defineResource({ name: 'tally', state: { count: 0 }, commands: { add: (c) => ++c.state.count } })
+
 const resources = [
   all.DistributedAtomicLong,
   all.DistributedAtomicValue,
@@ -19,11 +20,13 @@ async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[
   const long = await copycat.create('/long', all.DistributedAtomicLong)
   const value = await copycat.create('/value', all.DistributedAtomicValue<number>)
   const jobs = await copycat.create('/jobs', all.DistributedJobQueue<number>)
+
   const map = await copycat.create('/map', all.DistributedMap<string, number>)
   const queue = await copycat.create('/queue', all.DistributedQueue<number>)
   const set = await copycat.create('/set', all.DistributedSet<number>)
   const topic = await copycat.create('/topic', all.DistributedTopic<number>)
   const tally = await copycat.create('/tally', Tally)
+
   return [
     () => long.increment(),
     () => value.set(1),
@@ -51,11 +54,13 @@ describe("one client's writes", () => {
       const leader = await cluster.leader()
       const copycat = cluster.replica((leader % 3) + 1)
       const writes = await cluster.until(writesOf(copycat))
+
       if (copy.startsWith('with ')) await cluster.until(copycat.create('/map', all.DistributedMap).then((map) => map.local()))
       if (copy.endsWith('reloads')) {
         void copycat.server.cluster.endSession(copycat.session.id)
         await cluster.until(new Promise((resolve) => copycat.onRecover(resolve)))
       }
+
       const calls: Promise<unknown>[] = []
       const resolved: number[] = []
       for (const first of writes) {
@@ -67,6 +72,7 @@ describe("one client's writes", () => {
         if (first === writes[5]) await cluster.kill(leader)
       }
       await cluster.until(Promise.all(calls))
+
       expect(resolved).toEqual([...calls.keys()])
     },
   )
@@ -74,8 +80,10 @@ describe("one client's writes", () => {
   it('are finished by close()', async () => {
     const cluster = await TestCluster.open({ resources })
     onTestFinished(() => cluster.close())
+
     const calls = (await cluster.until(writesOf(cluster.replica(1)))).map((write) => write())
     await cluster.until(Promise.all([cluster.replica(1).close(), ...calls]))
+
     expect(
       await cluster.until(
         cluster

@@ -24,6 +24,7 @@ function unlinked<T>(allocate: (path: string) => T): T {
 const create = (initial: number, max: number): Buffer => unlinked((path) => MappedBuffer.allocate(path, initial, max))
 
 testBuffer({ test: { describe, it }, name: 'MappedBuffer', create })
+
 testBytes({
   test: { describe, it },
   name: 'MappedBytes',

@@ -13,6 +13,7 @@ import type { NativeMemory, NativeSource } from '../src/native-memory.ts'
 const newFile = temporaryFiles()
 const require = createRequire(import.meta.url)
 const loaded = (): string[] => Object.keys(require.cache).filter((file) => file.includes('koffi'))
+
 const missing: NativeSource = {
   platform: 'linux',
   loadKoffi: () => {
@@ -44,6 +45,7 @@ describe('loadNativeMemory', () => {
   it('reports that koffi package cannot be loaded, and does not touch the file', () => {
     const path = newFile()
     const allocate = (): unknown => mappedMemory(path, 100, 100, () => loadNativeMemory(missing))
+
     expect(allocate).toThrow(MappingUnavailableError)
     expect(allocate).toThrow(
       expect.objectContaining({
@@ -71,7 +73,9 @@ describe('loadNativeMemory', () => {
   it('is repeated after a failure', () => {
     let tries = 0
     const native = (): NativeMemory => loadNativeMemory(tries++ === 0 ? missing : undefined)
+
     expect(() => mappedMemory(newFile(), 1, 1, native)).toThrow(MappingUnavailableError)
+
     mappedMemory(newFile(), 1, 1, native).memory.close()
   })
 
@@ -80,6 +84,7 @@ describe('loadNativeMemory', () => {
     expect(() => native.map(9999, 10)).toThrow('mmap: EBADF')
     expect(() => native.reserve(9999, 10)).toThrow('posix_fallocate: EBADF')
     expect(() => native.lock(9999, true)).toThrow('fcntl: EBADF')
+
     const nowhere = { address: 4096n, buffer: new ArrayBuffer(4096) }
     expect(() => native.sync(nowhere)).toThrow('msync: ENOMEM')
   })
@@ -93,6 +98,7 @@ describe('mappedMemory', () => {
   it('maps nothing on a full disk, and leaves no descriptor open (D9)', () => {
     const before = newFile.descriptors()
     const allocate = (): unknown => mappedMemory(newFile(), 100, 100, broken({ reserve: full }))
+
     expect(allocate).toThrow(
       expect.objectContaining({ code: 'COPYCAT_BUFFER_FILE', message: expect.stringContaining('ENOSPC') as string }),
     )
@@ -107,16 +113,20 @@ describe('mappedMemory', () => {
         loadNativeMemory().reserve(...args)
       },
     })
+
     const path = newFile()
     const { memory, store } = mappedMemory(path, 100, 10_000, native)
     const buffer = new MappedBuffer(memory, store).writeString('kept')
     isFull = true
+
     expect(() => buffer.writeUint8(1, 5000)).toThrow(CopycatError)
     expect(buffer.capacity).toBe(100)
     expect(buffer.readString(0)).toBe('kept')
     expect(statSync(path).size).toBe(100)
+
     isFull = false
     expect(buffer.writeUint8(1, 5000).readString(0)).toBe('kept')
+
     buffer.close()
   })
 
@@ -132,10 +142,13 @@ describe('mappedMemory', () => {
     const fail = (): never => {
       throw new Error('msync: EIO')
     }
+
     const { memory, store } = mappedMemory(newFile(), 100, 100, broken({ sync: fail, syncLater: async () => fail() }))
     const buffer = new MappedBuffer(memory, store)
+
     expect(() => buffer.flush()).toThrow('EIO')
     await expect(buffer.sync()).rejects.toThrow('cannot be flushed: msync: EIO')
+
     buffer.close()
   })
 })

@@ -25,7 +25,9 @@ async function inWorker(shared: SharedArrayBuffer, growTo: number): Promise<Answ
 describe('DirectBuffer', () => {
   it('is shared with a worker thread: each thread sees the writes of the other, also after it has grown', async () => {
     const buffer = DirectBuffer.allocate(64, 1024 * 1024).writeString('from the main thread')
+
     const answer = await inWorker(buffer.shared, 100_000)
+
     expect(answer.read).toBe('from the main thread')
     expect(answer.capacity).toBeGreaterThan(100_000)
     expect(buffer.capacity).toBe(answer.capacity)
@@ -37,10 +39,12 @@ describe('DirectBuffer', () => {
     const buffer = DirectBuffer.allocate(16, 4096)
     const view = buffer.duplicate()
     const other = DirectBuffer.wrap(buffer.shared)
+
     other.writeUint8(7, 3000)
     expect(buffer.readUint8(3000)).toBe(7)
     expect(view.writeUint8(8, 3001).readUint8(3000)).toBe(7)
     expect(other.readUint8(3001)).toBe(8)
+
     // Each one extends the memory beyond the size that the other knows.
     buffer.writeUint8(1, 4000)
     other.writeUint8(2, 4095)
@@ -55,7 +59,9 @@ describe('DirectBuffer', () => {
 
   it('wraps a part of shared memory with a fixed size, and refuses memory that threads cannot share', () => {
     const shared = new SharedArrayBuffer(16)
+
     const part = DirectBuffer.wrap(new Uint8Array(shared, 4, 8)).writeUint8(5)
+
     expect(part.maxCapacity).toBe(8)
     expect(new Uint8Array(shared)[4]).toBe(5)
     expect(part.shared).toBe(shared)
@@ -65,6 +71,7 @@ describe('DirectBuffer', () => {
   it('does not return its memory after close', () => {
     const buffer = DirectBuffer.allocate(8)
     buffer.close()
+
     expect(() => buffer.shared).toThrow(ReleasedBufferError)
   })
 
@@ -82,7 +89,9 @@ describe('DirectBuffer', () => {
 describe('DirectBytes', () => {
   it('share the bytes with all others that wrap their memory', () => {
     const bytes = DirectBytes.allocate(8)
+
     DirectBytes.wrap(bytes.shared).writeDouble(Math.PI, 0)
+
     expect(bytes.readDouble(0)).toBe(Math.PI)
     expect(() => bytes.resize(9)).toThrow(RangeError)
   })

@@ -15,6 +15,7 @@ function fragileFile(path: string): OpenFile & { broken: boolean; closed: boolea
   const fail = (): void => {
     if (fragile.broken) throw new BufferFileError(path, 'cannot be written', { cause: new Error('ENOSPC') })
   }
+
   const fragile = {
     path,
     broken: false,
@@ -46,7 +47,9 @@ describe('FileBuffer', () => {
   it('keeps its contents when the file is closed and reopened', () => {
     const path = newFile()
     const first = FileBuffer.allocate(path, 0).writeString('kept')
+
     first.close()
+
     expect([...readFileSync(path).subarray(0, 6)]).toEqual([4, 107, 101, 112, 116, 0])
     expect(FileBuffer.allocate(path).readString()).toBe('kept')
   })
@@ -55,18 +58,23 @@ describe('FileBuffer', () => {
     const path = newFile()
     const buffer = FileBuffer.allocate(path).writeUint8(7)
     expect(readFileSync(path)[0]).toBe(0)
+
     buffer.flush()
     expect(readFileSync(path)[0]).toBe(7)
+
     buffer.writeUint8(8)
     await buffer.sync()
     expect(readFileSync(path)[1]).toBe(8)
+
     buffer.close()
     await expect(buffer.sync()).rejects.toThrow(ReleasedBufferError)
   })
 
   it('extends a short file, keeps a long one, and refuses one above the maximum', () => {
     const path = newFile()
+
     writeFileSync(path, 'abc')
+
     expect(FileBuffer.allocate(path, 10).readBytes(10)).toEqual(Uint8Array.of(97, 98, 99, 0, 0, 0, 0, 0, 0, 0))
     expect(FileBuffer.allocate(path, 2).capacity).toBe(10)
     expect(() => FileBuffer.allocate(path, 2, 9)).toThrow(RangeError)
@@ -76,6 +84,7 @@ describe('FileBuffer', () => {
   it('grows the file by pages, not by doubling', () => {
     const path = newFile()
     const buffer = FileBuffer.allocate(path, 0).writeUint8(1, 100_000)
+
     expect(statSync(path).size).toBe(102_400)
     expect(buffer.capacity).toBe(102_400)
   })
@@ -84,17 +93,22 @@ describe('FileBuffer', () => {
     const path = newFile()
     const at = 2 ** 32 + 5
     const buffer = FileBuffer.allocate(path, 0).writeString('far away', at).flush()
+
     expect(buffer.readString(at)).toBe('far away')
     expect(buffer.readUint8(5)).toBe(0)
+
     buffer.position = at
     expect(buffer.slice(9).readString()).toBe('far away')
+
     rmSync(path)
   })
 
   it('a file that was shortened meanwhile causes an error with its name, not zeros (D18)', () => {
     const path = newFile()
     const buffer = FileBuffer.allocate(path, 100_000)
+
     truncateSync(path, 50_000)
+
     expect(() => buffer.readUint8(90_000)).toThrow(
       expect.objectContaining({
         code: 'COPYCAT_BUFFER_FILE',
@@ -110,9 +124,11 @@ describe('FileBuffer', () => {
     buffer.writeString('not lost')
     file.broken = true
     expect(() => buffer.flush()).toThrow(BufferFileError)
+
     // A read elsewhere would need to move the window.
     expect(() => buffer.writeUint8(1, 500_000)).toThrow(BufferFileError)
     expect(buffer.readString(0)).toBe('not lost')
+
     file.broken = false
     buffer.flush()
     expect(buffer.readString(0)).toBe('not lost')
@@ -121,23 +137,29 @@ describe('FileBuffer', () => {
 
   it('closes the file even if the last bytes cannot be written (D22)', () => {
     const { file, buffer } = fragileBuffer()
+
     buffer.writeUint8(1)
     file.broken = true
+
     expect(() => buffer.close()).toThrow(BufferFileError)
     expect(file.closed).toBe(true)
     expect(() => buffer.readUint8(0)).toThrow(ReleasedBufferError)
+
     buffer.close()
   })
 
   it('leaves no descriptor open, also if opening fails (D22)', { tags: 'linux' }, () => {
     const path = newFile()
+
     writeFileSync(path, 'too long')
     const before = newFile.descriptors()
+
     for (let i = 0; i < 50; i++) {
       FileBuffer.allocate(newFile(), 10).close()
       FileBytes.allocate(newFile(), 10).release()
       expect(() => FileBuffer.allocate(path, 0, 1)).toThrow(RangeError)
     }
+
     expect(newFile.descriptors()).toEqual(before)
   })
 
@@ -156,7 +178,9 @@ describe('FileBuffer', () => {
   it('never returns a view of its window', () => {
     const buffer = FileBuffer.allocate(newFile(), 100_000).writeUint8(7, 0)
     const view = buffer.readView(1, 0)
+
     buffer.readUint8(90_000)
+
     expect(view[0]).toBe(7)
   })
 })
@@ -165,8 +189,10 @@ describe('FileBytes', () => {
   it('have the size of the file', () => {
     const path = newFile()
     const bytes = FileBytes.allocate(path, 10)
+
     bytes.resize(5)
     expect(statSync(path).size).toBe(5)
+
     bytes.writeUint8(9, 4)
     bytes.close()
     expect([...readFileSync(path)]).toEqual([0, 0, 0, 0, 9])
@@ -176,6 +202,7 @@ describe('FileBytes', () => {
   it('are on the disk after sync', async () => {
     const path = newFile()
     await FileBytes.allocate(path, 4).writeUint8(3, 2).sync()
+
     expect([...readFileSync(path)]).toEqual([0, 0, 3, 0])
   })
 })

@@ -34,6 +34,7 @@ describe('formats', () => {
   it.each(golden)('$field $value is $bytes in $endian endian', (one) => {
     const field = bufferFields.find(({ name }) => name === one.field)!
     const bytes = Uint8Array.from(Buffer.from(one.bytes.replaceAll(' ', ''), 'hex'))
+
     expect(hexOf(one), goldenAdvice).toBe(one.bytes)
     expect(field.read(HeapBuffer.wrap(bytes).order(one.endian), bytes.length)).toEqual(valueOf(one))
   })
@@ -44,6 +45,7 @@ describe('formats', () => {
       value: value!.replace(/n$/, ''),
       bytes,
     }))
+
     expect(rows.length).toBeGreaterThan(15)
     for (const { field, value, bytes } of rows) {
       const text = (one: Golden): string =>

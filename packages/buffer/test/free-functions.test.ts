@@ -36,6 +36,7 @@ describe('readSafeInteger and writeSafeInteger', () => {
     for (const value of [-1, 0.5, NaN, Infinity, 2 ** 53]) expect(() => writeSafeInteger(view, 0, value)).toThrow(RangeError)
     expect(() => writeSafeInteger(view, 4, 2 ** 40)).toThrow(RangeError)
     expect(view.getBigUint64(0)).toBe(0n)
+
     view.setBigUint64(0, 2n ** 53n, true)
     expect(() => readSafeInteger(view, 0)).toThrow(MalformedBytesError)
   })
@@ -60,10 +61,13 @@ describe('latin1', () => {
     fc.assert(
       fc.property(anyBytes, fc.nat({ max: 9 }), (bytes, at) => {
         const padded = new Uint8Array(at + bytes.length + 3)
+
         padded.set(bytes, at)
         const text = latin1FromBytes(padded, at, at + bytes.length)
+
         expect(text.length).toBe(bytes.length)
         expect(latin1InChunks(padded, at, at + bytes.length)).toBe(text)
+
         for (const write of [writeLatin1, writeLatin1InLoop]) {
           const copy = new Uint8Array(padded.length)
           write(copy, at, text)
@@ -80,6 +84,7 @@ describe('latin1', () => {
 
   it('refuses ranges outside the bytes', () => {
     const bytes = new Uint8Array(20)
+
     for (const [start, end] of [
       [-1, 2],
       [3, 2],
@@ -99,6 +104,7 @@ describe('utf8', () => {
       fc.property(anyText, (text) => {
         const expected = new TextEncoder().encode(text)
         expect(utf8Length(text)).toBe(expected.length)
+
         const bytes = new Uint8Array(expected.length + 2)
         expect(writeUtf8(bytes, 1, text)).toBe(expected.length)
         expect(bytes.subarray(1, 1 + expected.length)).toEqual(expected)
@@ -131,6 +137,7 @@ describe('utf8', () => {
 
   it('writes nothing if the text does not fit', () => {
     const bytes = new Uint8Array(4)
+
     expect(() => writeUtf8(bytes, 0, '€€')).toThrow(RangeError)
     expect(() => writeUtf8(bytes, 3, 'é')).toThrow(RangeError)
     expect(bytes).toEqual(new Uint8Array(4))
@@ -141,6 +148,7 @@ describe('utf8', () => {
     fc.assert(
       fc.property(brokenText, (text) => {
         expect(utf8LengthInLoop(text)).toBe(new TextEncoder().encode(text).length)
+
         const isKept = new TextDecoder().decode(new TextEncoder().encode(text)) === text
         expect(isWellFormed(text)).toBe(isKept)
         expect(isWellFormedInLoop(text)).toBe(isKept)
@@ -155,6 +163,7 @@ describe('utf8 without native code', () => {
       fc.property(anyText, (text) => {
         const bytes = new Uint8Array(new SharedArrayBuffer(400))
         const length = writeUtf8WithEncoder(bytes, 3, text)
+
         expect(length).toBe(utf8Length(text))
         expect(strictUtf8(bytes, 3, 3 + length)).toBe(text)
       }),

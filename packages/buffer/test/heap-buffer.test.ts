@@ -19,10 +19,13 @@ describe('HeapBuffer', () => {
   it('wraps and shares the given part of the memory', () => {
     const whole = Uint8Array.of(1, 2, 3, 4, 5, 6)
     const buffer = HeapBuffer.wrap(whole.subarray(2, 5))
+
     expect(buffer.readUint16()).toBe(0x0403)
     expect(() => buffer.readUint16()).toThrow(BufferUnderflowError)
+
     buffer.writeUint8(9, 0)
     expect(whole[2]).toBe(9)
+
     whole[3] = 8
     expect(buffer.readUint8(1)).toBe(8)
     expect(HeapBytes.wrap(whole).writeUint8(7, 0).readUint8(0)).toBe(whole[0])
@@ -31,7 +34,9 @@ describe('HeapBuffer', () => {
   it('wraps a Buffer of Node.js, and still returns real copies', () => {
     const buffer = HeapBuffer.wrap(Buffer.from('copycat'))
     const copy = buffer.readBytes(4)
+
     buffer.writeUint8(0, 0)
+
     expect(copy).toEqual(new TextEncoder().encode('copy'))
   })
 
@@ -40,6 +45,7 @@ describe('HeapBuffer', () => {
     expect(buffer.bytes).toHaveLength(4)
     expect(buffer.skip(1).slice(2).bytes.byteOffset).toBe(1)
     expect(buffer.slice(2).bytes).toHaveLength(2)
+
     buffer.writeUint8(3, 50)
     expect(buffer.bytes[50]).toBe(3)
   })
@@ -47,7 +53,9 @@ describe('HeapBuffer', () => {
   it('returns views without a copy', () => {
     const buffer = HeapBuffer.allocate(4)
     const view = buffer.readView(2, 1)
+
     buffer.writeUint8(9, 1)
+
     expect(view[0]).toBe(9)
   })
 })

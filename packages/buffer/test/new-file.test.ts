@@ -17,7 +17,10 @@ it('the folder of a new file is synced, so that a flush survives a power cut (D6
   const folder = mkdtempSync(join(tmpdir(), 'copycat-buffer-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const buffer = FileBuffer.allocate(join(folder, 'counters.bin'))
+
   buffer.writeSafeInteger(41, 0).flush()
+
   expect(synced).toEqual([statSync(folder).ino])
+
   buffer.close()
 })

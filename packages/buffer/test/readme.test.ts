@@ -25,6 +25,7 @@ describe('README', () => {
       new ConfigurationError('', 0, ''),
     ]
     const documented = [...readme.matchAll(/^\| `(COPYCAT_\w+)` \| `(\w+)`/gm)].map(([, code, name]) => `${code} ${name}`)
+
     expect(documented.sort()).toEqual(errors.map((error) => `${error.code} ${error.name}`).sort())
   })
 })

@@ -10,6 +10,7 @@ async function withRunningJob() {
   const app = await Application.open(cluster)
   const queue = (await Application.open(cluster)).queue()
   await queue.add('welcome', {})
+
   let finish!: () => void
   const finished = new Promise<void>((resolve) => (finish = resolve))
   const worker = app.worker(() => finished)
@@ -20,23 +21,28 @@ async function withRunningJob() {
 it('workers close without a cluster, and one line says which job may run again', async () => {
   const { cluster, app, worker, finish, lines } = await withRunningJob()
   const polling = app.worker(() => Promise.resolve(), { drainDelay: 0.01 })
+
   await next(polling, 'drained')
   await cluster.kill(1)
   const starting = app.worker(() => Promise.resolve())
   await cluster.advance(100)
+
   const closing = Promise.all([worker, polling, starting].map((one) => one.close()))
   finish()
   await closing
+
   expect(lines).toEqual([expect.stringMatching(/job 1 in 'bull:mails' finished.* may run again: .* not answered for 5000 ms/)])
   expect(app.errors).toEqual([])
 }, 30_000)
 
 it('a report that a pausing worker has stopped waiting for still completes the job', async () => {
   const { cluster, queue, worker, finish, lines } = await withRunningJob()
+
   cluster.pause(1)
   finish()
   await worker.pause()
   cluster.resume(1)
+
   await expect.poll(() => queue.getJobState('1').catch(String), { timeout: 15_000 }).toBe('completed')
   expect(lines).toHaveLength(1)
 }, 30_000)
@@ -45,6 +51,7 @@ it('a job that is still running when Copycat closes is logged, with advice', asy
   const { app, worker, finish, lines } = await withRunningJob()
   await app.copycat.drain({ timeout: 10 })
   await expect(worker.extendJobLocks(['1'], ['token'], 1_000)).rejects.toThrow('Close the workers first')
+
   const closing = worker.close()
   finish()
   await closing
@@ -54,10 +61,12 @@ it('a job that is still running when Copycat closes is logged, with advice', asy
 
 it('a worker that was closed first is not told to close first', async () => {
   const { cluster, app, worker, finish } = await withRunningJob()
+
   await cluster.kill(1)
   const extending = worker.extendJobLocks(['1'], ['token'], 1_000).catch(String)
   finish()
   await worker.close()
   await app.copycat.close()
+
   expect(await extending).toBe('ClosedError: the client was closed')
 }, 30_000)

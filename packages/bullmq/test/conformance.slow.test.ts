@@ -16,15 +16,18 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
   const here = { queue: random.chance(0.9) ? at.queue : 'bull:other', now: at.now + 50 * index }
   const id = random.pick(ids)
   const other = random.pick(ids)
+
   const flag = (): boolean => random.chance(0.5)
   const job = { queue: here.queue, timestamp: here.now, delay: random.pick([0, 0, 0, 100]), priority: random.integer(2) }
   const next = fetch({ lockDuration: random.pick([1, 100_000, 100_000]), max: random.pick([0, 0, 2]), duration: 500, worker: 1 })
   const retention = random.pick([undefined, { count: random.integer(3), age: random.pick([undefined, 500]), limit: 5 }])
   const ending = { token: random.pick(['t', 't', '0']), retention, maxDataPoints: random.integer(2), delay: 100 }
+
   const child = childOf(other, { ...job, id, onFailure: random.pick(failureRules) })
   const deduplication = rule({ ttl: random.pick([0, 300]), extend: flag(), replace: flag(), keepLastIfActive: flag() })
   const requeueing = { lifo: flag(), resetAttemptsMade: flag(), resetAttemptsStarted: flag() }
   const from = random.pick(['delayed', 'failed', 'completed'] as const)
+
   return random.pick([
     new commands.Add({ ...here, jobs: [newJob({ ...job, id }), newJob(job)] }),
     new commands.Add({ ...here, jobs: [parentJob(other), child] }),

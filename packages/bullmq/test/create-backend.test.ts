@@ -13,16 +13,20 @@ describe('queues and workers', () => {
     const cluster = await openCluster()
     const web = await Application.open(cluster)
     const background = await Application.open(cluster)
+
     const queue = web.queue()
     const events = web.events()
     const worker = background.worker(async (job: Job<{ to: string }>) => {
       await Promise.all([job.log('connecting'), job.updateProgress({ sent: 1 })])
       return `sent to ${job.data.to}`
     })
+
     // Only an event can wake it before the end of this test.
     worker.opts.drainDelay = 600
+
     await next(worker, 'drained')
     const job = await queue.add('welcome', { to: 'ada' })
+
     expect(await job.waitUntilFinished(events)).toBe('sent to ada')
     expect(await queue.getJob(job.id!)).toMatchObject({ progress: { sent: 1 }, attemptsMade: 1, returnvalue: 'sent to ada' })
     expect(await queue.getJobLogs(job.id!)).toEqual({ logs: ['connecting'], count: 1 })
@@ -35,8 +39,10 @@ describe('queues and workers', () => {
     const [late] = await app.queue().addBulk(Object.entries(options).map(([name, opts]) => ({ name, data: {}, opts })))
     const started: Job[] = []
     const worker = app.worker((job) => Promise.resolve(started.push(job)), { drainDelay: 600 })
+
     await next(worker, 'drained')
     await Promise.all([late!.changeDelay(30), next(worker, 'completed')])
+
     expect(namesOf(started)).toEqual(['urgent', 'plain', 'high', 'low', 'late'])
   })
 
@@ -46,12 +52,15 @@ describe('queues and workers', () => {
     const events = app.events()
     const worker = app.worker(() => Promise.reject(new Error('cut \ud83d')))
     const { id } = await queue.add('welcome', {}, { attempts: 2, backoff: 10 })
+
     await next(events, 'retries-exhausted')
     await worker.close()
+
     const failed = (await queue.getJob(id!))!
     expect(failed.failedReason).toBe('cut \ufffd')
     expect(failed.attemptsMade).toBe(2)
     expect(failed.stacktrace?.length).toBe(2)
+
     await queue.retryJobs()
     expect(await failed.getState()).toBe('waiting')
   })
@@ -62,6 +71,7 @@ describe('queues and workers', () => {
     const worker = app.worker(null)
     await queue.add('plain', {}, { attempts: Infinity, backoff: 60_000 })
     await queue.upsertJobScheduler('hourly', { every: 3_600_000 }, { opts: { attempts: Infinity, backoff: 60_000 } })
+
     for (const token of ['first', 'second']) {
       const job = await worker.getNextJob(token)
       await job.moveToFailed(new Error('no'), token)
@@ -73,20 +83,24 @@ describe('queues and workers', () => {
     const cluster = await openCluster()
     const dying = await Application.open(cluster)
     const other = await Application.open(cluster)
+
     await other.queue().add('welcome', {})
     await dying.worker(null, { lockDuration: 50 }).getNextJob('token')
     await cluster.kill(dying.copycat)
     const [job] = await next(other.worker(idle, { stalledInterval: 20 }), 'completed')
+
     expect(job).toMatchObject({ stalledCounter: 1, attemptsStarted: 2 })
   })
 
   it('lists, cleans and obliterates more jobs than fit into a page', async () => {
     const queue = (await Application.open()).queue()
     const names = Array.from({ length: 1_300 }, (_, at) => `job-${at}`)
+
     await queue.addBulk(names.map((name) => ({ name, data: {} })))
     expect(namesOf(await queue.getWaiting())).toEqual(names)
     expect(namesOf(await queue.getJobs('waiting', 100, 1_199))).toEqual(names.toReversed().slice(100, 1_200))
     expect(await queue.clean(0, 700, 'wait')).toHaveLength(700)
+
     await queue.obliterate()
     expect(await queue.count()).toBe(0)
     expect(await queue.isPaused()).toBe(false)
@@ -97,12 +111,15 @@ describe('queues and workers', () => {
     const web = await Application.open(cluster)
     const background = await Application.open(cluster)
     const workers = [web.worker(idle, { name: 'near' }), background.worker(idle, { name: 'far' })]
+
     await Promise.all(workers.map((worker) => worker.waitUntilReady()))
     const queue = web.queue()
     const names = async (): Promise<unknown[]> => (await queue.getWorkers()).map((client) => client['rawname']?.split(':w:')[1])
     expect(await names()).toEqual(['near', 'far'])
+
     await background.copycat.close()
     expect(await names()).toEqual(['near'])
+
     await workers[0]!.close()
     expect(await names()).toEqual([])
   })
@@ -110,9 +127,11 @@ describe('queues and workers', () => {
   it('an idle worker writes nothing to the log', async () => {
     const cluster = await openCluster()
     const worker = (await Application.open(cluster)).worker(idle, { drainDelay: 0.002, stalledInterval: 2 })
+
     await next(worker, 'drained')
     const before = cluster.replica(1).server.status.commitIndex
     await cluster.advance(200)
+
     // The session's keep-alive may be among them.
     expect(cluster.replica(1).server.status.commitIndex - before).toBeLessThan(4)
   })
@@ -122,10 +141,12 @@ describe('queues and workers', () => {
     const web = await Application.open(cluster)
     const background = await Application.open(cluster)
     const queue = web.queue()
+
     await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
     const worker = background.worker(() => cluster.advance(100))
     await next(worker, 'active')
     await background.copycat.drain()
+
     expect(await queue.getJobCounts('completed', 'waiting', 'active')).toEqual({ completed: 1, waiting: 1, active: 0 })
     expect(background.errors).toEqual([])
   })
@@ -136,17 +157,21 @@ describe('queues and workers', () => {
     const background = await Application.open(cluster)
     const queue = web.queue()
     const worker = background.worker(null)
+
     await Promise.all([queue.add('welcome', {}), worker.waitUntilReady()])
     cluster.pause(1)
+
     const working = worker.getNextJob('token').then(async (job) => {
       await cluster.advance(100)
       await job.moveToCompleted(await job.log('sent'), 'token')
     })
     await cluster.advance(10)
+
     const draining = background.copycat.drain()
     await cluster.advance(10)
     cluster.resume(1)
     await Promise.all([working, draining])
+
     expect(await queue.getCompletedCount()).toBe(1)
   })
 
@@ -154,20 +179,24 @@ describe('queues and workers', () => {
     const cluster = await openCluster({ resources: [DistributedMap] })
     const app = await Application.open(cluster)
     const worker = app.worker(idle, { drainDelay: 600 })
+
     await next(worker, 'drained')
     await cluster.update(1, [DistributedMap, BullMQQueues])
     const queues = await app.copycat.create('/bullmq', BullMQQueues)
     await queues.waitUntilCreated()
     await Promise.all([next(worker, 'completed'), app.queue().add('welcome', {})])
+
     expect(app.errors).toEqual([])
   })
 
   it('a worker whose resource was deleted reports that, and does not spin', async () => {
     const cluster = await openCluster()
     const app = await Application.open(cluster)
+
     await app.queue().add('welcome', {})
     await app.copycat.delete('/bullmq')
     app.worker(idle, { skipStalledCheck: true })
+
     await expect.poll(() => app.errors).toMatchObject([{ code: 'COPYCAT_RESOURCE_DELETED' }])
   })
 
@@ -176,7 +205,9 @@ describe('queues and workers', () => {
     const worker = app.worker(() => Promise.resolve('x'.repeat(5e6)))
     const ended = Promise.race([next(worker, 'completed'), next(worker, 'failed')])
     const job = await app.queue().add('report', {}, { attempts: 3 })
+
     await ended
+
     expect(await job.getState()).toBe('completed')
     expect(app.errors).toMatchObject([{ message: expect.stringMatching(/return value of job 1 was not stored/) as unknown }])
   })
@@ -185,6 +216,7 @@ describe('queues and workers', () => {
     const queue = (await Application.open()).queue()
     await expect(queue.add('large', 'x'.repeat(5e6))).rejects.toThrow(/the data of a job is 5000002 characters long/)
     await expect(queue.add('bad', {}, { jobId: 'a\0b' })).rejects.toThrow(/must not contain the character U\+0000/)
+
     const job = await queue.add('fits', 'x'.repeat(4e6))
     expect((await queue.getJob(job.id!))?.data).toHaveLength(4e6)
     expect(() => job.addJob(undefined as never)).toThrow(/not supported on Copycat/)
@@ -195,10 +227,12 @@ describe('flows', () => {
   it('a parent gets the results of its children in other queues', async () => {
     const app = await Application.open()
     const events = app.events()
+
     app.worker((job: Job<number>) => Promise.resolve(2 * job.data), {}, 'parts')
     app.worker(async (job) => Object.values(await job.getChildrenValues<number>()).sort((a, b) => a - b))
     const children = [1, 2].map((data) => ({ name: 'part', queueName: 'parts', data }))
     const { job } = await app.flows().add({ name: 'whole', queueName: 'mails', children })
+
     expect(await job.waitUntilFinished(events)).toEqual([2, 4])
   })
 
@@ -207,12 +241,14 @@ describe('flows', () => {
     const queue = app.queue()
     const parts = app.queue('parts')
     const events = app.events()
+
     app.worker(async (job, token) => {
       await parts.add('part', {}, { parent: { id: job.id!, queue: job.queueQualifiedName }, failParentOnFailure: true })
       await job.moveToWaitingChildren(token!)
       app.worker(() => Promise.reject(new Error('no')), {}, 'parts')
       throw new WaitingChildrenError()
     })
+
     await expect((await queue.add('whole', {})).waitUntilFinished(events)).rejects.toThrow('child bull:parts:1 failed')
   })
 
@@ -220,9 +256,11 @@ describe('flows', () => {
     const app = await Application.open(undefined, { path: (name) => `/queues/${name}` })
     await Promise.all([app.queue().add('welcome', {}), app.queue('parts').add('part', {})])
     expect(await app.copycat.keys()).toEqual(['/queues/mails', '/queues/parts'])
+
     const flow = (queueName: string): Promise<unknown> =>
       app.flows().add({ name: 'whole', queueName: 'mails', children: [{ name: 'part', queueName }] })
     await expect(flow('parts')).rejects.toThrow(/must be \/queues\/mails for the queue bull:parts/)
+
     await flow('mails')
     expect(await app.queue().count()).toBe(3)
   })
@@ -234,28 +272,34 @@ it('metrics have a data point for each minute without a job', async () => {
   const start = Date.now()
   const clock = vi.spyOn(Date, 'now')
   onTestFinished(() => clock.mockRestore())
+
   for (const minutes of [0, 4]) {
     clock.mockReturnValue(start + minutes * 60_000)
     await Promise.all([next(worker, 'completed'), app.queue().add('job', {})])
   }
+
   expect((await app.queue().getMetrics('completed')).data).toEqual([0, 0, 0, 1])
 })
 
 it('a scheduler with a large template gives its data to each job', async () => {
   const app = await Application.open()
   const data = 'x'.repeat(100_000)
+
   await app.queue().upsertJobScheduler('often', { every: 20, limit: 3 }, { data })
   const lengths: number[] = []
   app.worker((job: Job<string>) => Promise.resolve(lengths.push(job.data.length)))
+
   await expect.poll(() => lengths).toEqual([data.length, data.length, data.length])
 })
 
 it('a scheduler adds one job after another, and removing it removes its next job', async () => {
   const app = await Application.open()
   const queue = app.queue()
+
   await queue.upsertJobScheduler('nightly', { pattern: '0 3 1 1 *', tz: 'Europe/Lisbon' }, { data: { report: true } })
   await queue.upsertJobScheduler('often', { every: 20, limit: 3 })
   app.worker(idle)
+
   await expect.poll(() => queue.getCompletedCount()).toBe(3)
   expect(await queue.getJobSchedulers()).toMatchObject([
     { key: 'nightly', tz: 'Europe/Lisbon', template: { data: { report: true } } },
@@ -269,11 +313,14 @@ it('a listener gets all events of a flow whose job names are megabytes long in a
   const app = await Application.open()
   const events = app.events()
   await events.waitUntilReady()
+
   let added = 0
   events.on('added', () => void (added += 1))
+
   // JSON would escape each of these characters to six.
   const children = Array.from({ length: 800 }, () => ({ name: '\x01'.repeat(4_000), queueName: 'mails' }))
   await app.flows().add({ name: 'root', queueName: 'mails', children })
+
   await expect.poll(() => added, { timeout: 15_000 }).toBe(801)
   expect(app.errors).toEqual([])
 })
@@ -282,11 +329,13 @@ it('a listener goes on after its last event, from the stored ones into the live 
   const app = await Application.open()
   const queue = app.queue()
   const first = next(app.events(), 'added')
+
   await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
   const heard: string[] = []
   app.events((await first)[1] as string).on('added', ({ name }) => heard.push(name))
   await queue.add('three', {})
   await expect.poll(() => heard).toHaveLength(2)
+
   await queue.add('four', {})
   await expect.poll(() => heard).toEqual(['two', 'three', 'four'])
 })
@@ -300,18 +349,21 @@ describe('completeInTransaction', () => {
         t.on(points).set('ada', ((await t.on(points).get('ada')) ?? 0) + 10)
         completeInTransaction(t, job, 'booked')
       })
+
     return { app, book, points: () => points.get('ada') }
   }
 
   it('completes the job with the writes, whatever the processor does afterwards', async () => {
     const { app, book, points } = await shop()
     const queue = app.queue()
+
     await queue.addBulk(['throws', 'returns'].map((name) => ({ name, data: {}, opts: { attempts: 3 } })))
     const worker = app.worker(async (job) => {
       await book(job)
       if (job.name === 'throws') throw new Error('the mail server is away')
     })
     await next(worker, 'completed')
+
     expect(await queue.getCompleted()).toMatchObject([{ returnvalue: 'booked' }, { returnvalue: 'booked', attemptsStarted: 1 }])
     expect(await points()).toBe(20)
     expect(app.errors.map(({ message }) => message)).toEqual([expect.stringMatching(/remains completed.*away/)])
@@ -320,11 +372,13 @@ describe('completeInTransaction', () => {
   it('writes nothing for an attempt that has lost its job (Z51)', async () => {
     const { app, book, points } = await shop()
     await app.queue().add('points', {})
+
     const worker = app.worker(null)
     const old = await worker.getNextJob('old')
     await old.moveToWait('old')
     const present = await worker.getNextJob('a token that is sent as its hash, because it has more than 64 characters')
     await expect(book(old)).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
+
     await book(present)
     await expect(book(present)).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     expect(await points()).toBe(10)
@@ -338,6 +392,7 @@ describe('completeInTransaction', () => {
 
 it('refuses options that it does not know, and a path that is none', async () => {
   const { copycat } = await Application.open()
+
   expect(() => createBackend(copycat, { prefix: 'x' } as never)).toThrow(/prefix/)
   expect(() => createBackend(copycat, { path: 'bullmq' })).toThrow(/must be the path of a resource/)
 })

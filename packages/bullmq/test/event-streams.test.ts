@@ -25,15 +25,19 @@ function completed(queues: Queues, queue: string): number[] {
 describe('the stored events', () => {
   it('are about as many as the queue asks for', () => {
     const queues = new Queues()
+
     queues.send(commands.SetMeta, { fields: [{ name: 'opts.maxLenEvents', value: '50' }] })
     for (let count = 0; count < 400; count++) queues.add(newJob())
+
     expect(queues.events().length).toSatisfy((count: number) => count >= 50 && count <= 150)
   })
 
   it('keep only the latest large results of a queue, and leave the events of other queues alone', () => {
     const queues = new Queues()
+
     run(queues, 'bull:quiet', 10)
     for (let count = 0; count < 20; count++) run(queues, at.queue, mebibyte)
+
     expect(completed(queues, at.queue)).toEqual(many(7, (n) => 14 + n))
     expect(completed(queues, 'bull:quiet')).toEqual([1])
   })
@@ -41,10 +45,12 @@ describe('the stored events', () => {
   it('keep only the latest large results of all queues together, also across a snapshot', () => {
     const queues = new Queues()
     const names = many(20, (n) => `bull:q${n}`)
+
     for (const name of names) {
       run(queues, name, mebibyte)
       if (name === names[14]) queues.restart()
     }
+
     expect(names.filter((name) => completed(queues, name).length > 0)).toEqual(names.slice(9))
   })
 
@@ -53,6 +59,7 @@ describe('the stored events', () => {
     run(queues, at.queue, 3 * mebibyte)
     queues.tester.advance(3_000)
     expect(completed(queues, at.queue)).toEqual([1])
+
     queues.tester.isOverQuota = true
     queues.tester.advance(2_000)
     expect(queues.events()).toEqual([])
@@ -61,16 +68,20 @@ describe('the stored events', () => {
 
   it('need no timer once the queue has been quiet for a while', () => {
     const queues = new Queues()
+
     run(queues, at.queue, 3 * mebibyte)
     queues.tester.advance(12_000)
+
     expect(completed(queues, at.queue)).toEqual([1])
     expect(queues.tester.scheduled).toEqual([])
   })
 
   it('of one large command are split into batches that fit into a page', () => {
     const queues = new Queues()
+
     queues.add(...many(500, () => newJob({ name: 'n'.repeat(4_000) })))
     const { batches } = queues.send(queries.GetEvents, { from: 0 })
+
     expect(Math.max(...batches.map(({ text }) => text.length))).toBeLessThanOrEqual(limits.pageLength)
     expect(queues.events()).toHaveLength(1_000)
   })

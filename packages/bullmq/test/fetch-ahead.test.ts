@@ -16,6 +16,7 @@ function withJobs(count: number, idleWorkers: readonly number[] = []): Queues {
 describe('one command', () => {
   it('locks a job for each free slot under the next tokens, and says so if the queue has run empty', () => {
     const queues = withJobs(5)
+
     expect(queues.takeSeveral(3)).toEqual(['1', '2', '3'])
     expect(queues.takeSeveral(9)).toEqual(['4', '5', undefined])
     expect(['1', '2', '3'].map((id) => queues.job(id)?.token)).toEqual(many(3, loopToken))
@@ -25,7 +26,9 @@ describe('one command', () => {
     const ofWorker = withJobs(9)
     const ofQueue = withJobs(9)
     const limiter = { max: 2, duration: 1_000 }
+
     ofQueue.send(commands.SetMeta, { fields: Object.entries(limiter).map(([name, value]) => ({ name, value: String(value) })) })
+
     expect(many(3, () => ofWorker.takeSeveral(9, 0, limiter))).toEqual([['1'], ['2'], [undefined]])
     expect(many(3, () => ofQueue.takeSeveral(9))).toEqual([['1'], ['2'], [undefined]])
   })
@@ -33,14 +36,17 @@ describe('one command', () => {
   it('keeps to the global concurrency', () => {
     const queues = withJobs(9)
     queues.send(commands.SetMeta, { fields: [{ name: 'concurrency', value: '1' }] })
+
     expect(queues.takeSeveral(9)).toEqual(['1', undefined])
   })
 
   it("ends with a scheduler's job, with a full page, and if the next token is unknown", () => {
     const queues = withJobs(1)
+
     queues.send(commands.UpsertScheduler, upsert('s'))
     queues.add(...many(5, () => newJob({ data: '1'.repeat(200_000) })))
     const lengths = [queues.takeSeveral(9), queues.takeSeveral(9), queues.takeSeveral(9, 0, { token: 'mine' })]
+
     expect(lengths.map(({ length }) => length)).toEqual([2, 2, 1])
   })
 })
@@ -49,6 +55,7 @@ describe("a worker's share", () => {
   it('is the same for all idle workers, and what one leaves goes to the others', () => {
     const queues = withJobs(90, [1, 2, 3])
     const taken = [100, 10, 100].map((count, at) => queues.takeSeveral(count, 0, { worker: at + 1 }).filter(Boolean).length)
+
     expect(taken).toEqual([30, 10, 50])
   })
 
@@ -56,9 +63,11 @@ describe("a worker's share", () => {
     const queues = withJobs(100, [1, 2])
     expect(queues.takeSeveral(100)).toHaveLength(50)
     expect(queues.takeSeveral(50, 50)).toHaveLength(1)
+
     queues.tester.advance(200)
     expect(queues.takeSeveral(49, 51)).toHaveLength(1)
     expect(queues.takeSeveral(48, 52)).toHaveLength(1)
+
     queues.tester.advance(100)
     expect(queues.takeSeveral(47, 53)).toHaveLength(1)
     expect(queues.takeSeveral(46, 54)).toHaveLength(46)
@@ -67,6 +76,7 @@ describe("a worker's share", () => {
   it('leaves nothing for a worker that has disconnected', () => {
     const queues = withJobs(100, [1, 2])
     queues.send(commands.Disconnect, { request: 2 })
+
     expect(queues.takeSeveral(100)).toHaveLength(100)
   })
 })
@@ -77,13 +87,16 @@ describe("BullMQ's worker", () => {
 
   it('fills 50 slots with a few commands', async () => {
     const app = await Application.open()
+
     await add(app.queue(), 60)
     const sent = vi.spyOn(MoveToActive.codec!, 'write')
     const started: string[] = []
     app.worker((job) => (started.push(job.id!), never()), { concurrency: 50 })
+
     await expect.poll(() => started).toEqual(many(50, (at) => String(at + 1)))
     expect(await app.queue().getJobCounts('active', 'waiting')).toMatchObject({ active: 50, waiting: 10 })
     expect(sent.mock.calls.length).toBeLessThan(3)
+
     sent.mockRestore()
   })
 
@@ -92,8 +105,10 @@ describe("BullMQ's worker", () => {
     const apps = [await Application.open(cluster), await Application.open(cluster)]
     const started = [0, 0]
     const workers = apps.map((app, at) => app.worker(() => (started[at]!++, never()), { concurrency: 100, drainDelay: 600 }))
+
     await Promise.all(workers.map((worker) => next(worker, 'drained')))
     await add(apps[0]!.queue(), 100)
+
     await expect.poll(() => started[0]! + started[1]!).toBe(100)
     expect(Math.min(...started)).toBeGreaterThan(40)
   })
@@ -106,12 +121,15 @@ describe("BullMQ's worker", () => {
   ])('gives back the jobs it has not started when it %s, in their order and as if untouched', async (how, stop) => {
     const app = await Application.open()
     const queue = app.queue()
+
     await add(queue, 12)
     const worker = app.worker(() => (how === 'closes' ? Promise.resolve() : never()), { concurrency: 10 })
     await new Promise((resolve) => worker.on('active', ({ id }) => id === '3' && resolve(stop(worker))))
+
     const waiting = async (): Promise<unknown[]> =>
       (await queue.getWaiting()).map(({ id, attemptsStarted, processedOn }) => [id, attemptsStarted, processedOn])
     const untouched = many(9, (at) => [String(at + 4), 0, undefined])
+
     // A process may exit as soon as `close()` has resolved.
     if (how === 'closes') expect(await waiting()).toEqual(untouched)
     else await expect.poll(waiting).toEqual(untouched)
@@ -124,14 +142,17 @@ describe("BullMQ's worker", () => {
     const app = await Application.open()
     const queue = app.queue()
     const events = app.events()
+
     const active: string[] = []
     events.on('active', ({ jobId }) => void active.push(jobId))
     await events.waitUntilReady()
+
     await add(queue, 10)
     const worker = app.worker(null, { concurrency: 10 })
     if (checksStalled) await worker.startStalledCheckTimer()
     const { id } = await worker.getNextJob(token)
     await Promise.all([next(events, 'paused'), queue.pause()])
+
     expect(active).toEqual([id])
   })
 })

@@ -88,6 +88,7 @@ const operations = {
 }
 
 const limiter = { limiterCount: 3, limiterTtl: 4 }
+
 const samples = {
   add: [{ code: -5, id: '1' }],
   moveToActive: [{ job, limitedFor: 1, readyAt: 2 }],
@@ -108,6 +109,7 @@ const samples = {
   getMetrics: { count: 1, previousDate: 2, previousCount: 3, points: '4,' },
   getEvents: { batches: [{ id: 1, count: 2, text: '1;a1;b' }], hasMore: true, latest: 3 },
 } satisfies Partial<Record<keyof typeof operations, unknown>>
+
 const results = Object.fromEntries(
   Object.entries(samples).map(([name, result]) => [name, [operations[name as keyof typeof samples], result] as const]),
 )
@@ -121,6 +123,7 @@ const queues: FilledMachine = {
     for (const operation of [setMeta, upsertScheduler, connect, subscribe]) session.submit(operation)
     session.submit(new commands.Add({ ...at, jobs: [parentJob('p'), childOf('p', { id: 'c' }), once, brief] }))
     session.submit(new work.MoveToActive({ ...at, ...fetchOne(worker) }))
+
     const completion = report('c', { returnValue: '1', maxDataPoints: 5, fetch: worker })
     session.submit(new work.MoveFromActiveWithOutput({ ...at, ...completion }))
     session.submit(new work.MoveToActive({ ...at, ...fetchOne(worker) }))

@@ -62,6 +62,7 @@ export class Queues {
       from = (page.batches.at(-1)?.id ?? 0) + 1
       hasMore = page.hasMore
     }
+
     return events
   }
 

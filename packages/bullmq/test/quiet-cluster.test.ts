@@ -20,10 +20,12 @@ it.each([
     const [holder, { limiterTtl }] = await cluster.until(reads)
     return holder !== undefined || limiterTtl > 0
   }
+
   await port.submit<unknown>(command)
   await cluster.advance(minute - 5_000)
   await cluster.kill(await cluster.leader())
   expect(await lasts()).toBe(true)
+
   await cluster.advance(10_000)
   expect(await lasts()).toBe(false)
 })

@@ -17,9 +17,11 @@ describe("the cluster's clock", () => {
     queues.add(newJob())
     queues.take({ token: 'old' })
     expect(queues.send(commands.MoveStalled, { ids: ['1'], maxStalledCount: 1, now: 1e12 })).toEqual([])
+
     queues.tester.advance(1_001)
     expect(queues.send(work.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockNotFound)
     expect(queues.send(commands.MoveStalled, { ids: ['1'], maxStalledCount: 1, now: 0 })).toEqual(['1'])
+
     queues.take({ token: 'new' })
     expect(queues.send(work.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockMismatch)
     expect(queues.send(work.MoveFromActive, report('1', { token: 'new' })).code).toBe(ErrorCode.none)
@@ -28,10 +30,12 @@ describe("the cluster's clock", () => {
   it('ends the window of a rate limit, and frees a deduplication id with its memory', () => {
     const queues = new Queues()
     const once = newJob({ deduplicationId: 'd' }, { deduplication: rule({ ttl: 500 }) })
+
     expect(queues.add(once, once, newJob())).toEqual(['1', '1', '3'])
     const limited = { max: 1, duration: 500 }
     expect(queues.take(limited)).toBe('1')
     expect(queues.send(work.MoveToActive, { ...fetchOne(limited), now: 1e12 })[0]!.job).toBeUndefined()
+
     queues.tester.advance(501)
     expect(queues.take(limited)).toBe('3')
     expect(queues.tester.machine['state'].deduplications.table.size).toBe(0)
@@ -45,8 +49,10 @@ describe('a short command', () => {
     const advance = { ...scheduler, producerId: queues.send(commands.UpsertScheduler, scheduler).id }
     const { neededPadding } = queues.send(commands.AdvanceScheduler, { ...advance, padding: '' })
     expect(128 * neededPadding).toBeGreaterThan(2 * scheduler.data.length)
+
     queues.send(commands.AdvanceScheduler, { ...advance, padding: ' '.repeat(neededPadding - 1) })
     expect(queues.count()).toBe(1)
+
     const { id } = queues.send(commands.AdvanceScheduler, { ...advance, padding: ' '.repeat(neededPadding) })
     expect(queues.job(id)?.data.length).toBe(scheduler.data.length)
   })
@@ -54,12 +60,15 @@ describe('a short command', () => {
   it('does not copy the result of a completed job into a new parent, which still gets it when the child is removed', () => {
     const queues = new Queues()
     const returnValue = JSON.stringify('x'.repeat(1_000_000))
+
     queues.add(newJob({ id: 'done' }))
     queues.send(work.MoveFromActiveWithOutput, report(queues.take()!, { returnValue }))
+
     const before = queues.snapshotBytes()
     queues.add(parentJob('root'), childOf('root', { id: 'done' }))
     expect(queues.list('processed children', 'root')).toEqual([returnValue])
     expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
+
     queues.send(commands.Remove, { id: 'done', withChildren: false })
     expect(queues.list('processed children', 'root')).toEqual([returnValue])
     expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
@@ -67,16 +76,20 @@ describe('a short command', () => {
 
   it('does not copy the reason of an earlier failure into an event and a parent', () => {
     const queues = new Queues()
+
     queues.add(parentJob('root'), childOf('root', { onFailure: 'ignoreDependency' }))
     queues.send(work.MoveFromActiveWithOutput, report(queues.take()!, { to: 'retry', failedReason: 'x'.repeat(500_000) }))
     const before = queues.snapshotBytes()
     queues.send(work.MoveFromActive, report(queues.take()!, { to: 'failed' }))
+
     expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
   })
 
   it('promotes only a few jobs if their ids are long, because each id is copied into an event', () => {
     const queues = new Queues()
+
     queues.add(...many(500, (at) => newJob({ id: String(at).padEnd(1_000, 'x'), delay: 1 })))
+
     expect(queues.send(commands.MoveAllToWait, { from: 'delayed', through: 9_000, count: 500 })).toBe(true)
     expect(queues.count('waiting')).toSatisfy((count: number) => count > 0 && count < 50)
   })
@@ -88,6 +101,7 @@ describe('a short command', () => {
       queues.send(work.MoveFromActive, { ...report(queues.take()!, { maxDataPoints }), now: minutes * 60_000 })
       return queues.send(queries.GetMetrics, { state: 'completed' })?.points
     }
+
     expect([0, 0, 90_000, 90_001].map((minutes) => finishAt(minutes, 100_000))).toEqual(['', '', '-89999,2,', '1,-89999,2,'])
     expect(finishAt(90_003, 10)).toBe('-1,1,1,-7,')
     expect(finishAt(90_004, 4)).toBe('1,-1,1,1,')
@@ -100,10 +114,12 @@ describe('long work', () => {
     queues.add(parentJob('root'), ...many(2_000, () => childOf('root')))
     expect(queues.send(commands.Remove, { id: 'root', withChildren: true })).toBe(1)
     expect(queues.count()).toBeGreaterThan(1_400)
+
     // The same id names another job now, which must keep its child.
     queues.add(parentJob('root'), childOf('root', { id: 'late' }))
     queues.restart()
     queues.tester.advance(100)
+
     expect(queues.count()).toBe(2)
     expect(queues.job('root')?.state).toBe('waiting-children')
     expect(queues.tester.machine['state'].attachments.table.size).toBe(1)
@@ -113,17 +129,21 @@ describe('long work', () => {
   it('removes a chain of thousands of parents when its last child is drained', () => {
     const queues = new Queues()
     const parents = many(3_000, (at) => parentJob(`p${at}`, at === 0 ? {} : childOf(`p${at - 1}`, { id: `p${at}` }).definition))
+
     queues.add(...parents, childOf('p2999'))
     queues.send(commands.Clean, { state: 'waiting', olderThan: undefined, limit: 10, cursor: undefined })
     expect(queues.count()).toBeGreaterThan(2_400)
+
     queues.tester.advance(100)
     expect(queues.count()).toBe(0)
   })
 
   it('cleans at most 500 jobs in a command, and spares those that were added meanwhile', () => {
     const queues = new Queues()
+
     queues.add(...many(1_200, () => newJob()))
     const pages: number[] = []
+
     let cursor: commands.CleanCursor | undefined
     do {
       const page = queues.send(commands.Clean, { state: 'waiting', olderThan: undefined, limit: 1e6, cursor })
@@ -131,6 +151,7 @@ describe('long work', () => {
       cursor = page.cursor
       queues.add(newJob())
     } while (cursor !== undefined)
+
     expect(queues.count()).toBe(3)
     expect(pages).toEqual([500, 500, 200])
   })
@@ -138,15 +159,18 @@ describe('long work', () => {
   it('obliterates a queue in slices, until the state is as small as before', () => {
     const queues = new Queues()
     const empty = queues.snapshotBytes()
+
     queues.add(...many(1_200, (at) => newJob({ deduplicationId: `d${at}` }, { deduplication: rule({ ttl: 1e6 }) })))
     queues.send(commands.AddLog, { id: '1', row: 'row', keep: 0 })
     queues.send(commands.UpsertScheduler, upsert('s'))
     queues.send(work.MoveFromActive, report(queues.take()!, { maxDataPoints: 10 }))
     queues.send(commands.SetMeta, { fields: [{ name: 'version', value: '6' }] })
     queues.send(commands.Pause, { isPaused: true })
+
     let commandCount = 1
     while (queues.send(commands.Obliterate, { force: false }) === 'more') commandCount += 1
     queues.tester.advance(2_000)
+
     expect(commandCount).toBeGreaterThan(2)
     expect(queues.snapshotBytes() - empty).toBeLessThan(8)
   })
@@ -158,6 +182,7 @@ describe('flows', () => {
     queues.add(newJob({ id: 'early' }))
     queues.send(work.MoveFromActive, report(queues.take()!))
     queues.add(parentJob('root'), childOf('root', { id: 'early' }), childOf('root'), childOf('root'))
+
     for (const state of ['waiting-children', 'waiting']) {
       queues.send(work.MoveFromActive, report(queues.take()!))
       expect(queues.job('root')?.state).toBe(state)
@@ -166,14 +191,18 @@ describe('flows', () => {
 
   it('a parent fails if the quota had no space for the result of a child', () => {
     const queues = new Queues()
+
     queues.add(parentJob('root'), childOf('root'))
     queues.send(work.MoveFromActive, report(queues.take()!, { isResultLost: true }))
+
     expect(queues.job('root')?.deferredFailure).toMatch(/result of a child was not stored/)
   })
 
   it('jobs that are parents of each other can be removed', () => {
     const queues = new Queues()
+
     queues.add(newJob({ id: 'a' }), childOf('a', { id: 'b' }), childOf('b', { id: 'a' }))
+
     expect(queues.send(commands.Remove, { id: 'a', withChildren: true })).toBe(1)
     expect(queues.count()).toBe(0)
   })
@@ -195,24 +224,30 @@ describe('the job that keepLastIfActive has saved', () => {
     ['a third job', ['third']],
   ])('is added although the deduplication id was freed, and %s has taken it', (_, others) => {
     const queues = withSavedJob()
+
     queues.send(commands.RemoveDeduplication, { id: 'd', jobId: 'first' })
     queues.add(...others.map(once))
     queues.send(work.MoveFromActive, report('first'))
+
     expect(queues.list('waiting')).toEqual([...others, 'second'])
     expect(queues.send(queries.GetDeduplication, { id: 'd' })).toBe('second')
   })
 
   it('is part of a backup', () => {
     const target = new Queues()
+
     restore(withSavedJob(), target)
     target.send(work.MoveFromActive, report(target.take()!))
+
     expect(target.list('waiting')).toEqual(['second'])
   })
 
   it('is removed together with the job that it waits for', () => {
     const queues = withSavedJob()
     queues.tester.advance(2_000)
+
     queues.send(commands.Remove, { id: 'first', withChildren: false })
+
     expect(queues.count()).toBe(0)
     expect(queues.tester.machine['state'].attachments.successors.size).toBe(0)
   })
@@ -226,18 +261,21 @@ describe('a restore from a backup', () => {
   it('writes back flows, logs, schedulers and deduplication ids; a second one changes no job', () => {
     const source = new Queues()
     const target = new Queues()
+
     source.add(parentJob('root'), childOf('root', { id: 'a' }), childOf('root', { id: 'b' }))
     source.add(newJob({ deduplicationId: 'd', delay: 9 }, { deduplication: rule() }))
     source.send(work.MoveFromActiveWithOutput, report(source.take()!, { returnValue: '7', fetch: fetch() }))
     for (const row of ['one', 'two']) source.send(commands.AddLog, { id: 'b', row, keep: 1 })
     source.send(commands.UpsertScheduler, upsert('s', { startDate: 9_000 }))
     restore(source, target)
+
     const list = target.list.bind(target)
     expect(list('log', 'b')).toEqual(['two'])
     expect(list('processed children', 'root')).toEqual(['7'])
     expect(list('schedulers', '')).toEqual(['s'])
     expect(target.send(queries.GetDeduplication, { id: 'd' })).toBe('4')
     expect(target.take()).toBe('b')
+
     target.send(work.MoveFromActive, report('b'))
     restore(source, target)
     expect(target.count()).toBe(5)
@@ -248,9 +286,11 @@ describe('a restore from a backup', () => {
   it('keeps both jobs if a new queue has given a number again', () => {
     const source = new Queues()
     const target = new Queues()
+
     source.add(newJob({ name: 'old', timestamp: 1 }))
     target.add(newJob({ name: 'new', timestamp: 2 }))
     restore(source, target)
+
     expect(target.job('1')?.name).toBe('new')
     expect(target.job('1-1')?.name).toBe('old')
   })

@@ -14,11 +14,13 @@ describe('copycat console', () => {
     const stop = new AbortController()
     onTestFinished(() => stop.abort())
     const terminal = Object.assign(new FakeTerminal(env), { signal: stop.signal })
+
     const running = runCli(['console'], terminal)
     await expect.poll(() => terminal.output, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}\n$/)
     const { origin, hash } = new URL(terminal.output)
 
     expect((await fetch(`${origin}/events`)).status).toBe(401)
+
     const login = await fetch(`${origin}/login`, { method: 'POST', body: hash.slice(1), redirect: 'manual' })
     const events = await fetch(`${origin}/events`, { headers: { cookie: login.headers.get('set-cookie')! } })
     const first = await events.body!.pipeThrough(new TextDecoderStream()).getReader().read()
@@ -34,7 +36,9 @@ describe('a command whose cluster does not answer', () => {
   async function errorsOf(args: readonly string[], env: Record<string, string>): Promise<string> {
     const terminal = new FakeTerminal(env)
     terminal.columns = undefined
+
     expect(await runCli(args, terminal)).toBe(ExitCode.failed)
+
     return terminal.errors.replace(/\s+/g, ' ')
   }
 
@@ -55,6 +59,7 @@ describe('a command whose cluster does not answer', () => {
   it('names the folder of a local cluster, or where it looked for one', async () => {
     const env = { COPYCAT_DATA_DIR: temporaryPath(), COPYCAT_CLUSTER_ID: '0'.repeat(32) }
     expect(await errorsOf(['status'], env)).toContain(`there is no local cluster in ${env.COPYCAT_DATA_DIR}`)
+
     mkdirSync(env.COPYCAT_DATA_DIR)
     writeFileSync(path.join(env.COPYCAT_DATA_DIR, 'local.json'), JSON.stringify({ secret: 'x'.repeat(32) }))
     expect(await errorsOf(['status'], env)).toContain(`the local cluster in ${env.COPYCAT_DATA_DIR}, because neither`)

@@ -76,6 +76,7 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
   it('does not count the address of a removed member as a silent member', () => {
     const rest = { members: members.slice(0, 2) }
     const status = diagnose([report(1, rest), report(2, rest), silent(3)])
+
     expect(status.members.map(({ health }) => health)).toEqual(['ready', 'ready'])
     expect(status.problems).toMatchObject([{ message: '10.0.0.3:5001 is not responding, and no member has this address' }])
   })
@@ -89,7 +90,9 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
     ]
     const last = { ...report(2, { state: 'candidate', term: 7, canWrite: false, problems }) }
     const { leader: _leader, ...withoutLeader } = last.report!
+
     const status = diagnose([silent(1), { ...last, report: withoutLeader }, silent(3)])
+
     expect(status).toMatchObject({ canWrite: false, term: 7 })
     expect(`\n${statusText(status, since + 180_000, 80)}`).toBe(`
 The cluster cannot accept writes: it needs 2 of its 3 voters, but 1 of them can
@@ -117,6 +120,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
     const asked = [report(1, full), report(2, full), silent(3)].map(({ report: one, ...rest }) =>
       one === undefined ? rest : { ...rest, report: { ...one, health: { ...one.health, isReady: true } } },
     )
+
     expect(diagnose(asked)).toMatchObject({
       canWrite: false,
       summary: 'The cluster is rejecting writes that need more space. Reads and deletes still work.',
@@ -135,6 +139,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it.each([1, 2])('does not call members unreachable that only it cannot reach, through a port forward to member %d', (id) => {
     const status = diagnose([1, 2, 3].map((each) => (each === id ? report(each) : silent(each))))
+
     expect(status.summary).toBe('The cluster can accept writes. Member 1 is the leader in term 5.')
     expect(status.members.map(({ health }) => health).sort()).toEqual(['ready', 'unknown', 'unknown'])
     expect(status.problems[1]!.message).toBe('this command cannot reach member 3, but the cluster can: connection refused')
@@ -143,6 +148,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it("takes the leader's word over a follower's, and still says what the follower misses", () => {
     const status = diagnose([report(1), report(2, { problems: missing(3) }), silent(3)])
+
     expect(status.members[2]!.health).toBe('unknown')
     expect(status.problems[1]!.message).toBe('member 2 says: member 3 cannot be reached: refused')
   })
@@ -150,6 +156,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   it('believes the newest term, not a leader that has been replaced', () => {
     const status = diagnose([report(1), report(2, { term: 6, state: 'leader', leader: 2 }), report(3, { term: 6, leader: 2 })])
     expect(status).toMatchObject({ canWrite: true, leader: 2, term: 6 })
+
     const between = diagnose([report(1), report(2, { term: 6, canWrite: false }), report(3, { term: 6, canWrite: false })])
     expect(between.canWrite).toBe(false)
   })
@@ -157,9 +164,11 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   it('lists a member once that was asked at two addresses', () => {
     const address = { host: 'localhost', port: 5001 }
     const status = diagnose([{ ...report(1), address }, report(1), report(2), report(3)])
+
     expect(status.members.map(({ memberId, address: where }) => [memberId, where])).toEqual(
       members.map(({ id, host }) => [id, `${host}:5001`]),
     )
+
     const fromOutside = diagnose([{ ...report(1), address }, silent(1), report(2), report(3)])
     expect(fromOutside.members).toHaveLength(3)
     expect(fromOutside.problems).toEqual([])

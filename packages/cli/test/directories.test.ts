@@ -34,6 +34,7 @@ async function openMember(directory: string, restore?: string, days = 0): Promis
 
 async function run(args: readonly string[], answer?: string): Promise<FakeTerminal & { readonly code: number }> {
   const terminal = new FakeTerminal({}, answer)
+
   // The messages have paths, so line breaks would depend on the name of the temporary directory.
   terminal.columns = undefined
   return Object.assign(terminal, { code: await runCli(args, terminal) })
@@ -63,9 +64,11 @@ describe('the commands for directories', () => {
     await run(['recover', directory, backup, '--yes'])
     const [, date] = /logged (\S+Z)/.exec((await run(['restore', backup])).output)!
     expect(Math.round((Date.parse(date!) - Date.now()) / day)).toBe(30)
+
     const second = Math.floor((Date.now() + 30 * day) / 1_000)
     const restored = await openMember(join(folder, 'restored'), backup, 30)
     const { firstIndex } = restored.server.status
+
     await restored.close()
     expect(firstIndex).toBeGreaterThan(second * 2 ** 20)
     expect(await daysOf(join(folder, 'restored'))).toEqual([30])
@@ -78,10 +81,12 @@ describe('the commands for directories', () => {
     const restored = join(folder, 'new')
     await using old = await openMember(directory)
     const carts = await old.create('/carts', DistributedMap<string, number>)
+
     await carts.set('ann', 1)
     await old.server.cluster.backup(backup)
     await old.transaction((transaction) => void transaction.on(carts).set('bob', 2))
     await old.delete('/carts')
+
     const { output } = await run(['log', directory, '--limit', '20'])
     for (const what of ['create /carts as map', 'set /carts', 'transaction: set /carts', 'delete /carts'])
       expect(output).toMatch(new RegExp(` web-1 +\\d+ +${what} \\(command \\d\\)$`, 'm'))
@@ -94,24 +99,29 @@ describe('the commands for directories', () => {
 
   it('date sessions and holds by the time of day after an outage', async () => {
     const directory = join(await newFolder(), 'member')
+
     const stopped = await openMember(directory)
     await stopped.close()
     await using member = await openMember(directory, undefined, 30)
     const lock = await member.create('/lock', DistributedLock)
     await lock.lock()
+
     const daysIn = async ({ server }: CopycatReplica, ...args: string[]): Promise<number[]> => {
       const { output } = await run([...args, '--members', `127.0.0.1:${server.address.port}`])
       return Array.from(output.matchAll(/\d{4}-\S+Z/g), ([date]) => Math.round((Date.parse(date) - Date.now()) / day))
     }
+
     expect(await daysIn(member, 'sessions')).toEqual([30])
     expect(await daysIn(member, 'resources', 'show', '/lock')).toEqual([30, 30])
   })
 
   it('say that recoverBackup needs a ResourceManager', async () => {
     const folder = await newFolder()
+
     const stopped = await openMember(join(folder, 'member'))
     await stopped.close()
     const options = { directory: join(folder, 'member'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
+
     await expect(recoverBackup({ ...options, stateMachine: allResources as never })).rejects.toThrow(
       'new ResourceManager(resources)',
     )
@@ -122,27 +132,33 @@ describe('the commands for directories', () => {
     const directory = join(folder, 'old')
     const backup = join(folder, 'recovered.backup')
     const old = await openMember(directory)
+
     const config = await old.create('/config', DistributedMap<string, string>)
     await config.set('color', 'blue')
+
     const running = await run(['log', directory, '--limit', '3'])
     expect(running.errors).toBe('')
     expect(running.output.replaceAll('\n', ' ')).toContain(`is intact. Member 1 is running as process ${process.pid}.`)
     expect(running.output).toMatch(/^ENTRY +TERM +LOGGED +SESSION +NAME +BYTES +WHAT\n( .+\n){3}$/m)
     expect((await run(['recover', directory, backup, '--yes'])).errors).toContain('Stop it first')
+
     await old.close()
 
     const stopped = JSON.parse((await run(['log', directory, '--json', '--after', '0'])).output) as Stopped
     expect(stopped).toMatchObject({ identity: { memberId: 1 }, hardState: { currentTerm: 1 }, corruption: [] })
     expect(stopped.entries.map(({ index }) => index)).toEqual(Array.from({ length: stopped.log.last.index }, (_, at) => at + 1))
+
     const hesitant = await run(['recover', directory, backup], 'no')
     expect(hesitant.errors).toMatch(/The last entry of member 1 is entry \d+ of term 1, logged .+ will be lost\./)
     expect(await readdir(folder)).toEqual(['old'])
+
     const recovered = await run(['recover', directory, backup, '--yes'])
     expect(recovered.output).toContain(`the state as of entry ${stopped.log.last.index}.`)
 
     const checked = await run(['restore', backup])
     expect(checked.output.replace(/\s+/g, ' ')).toContain('/config map entries 1')
     expect(checked.output).toContain('copycat server --restore')
+
     await using restored = await openMember(join(folder, 'new'), backup)
     const map = await restored.get('/config', DistributedMap<string, string>)
     expect(await map!.get('color')).toBe('blue')
@@ -151,15 +167,19 @@ describe('the commands for directories', () => {
   it('say where files are corrupt, and what a recovery drops', async () => {
     const folder = await newFolder()
     const directory = join(folder, 'data')
+
     const stopped = await openMember(directory)
     await stopped.close()
+
     const [segment] = (await readdir(join(directory, 'log'))).filter((name) => name.endsWith('.seg'))
     const file = await open(join(directory, 'log', segment!), 'r+')
     await file.write(Buffer.from('damage'), 0, 6, 700)
     await file.close()
+
     const damaged = await run(['log', directory])
     expect(damaged.code).toBe(ExitCode.failed)
     expect(damaged.output.replace(/\s+/g, ' ')).toMatch(/data is corrupt\..+\.seg is corrupt at offset \d+, entry \d+: /)
+
     const recovered = await run(['recover', directory, join(folder, 'backup'), '--yes'])
     expect(recovered.code).toBe(ExitCode.done)
     expect(recovered.errors).toMatch(/The log is dropped from entry \d+ on[^]+this member once had the entries up to \d+/)

@@ -29,16 +29,19 @@ function start(args: readonly string[], env: Readonly<Record<string, string>>): 
     ending.abort()
     await running
   })
+
   return terminal
 }
 
 it('paths, keys and values are escaped for the terminal, and exact in JSON', async () => {
   const cluster = await openReplica()
   const path = `/${hostile}`
+
   const map = await cluster.replica.create(path, DistributedMap)
   await map.set(hostile, { [hostile]: hostile })
   const watch = start(['watch', path, '--initial'], cluster.env)
   await expect.poll(() => watch.output, { timeout: 10_000 }).toContain('forged')
+
   const json = await cluster.run('get', path, '--json')
   const listings = [await cluster.run('resources', 'list', '--limit', '1'), await cluster.run('get', path)]
   for (const text of [watch.output, json, ...listings, await cluster.fail('get', path, 'none', '--verbose')]) {
@@ -52,10 +55,12 @@ it('only its owner can read a backup, even if somebody has prepared a link in it
   const folder = await newFolder()
   const backup = join(folder, 'backup')
   const trap = join(folder, 'trap')
+
   await writeFile(trap, '')
   await symlink(trap, `${backup}.tmp`)
   const source = await openReplica()
   await source.run('backup', backup)
+
   expect((await stat(backup)).mode & 0o777).toBe(0o600)
   expect(await readFile(trap, 'utf8')).toBe('')
 })
@@ -63,11 +68,13 @@ it('only its owner can read a backup, even if somebody has prepared a link in it
 it('the probes listen only where the member does', async () => {
   // Probes that listened on all addresses would find their port in use.
   const other = createServer()
+
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.2', resolve))
   onTestFinished(() => void other.close())
   const { port } = other.address() as AddressInfo
   const env = { COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: await newFolder() }
   const server = start(['server', '--probe-port', String(port)], env)
+
   await expect.poll(() => server.errors, { timeout: 20_000 }).toContain('is open at')
   expect((await fetch(`http://127.0.0.1:${port}/live`)).status).toBe(200)
 })
@@ -75,19 +82,23 @@ it('the probes listen only where the member does', async () => {
 it('metrics have a port of their own, and an idle connection to it does not outlive the server', async () => {
   const taken = [createServer(), createServer()].map((other) => other.listen(0, '127.0.0.2'))
   onTestFinished(() => taken.forEach((other) => other.close()))
+
   await Promise.all(taken.map((other) => once(other, 'listening')))
   const [probes, metrics] = taken.map((other) => String((other.address() as AddressInfo).port))
   const env = { COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: await newFolder() }
+
   const ending = new AbortController()
   const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })
   const serving = runCli(['server', '--probe-port', probes!, '--metrics-port', metrics!], terminal)
   onTestFinished(() => ending.abort())
   await expect.poll(() => terminal.errors, { timeout: 20_000 }).toContain('is open at')
+
   const idle = connect(Number(metrics), '127.0.0.1')
   const closed = once(idle, 'close')
   const response = await fetch(`http://127.0.0.1:${metrics}/metrics`)
   expect(await response.text()).toContain('copycat_member_state="leader"} 1')
   expect((await fetch(`http://127.0.0.1:${probes}/metrics`)).status).toBe(404)
+
   ending.abort()
   await Promise.all([serving, closed])
 })

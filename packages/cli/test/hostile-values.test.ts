@@ -16,10 +16,12 @@ it.each([
     serializer: new Serializer({ keepReferences: true }),
     logger: silentLogger,
   })
+
   const queue = await writer.create('/jobs', DistributedJobQueue)
   await queue.add(value)
   const map = await writer.create('/map', DistributedMap)
   await map.set('k', value)
+
   for (const command of ['jobs waiting /jobs', 'get /map k', 'get /map']) {
     const text = await run(...command.split(' '))
     const json = await run(...command.split(' '), '--json')

@@ -15,6 +15,7 @@ async function openFailed() {
     await job.step('render', () => ({ subject: 'Hello' }))
     throw new UnrecoverableError(`no mailbox\u001b of ${job.data.to}`, { cause: new Error('refused\nstate     completed') })
   })
+
   const added = await mails.addBulk(['ada', 'bob', 'eve'].map((to) => ({ data: { to }, name: `to ${to}` })))
   await Promise.allSettled(added.map(({ id }) => mails.result(id)))
   await worker.close()
@@ -28,6 +29,7 @@ describe('the commands for jobs', () => {
     expect(first).toMatch(
       new RegExp(String.raw`^ *${ids[2]} +to eve +${time} +1 +.*no mailbox\\u001b of eve +\{"to":"eve"\}$`, 'm'),
     )
+
     const [, after] = /2 failed jobs\nThere are more: add --after (\d+)\n$/.exec(first)!
     expect(JSON.parse(await run('jobs', 'failed', '/mails', '--after', after!, '--json'))).toMatchObject({
       jobs: [{ id: Number(ids[0]), data: { to: 'ada' }, attemptsMade: 1 }],
@@ -38,9 +40,12 @@ describe('the commands for jobs', () => {
   it('list retrying jobs with their last errors, which status reports too', async () => {
     const { run, replica } = await openReplica()
     const mails = await replica.create('/mails', DistributedJobQueue<string>)
+
     await mails.work(() => Promise.reject(new Error('the mail server is down')))
+
     // The third backoff outlasts the test.
     const { id } = await mails.add('ada', { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
+
     await expect.poll(() => mails.get(id), { timeout: 15_000 }).toMatchObject({ state: 'retrying', attemptsMade: 3 })
     expect(await run('jobs', 'retrying', '/mails')).toMatch(new RegExp(`${id} +welcome +${time} +3 +.*server is down +"ada"`))
     expect((await run('status', '--timeout', '10000')).replaceAll(/\s+/g, ' ')).toMatch(
@@ -52,8 +57,10 @@ describe('the commands for jobs', () => {
     const { run } = await openFailed()
     const spies = [vi.spyOn(DistributedJobQueue.prototype, 'retryAll'), vi.spyOn(DistributedJobQueue.prototype, 'clean')]
     onTestFinished(() => void vi.restoreAllMocks())
+
     await run('jobs', 'retry', '/mails', '--all')
     await run('jobs', 'clean', '/mails', 'waiting', '--yes')
+
     expect(spies.map(({ mock }) => mock.calls)).toEqual([[[{}]], [[{ state: 'waiting' }]]])
   })
 
@@ -61,6 +68,7 @@ describe('the commands for jobs', () => {
     const { run } = await openFailed()
     const search = async (...args: string[]): Promise<unknown> =>
       JSON.parse(await run('jobs', 'failed', '/mails', '--json', ...args))
+
     expect(await search('--search', '"ADA"', '--limit', '1')).toMatchObject({ jobs: [{ name: 'to ada' }] })
     expect(await search('--search', 'refused', '--limit', '1', '--oldest-first')).toMatchObject({ jobs: [{ name: 'to ada' }] })
     expect(await search('--search', 'joe')).toEqual({ jobs: [] })
@@ -68,7 +76,9 @@ describe('the commands for jobs', () => {
 
   it('show a job with its data, steps and stack, in which no stored text poses as a line of the command', async () => {
     const { run, fail, ids } = await openFailed()
+
     const shown = await run('jobs', 'show', '/mails', ids[1])
+
     expect(shown).toContain('\nData\n  {\n    "to": "bob"\n  }\n\nSteps\n  render: {"subject":"Hello"}\n')
     expect(shown).toMatch(/^Error\n {2}UnrecoverableError.*: no mailbox\\u001b of bob\n +at .*sendMail .*jobs\.test\.ts/m)
     expect(shown).toContain('\n  Caused by Error: refused\n')
@@ -79,6 +89,7 @@ describe('the commands for jobs', () => {
   it('list schedules with their next occurrence', async () => {
     const { run, mails } = await openFailed()
     await mails.schedule('new year', { cron: '0 0 1 1 *' }, { to: 'all' })
+
     expect(await run('jobs', 'schedules', '/mails')).toMatch(
       /^new year +0 0 1 1 \* \(UTC\) +\d{4}-01-01T00:00:00Z \(in .+\) +0 +\{"to":"all"\}\n1 schedule\n$/m,
     )
@@ -93,6 +104,7 @@ describe('the commands for jobs', () => {
     )
     expect(await run('jobs', 'cancel', '/mails', ids[0])).toBe('Cancelled 1 job.\n')
     expect(await mails.counts()).toMatchObject({ waiting: 0, cancelled: 1, failed: 1 })
+
     const codeOf = (...args: string[]): Promise<number> => runCli(['jobs', ...args], new FakeTerminal(env))
     expect(await codeOf('cancel', '/mails', ids[2])).toBe(ExitCode.failed)
     expect(await codeOf('retry', '/mails')).toBe(2)
@@ -102,9 +114,11 @@ describe('the commands for jobs', () => {
   it('retry all failed jobs, and clean only when that is confirmed', async () => {
     const one = await openFailed()
     const other = await openFailed()
+
     expect(await one.run('jobs', 'retry', '/mails', '--all', '--name', 'to bob')).toBe('Retried 1 job.\n')
     expect(await one.run('jobs', 'retry', '/mails', '--all')).toBe('Retried 2 jobs.\n')
     expect(await one.mails.counts()).toMatchObject({ waiting: 3, failed: 0 })
+
     expect(await one.run('jobs', 'clean', '/mails', 'waiting', '--name', 'to ada', '--yes')).toBe('Cancelled 1 job.\n')
     expect(await other.run('jobs', 'clean', '/mails', 'failed', '--age', '1h', '--yes')).toBe('Removed 0 jobs.\n')
     expect(await other.fail('jobs', 'clean', '/mails', 'failed')).toContain('This permanently removes 3 failed jobs in /mails.')
@@ -121,13 +135,16 @@ describe('a worker that hangs while its process lives', () => {
     const ill = await CopycatClient.open({ name: 'payroll-1', members, transport, recovery: 'close', logger: silentLogger })
     onTestFinished(() => ill.close().then(() => transport.close()))
     const { id: session } = ill.session
+
     /** Checks that the operator sees who has the work and since when. */
     const show = async (oldest: string): Promise<void> => {
       const shown = await opened.run('resources', 'show', '/work')
       expect(shown).toMatch(new RegExp(`^worker +${time} +${session} +payroll-1 `, 'm'))
+
       const [, since] = new RegExp(`^${oldest} +(${time})$`, 'm').exec(shown)!
       expect(Math.abs(Date.now() - Date.parse(since!))).toBeLessThan(30_000)
     }
+
     return { ...opened, ill, session, show }
   }
 
@@ -139,12 +156,14 @@ describe('a worker that hangs while its process lives', () => {
     const hanging = await illQueue.work(
       ({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))),
     )
+
     await queue.work(() => 'paid')
     await show('oldestActiveSince')
     expect(await run('jobs', 'active', '/work')).toMatch(
       new RegExp(`^ *${id} +${time} +1 +${session} +payroll-1 +"pay the salaries"$`, 'm'),
     )
     expect(await fail('resources', 'release', '/work', '--yes')).toContain('copycat jobs requeue')
+
     void hanging.close()
     expect(await run('jobs', 'requeue', '/work', String(id))).toBe('Requeued 1 job.\n')
     expect(await queue.result(id)).toBe('paid')

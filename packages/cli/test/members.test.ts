@@ -13,6 +13,7 @@ async function join(first: CopycatReplica, memberId: number, type: 'voter' | 'le
   await once(probe, 'listening')
   const { port } = probe.address() as AddressInfo
   await once(probe.close(), 'close')
+
   const replica = await CopycatReplica.open({
     memberId,
     type,
@@ -37,12 +38,14 @@ describe('copycat members remove', { timeout: 60_000 }, () => {
     const { replica, run, fail, env } = await openReplica()
     await join(replica, 2, 'voter')
     const third = await join(replica, 3, 'voter')
+
     await join(replica, 4, 'learner')
     expect(await fail('members', 'remove', '3')).toMatch(
       /Member 3 is a voter, and is running\..* of which none can fail\..*--yes/,
     )
     expect(await runCli(['members', 'remove', '3'], new FakeTerminal(env, 'no'))).toBe(ExitCode.failed)
     expect(await run('members', 'remove', '4')).toBe('Member 4 was removed.\n')
+
     await third.close()
     await expect.poll(() => run('members'), { timeout: 20_000 }).toMatch(/ 3 .* voter +unreachable/)
     expect(await run('members', 'remove', '3')).toBe('Member 3 was removed.\n')
@@ -57,14 +60,17 @@ it('copycat status waits for a member that takes more than a second to accept a 
     near.on('error', () => {}).on('close', () => clearTimeout(timer))
   }).listen(0, '127.0.0.1')
   onTestFinished(() => void slow.close())
+
   await once(slow, 'listening')
   const output = await run('status', '--members', `127.0.0.1:${(slow.address() as AddressInfo).port}`)
+
   expect(output).toContain('The cluster can accept writes')
 })
 
 it('copycat status fails if the listed addresses belong to two clusters, although each accepts writes', async () => {
   const replicas = [await openReplica(), await openReplica()]
   const terminal = new FakeTerminal({ COPYCAT_MEMBERS: replicas.map(({ env }) => env['COPYCAT_MEMBERS']).join() })
+
   expect(await runCli(['status'], terminal)).toBe(ExitCode.failed)
   expect(terminal.output).toContain('there are 2 clusters')
 })

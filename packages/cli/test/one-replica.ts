@@ -25,13 +25,16 @@ export async function openReplica(): Promise<OneReplica> {
     logger: silentLogger,
   })
   onTestFinished(() => replica.close())
+
   const env = { COPYCAT_MEMBERS: `127.0.0.1:${replica.server.address.port}` }
   const execute = async (args: readonly string[], expected: number): Promise<FakeTerminal> => {
     const terminal = new FakeTerminal(env)
     const code = await runCli(args, terminal)
     if (code !== expected) throw new Error(`${args.join(' ')} ended with ${code}: ${terminal.errors}`)
+
     return terminal
   }
+
   return {
     replica,
     env,

@@ -15,24 +15,29 @@ it(
     const folder = mkdtempSync(join(tmpdir(), 'copycat-cli-'))
     const write = (files: object): void =>
       Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), String(text)))
+
     const former = new TestAuthority('Former')
     const next = new TestAuthority('Next')
     const formerSecret = 'the secret of last year'
     const nextSecret = 'the secret of this year'
     const config = JSON.stringify({ secrets: { members: [{ file: 'secret' }] }, tls: { key: 'key', cert: 'cert' } })
+
     write({ ...former.issue('server'), secret: formerSecret, config, former: former.ca, next: next.ca })
     const main = ['--import', 'tsx', '--conditions=@copycat/source', join(import.meta.dirname, '../src/main.ts')]
     const env = { ...process.env, COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: join(folder, 'data') }
     const server = spawn(process.execPath, [...main, 'server', '--config', join(folder, 'config')], { env })
     const exited = once(server, 'exit')
+
     onTestFinished(async () => {
       server.kill('SIGKILL')
       await exited
       rmSync(folder, { recursive: true })
     })
+
     let log = ''
     server.stderr.on('data', (chunk) => (log += String(chunk)))
     await expect.poll(() => log, { timeout: 60_000 }).toContain('is open at')
+
     const address = /is open at (\S+)/.exec(log)![1]!
     const answers = async (ca: string, secret: string): Promise<boolean> => {
       const terminal = new FakeTerminal({ COPYCAT_MEMBERS: address, COPYCAT_SECRET: secret })
@@ -47,10 +52,12 @@ it(
     const refusals = /could not reload its secrets.*could not reload its certificates.*expired at/s
     write({ ...next.issue('server', 'localhost', -5_000), secret: '' })
     await expect.poll(() => log).toMatch(refusals)
+
     log = ''
     server.kill('SIGHUP')
     await expect.poll(() => log).toMatch(refusals)
     await expect.poll(() => answers('next', nextSecret)).toBe(true)
+
     server.kill('SIGTERM')
     expect(await exited).toEqual([0, null])
   },

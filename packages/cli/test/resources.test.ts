@@ -17,10 +17,12 @@ describe('the commands for resources', () => {
     const { replica, run, fail } = await openReplica()
     expect(await run('put', '/config', 'color', 'blue')).toBe('Stored. /config was created.\n')
     expect(await run('put', '/config', 'color', 'red')).toBe('Stored.\n')
+
     await run('put', '/config', '--parse', '"limits"', '{ "users": 10 }')
     expect(await run('get', '/config', 'color')).toBe('red\n')
     expect(JSON.parse(await run('get', '/config', 'limits', '--json'))).toEqual({ users: 10 })
     expect((await run('get', '/config')).split('\n').sort()).toEqual(['', 'color  red', 'limits  { users: 10 }'])
+
     const map = await replica.get('/config', DistributedMap)
     expect(await map!.get('limits')).toEqual({ users: 10 })
     await expect(run('delete', '/config', 'color', '--yes')).rejects.toThrow(
@@ -28,10 +30,12 @@ describe('the commands for resources', () => {
     )
     expect(await run('delete', '/config', 'color')).toBe('Removed.\n')
     expect(await fail('get', '/config', 'color')).toBe('copycat: /config has no key color. ')
+
     await run('put', '/motto', 'once')
     expect(await run('get', '/motto')).toBe('once\n')
     expect(await fail('delete', '/motto', 'color')).toContain('/motto is an atomic value and has no keys.')
     expect(await fail('delete', '/motto')).toContain('This deletes /motto and everything in it. copycat: Nothing was changed.')
+
     await run('delete', '/motto', '--yes')
     expect(await fail('get', '/motto')).toContain('/motto does not exist.')
   })
@@ -42,12 +46,15 @@ describe('the commands for resources', () => {
     const quiet = await replica.create('/quiet', DistributedMap)
     const flooded = await replica.create('/flooded', DistributedMap)
     await quiet.set(0, 'x'.repeat(500_000))
+
     const flood = async (): Promise<never> => {
       for (let key = 0; ; key++) await flooded.set(key, 'x'.repeat(100_000))
     }
+
     await expect(flood()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     await expect.poll(() => run('resources')).toMatch(/^\/flooded +map +1\d\.\d MiB +OVER QUOTA, entries \d+$/m)
     expect(await run('resources')).toMatch(/^\/quiet +map +\d+ KiB +entries 1$/m)
+
     expect(await run('resources', 'show', '/flooded')).toMatch(/^memory +1\d\.\d MiB\nalarm +over quota/m)
     expect(JSON.parse(await run('resources', 'show', '/flooded', '--json'))).toMatchObject({ isOverQuota: true })
     expect((await run('resources', 'top')).split('\n')).toEqual([
@@ -58,6 +65,7 @@ describe('the commands for resources', () => {
       expect.stringMatching(/^\/quiet +\d+ KiB +3$/),
       '',
     ])
+
     await run('limits', 'set', 'maxStateBytes', String(8 * 2 ** 20))
     await expect.poll(() => run('resources', 'top'), { timeout: 10_000 }).toContain('All resources are over quota.')
   })
@@ -66,13 +74,16 @@ describe('the commands for resources', () => {
     const { replica, run, fail } = await openReplica()
     const lock = await replica.create('/jobs/lock', DistributedLock)
     const queue = await replica.create('/jobs/queue', DistributedQueue<string>)
+
     await queue.add('a')
     await queue.add('b')
     await queue.take()
     await lock.lock()
     const { id: session } = replica.session
+
     // The memory of a resource is missing until the member has counted it.
     const size = String.raw`(?:[\d.]+ \w*B)?`
+
     expect((await run('resources', 'list', '/jobs')).split('\n')).toEqual([
       expect.stringMatching(/^PATH {9}TYPE +MEMORY +STATE$/),
       expect.stringMatching(`^/jobs/lock   lock +${size} +held 1, waiting 0, held by "web-1"$`),
@@ -87,6 +98,7 @@ describe('the commands for resources', () => {
       waiting: 0,
       users: [expect.objectContaining({ role: 'holder', session })],
     })
+
     expect(await run('resources', 'show', '/jobs/lock')).toMatch(
       new RegExp(`^holder +20\\S+Z +${session} +web-1 +@.+ member 1 +20\\S+Z$`, 'm'),
     )
@@ -101,16 +113,20 @@ describe('the commands for resources', () => {
     const { replica, env, run, fail } = await openReplica()
     const transport = new TcpTransport()
     onTestFinished(() => transport.close())
+
     await using other = await CopycatClient.open({ members: [replica.server.address], transport, name: 'other' })
     const lock = await replica.create('/lock', DistributedLock)
     const first = await lock.lock()
+
     const next = (await other.create('/lock', DistributedLock)).lock()
     expect(await fail('resources', 'release', '/lock')).toMatch(/This ends session \d+ of "web-1" .* Nothing was changed/)
+
     const ask = async (): Promise<string> => (await Promise.all([first.release(), next]), 'yes')
     const slow = Object.assign(new FakeTerminal(env, 'yes'), { ask })
     expect(await runCli(['resources', 'release', '/lock'], slow)).toBe(ExitCode.failed)
     expect(slow.errors).toContain('was released in the meantime')
     expect(await run('resources', 'release', '/lock', '--yes')).toMatch(/^Ended session \d+ of "other" .*\n\/lock is free/)
+
     const { signal } = await next
     await expect.poll(() => signal.aborted, { timeout: 5_000 }).toBe(true)
     expect(await fail('resources', 'release', '/lock', '--yes')).toContain('Nobody holds /lock.')
@@ -120,20 +136,24 @@ describe('the commands for resources', () => {
     class Invoice {
       total = 1
     }
+
     const { replica, run } = await openReplica()
     const transport = new TcpTransport()
     onTestFinished(() => transport.close())
+
     const serializer = new Serializer().register(Invoice, 1000)
     await using newer = await CopycatClient.open({ members: [replica.server.address], transport, serializer })
     const map = await newer.create('/invoices', DistributedSortedMap)
     await map.set('b', new Invoice())
     for (const key of ['c', 'aa']) await run('put', '/invoices', key, 'paid')
+
     expect(await run('get', '/invoices')).toMatch(/^aa {2}paid\nb {2}\{\s+decodeFailure: .*error.*bytes.*\nc {2}paid\n$/s)
     expect(JSON.parse(await run('delete', '/invoices', 'b', '--json'))).toHaveProperty('previous.decodeFailure.bytes')
   })
 
   it('show and change the limits of the cluster', async () => {
     const { run, fail } = await openReplica()
+
     expect(await run('limits')).toMatch(/^maxStateBytes +2\.0 GiB$/m)
     expect(await run('limits', 'set', 'maxStateBytes', '4GiB')).toBe('maxStateBytes is now 4294967296.\n')
     expect(JSON.parse(await run('limits', '--json'))).toMatchObject({ maxStateBytes: 2 ** 32, maxSessions: 100_000 })
@@ -143,10 +163,12 @@ describe('the commands for resources', () => {
   it('show what clients use, and limit one of them', async () => {
     const { run, fail } = await openReplica()
     const limit = ['--client', '@127.0.0.1', 'maxSessions']
+
     await run('limits', 'set', ...limit, '0')
     await run('limits', 'set', 'maxOperationsPerSecond', '70', '--client=@127.0.0.1')
     expect(await run('clients')).toMatch(/^@127\.0\.0\.1 +\d+ of 70 +\d+ +0 of 0 /m)
     expect(JSON.parse(await run('limits', '--json'))).toMatchObject({ maxSessions: 100_000 })
+
     await run('limits', 'unset', ...limit)
     expect(JSON.parse(await run('clients', '--json'))).toContainEqual(
       expect.objectContaining({ client: '@127.0.0.1', limits: { maxOperationsPerSecond: 70 } }),
@@ -157,13 +179,16 @@ describe('the commands for resources', () => {
   it.each(['map', 'atomic value'])('watch a %s until they are interrupted', async (kind) => {
     const { env, run } = await openReplica()
     const key = kind === 'map' ? ['color'] : []
+
     await run('put', '/watched', ...key, 'blue')
     const ending = new AbortController()
     const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })
     const watching = runCli(['watch', '/watched', '--initial'], terminal)
     await vi.waitFor(() => expect(terminal.output).toBe(`set ${[...key, 'blue'].join(' ')}\n`), 5_000)
+
     await run('put', '/watched', ...key, 'red')
     await vi.waitFor(() => expect(terminal.output.split('\n')[1]).toBe(`update ${[...key, 'red'].join(' ')}`), 5_000)
+
     ending.abort()
     expect(await watching).toBe(ExitCode.done)
   })

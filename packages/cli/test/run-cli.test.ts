@@ -18,6 +18,7 @@ describe('runCli', () => {
     [['status', '--secret-file', 'no-such-file'], 'The file no-such-file cannot be read'],
   ])('answers %j with what is wrong, and with exit code 2', async (args, message) => {
     const terminal = new FakeTerminal(nobody)
+
     expect(await runCli(args, terminal)).toBe(ExitCode.usage)
     expect(terminal.errors).toContain(message)
     expect(terminal.output).toBe('')
@@ -26,11 +27,15 @@ describe('runCli', () => {
   it('has help with examples for each command', async () => {
     const help = async (...args: string[]): Promise<string> => {
       const terminal = new FakeTerminal()
+
       expect(await runCli([...args, '--help'], terminal)).toBe(ExitCode.done)
       expect(terminal.output.split('\n').filter((line) => line.length > 80)).toEqual([])
+
       return terminal.output
     }
+
     const names = [...(await help()).matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name!).filter((name) => name !== 'help')
+
     expect(names).toEqual(expect.arrayContaining(['status', 'get', 'recover', 'completion']))
     for (const name of names) expect(await help(name)).toMatch(/Examples:\n {2}(copycat|source)/)
   })
@@ -38,8 +43,10 @@ describe('runCli', () => {
   it('prints causes only when asked', async () => {
     const plain = new FakeTerminal()
     const verbose = new FakeTerminal()
+
     await runCli(['status', '--secret-file', 'no-such-file'], plain)
     await runCli(['status', '--secret-file', 'no-such-file', '--verbose'], verbose)
+
     expect(plain.errors).not.toContain('    at ')
     expect(verbose.errors).toContain('    at ')
   })
@@ -49,6 +56,7 @@ describe('runCli', () => {
     const script = new FakeTerminal(nobody)
     const person = new FakeTerminal(nobody, 'no')
     const sure = new FakeTerminal(nobody, 'yes')
+
     for (const terminal of [script, person]) expect(await runCli(force, terminal)).toBe(ExitCode.failed)
     expect(script.errors).toContain('Add --yes if this is what you want.')
     expect(person.errors).toContain('Nothing was changed.')

@@ -28,8 +28,10 @@ describe('serverSettings', () => {
       electionTimeout: 900,
       secrets: { clients: { web: [{ env: 'WEB' }] } },
     }
+
     await writeFile(config, JSON.stringify(file))
     const env = { COPYCAT_ID: '2', COPYCAT_DATA_DIR: 'from-env', COPYCAT_SECRET: 'the secret of the members\n' }
+
     expect(
       await serverSettings({ config, id: 3, listen: '0.0.0.0:5001' }, { members: '3=c:5001, 4=d' }, env, silentLogger),
     ).toEqual({
@@ -61,6 +63,7 @@ describe('serverSettings', () => {
   it('rejects COPYCAT_SECRET if the file has the secrets of members', async () => {
     const config = resolve(await newFolder(), 'copycat.json')
     await writeFile(config, JSON.stringify({ secrets: { members: ['the new secret of members'] } }))
+
     expect(() => serverAccess({ config }, {}, { COPYCAT_SECRET: 'the old secret of members' })).toThrow(
       'COPYCAT_SECRET must not be set together with secrets.members',
     )
@@ -86,6 +89,7 @@ describe('copycat backup', () => {
       .spyOn(NodeFileSystem.prototype, 'syncDirectory')
       .mockImplementation(async (path) => (path === folder ? Promise.reject(failure) : undefined))
     onTestFinished(() => sync.mockRestore())
+
     await expect(run('backup', join(folder, 'backup'))).rejects.toThrow('The backup could not be written: EIO')
   })
 })
@@ -104,12 +108,15 @@ describe('copycat server', () => {
     const serving = runCli(['server', '--id', '1', '--data-dir', join(folder, 'data'), '--restore', backup], terminal)
     const openAt = /is open at (\S+)/
     await vi.waitFor(() => expect(terminal.errors).toMatch(openAt), 20_000)
+
     const client = new FakeTerminal({ COPYCAT_MEMBERS: openAt.exec(terminal.errors)![1]! })
     expect(await runCli(['get', '/config', 'color'], client)).toBe(ExitCode.done)
     expect(client.output).toBe('blue\n')
+
     const application = await CopycatClient.open({ members: [openAt.exec(terminal.errors)![1]!], transport: new TcpTransport() })
     const queues = await application.create('/bullmq', BullMQQueues)
     await queues.waitUntilCreated({ timeout: 5_000 })
+
     await application.close()
     ending.abort()
     expect(await serving).toBe(ExitCode.done)
@@ -121,9 +128,11 @@ describe('copycat server', () => {
     const terminalOf = (id: number) =>
       Object.assign(new FakeTerminal({ COPYCAT_MEMBERS: `${id}=127.0.0.1:0` }), { signal: ending.signal })
     const first = terminalOf(1)
+
     const second = terminalOf(2)
     const serving = runCli(['server', '--id', '1', '--data-dir', dataDir], first)
     onTestFinished(async () => void (ending.abort(), await serving))
+
     await expect.poll(() => first.errors).toMatch(/is open at/)
     expect(await runCli(['server', '--id', '2', '--data-dir', dataDir], second)).toBe(ExitCode.failed)
     expect(second.errors.replace(/\s+/g, ' ')).toContain('belongs to member 1, not to member 2. Check --id and --data-dir')
@@ -136,21 +145,27 @@ describe('copycat server with an address', () => {
     const ports = await freePorts(2)
     const config = join(folder, 'copycat.json')
     const secretFile = join(folder, 'secret')
+
     const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
       const ending = new AbortController()
       const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
       const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
       onTestFinished(async () => void (ending.abort(), await serving))
+
       await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
+
       return terminal
     }
+
     const run = async (at: number, ...args: string[]): Promise<string> => {
       const terminal = new FakeTerminal()
       await runCli([...args, '--data-dir', join(folder, `${at}`)], terminal)
       return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
     }
+
     await writeFile(secretFile, 'the old secret of the members')
     await serve(0, '--bootstrap', 'single', '--secret-file', secretFile)
+
     const token = await run(0, 'token')
     await writeFile(config, JSON.stringify({ join: token }))
     expect((await serve(1, '--config', config)).errors).not.toContain(token)
@@ -171,15 +186,19 @@ describe('copycat server without members', () => {
       const serving = runCli(['server', '--data-dir', dataDir], terminal)
       return { terminal, stop: () => (ending.abort(), serving) }
     }
+
     const run = async (env: Record<string, string>, ...args: string[]): Promise<string> => {
       const terminal = new FakeTerminal({ COPYCAT_DATA_DIR: dataDir, ...env })
       await runCli(args, terminal)
       return (terminal.output + terminal.errors).replace(/\s+/g, ' ')
     }
+
     const first = serve()
     await expect.poll(() => first.terminal.errors).toMatch(/is open at/)
+
     const second = serve()
     await expect.poll(() => second.terminal.errors).toMatch(/will take over when it exits/)
+
     const [, id] = /Cluster id: (\w{32})/.exec(await run({}, 'status'))!
     expect(await first.stop()).toBe(ExitCode.done)
     await expect.poll(() => second.terminal.errors).toMatch(/is open at/)

@@ -10,6 +10,7 @@ describe('table', () => {
 
   it('shortens the longest texts only as far as the line is too long', () => {
     const rows = [[1, 'copycat-1.copycat.default.svc.cluster.local:5001', 'leader']]
+
     expect(table(['ID', 'ADDRESS', 'STATE'], rows, 40)).toBe(
       `ID  ADDRESS                       STATE\n 1  copycat-1.copycat.default.s…  leader\n`,
     )

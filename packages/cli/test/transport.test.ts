@@ -13,6 +13,7 @@ describe('--transport', () => {
     const folder = mkdtempSync(join(tmpdir(), 'copycat-cli-'))
     const stop = new AbortController()
     const server = Object.assign(new FakeTerminal(env), { signal: stop.signal })
+
     const running = runCli(['server', '--id', '1', '--members', '127.0.0.1:0', '--data-dir', folder, ...transport], server)
     const stranger = new WebSockets({ logger: { warn: () => {} }, connectTimeout: 10_000 })
     onTestFinished(async () => {
@@ -20,8 +21,10 @@ describe('--transport', () => {
       await Promise.all([running, stranger.close()])
       rmSync(folder, { recursive: true })
     })
+
     const openAt = /is open at [\d.]+:(\d+)/
     await expect.poll(() => server.errors, { timeout: 60_000 }).toMatch(openAt)
+
     const port = Number(openAt.exec(server.errors)![1])
 
     expect(await runCli(['resources', '--members', `127.0.0.1:${port}`, ...transport], new FakeTerminal(env))).toBe(ExitCode.done)
@@ -30,6 +33,7 @@ describe('--transport', () => {
 
   it('says when its package is not installed', async () => {
     const terminal = new FakeTerminal()
+
     expect(await runCli(['status', '--transport', 'carrier-pigeons'], terminal)).toBe(ExitCode.usage)
     expect(terminal.errors).toContain('--transport must name a file or an installed package')
   })

@@ -26,6 +26,7 @@ const secretsOfPeers = {
   web: { secrets: { clients: { web: [ofWeb] } } },
   members: { secrets: { members: [ofMembers] } },
 }
+
 const certificatesOfPeers = {
   none: {},
   foreign: new TestAuthority('Another authority').issue('peer', 'member.example'),
@@ -89,6 +90,7 @@ function newFolder(): string {
 async function startApplication(dataDir: string, setup?: Setup): Promise<Address> {
   for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
   onTestFinished(() => void vi.unstubAllEnvs())
+
   const place = setup && { members, memberId: 1, ...setup.options }
   const copycat = await openCopycat({ ...place, dataDir, logger: silentLogger, handleSignals: false })
   onTestFinished(() => copycat.close())
@@ -98,16 +100,20 @@ async function startApplication(dataDir: string, setup?: Setup): Promise<Address
 async function startServer(dataDir: string, setup?: Setup, flags: readonly string[] = []): Promise<Address> {
   for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
   onTestFinished(() => void vi.unstubAllEnvs())
+
   const { tls, ...options } = setup?.options ?? {}
   const files = tls && { key: fileWith(own.key), cert: fileWith(own.cert), ca: fileWith(ca) }
   const config = fileWith(JSON.stringify({ ...options, tls: tls && { ...tls, ...files } }))
   const place = setup === undefined ? [] : ['--members', members, '--id', '1', '--config', config]
+
   const ending = new AbortController()
   const terminal = Object.assign(new FakeTerminal(setup?.env), { signal: ending.signal })
   const serving = runCli(['server', '--data-dir', dataDir, ...place, ...flags], terminal)
   onTestFinished(async () => void (ending.abort(), await serving))
   const openAt = /is open at \S+:(\d+)/
+
   await expect.poll(() => terminal.errors, { timeout: 30_000 }).toMatch(openAt)
+
   return { host: '127.0.0.1', port: Number(openAt.exec(terminal.errors)![1]) }
 }
 
@@ -142,6 +148,7 @@ async function admittedAt(address: Address, usesTls: boolean): Promise<Record<st
     for (const [name, certificate] of usesTls ? Object.entries(certificatesOfPeers) : [])
       roles[`${secret}/${name}`] = await roleOf(address, { ...options, tls: { ...certificate, ca } })
   }
+
   return roles
 }
 
@@ -157,6 +164,7 @@ describe.each([
     const dataDir = newFolder()
     const address = await start(dataDir)
     const { secret } = JSON.parse(readFileSync(join(dataDir, 'local.json'), 'utf8')) as { secret: string }
+
     expect(await admittedAt(address, false)).toEqual({})
     expect(await roleOf(address, { secrets: { members: [secret] } })).toBe('member')
   })
@@ -171,11 +179,13 @@ describe('copycat server', { timeout: 60_000 }, () => {
   it("keeps its file's mutual TLS when flags name the certificate", async () => {
     const flags = ['--tls-key', fileWith(own.key), '--tls-cert', fileWith(own.cert)]
     const address = await startServer(newFolder(), { options: { tls: mutual } }, flags)
+
     expect(await admittedAt(address, true)).toEqual({ 'none/web': 'client', 'none/member': 'member' })
   })
 
   it("does not start unprotected when its only secret is a client's", async () => {
     const terminal = new FakeTerminal({ COPYCAT_MEMBERS: members, COPYCAT_CLIENT: 'web', COPYCAT_SECRET: ofWeb })
+
     expect(await runCli(['server', '--id', '1', '--data-dir', newFolder()], terminal)).toBe(ExitCode.failed)
     expect(terminal.errors).toContain('COPYCAT_CLIENT')
   })

@@ -20,9 +20,11 @@ describe('a command', () => {
   it('is answered only once it is committed, with its own result', async () => {
     const { leader, client, soon } = await withClient()
     leader.commits = false
+
     const calls = Promise.all([1, 2, 3].map(() => client.submit(new Increment())))
     expect(await soon(calls)).toBe('waiting')
     expect(leader.requests.waiting.commands).toBe(3)
+
     leader.commits = true
     leader.proceed()
     expect(await soon(calls)).toEqual([1, 2, 3])
@@ -33,12 +35,14 @@ describe('a command', () => {
     const { leader, client, soon } = await withClient()
     leader.commits = false
     const call = client.submit(new Increment())
+
     await soon(call)
     if (fault === 'leadership changes') leader.requests.leadershipEnded()
     else await (leader.connections[0]!.close(), soon(call))
     leader.commits = true
     leader.proceed()
     if (fault === 'leadership changes') leader.requests.leadershipStarted()
+
     expect(await soon(call)).toBe(1)
     expect(await client.submit(new Increment())).toBe(2)
     expect(leader.state.lastApplied).toBe(3)
@@ -50,15 +54,18 @@ describe('a command', () => {
     const own: unknown[] = []
     const others = new Promise((resolve) => other.session.onReceive(resolve))
     client.session.onReceive((event) => void own.push(event))
+
     await client.submit(new Announce())
     expect([...own]).toEqual([0])
     expect(await others).toBe(0)
+
     await leader.time.sleep(1_500)
     expect(leader.state.sessions.live(other.session.id).events?.count).toBe(0)
   })
 
   it('is rejected without the permission to write, while queries go on', async () => {
     const { client } = await withClient({ permissions: [{ access: ['read'] }, { client: 'other', access: ['write'] }] })
+
     await expect(client.submit(new Increment())).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })
     expect(await client.submit(new Get())).toBe(0)
   })
@@ -66,7 +73,9 @@ describe('a command', () => {
   it('stays out of the log while too many are pending, which health reports', async () => {
     const { leader, client, soon } = await withClient({ maxPendingCommands: 2 })
     leader.commits = false
+
     for (let turn = 0; turn < 5; turn++) await soon(client.submit(new Increment()).catch(() => undefined))
+
     expect(leader.requests.waiting.commands).toBeLessThanOrEqual(2)
     expect(leader.requests.problems()).toMatchObject([{ code: 'COPYCAT_OVERLOADED', refusesWrites: true }])
   })
@@ -78,8 +87,10 @@ describe('a query', () => {
     leader.confirmsReads = false
     const call = client.submit(new Get())
     const index = leader.ask('readIndex', new Uint8Array()).then(decodeReadIndex)
+
     const stale = client.submit(new Get(), { consistency: 'SERIALIZABLE' })
     expect(await Promise.all([call, index, stale].map(soon))).toEqual(['waiting', 'waiting', 0])
+
     leader.confirmsReads = true
     leader.proceed()
     expect(await Promise.all([call, index].map(soon))).toEqual([0, 1])
@@ -91,12 +102,14 @@ describe('a query', () => {
       const { leader, client, soon } = await withClient()
       leader.commits = false
       leader.confirmsReads = gate === 'commits'
+
       void client.submit(new Increment())
       const call = client.submit(new Get())
       await soon(call)
       leader.commits = gate !== 'commits'
       leader.proceed()
       expect(await soon(call)).toBe('waiting')
+
       leader[gate] = true
       leader.proceed()
       expect(await soon(call)).toBe(1)
@@ -112,6 +125,7 @@ describe('a session', () => {
   ])('that asks for a timeout of %d ms gets %d', async (sessionTimeout, granted) => {
     const leader = await LoneLeader.open()
     const client = await leader.client({ sessionTimeout })
+
     expect(client.session.timeout).toBe(granted)
   })
 
@@ -120,6 +134,7 @@ describe('a session', () => {
     await leader.time.sleep(20_000)
     expect(client.session.state).toBe('CONNECTED')
     expect(leader.state.lastApplied).toBe(1)
+
     await client.close()
     expect(leader.state.sessions.size).toBe(0)
   })
@@ -128,6 +143,7 @@ describe('a session', () => {
     const { leader, client } = await withClient()
     for (let turn = 0; turn < 20; turn++) await client.submit(new Increment()).then(() => leader.time.sleep(500))
     expect(leader.state.lastApplied).toBe(21)
+
     await leader.time.sleep(6_000)
     expect(leader.state.sessions.live(client.session.id).resultCount).toBe(0)
   })
@@ -137,6 +153,7 @@ describe('a session', () => {
     leader.service.detach()
     await leader.time.sleep(2_900)
     expect(leader.state.sessions.size).toBe(1)
+
     await leader.time.sleep(300)
     expect(leader.state.sessions.size).toBe(0)
   })
@@ -146,6 +163,7 @@ describe('a session', () => {
     const stranger = await leader.transport.connect(address)
     const session = client.session.id
     const key = new Uint8Array(sessionKeyBytes)
+
     for (const [type, bytes] of [
       [MessageType.keepAlive, encodeKeepAliveRequest({ session, key, binding: 2, eventIndex: 0, acknowledgedSequence: 0 })],
       [MessageType.unregister, encodeUnregisterRequest(session)],
@@ -160,10 +178,12 @@ describe('an operator', () => {
   it('lists the sessions in pages, and sees what each client uses', async () => {
     const leader = await LoneLeader.open()
     for (const name of ['a', 'b', 'c']) await leader.client({ name })
+
     const page = decodeSessionList(await leader.ask('sessionList', encodeSessionListRequest({ after: 1, limit: 1 })))
     expect(page).toMatchObject([{ id: 2, name: 'b', account: 'web', timeout: 3_000 }])
     expect(leader.service.usage).toMatchObject([{ client: 'web', sessions: { used: 3 }, connections: 3 }])
     expect(leader.requests.problems()).toEqual([])
+
     leader.state.limits = { ...leader.state.limits, maxSessions: 3 }
     expect(leader.requests.problems()).toMatchObject([{ code: 'COPYCAT_QUOTA', key: 'sessions of the cluster' }])
   })
@@ -172,6 +192,7 @@ describe('an operator', () => {
     const { leader, client } = await withClient()
     const end = async (): Promise<number | undefined> => (await leader.ask('endSession', encodeEndSession(client.session.id)))[0]
     expect([await end(), await end()]).toEqual([1, 0])
+
     await leader.time.sleep(10)
     expect(client.session.state).toBe('EXPIRED')
   })

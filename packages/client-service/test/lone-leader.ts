@@ -59,6 +59,7 @@ export class LoneLeader {
     const base = { context: this.time.context, logger: silentLogger }
     const timing = { heartbeatInterval: 100, electionTimeout: 500, sessionTimeout: 3_000, maxSessionTimeout: 6_000 }
     const permissions = [{ access: ['write'] }] as const
+
     this.transport = new LocalTransport({ ...base, network: new LocalNetwork() })
     this.state = new ReplicatedState(new StateMachineExecutor(new Counter()), { ...base, memberId: 1 })
     this.service = new ClientService({ ...base, ...timing, memberId: 1, maxPendingCommands: 1_000, permissions, ...changes })
@@ -87,6 +88,7 @@ export class LoneLeader {
       connection.onClose(() => accepted.closed())
       leader.connections.push(connection)
     })
+
     onTestFinished(() => leader.requests.leadershipEnded())
     return leader
   }
@@ -101,6 +103,7 @@ export class LoneLeader {
       recovery: 'close',
       ...options,
     })
+
     onTestFinished(() => client.close())
     return client
   }

@@ -66,6 +66,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
     async (cluster, client) => {
       cluster.mood = 'silent'
       await cluster.context.advance(900)
+
       expect(client.session.state).toBe('SUSPENDED')
     },
   ],
@@ -103,10 +104,12 @@ describe('RaftClient.close', () => {
   it.each(situations)('settles in time and releases everything: %s', async (_, prepare) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover', drainTimeout: 50, ...tuned({ maxQueueSize: 10, maxInFlight: 1 }) })
+
     await prepare(cluster, client)
     const last = command(client)
     const closed = fate(client.close())
     await cluster.context.advance(1_100)
+
     expect(closed.text).toBe('ok')
     expect(last.text).not.toBe('open')
     expect(['CLOSED', 'EXPIRED']).toContain(client.session.state)
@@ -117,13 +120,16 @@ describe('RaftClient.close', () => {
   it('finishes the commands that were already submitted, even across a lost connection, and rejects later ones', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.unanswered.add(MessageType.commands)
     const sent = command(client)
     await cluster.context.settle()
+
     const calls = [sent, command(client), fate(client.close()), command(client)]
     cluster.kill()
     await cluster.context.advance(100)
     expect(client.stopping.aborted).toBe(true)
+
     cluster.unanswered.clear()
     cluster.mood = 'serving'
     await cluster.context.advance(500)
@@ -135,11 +141,13 @@ describe('RaftClient.close', () => {
   it('rejects an unanswered command after drainTimeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ drainTimeout: 400 })
+
     cluster.unanswered.add(MessageType.commands)
     const call = command(client)
     const closed = fate(client.close())
     await cluster.context.advance(390)
     expect(call.text).toBe('open')
+
     await cluster.context.advance(20)
     expect(call.text).toBe('CLOSED unknown')
     expect(closed.text).toBe('ok')
@@ -148,11 +156,13 @@ describe('RaftClient.close', () => {
   it('ends the session at the next server when its own is gone', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.kill()
     await cluster.context.advance(50)
     const closed = fate(client.close())
     cluster.mood = 'serving'
     await cluster.context.advance(500)
+
     expect(closed.text).toBe('ok')
     expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
@@ -167,9 +177,12 @@ describe('RaftClient.close', () => {
         for (let step = 0; step < steps; step++) await Promise.resolve()
         closed = fate(client.close())
       }
+
       client.onRecover(() => void closeLater())
+
       cluster.mood = 'expired'
       await cluster.context.advance(700)
+
       expect(closed?.text).toBe('ok')
       expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
     },
@@ -182,9 +195,11 @@ describe('RaftClient.close', () => {
     cluster.asked = (type) => {
       if (type === MessageType.keepAlive) closed ??= fate(client.close())
     }
+
     cluster.kill()
     cluster.mood = 'serving'
     await cluster.context.advance(100)
+
     expect(closed?.text).toBe('ok')
     expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
@@ -193,11 +208,14 @@ describe('RaftClient.close', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const { signal } = client.lease
+
     let isTold: boolean | undefined
     cluster.asked = (type) => {
       if (type === MessageType.unregister) isTold = signal.aborted
     }
+
     await end(cluster, client)
+
     expect(isTold).toBe(true)
     expect(client.session.state).toBe('CLOSED')
   })
@@ -207,15 +225,18 @@ describe('RaftClient.drain', () => {
   it('refuses new calls and waits for those in flight', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ requestTimeout: 100 }))
+
     cluster.unanswered.add(MessageType.commands)
     const inFlight = command(client)
     await cluster.context.settle()
+
     const drained = fate(client.drain())
     const refused = command(client)
     await cluster.context.advance(50)
     expect(inFlight.text).toBe('open')
     expect(drained.text).toBe('open')
     expect(refused.text).toBe('CLOSED not-applied')
+
     cluster.unanswered.clear()
     await cluster.context.advance(500)
     expect(inFlight.text).toBe('ok')
@@ -226,15 +247,19 @@ describe('RaftClient.drain', () => {
   it('accepts calls with whileDraining until the timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.unanswered.add(MessageType.queries)
     query(client)
     await cluster.context.settle()
+
     const drained = fate(client.drain({ timeout: 200 }))
     const released = command(client, { whileDraining: true })
     await cluster.context.advance(50)
     expect(released.text).toBe('ok')
+
     await cluster.context.advance(1_300)
     expect(drained.text).toBe('ok')
+
     const late = command(client, { whileDraining: true })
     await cluster.context.settle()
     expect(late.text).toBe('CLOSED not-applied')
@@ -246,15 +271,19 @@ describe('RaftClient.drain', () => {
     const one = client.beginWork()
     const other = client.beginWork()
     const drained = fate(client.drain())
+
     expect(client.closing.aborted).toBe(true)
     expect(client.isOpen).toBe(false)
+
     one()
     one()
     await cluster.context.advance(6_000)
+
     const needed = command(client)
     await cluster.context.advance(50)
     expect(needed.text).toBe('ok')
     expect(drained.text).toBe('open')
+
     other()
     await cluster.context.advance(50)
     expect(drained.text).toBe('ok')
@@ -263,20 +292,24 @@ describe('RaftClient.drain', () => {
   it('does not wait for work after the timeout, or that belongs to an ended session', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     client.beginWork()
     const drained = fate(client.drain({ timeout: 200 }))
     await cluster.context.advance(150)
     expect(drained.text).toBe('open')
+
     await cluster.context.advance(100)
     expect(drained.text).toBe('ok')
 
     const recovering = await cluster.client()
     recovering.beginWork()
+
     const sessions: number[] = []
     recovering.onRecover(({ session }) => sessions.push(session.id))
     cluster.mood = 'expired'
     await cluster.context.advance(1_400)
     expect(sessions).not.toEqual([])
+
     const closed = fate(recovering.drain())
     await cluster.context.advance(50)
     expect(closed.text).toBe('ok')
@@ -286,17 +319,21 @@ describe('RaftClient.drain', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const done = client.beginWork()
+
     const drained = fate(client.drain({ timeout: 600_000 }))
     await cluster.context.advance(10_000)
     expect(drained.text).toBe('open')
+
     cluster.mood = 'leaderless'
     const call = command(client)
     await cluster.context.advance(2_000)
     expect(drained.text).toBe('open')
     expect(call.text).toBe('open')
+
     await cluster.context.advance(2_500)
     expect(drained.text).toBe('ok')
     expect(call.text).toBe('CLOSED unknown')
+
     done()
   })
 
@@ -304,6 +341,7 @@ describe('RaftClient.drain', () => {
     const cluster = new ScriptedCluster()
     const closed = await cluster.client()
     const lost = await cluster.client()
+
     cluster.unanswered.add(MessageType.commands)
     const failure = new Error('on purpose')
     const call = expect(
@@ -313,10 +351,12 @@ describe('RaftClient.drain', () => {
       ),
     ).rejects.toMatchObject({ cause: failure })
     await cluster.context.settle()
+
     void closed.close()
     void lost.close(failure)
     await cluster.context.advance(1_100)
     await call
+
     expect(closed.closing.aborted).toBe(true)
     expect(lost.closing.aborted).toBe(false)
   })
@@ -325,8 +365,10 @@ describe('RaftClient.drain', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const failure = new Error('on purpose')
+
     void client.close(failure)
     await cluster.context.advance(1_100)
+
     await expect(client.submitCommand((out) => out.writeUint8(1), String)).rejects.toMatchObject({
       message: 'the client was closed because of an error: on purpose',
       outcome: 'not-applied',
@@ -342,21 +384,25 @@ describe('RaftClient.drain', () => {
     const warnings: string[] = []
     const client = await cluster.client({ logger: { warn: (line: string) => void warnings.push(line) } })
     const done = client.beginWork()
+
     void client.drain({ timeout: 200 })
     await cluster.context.advance(millis)
     done()
     await cluster.context.advance(300)
+
     expect(warnings).toEqual(expected)
   })
 
   it('closes after the timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.unanswered.add(MessageType.commands)
     const inFlight = command(client)
     await cluster.context.settle()
     const drained = fate(client.drain({ timeout: 200 }))
     await cluster.context.advance(1_300)
+
     expect(inFlight.text).toBe('CLOSED unknown')
     expect(drained.text).toBe('ok')
   })

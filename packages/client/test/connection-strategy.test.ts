@@ -36,6 +36,7 @@ describe.each([
 describe('with a leader', () => {
   it('leaderFirst begins with the leader, followersFirst ends with it, and anyServer ignores it', () => {
     const [any, first, last] = [anyServer, leaderFirst, followersFirst].map((strategy) => rounds(strategy, { leader }))
+
     expect(distinct(any!)).toBe(24)
     expect(first!.every((order) => order.startsWith('c'))).toBe(true)
     expect(distinct(first!)).toBe(6)
@@ -46,6 +47,7 @@ describe('with a leader', () => {
   it('a leader that is not among the known addresses is tried too', () => {
     const random = new VirtualContext().random()
     const learnt = { host: 'learnt', port: 1 }
+
     expect(leaderFirst({ addresses, leader: learnt, random })[0]).toEqual(learnt)
     expect(followersFirst({ addresses, leader: learnt, random }).at(-1)).toEqual(learnt)
   })
@@ -64,10 +66,13 @@ describe('with a leader', () => {
     let isWell = true
     const client = await cluster.client({ strategy: (servers) => (isWell ? servers.addresses : (fail() as never)) })
     isWell = false
+
     cluster.kill()
     cluster.mood = 'serving'
     await cluster.context.advance(100)
+
     expect(client.connectedTo).toBeDefined()
+
     const closed = client.close()
     await cluster.context.advance(1_100)
     await closed
@@ -77,10 +82,12 @@ describe('with a leader', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ strategy: ({ addresses: known }) => known.toReversed() })
     expect(client.cluster.members.map(({ host }) => host)).toEqual(['a', 'learnt'])
+
     cluster.kill()
     await cluster.context.advance(1)
     const hosts = cluster.dials.map(({ host }) => host)
     expect(hosts.slice(0, 5)).toEqual(['c', 'learnt', 'b', 'a', 'c'])
+
     const closed = client.close()
     await cluster.context.advance(1_100)
     await closed

@@ -23,8 +23,10 @@ export const write = (client: ClientCore, options: QueryOptions = {}): Promise<n
     () => 0,
     options,
   )
+
 /** A command, and how it ends. */
 export const command = (client: ClientCore, options: QueryOptions = {}): { text: string } => fate(write(client, options))
+
 /** A query, and how it ends. */
 export const query = (client: ClientCore, options: QueryOptions = {}): { text: string } =>
   fate(

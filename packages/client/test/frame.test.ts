@@ -8,11 +8,14 @@ describe('many calls in one turn', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const calls = Array.from({ length: 1_300 }, () => command(client))
+
     const reads = Array.from({ length: 600 }, () => query(client))
     await cluster.context.advance(1_000)
+
     expect(new Set([...calls, ...reads].map(({ text }) => text))).toEqual(new Set(['ok']))
     expect(cluster.commands.map(({ count }) => count)).toEqual([512, 512, 276])
     expect(cluster.received.filter((type) => type === MessageType.queries)).toHaveLength(2)
+
     await end(cluster, client)
   })
 })

@@ -15,22 +15,28 @@ describe('KeepAlive', () => {
           answers.push(resolve)
         }),
     })
+
     keepAlive.start()
     await context.advance(299)
     expect(answers).toHaveLength(0)
+
     await context.advance(1)
     expect(answers).toHaveLength(1)
     expect(context.timerCount).toBe(0)
+
     // The answer did not renew the session, so the next keep-alive comes soon.
     answers[0]!()
     await context.advance(30)
     expect(answers).toHaveLength(2)
+
     renewedAt = context.monotonic()
     answers[1]!()
     await context.advance(299)
     expect(answers).toHaveLength(2)
+
     await context.advance(1)
     expect(answers).toHaveLength(3)
+
     keepAlive.stop()
     answers[2]!()
     await context.settle()

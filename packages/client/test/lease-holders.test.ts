@@ -23,6 +23,7 @@ it('renews every tenth of the timeout until the last hold is closed, and then ev
   hold.close()
   await cluster.context.advance(5_100)
   expect(cluster.timesOf(MessageType.keepAlive)).toHaveLength(13)
+
   await end(cluster, client)
 })
 
@@ -50,6 +51,7 @@ describe('A holder that reconnects', () => {
     expect({ server: client.connectedTo, isValid: lease.isValid() }).toEqual({ server: 'b:1', isValid: true })
     expect(cluster.dials.map(({ host }) => host)).toEqual(['a', 'b', 'c', 'a'])
     expect(cluster.connections).toHaveLength(2)
+
     await end(cluster, client)
   })
 

@@ -14,6 +14,7 @@ async function landed(options: Partial<RaftClientOptions> = {}): Promise<{ clust
   for (const host of ['a', 'c']) cluster.hidden.add(host)
   const opening = cluster.client({ connectTimeout: 100, ...options })
   await cluster.context.advance(250)
+
   const client = await opening
   cluster.hidden.clear()
   cluster.dials.length = 0
@@ -26,58 +27,73 @@ describe('A client at a follower', () => {
     const { cluster, client } = await landed()
     await cluster.context.advance(500)
     expect(client.connectedTo).toBe('a:1')
+
     cluster.view = { leader: 3, members }
     await cluster.context.advance(500)
     expect(client.connectedTo).toBe('c:1')
     expect(cluster.registrations).toHaveLength(1)
     expect(cluster.connections.filter(({ isOpen }) => isOpen)).toHaveLength(1)
+
     await end(cluster, client)
   })
 
   it('also moves if leaderFirst is passed explicitly', async () => {
     const { cluster, client } = await landed({ strategy: leaderFirst })
+
     await cluster.context.advance(500)
+
     expect(client.connectedTo).toBe('a:1')
+
     await end(cluster, client)
   })
 
   it('sends a call that is in flight again under the same number', async () => {
     const { cluster, client } = await landed()
     cluster.delay = 600
+
     const call = command(client)
     await cluster.context.advance(1_500)
+
     expect(call.text).toBe('ok')
     expect(cluster.commands.map(({ firstSequence }) => firstSequence)).toEqual([1, 1])
+
     await end(cluster, client)
   })
 
   it('is served without a pause while the leader is out of reach, tries less and less often, and moves when it can', async () => {
     const { cluster, client } = await landed()
     cluster.hidden.add('a')
+
     for (let step = 0; step < 200; step++) {
       const call = command(client)
       await cluster.context.settle()
       expect(call.text).toBe('ok')
+
       await cluster.context.advance(step % 10 === 0 ? 500 : 100)
     }
     expect(client.connectedTo).toBe('b:1')
     expect(cluster.dials).toHaveLength(3)
+
     cluster.hidden.clear()
     await cluster.context.advance(10_000)
     expect(client.connectedTo).toBe('a:1')
+
     await end(cluster, client)
   })
 
   it('goes back to a follower in time if the leader accepts the connection and stays silent', async () => {
     const { cluster, client } = await landed()
+
     cluster.asked = () => {
       if (cluster.connections.at(-1)!.remoteAddress === 'a:1') cluster.unanswered.add(MessageType.keepAlive)
       else cluster.unanswered.clear()
     }
     await cluster.context.advance(3_000)
+
     expect(client.connectedTo).not.toBe('a:1')
     expect(cluster.dials.filter(({ host }) => host === 'a')).toHaveLength(1)
     expect(client.session.isValid).toBe(true)
+
     await end(cluster, client)
   })
 
@@ -87,8 +103,11 @@ describe('A client at a follower', () => {
     ['has another strategy', { strategy: anyServer }],
   ])('stays if it %s', async (_, options) => {
     const { cluster, client } = await landed(options)
+
     await cluster.context.advance(3_000)
+
     expect(cluster.dials).toEqual([])
+
     await end(cluster, client)
   })
 })

@@ -13,13 +13,16 @@ describe('Program order', () => {
     const client = await cluster.client()
     const resolved: number[] = []
     cluster.maxResults = results
+
     for (const [frame, delay] of [100, 50, 0].entries()) {
       cluster.delay = delay
       for (const number of [2 * frame, 2 * frame + 1]) void write(client).then(() => resolved.push(number))
       await cluster.context.advance(1)
     }
     await cluster.context.advance(200)
+
     expect(resolved).toEqual([0, 1, 2, 3, 4, 5])
+
     await end(cluster, client)
   })
 
@@ -28,10 +31,13 @@ describe('Program order', () => {
     const client = await cluster.client()
     const resolved: string[] = []
     const wrapped = async (depth: number): Promise<number> => (depth === 0 ? write(client) : wrapped(depth - 1))
+
     void wrapped(5).then(() => resolved.push('wrapped'))
     void write(client).then(() => resolved.push('bare'))
     await cluster.context.advance(1)
+
     expect(resolved).toEqual(['wrapped', 'bare'])
+
     await end(cluster, client)
   })
 
@@ -42,21 +48,27 @@ describe('Program order', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     cluster.delay = 100
+
     const slow = query(client, options)
     await cluster.context.advance(10)
     cluster.delay = 0
     cluster.appliedIndex = 110
+
     const quick = command(client)
     await cluster.context.advance(10)
     expect(slow.text).toBe('open')
     expect(quick.text).toBe('ok')
+
     cluster.delay = 50
     await cluster.context.advance(100)
+
     // The older answer has come.
     expect(slow.text).toBe('open')
     expect(cluster.queries.map(({ index }) => index)).toEqual([0, 110])
+
     await cluster.context.advance(50)
     expect(slow.text).toBe('ok')
+
     await end(cluster, client)
   })
 
@@ -65,22 +77,28 @@ describe('Program order', () => {
     const client = await cluster.client()
     const batches = [{ index: 120, previousIndex: 0, events: [new Uint8Array(1)] }]
     const events = encodeEvents({ session: client.session.id, binding: 1, batches })
+
     cluster.connections[0]!.handlers.get(MessageType.events)!(events, undefined)
     await cluster.context.advance(10)
     query(client, weak)
     await cluster.context.advance(10)
+
     expect(cluster.queries).toEqual([{ index: 120, sequence: 0 }])
+
     await end(cluster, client)
   })
 
   it('queries name the commands that were submitted before them, and SERIALIZABLE ones name none', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.unanswered.add(MessageType.commands)
     const calls = [query(client), command(client), command(client), query(client), query(client, weak)]
     await cluster.context.settle()
+
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0, 2])
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'open', 'open', 'ok', 'ok'])
+
     await end(cluster, client)
   })
 
@@ -88,18 +106,23 @@ describe('Program order', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ maxInFlight: 1 }))
     cluster.delay = 100
+
     command(client)
     await cluster.context.advance(1)
     command(client)
+
     const strong = query(client)
     await cluster.context.advance(1)
     query(client, weak)
     await cluster.context.advance(1)
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0])
+
     await cluster.context.advance(100)
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0, 2])
+
     await cluster.context.advance(100)
     expect(strong.text).toBe('ok')
+
     await end(cluster, client)
   })
 
@@ -107,15 +130,19 @@ describe('Program order', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ maxInFlight: 1 }))
     cluster.delay = 100
+
     command(client)
     await cluster.context.advance(1)
+
     const given = command(client, { timeout: 10 })
     const strong = query(client)
     await cluster.context.advance(100)
     expect(given.text).toBe('TIMEOUT not-applied')
+
     await cluster.context.advance(100)
     expect(strong.text).toBe('ok')
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([1])
+
     await end(cluster, client)
   })
 })

@@ -20,6 +20,7 @@ const open = (): { limit: QueueLimit; at: (time: number) => void; admits: (waiti
     maxQueueDelay: 2_000,
     maxInFlight: 40,
   })
+
   const admits = (count: number): boolean => {
     try {
       limit.admit(waiting().operation, count, 0)
@@ -29,6 +30,7 @@ const open = (): { limit: QueueLimit; at: (time: number) => void; admits: (waiti
       return false
     }
   }
+
   return { limit, admits, at: (time) => void (now = time) }
 }
 
@@ -44,6 +46,7 @@ describe('QueueLimit', () => {
       limit.recordAnswers(1, 0)
     }
     expect(most(admits)).toBe(1_000)
+
     limit.recordAnswers(1, 1)
     at(5_400)
     limit.recordAnswers(1, 1)
@@ -56,9 +59,11 @@ describe('QueueLimit', () => {
     ['never less than a quarter of maxInFlight', 1, 10],
   ])('is, while others wait, %s', (_, perHalfSecond, expected) => {
     const { limit, at, admits } = open()
+
     limit.recordAnswers(1, 1)
     at(500)
     limit.recordAnswers(perHalfSecond, 1)
+
     expect(most(admits)).toBe(expected)
   })
 
@@ -70,15 +75,19 @@ describe('QueueLimit', () => {
       at(from + 1_000)
       limit.recordAnswers(100, 1)
     }
+
     busy(0)
     expect(most(admits)).toBe(200)
+
     for (const time of [2_000, 3_000]) {
       at(time)
       limit.recordAnswers(50, 1)
     }
     expect(most(admits)).toBe(100)
+
     limit.recordAnswers(50, 0)
     expect(most(admits)).toBe(1_000)
+
     busy(3_000)
     limit.reset()
     expect(most(admits)).toBe(1_000)
@@ -86,9 +95,11 @@ describe('QueueLimit', () => {
 
   it('is maxQueueSize again when all waiting operations were cancelled', () => {
     const { limit, at, admits } = open()
+
     limit.recordAnswers(1, 1)
     at(500)
     limit.recordAnswers(1, 1)
+
     expect(most(admits)).toBe(10)
     expect(admits(0)).toBe(true)
     expect(most(admits)).toBe(1_000)
@@ -97,6 +108,7 @@ describe('QueueLimit', () => {
   it('does not fall after a single pause of the server', () => {
     const { limit, at, admits } = open()
     limit.recordAnswers(1, 1)
+
     for (const [time, count, expected] of [
       [500, 100, 400],
       [2_000, 1, 400],
@@ -124,9 +136,11 @@ describe('QueueLimit', () => {
         limit.admit(one.operation, from + position, 0)
         return one
       }
+
     limit.recordAnswers(1, 1)
     at(1_000)
     limit.recordAnswers(100, 200)
+
     const before = Array.from({ length: 2 }, take(198))
     limit.reset()
     return { ...fixture, before, since: Array.from({ length: 10 }, take(200)) }
@@ -135,12 +149,14 @@ describe('QueueLimit', () => {
   it('refuses nothing without a server, but then the oldest provisional operations if the next server is as slow', () => {
     const { limit, at, before, since } = lost()
     expect(since.map(({ settled }) => settled())).toEqual(since.map(() => undefined))
+
     // One was cancelled, and one was sent.
     since[1]!.operation.reject(new Error('given up'))
     since[2]!.operation.queue = undefined
     limit.recordAnswers(1, 210)
     at(2_000)
     limit.recordAnswers(103, 209)
+
     const refused = expect.objectContaining({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' }) as unknown
     expect(since.map(({ settled }) => settled())).toEqual([
       refused,
@@ -151,6 +167,7 @@ describe('QueueLimit', () => {
       ...Array.from({ length: 5 }, () => undefined),
     ])
     expect(before.map(({ settled }) => settled())).toEqual([undefined, undefined])
+
     // The next server is known by now: the others keep their places.
     at(3_000)
     limit.recordAnswers(1, 205)
@@ -168,11 +185,13 @@ describe('QueueLimit', () => {
     ],
   ])('refuses none of them when %s', (_, answer) => {
     const { limit, at, since } = lost()
+
     limit.recordAnswers(1, 210)
     at(2_000)
     answer(limit)
     at(3_000)
     limit.recordAnswers(1, 210)
+
     expect(since.map(({ settled }) => settled())).toEqual(since.map(() => undefined))
   })
 
@@ -184,6 +203,7 @@ describe('QueueLimit', () => {
       operation.reject(new Error('given up'))
       return (limit as unknown as { readonly provisional: readonly unknown[] }).provisional.length
     })
+
     expect(Math.max(...kept)).toBeLessThan(1_500)
   })
 
@@ -194,9 +214,11 @@ describe('QueueLimit', () => {
       limit.admit(one.operation, position, 0)
       return one
     })
+
     limit.recordAnswers(1, 500)
     at(2_000)
     limit.recordAnswers(10, 490)
+
     expect(burst.filter(({ settled }) => settled() !== undefined)).toEqual([])
   })
 })

@@ -22,11 +22,13 @@ async function slow(
   const cluster = new ScriptedCluster()
   const client = await cluster.client(tuned({ maxInFlight: 1, maxQueueSize: 50 }))
   cluster.delay = 300
+
   const calls: { text: string }[] = []
   for (let turn = 0; turn < count; turn++) {
     calls.push(call(client))
     await cluster.context.advance(1)
   }
+
   await cluster.context.advance(2_000)
   return { cluster, client, calls }
 }
@@ -37,15 +39,18 @@ describe('RaftClient calls', () => {
     const client = await cluster.client()
     const giveUp = new AbortController()
     const early = command(client, { signal: giveUp.signal })
+
     giveUp.abort()
     const kept = command(client)
     await cluster.context.settle()
     expect(early.text).toBe('ABORTED not-applied')
     expect(kept.text).toBe('ok')
+
     cluster.unanswered.add(MessageType.commands)
     const late = command(client, { timeout: 50 })
     await cluster.context.advance(60)
     cluster.unanswered.clear()
+
     const next = command(client)
     await cluster.context.advance(5_000)
     expect(late.text).toBe('TIMEOUT unknown')
@@ -55,29 +60,35 @@ describe('RaftClient calls', () => {
       '2+1',
       '3+1',
     ])
+
     await end(cluster, client)
   })
 
   it('leave the queue when they are cancelled', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ maxQueueSize: 2 }))
+
     cluster.kill()
     await cluster.context.settle()
     const first = [command(client, { timeout: 10 }), command(client, { timeout: 10 }), command(client)]
     await cluster.context.advance(20)
     expect(first.map(({ text }) => text)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied'])
+
     const second = [query(client, { timeout: 10 }), query(client, { timeout: 10 }), query(client), command(client)]
     await cluster.context.advance(20)
+
     cluster.mood = 'serving'
     await cluster.context.advance(3_000)
     expect(second.map(({ text }) => text)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied', 'ok'])
     expect(cluster.received.filter((type) => type === MessageType.queries)).toEqual([])
+
     await end(cluster, client)
   })
 
   it('time out after callTimeout unless they have a timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ callTimeout: 20 })
+
     cluster.unanswered.add(MessageType.commands)
     const calls = [
       command(client),
@@ -86,7 +97,9 @@ describe('RaftClient calls', () => {
       command(client, { timeout: -1 }),
     ]
     await cluster.context.advance(100)
+
     expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'TIMEOUT unknown', 'open', 'CONFIGURATION not-applied'])
+
     await end(cluster, client)
   })
 
@@ -95,21 +108,26 @@ describe('RaftClient calls', () => {
     const client = await cluster.client()
     cluster.maxResults = 1
     cluster.eventIndex = 5
+
     const calls = [command(client), command(client)]
     await cluster.context.settle()
+
     cluster.connections[0]!.ended({ error: new Error('reset') })
     await cluster.context.advance(100)
     expect(calls.map(({ text }) => text)).toEqual(['open', 'open'])
     expect(cluster.commands).toHaveLength(2)
+
     const events = encodeEvents({
       session: client.session.id,
       binding: 2,
       batches: [{ index: 5, previousIndex: 0, events: [new Uint8Array(1)] }],
     })
+
     cluster.connections[1]!.handlers.get(MessageType.events)!(events, undefined)
     await cluster.context.advance(100)
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'ok'])
     expect(cluster.commands.map(({ firstSequence, count }) => `${firstSequence}+${count}`)).toEqual(['1+2', '1+2', '2+1'])
+
     await end(cluster, client)
   })
 
@@ -123,9 +141,12 @@ describe('RaftClient calls', () => {
           () => 0,
         ),
       )
+
     const calls = [write(100), write(101), write(3)]
     await cluster.context.settle()
+
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'CONFIGURATION not-applied', 'ok'])
+
     await end(cluster, client)
   })
 
@@ -135,12 +156,15 @@ describe('RaftClient calls', () => {
     const unreadable = (): never => {
       throw new SerializationError('no such class')
     }
+
     const calls = [
       client.submitCommand((out) => out.writeUint8(1), unreadable),
       client.submitQuery((out) => out.writeUint8(1), unreadable),
     ].map(fate)
     await cluster.context.settle()
+
     expect(calls.map(({ text }) => text)).toEqual(['SERIALIZATION applied', 'SERIALIZATION not-applied'])
+
     await end(cluster, client)
   })
 
@@ -154,22 +178,27 @@ describe('RaftClient calls', () => {
   ])('refuse the wrong option %s: %j', async (option, options) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     await expect(client.submit(new Weak(), options as QueryOptions)).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option,
     })
+
     await end(cluster, client)
   })
 
   it('prefer their own consistency to that of their class', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     const calls = [
       fate(client.submit(new Weak(), { maxStaleness: 50 })),
       fate(client.submit(new Weak(), { consistency: Consistency.LINEARIZABLE, maxStaleness: 50 })),
     ]
     await cluster.context.settle()
+
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'CONFIGURATION not-applied'])
+
     await end(cluster, client)
   })
 })
@@ -183,19 +212,23 @@ describe('RaftClient under overload', () => {
     const client = await cluster.client()
     cluster.mood = 'overloaded'
     const calls: { text: string }[] = []
+
     for (let turn = 0; turn < 100; turn++) {
       calls.push(call(client))
       await cluster.context.advance(100)
     }
+
     const sent = cluster.timesOf(type).length
     const failed = calls.filter(({ text }) => text === 'OVERLOADED not-applied').length
     expect(failed).toBeGreaterThan(50)
     // One for each call, ten at first, one a second, and a tenth.
     expect(sent).toBeLessThanOrEqual(100 + 10 + 10 + 10)
+
     cluster.mood = 'serving'
     const last = call(client)
     await cluster.context.advance(2_000)
     expect(last.text).toBe('ok')
+
     await end(cluster, client)
   })
 
@@ -205,14 +238,18 @@ describe('RaftClient under overload', () => {
   ] as const)('lets as many %s wait as a slow server answers soon, and more while there is no server', async (_, call) => {
     const { cluster, client, calls } = await slow(call, 20)
     const refused = call(client)
+
     cluster.kill()
     await cluster.context.advance(10)
+
     calls.push(call(client))
     cluster.delay = 0
     cluster.mood = 'serving'
     await cluster.context.advance(3_000)
+
     expect(refused.text).toBe('OVERLOADED not-applied')
     expect(calls.filter(({ text }) => text !== 'ok')).toEqual([])
+
     await end(cluster, client)
   })
 
@@ -223,14 +260,17 @@ describe('RaftClient under overload', () => {
     const { cluster, client, calls } = await slow(call, 20)
     cluster.kill()
     await cluster.context.advance(10)
+
     const late = [call(client), call(client), call(client)]
     await cluster.context.advance(10)
     cluster.mood = 'serving'
     await cluster.context.advance(20)
     expect(late.map(({ text }) => text)).toEqual(['open', 'open', 'open'])
+
     await cluster.context.advance(10_000)
     expect(late.map(({ text }) => text)).toEqual(late.map(() => 'OVERLOADED not-applied'))
     expect(calls.filter(({ text }) => text !== 'ok')).toEqual([])
+
     await end(cluster, client)
   })
 
@@ -242,21 +282,27 @@ describe('RaftClient under overload', () => {
     cluster.mood = 'overloaded'
     cluster.delay = 0
     await cluster.context.advance(350)
+
     cluster.kill()
     await cluster.context.advance(10)
     const calls = Array.from({ length: 20 }, () => call(client))
     await cluster.context.advance(10)
+
     expect(calls.filter(({ text }) => text !== 'open')).toEqual([])
+
     await end(cluster, client)
   })
 
   it('stays with a server that delays keep-alives to its next heartbeat, despite a short request timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ requestTimeout: 100 }))
+
     cluster.keepAliveDelay = 150
     await cluster.context.advance(5_000)
+
     expect(cluster.timesOf(MessageType.keepAlive).length).toBeGreaterThan(5)
     expect(cluster.connections).toHaveLength(1)
+
     await end(cluster, client)
   })
 
@@ -264,10 +310,13 @@ describe('RaftClient under overload', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client(tuned({ maxQueueSize: 1 }))
     const calls = [command(client), command(client)]
+
     await new Promise(setImmediate)
     expect(calls.map(({ text }) => text)).toEqual(['open', 'open'])
+
     await cluster.context.settle()
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'OVERLOADED not-applied'])
+
     await end(cluster, client)
   })
 
@@ -277,6 +326,7 @@ describe('RaftClient under overload', () => {
   ] as const)('limits the bytes of waiting %s, and accepts more when there is space', async (_, submit) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     cluster.kill()
     const large = new Uint8Array(8e6)
     const call = (timeout: number): { text: string } =>
@@ -287,8 +337,10 @@ describe('RaftClient under overload', () => {
           { timeout },
         ),
       )
+
     const calls = Array.from({ length: 36 }, () => call(50))
     await cluster.context.advance(10)
+
     calls.push(call(50))
     await cluster.context.advance(100)
     expect(calls.map(({ text }) => text.split(' ')[0])).toEqual([
@@ -297,10 +349,12 @@ describe('RaftClient under overload', () => {
       'OVERLOADED',
       'OVERLOADED',
     ])
+
     const last = call(5_000)
     cluster.mood = 'serving'
     await cluster.context.advance(2_000)
     expect(last.text).toBe('ok')
+
     await end(cluster, client)
   })
 
@@ -309,13 +363,17 @@ describe('RaftClient under overload', () => {
     async (mood) => {
       const cluster = new ScriptedCluster()
       const client = await cluster.client()
+
       cluster.kill()
       cluster.mood = mood
       void command(client)
       await cluster.context.advance(10_000)
+
       const before = cluster.dials.length + cluster.received.length
       await cluster.context.advance(30_000)
+
       expect(cluster.dials.length + cluster.received.length - before).toBeLessThan(30 * 7)
+
       await end(cluster, client)
     },
   )
@@ -327,8 +385,10 @@ describe('RaftClient.open', () => {
     cluster.mood = 'dead'
     const opening = cluster.client({ openTimeout: 500 })
     const told = fate(opening)
+
     opening.catch((error: unknown) => expect(String(error)).toMatch(/a:1: nobody listens at a.*b:1: nobody.*c:1: nobody/))
     await cluster.context.advance(600)
+
     expect(told.text).toBe('TIMEOUT not-applied')
     expect(cluster.context.timerCount).toBe(0)
   })
@@ -337,6 +397,7 @@ describe('RaftClient.open', () => {
     const cluster = new ScriptedCluster()
     cluster.mood = mood
     const giveUp = new AbortController()
+
     const told = fate(
       RaftClient.open({
         members: ['a:1'],
@@ -347,8 +408,10 @@ describe('RaftClient.open', () => {
       }),
     )
     await cluster.context.advance(100)
+
     giveUp.abort()
     await cluster.context.advance(1)
+
     expect(told.text).toBe('ABORTED not-applied')
     expect(cluster.context.timerCount).toBe(0)
   })
@@ -356,25 +419,32 @@ describe('RaftClient.open', () => {
   it('leaves a silent server before the session is in danger', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
+
     const states: string[] = []
     client.session.onStateChange((state) => states.push(state))
     cluster.mood = 'silent'
     await cluster.context.advance(600)
+
     cluster.asked = () => {
       // Only the first server is silent.
       cluster.mood = new Set(cluster.dials.map(({ host }) => host)).size > 1 ? 'serving' : 'silent'
     }
     await cluster.context.advance(2_000)
+
     expect(states).toEqual([])
+
     await end(cluster, client)
   })
 
   it('learns the other servers from the first one', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ members: ['a:1'] })
+
     cluster.kill()
     await cluster.context.advance(2_000)
+
     expect(new Set(cluster.dials.map(({ host }) => host))).toEqual(new Set(['a', 'learnt']))
+
     await end(cluster, client)
   })
 })

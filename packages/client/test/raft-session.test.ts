@@ -23,17 +23,21 @@ describe('RaftSession', () => {
     const { lease } = it
     const { signal } = lease
     const states: string[] = []
+
     it.onStateChange((state) => states.push(state))
     await context.advance(749)
     expect(lease.isValid()).toBe(true)
     expect(signal.aborted).toBe(false)
+
     await context.advance(1)
     expect(signal.reason).toMatchObject({ code: 'COPYCAT_SESSION_SUSPENDED' })
+
     it.renew({ monotonic: context.monotonic() - 10, wall: context.wall() - 10 })
     expect(lease.isValid()).toBe(false)
     expect(it.lease.isValid()).toBe(true)
     expect(it.lease.signal.aborted).toBe(false)
     expect(states).toEqual(['SUSPENDED', 'CONNECTED'])
+
     it.end('CLOSED')
     expect(context.timerCount).toBe(0)
   })
@@ -42,7 +46,9 @@ describe('RaftSession', () => {
     const context = new VirtualContext()
     const it = session(context)
     const { lease } = it
+
     context.stall(800)
+
     expect(lease.isValid()).toBe(false)
     expect(() => lease.assertValid()).toThrow(expect.objectContaining({ code: 'COPYCAT_SESSION_SUSPENDED' }) as Error)
   })
@@ -53,22 +59,28 @@ describe('RaftSession', () => {
     const stepped = session(context)
     context.wallAhead = 3_600_000
     expect(stepped.state).toBe('CONNECTED')
+
     // The step is known now: another one is judged alone.
     context.wallAhead += 60
     expect(stepped.state).toBe('CONNECTED')
+
     context.wallAhead += 60
     suspended = 100
     expect(stepped.state).toBe('SUSPENDED')
     expect(() => stepped.lease.assertValid()).toThrow()
+
     const passivated = session(context)
     const { signal } = passivated.lease
+
     context.wallAhead += 300
     suspended = 400
     expect(passivated.state).toBe('SUSPENDED')
     expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the machine was suspended for 300 ms/) as unknown })
+
     suspended = undefined
     const inDoubt = session(context)
     const doubted = inDoubt.lease.signal
+
     context.wallAhead += 300
     expect(inDoubt.state).toBe('SUSPENDED')
     expect(doubted.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
@@ -79,8 +91,10 @@ describe('RaftSession', () => {
     const it = session(context)
     context.wallAhead = 50
     expect(it.isValid).toBe(true)
+
     context.wallAhead = 51
     expect(it.isValid).toBe(false)
+
     it.renew({ monotonic: context.monotonic() + 1, wall: context.wall() + 1 })
     expect(it.isValid).toBe(true)
   })
@@ -89,13 +103,17 @@ describe('RaftSession', () => {
     const context = new VirtualContext()
     const it = session(context)
     const told: string[] = []
+
     it.onStateChange((state) => {
       told.push(`first ${state}`)
       if (state === 'SUSPENDED') it.end('EXPIRED')
     })
+
     it.onStateChange((state) => told.push(`second ${state}`))
+
     context.stall(800)
     it.assess()
+
     expect(told).toEqual(['first SUSPENDED', 'second SUSPENDED', 'first EXPIRED', 'second EXPIRED'])
   })
 
@@ -108,10 +126,13 @@ describe('RaftSession', () => {
         (timeout, clientRate, serverRate) => {
           const context = new VirtualContext()
           const it = session(context, timeout)
+
           // The server cannot have received the renewal before it was sent.
           const trulyExpired = timeout / serverRate
           const trulyLapsed = (it.validUntil - context.monotonic()) / clientRate
+
           it.end('CLOSED')
+
           expect(trulyLapsed + timeout * 0.05).toBeLessThan(trulyExpired)
         },
       ),

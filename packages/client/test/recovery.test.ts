@@ -10,16 +10,19 @@ describe('RaftClient without its session', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'close' })
     cluster.mood = 'expired'
+
     const inFlight = command(client)
     await cluster.context.advance(2_000)
     const later = command(client)
     await cluster.context.settle()
+
     expect(inFlight.text).toBe('SESSION_EXPIRED unknown')
     expect(later.text).toBe('SESSION_EXPIRED not-applied')
     expect(client.session.state).toBe('EXPIRED')
     expect(client.isOpen).toBe(false)
     expect(cluster.registrations).toHaveLength(1)
     expect(cluster.context.timerCount).toBe(0)
+
     await end(cluster, client)
   })
 
@@ -27,19 +30,23 @@ describe('RaftClient without its session', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
     const told: SessionRecovery[] = []
+
     const listening: { text: string }[] = []
     client.onRecover((recovery) => {
       told.push(recovery)
       listening.push(command(client))
     })
+
     let gaps = 0
     client.onGap(() => gaps++)
     const { session: first } = client
     const { lease } = first
+
     command(client)
     await cluster.context.settle()
     cluster.mood = 'expired'
     const lost = command(client)
+
     const states: string[] = []
     first.onStateChange((state) => {
       states.push(state)
@@ -47,6 +54,7 @@ describe('RaftClient without its session', () => {
     })
     await cluster.context.advance(1_000)
     expect([lost.text, ...listening.map(({ text }) => text)]).toEqual(['SESSION_EXPIRED unknown', 'ok', 'ok'])
+
     // Listeners stay for the next session.
     expect(states).toEqual(['EXPIRED', 'CONNECTED'])
     expect(lease.isValid()).toBe(false)
@@ -54,6 +62,7 @@ describe('RaftClient without its session', () => {
     expect(gaps).toBe(1)
     expect(client.session).toMatchObject({ id: 20, state: 'CONNECTED' })
     expect(cluster.registrations.map(({ replaces }) => replaces)).toEqual([0, 10])
+
     // The cluster ends the old session only for a client that has its key.
     const [one, two] = cluster.registrations
     expect(two!.key).not.toEqual(one!.key)
@@ -64,6 +73,7 @@ describe('RaftClient without its session', () => {
       [1, 1],
       [2, 1],
     ])
+
     await end(cluster, client)
   })
 
@@ -72,31 +82,39 @@ describe('RaftClient without its session', () => {
     const client = await cluster.client({ recovery: 'recover' })
     const states: [told: string, actual: string][] = []
     client.onStateChange((state) => states.push([state, client.session.state]))
+
     cluster.mood = 'expired'
     cluster.asked = (type) => {
       if (type !== MessageType.register) return
       cluster.asked = () => {}
+
       // The process is stopped while the answer is under way.
       cluster.context.nextTurn(() => cluster.context.stall(2_000))
     }
+
     command(client)
     await cluster.context.advance(5_000)
+
     expect(states).toEqual([
       ['EXPIRED', 'EXPIRED'],
       ['SUSPENDED', 'SUSPENDED'],
       ['CONNECTED', 'CONNECTED'],
     ])
+
     await end(cluster, client)
   })
 
   it('registers another session when the old one ends while it moves to another server', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
+
     cluster.kill()
     cluster.mood = 'serving'
+
     cluster.asked = (type) => {
       if (type !== MessageType.keepAlive) return
       cluster.asked = () => {}
+
       // The answer to the keep-alive is in flight already.
       cluster.context.nextTurn(() => {
         cluster.connections.at(-1)!.handlers.get(MessageType.sessionEnded)!(
@@ -107,9 +125,11 @@ describe('RaftClient without its session', () => {
     }
     await cluster.context.advance(500)
     expect(client.session).toMatchObject({ id: 20, state: 'CONNECTED' })
+
     const next = command(client)
     await cluster.context.settle()
     expect(next.text).toBe('ok')
+
     await end(cluster, client)
   })
 
@@ -123,14 +143,17 @@ describe('RaftClient without its session', () => {
         return 'recover'
       },
     })
+
     for (const id of [20, 20]) {
       cluster.mood = 'expired'
       command(client)
       await cluster.context.advance(1_000)
       expect(client.session.id).toBe(id)
     }
+
     expect(asked).toBe(2)
     expect(client.session.state).toBe('EXPIRED')
+
     await end(cluster, client)
   })
 
@@ -146,11 +169,13 @@ describe('RaftClient without its session', () => {
       cluster.mood = 'expired'
       const lost = command(client)
       await cluster.context.advance(1_000)
+
       const later = command(client)
       await cluster.context.advance(10_000)
       expect(lost.text).toBe('SESSION_EXPIRED unknown')
       expect(later.text).toBe('SESSION_EXPIRED not-applied')
       expect(client.isOpen).toBe(false)
+
       await end(cluster, client)
     }
   })

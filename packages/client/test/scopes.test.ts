@@ -67,9 +67,11 @@ describe('A query', () => {
     write(onKey(1))
     const early = read(onKey(1))
     for (let count = 0; count < 600; count++) write(onKey(2))
+
     const late = read(onKey(1))
     const other = read(onKey(3))
     await turn()
+
     expect({ early: early.text, late: late.text, other: other.text }).toEqual({ early: 'open', late: 'open', other: 'ok' })
   })
 

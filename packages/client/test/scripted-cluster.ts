@@ -90,6 +90,7 @@ export class ScriptedCluster implements Transport {
     this.dials.push(address)
     const isHidden = this.mood === 'undialled' || this.hidden.has(address.host)
     const delay = isHidden ? Infinity : (this.dialDelays.get(address.host) ?? 0)
+
     if (delay > 0) {
       await new Promise<void>((resolve, reject) => {
         const timer = this.context.timer(this.context.monotonic() + Math.min(delay, timeout), () =>
@@ -102,6 +103,7 @@ export class ScriptedCluster implements Transport {
       })
     }
     if (this.mood === 'dead') throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `nobody listens at ${address.host}`)
+
     const connection = new ScriptedConnection(this, `${address.host}:${address.port}`)
     this.connections.push(connection)
     return connection
@@ -122,6 +124,7 @@ export class ScriptedCluster implements Transport {
       sessionTimeout: 1_000,
       ...options,
     })
+
     const opening = ClientCore.open(resolved)
     opening.catch(() => undefined)
     await this.context.advance(0)
@@ -144,6 +147,7 @@ export class ScriptedCluster implements Transport {
     this.times.push(this.context.monotonic())
     this.asked(type)
     this.seen(type, bytes)
+
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     if (type === MessageType.register) this.registrations.push(decodeRegisterRequest(bytes))
     if (type === MessageType.commands)
@@ -152,26 +156,32 @@ export class ScriptedCluster implements Transport {
         firstSequence: Number(view.getBigUint64(8, true)),
         count: view.getUint32(16, true),
       })
+
     if (type === MessageType.queries) {
       const { index, sequence } = checkQueryFrame(bytes, view)
       this.queries.push({ index, sequence })
     }
+
     if (this.mood === 'silent' || this.unanswered.has(type)) return undefined
     if (this.mood === 'leaderless') return encodeFailure(new NotLeaderError(undefined))
+
     const isOperation = type === MessageType.commands || type === MessageType.queries
     if (this.mood === 'overloaded' && isOperation) return encodeFailure(new OverloadedError('too much'))
+
     const viewOfCluster = this.view
     if (type === MessageType.register) {
       if (this.mood === 'expired') this.mood = 'serving'
       this.lastSession += 10
       return encodeOk(encodeRegisterResponse({ session: this.lastSession, timeout: this.sessionTimeout, ...viewOfCluster }))
     }
+
     if (this.mood === 'expired') return encodeFailure(new SessionExpiredError('session has ended'))
     if (type === MessageType.keepAlive) {
       decodeKeepAliveRequest(bytes)
       return encodeOk(encodeKeepAliveResponse({ eventIndex: 0, ...viewOfCluster }))
     }
     if (type === MessageType.unregister) return encodeOk()
+
     const writer = new ResultsWriter(64)
     const count = view.getUint32(type === MessageType.commands ? 16 : 29, true)
     for (let result = 0; result < Math.min(count, this.maxResults); result++) writer.add(undefined)
@@ -200,6 +210,7 @@ class ScriptedConnection implements Connection {
         reject(new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'closed', { outcome: 'not-applied' }))
         return
       }
+
       const { context } = this.cluster
       const answer = this.cluster.answer(type, joined(parts))
       if (answer !== undefined) {
@@ -213,16 +224,19 @@ class ScriptedConnection implements Connection {
           context.nextTurn(() => resolve(joined(answer)))
           return
         }
+
         if (delay < timeout) {
           context.timer(context.monotonic() + delay, () => resolve(joined(answer)))
           return
         }
       }
+
       const fail = (error: Error): void => {
         this.pending.delete(fail)
         timer.cancel()
         reject(error)
       }
+
       const timer = context.timer(context.monotonic() + timeout, () =>
         fail(new TransportError('COPYCAT_TRANSPORT_REQUEST_TIMEOUT', 'no response')),
       )
@@ -250,6 +264,7 @@ class ScriptedConnection implements Connection {
 
   ended(reason: CloseReason): void {
     if (!this.isOpen) return
+
     this.isOpen = false
     for (const fail of [...this.pending]) fail(new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'closed'))
     this.cluster.context.nextTurn(() => this.closeCallback?.(reason))
@@ -263,5 +278,6 @@ function joined(parts: Parts): Uint8Array {
     bytes.set(part, at)
     at += part.length
   }
+
   return bytes
 }

@@ -9,6 +9,7 @@ const open = (): { window: SendWindow; at: (time: number) => void; places: () =>
     maxInFlightBytes: 1_024 * 100,
     requestTimeout: 5_000,
   })
+
   /** How many commands of one byte the window admits. */
   const places = (): number => {
     let count = 0
@@ -16,9 +17,11 @@ const open = (): { window: SendWindow; at: (time: number) => void; places: () =>
       window.occupy(1, 1)
       count += 1
     }
+
     window.release(count, count)
     return count
   }
+
   return { window, places, at: (time) => void (now = time) }
 }
 
@@ -30,6 +33,7 @@ describe('SendWindow', () => {
       window.recordAnswer(0)
       return size
     })
+
     expect(sizes.slice(0, 3)).toEqual([256, 272, 288])
     expect(sizes.at(-1)).toBe(1_024)
   })
@@ -37,6 +41,7 @@ describe('SendWindow', () => {
   it('does not change while it is not full', () => {
     const { window, places } = open()
     for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
+
     expect(places()).toBe(256)
   })
 
@@ -45,6 +50,7 @@ describe('SendWindow', () => {
     at(2_501)
     for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
     expect(places()).toBe(128)
+
     at(5_100)
     window.recordAnswer(2_502)
     expect(places()).toBe(64)
@@ -82,6 +88,7 @@ describe('SendWindow', () => {
     const { window } = open()
     for (let time = 0; time < 100; time++) window.close()
     expect(window.admits(10_000, 1e9)).toBe(true)
+
     window.occupy(1, 1)
     expect(window.admits(3, 3)).toBe(true)
     expect(window.admits(4, 4)).toBe(false)
@@ -89,7 +96,9 @@ describe('SendWindow', () => {
 
   it('counts bytes too', () => {
     const { window } = open()
+
     window.occupy(1, 25_000)
+
     expect(window.admits(1, 600)).toBe(true)
     expect(window.admits(1, 601)).toBe(false)
   })

@@ -17,27 +17,33 @@ describe('a client whose event loop is blocked', () => {
     const cluster = new ScriptedCluster()
     const lines: string[] = []
     const client = await cluster.client({ stallThreshold: 200, logger: { ...silentLogger, warn: (line) => lines.push(line) } })
+
     const told: ClientStall[] = []
     const published: unknown[] = []
     const subscriber = (stall: unknown): void => {
       published.push(stall)
     }
+
     channel('copycat:client').subscribe(subscriber)
     onTestFinished(() => void channel('copycat:client').unsubscribe(subscriber))
     client.onStall((stall) => told.push(stall))
     await cluster.context.advance(2_000)
+
     cluster.context.stall(150)
     await cluster.context.advance(100)
     expect(told).toEqual([])
+
     for (const milliseconds of [500, 300, 400]) {
       cluster.context.stall(milliseconds)
       await cluster.context.advance(110)
     }
+
     await cluster.context.advance(2_000)
     expect(told).toMatchObject([
       { type: 'stalled', session: 10, isValid: true },
       { type: 'stalled', session: 10, isValid: true },
     ])
+
     // A stall is measured to within the interval between two checks, and never as longer than it was.
     for (const [at, longest] of [500, 400].entries()) {
       expect(told[at]!.milliseconds).toBeGreaterThanOrEqual(longest - 100)
@@ -48,6 +54,7 @@ describe('a client whose event loop is blocked', () => {
       expect.stringContaining('session 10 is still alive'),
       expect.stringContaining('session 10 is still alive'),
     ])
+
     await closed(client, cluster.context)
   })
 })

@@ -9,8 +9,10 @@ function recordsOf(cluster: ScriptedCluster): boolean[][] {
   const frames: boolean[][] = []
   cluster.seen = (type, bytes) => {
     if (type !== MessageType.commands) return
+
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     const { count } = checkCommandFrame(bytes, view)
+
     let at = commandFrameHeaderBytes
     frames.push(
       Array.from({ length: count }, () => {
@@ -27,16 +29,21 @@ describe('Calls that get no answer', () => {
   it('end after callTimeout, each counted from its beginning, with one timer for all (K2)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ ...tuned({ requestTimeout: 100_000 }), sessionTimeout: 0 })
+
     cluster.unanswered.add(MessageType.commands).add(MessageType.queries)
     const timers = cluster.context.timerCount
     const calls = [command(client), query(client)]
     await cluster.context.advance(10_000)
+
     calls.push(command(client), command(client))
     await cluster.context.settle()
+
     // One for callTimeout, and one of the transport for each of the three frames.
     expect(cluster.context.timerCount).toBe(timers + 4)
+
     await cluster.context.advance(20_001)
     expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'TIMEOUT not-applied', 'open', 'open'])
+
     await cluster.context.advance(10_000)
     expect(calls.map(({ text }) => text)).toEqual([
       'TIMEOUT unknown',
@@ -44,6 +51,7 @@ describe('Calls that get no answer', () => {
       'TIMEOUT unknown',
       'TIMEOUT unknown',
     ])
+
     await end(cluster, client)
   })
 
@@ -51,16 +59,20 @@ describe('Calls that get no answer', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const frames = recordsOf(cluster)
+
     cluster.unanswered.add(MessageType.commands)
     const controller = new AbortController()
     const calls = [command(client, { timeout: 50 }), command(client), command(client, { signal: controller.signal })]
     await cluster.context.advance(60)
+
     controller.abort()
     cluster.unanswered.clear()
     cluster.connections[0]!.ended({ error: new Error('reset') })
     await cluster.context.advance(1_000)
+
     calls.push(command(client))
     await cluster.context.advance(10)
+
     expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'ok', 'ABORTED unknown', 'ok'])
     expect(frames).toEqual([[false, false, false], [true, false, true], [false]])
     expect(cluster.commands.map(({ firstSequence, count }) => [firstSequence, count])).toEqual([
@@ -68,6 +80,7 @@ describe('Calls that get no answer', () => {
       [1, 3],
       [4, 1],
     ])
+
     await end(cluster, client)
   })
 })

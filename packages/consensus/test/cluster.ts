@@ -83,10 +83,12 @@ export class Server {
     this.log = [...this.disk.log]
     this.logStart = this.disk.logStart
     this.applied = [...(this.disk.newest?.entries ?? [])]
+
     const termRuns: { firstIndex: LogIndex; term: Term }[] = []
     this.log.slice(this.logStart).forEach((entry, position) => {
       if (termRuns.at(-1)?.term !== entry.term) termRuns.push({ firstIndex: this.logStart + position + 1, term: entry.term })
     })
+
     return new RaftCore({
       id: this.id,
       incarnation: incarnationOf(this.id),
@@ -119,6 +121,7 @@ export class Server {
     this.log.slice(this.applied.length).forEach(({ configuration }, position) => {
       if (configuration !== undefined) found.push({ index: this.applied.length + position + 1, configuration })
     })
+
     return found
   }
 
@@ -131,8 +134,10 @@ export class Server {
 
   step(input: Input): Effect[] {
     assert(this.isUp, 'a crashed server takes no step')
+
     const { configuration, commitIndex } = this.core
     const effects = this.core.step(input, this.cluster.now)
+
     if (this.core.commitIndex > commitIndex) this.commits.push({ through: this.core.commitIndex, configuration })
     this.history.push(...effects)
     this.#perform(effects)
@@ -148,6 +153,7 @@ export class Server {
   meetJoiningMember(): void {
     const { joining } = this.cluster.options
     if (joining === undefined || joining === this.id) return
+
     this.hasMetJoiningMember = true
     const incarnation = incarnationOf(joining)
     this.step({ type: 'met', members: [{ id: joining, incarnation }] })
@@ -172,6 +178,7 @@ export class Server {
         value: `${this.id}.${this.core.currentTerm}.${this.#proposals++}`,
       }
     }
+
     return this.step({ type: 'propose', kind: 'commands', count })
   }
 
@@ -181,6 +188,7 @@ export class Server {
       const write = this.writes.shift()!
       this.disk.write(write)
       if ('compact' in write) continue
+
       const { effect } = write
       const ready = this.waiting.filter((send) => send.after! <= effect.id)
       this.waiting = this.waiting.filter((send) => send.after! > effect.id)
@@ -193,6 +201,7 @@ export class Server {
   takeSnapshot(): void {
     const index = this.applied.length
     if (index === (this.disk.newest?.index ?? 0)) return
+
     const position = this.applied.findLastIndex(({ configuration }) => configuration !== undefined)
     const configuration = { index: position + 1, configuration: this.applied[position]?.configuration ?? this.#bootstrap }
     const entries = [...this.applied]
@@ -203,6 +212,7 @@ export class Server {
   compact(through: LogIndex = Infinity): void {
     const last = Math.min(through, this.disk.newest?.index ?? 0)
     if (last <= this.logStart) return
+
     this.logStart = last
     this.writes.push({ compact: last })
     this.step({ type: 'compacted', through: last })
@@ -213,18 +223,21 @@ export class Server {
     const { arriving, disk } = this
     this.arriving = undefined
     if (arriving === undefined) return
+
     const { snapshot, effect } = arriving
     const { from, request } = effect
     const { index, term, size, configuration } = snapshot
     const before = disk.received?.lastIndex === index ? disk.received.size : 0
     const after = request.offset === before ? before + 1 : before
     disk.received = { lastIndex: index, size: after }
+
     if (after === size && index > this.core.lastApplied) {
       disk.snapshots.push(snapshot)
       this.applied = [...snapshot.entries]
       this.installs++
       this.step({ type: 'snapshotInstalled', position: { index, term }, configuration })
     }
+
     this.step({ type: 'snapshotReceived', from, request, offset: after })
   }
 
@@ -263,16 +276,19 @@ export class Server {
         else this.waiting.push(effect)
       }
     }
+
     for (const effect of effects) {
       if (effect.type === 'replicate') this.#fill(effect)
       else if (effect.type === 'sendSnapshot') this.#sendSnapshot(effect)
     }
+
     for (const effect of effects) {
       if (effect.type === 'apply') this.#apply(effect.through)
       else if (effect.type === 'readReady') this.readReady = effect.through
       else if (effect.type === 'receiveSnapshot') this.arriving = { effect, snapshot: incoming!.snapshot! }
     }
     if (!(this.cluster.options.isDiskInstant ?? true)) return
+
     this.flush()
     this.store()
   }
@@ -283,6 +299,7 @@ export class Server {
       this.log = [...this.applied]
       this.logStart = effect.resetTo.index
     }
+
     const entries: Entry[] = []
     for (const block of effect.blocks) {
       for (let index = block.firstIndex; index < block.firstIndex + block.count; index++) {
@@ -291,11 +308,14 @@ export class Server {
         else if (configuration !== undefined && incoming === undefined)
           this.log[index - 1] = { term, value: `configuration ${term}.${index}`, configuration }
         else if (incoming !== undefined) this.log[index - 1] = incoming.entries[index - incoming.first]!
+
         const entry = this.log[index - 1]!
         assert(entry.term === block.term, 'a block has the term of its entries')
+
         entries.push(entry)
       }
     }
+
     this.writes.push({ effect, entries })
   }
 
@@ -303,7 +323,9 @@ export class Server {
   #sendSnapshot(effect: SendSnapshotEffect): void {
     const asked = this.disk.snapshots.find(({ index }) => index === effect.lastIndex)
     const snapshot = asked ?? this.disk.newest
+
     assert(snapshot !== undefined, 'a snapshot stands for what is gone')
+
     const { index: lastIndex, term: lastTerm, size } = snapshot
     const offset = asked === undefined ? 0 : effect.offset
     const { term, round } = effect
@@ -314,6 +336,7 @@ export class Server {
 
   #fill(effect: Extract<Effect, { type: 'replicate' }>): void {
     assert(effect.fromIndex > this.logStart, 'entries that are gone are not sent')
+
     const through = Math.min(effect.fromIndex + effect.maxBytes - 1, this.core.lastIndex)
     const entries = this.log.slice(effect.fromIndex - 1, through)
     this.cluster.post(
@@ -340,6 +363,7 @@ export class Server {
     while (this.applied.length < through) {
       this.applied.push(this.log[this.applied.length]!)
     }
+
     this.step({ type: 'applied', index: through })
   }
 }
@@ -437,14 +461,17 @@ export class Cluster {
   run(duration: number): void {
     const end = this.now + duration
     this.settle()
+
     for (;;) {
       const due = [...this.servers.values()].filter((server) => server.isUp && server.core.nextTick <= end)
       if (due.length === 0) break
+
       const next = due.reduce((first, server) => (server.core.nextTick < first.core.nextTick ? server : first))
       this.now = Math.max(this.now, next.core.nextTick)
       next.tick()
       this.settle()
     }
+
     this.now = end
   }
 
@@ -453,8 +480,11 @@ export class Cluster {
     const server = this.server(id)
     this.now = Math.max(this.now, server.core.nextTick)
     server.tick()
+
     this.settle()
+
     assert(server.core.role === 'leader', () => `${id} is ${server.core.role}`)
+
     return server
   }
 }

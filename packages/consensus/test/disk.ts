@@ -68,6 +68,7 @@ export class Disk {
       this.logStart = Math.max(this.logStart, write.compact)
       return
     }
+
     const { effect, entries } = write
     if (effect.hardState !== undefined) this.hardState = effect.hardState
     if (effect.resetTo !== undefined) this.#reset(this.#snapshotAt(effect.resetTo))
@@ -75,9 +76,12 @@ export class Disk {
       assert(effect.truncateFrom > this.logStart, 'what is gone is not truncated')
       this.log.length = Math.min(this.log.length, effect.truncateFrom - 1)
     }
+
     const first = effect.blocks[0]?.firstIndex
     if (first === undefined) return
+
     assert(first <= this.log.length + 1 && first > this.logStart, 'the disk has no gap')
+
     this.log.length = first - 1
     this.log.push(...entries)
   }
@@ -91,6 +95,7 @@ export class Disk {
 
   #snapshotAt({ index, term }: LogPosition): Snapshot {
     const found = this.snapshots.find((snapshot) => snapshot.index === index && snapshot.term === term)
+
     assert(found !== undefined, 'a log starts after a durable snapshot')
     return found
   }

@@ -7,6 +7,7 @@ describe('ElectionTimer', () => {
   it('waits longer after each fruitless election, up to a limit, and only until there is a leader', () => {
     const timer = new ElectionTimer(100, () => 0.5)
     expect([1, 2, 3, 4, 5].map(() => waitAfterVote(timer))).toEqual([150, 250, 450, 850, 850])
+
     timer.resetBackoff()
     timer.restart(0)
     expect(timer.due).toBe(150)
@@ -19,8 +20,10 @@ describe('ElectionTimer', () => {
     [60_000, 60_900],
   ])('after a vote that took %d ms to store, is due at %d', (millis, due) => {
     const timer = new ElectionTimer(100, () => 0.5)
+
     timer.startAfterVote(0)
     timer.extendForWrite(millis, millis)
+
     expect(timer.due).toBe(due)
   })
 })

@@ -36,6 +36,7 @@ export class Fixture {
     terms.forEach((term, position) => {
       if (termRuns.at(-1)?.term !== term) termRuns.push({ firstIndex: logStart.index + position + 1, term })
     })
+
     this.core = new RaftCore({
       id: 1,
       incarnation: 's1',
@@ -153,6 +154,7 @@ export function append(
     if (blocks.at(-1)?.term === each) blocks.at(-1)!.count++
     else blocks.push({ kind: 'commands', firstIndex: prevLogIndex + 1 + position, count: 1, term: each })
   })
+
   return {
     type: 'AppendEntriesRequest',
     term,

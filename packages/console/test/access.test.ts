@@ -17,8 +17,10 @@ it.each([
 ])('a header with %s is judged without hashing', (_, header, expected) => {
   const digest = vi.spyOn(Object.getPrototypeOf(createHmac('sha256', '')) as { digest(): unknown }, 'digest')
   onTestFinished(() => digest.mockRestore())
+
   expect(access.hasCookie(header)).toBe(expected)
   expect(digest).not.toHaveBeenCalled()
+
   access.isToken(header)
   expect(digest).toHaveBeenCalledOnce()
 })

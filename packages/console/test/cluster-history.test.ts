@@ -8,6 +8,7 @@ function view(at: number, changes: Partial<ClusterView>): ClusterView {
 
 it('a rate needs two samples that are close together', () => {
   const history = new ClusterHistory()
+
   expect(history.add(view(1_000, { commitIndex: 100 }), undefined)).toEqual({ at: 1_000 })
   expect(history.add(view(1_500, { commitIndex: 150 }), 3)).toEqual({ at: 1_500, rate: 100, latency: 3 })
   expect(history.add(view(60_000, { commitIndex: 900 }), undefined)).toEqual({ at: 60_000 })
@@ -16,12 +17,14 @@ it('a rate needs two samples that are close together', () => {
 
 it('a change of the leader is noted when it is seen, and so is its absence', () => {
   const history = new ClusterHistory()
+
   history.add(view(1, { leader: 1 }), undefined)
   history.add(view(2, { leader: 1 }), undefined)
   history.add(view(3, { term: 2 }), undefined)
   history.add(view(4, { term: 3 }), undefined)
   history.add(view(5, { term: 3, leader: 2 }), undefined)
   history.add(view(6, { term: 4, leader: 2 }), undefined)
+
   expect(history.view.changes).toEqual([
     { at: 6, term: 4, leader: 2 },
     { at: 5, term: 3, leader: 2 },
@@ -32,7 +35,9 @@ it('a change of the leader is noted when it is seen, and so is its absence', () 
 
 it('only the last minutes are kept', () => {
   const history = new ClusterHistory()
+
   for (let at = 0; at < maxPoints + 5; at++) history.add(view(at, {}), undefined)
+
   expect(history.view.points).toHaveLength(maxPoints)
   expect(history.view.points[0]!.at).toBe(5)
 })

@@ -38,6 +38,7 @@ const codes = ({ problems }: ClusterView): string[] => problems.map(({ code }) =
 describe('the view of a cluster', () => {
   it('shows who leads and how far the others are behind', () => {
     const view = clusterView([answer(1, { lastApplied: 70 }), answer(2, { state: 'leader' }), answer(3, { commitIndex: 90 })], 1)
+
     expect(view).toMatchObject({ leader: 2, term: 4, canWrite: true, commitIndex: 100, sessions: 7, problems: [] })
     expect(view.members.map(({ id, state, lag }) => [id, state, lag])).toEqual([
       [1, 'follower', 30],
@@ -48,6 +49,7 @@ describe('the view of a cluster', () => {
 
   it('does not believe a leader of an older term', () => {
     const view = clusterView([answer(1, { state: 'leader', term: 3 }), answer(2), answer(3)], 1)
+
     expect(view).not.toHaveProperty('leader')
     expect(view).toMatchObject({ term: 4, canWrite: false })
   })
@@ -58,8 +60,10 @@ describe('the view of a cluster', () => {
     expect(first.problems).toEqual([
       { members: [], code: 'COPYCAT_NO_RESPONSE', message: 'member 2 is not responding', since: 1_000 },
     ])
+
     const second = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 2_000, first)
     expect(second.problems).toEqual(first.problems)
+
     const missing = { code: 'COPYCAT_MEMBER_MISSING', message: 'member 2 cannot be reached: refused', since: 900 }
     const third = clusterView([answer(1, { state: 'leader' }, [missing]), silence(2), answer(3)], 3_000, second)
     expect(codes(third)).toEqual(['COPYCAT_MEMBER_MISSING'])
@@ -68,6 +72,7 @@ describe('the view of a cluster', () => {
   it('joins what several members report in the same words, those of the leader first', () => {
     const [shared, own] = ['SHARED', 'OWN'].map((code) => ({ code, message: code.toLowerCase(), since: 50 }))
     const view = clusterView([answer(1, {}, [{ ...shared!, since: 40 }]), answer(2, { state: 'leader' }, [own!, shared!])], 60)
+
     expect(view.problems.slice(1)).toEqual([
       { members: [2], ...own },
       { members: [1, 2], ...shared, since: 40 },
@@ -76,7 +81,9 @@ describe('the view of a cluster', () => {
 
   it('keeps the members in view when none of them answers', () => {
     const before = clusterView([answer(1), answer(2, { state: 'leader' }), answer(3)], 1_000)
+
     const view = clusterView([silence(1), silence(2), silence(3)], 2_000, before)
+
     expect(view).toMatchObject({ term: 4, canWrite: false, commitIndex: 100 })
     expect(view.members.map(({ id, state }) => [id, state])).toEqual([1, 2, 3].map((id) => [id, undefined]))
     expect(view.problems).toMatchObject([{ code: 'COPYCAT_NO_RESPONSE', since: 2_000 }])
@@ -88,6 +95,7 @@ describe('the view of a cluster', () => {
       [answer(1, { slowCommands: [slow(9, 30)] }), answer(2, { slowCommands: [slow(9, 50), slow(3, 25)] })],
       1,
     )
+
     expect(view.slow.map(({ index, member, millis }) => [index, member, millis])).toEqual([
       [9, 2, 50],
       [3, 2, 25],

@@ -44,6 +44,7 @@ export class Cluster implements AsyncDisposable {
         }),
       ),
     )
+
     return new Cluster(replicas, transports, { members: [members[0]!], transport: transports[3]! })
   }
 

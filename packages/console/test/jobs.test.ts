@@ -22,6 +22,7 @@ async function open({ manageJobs = true, mayWrite = true }) {
     permissions: [{ access: ['admin', 'read', ...(mayWrite ? (['write'] as const) : [])] }],
     logger: silentLogger,
   })
+
   const transport = new TcpTransport({ secrets: { clients }, logger: silentLogger })
   const served = await serveConsole({ members: [replica.server.address], transport, token, manageJobs })
   onTestFinished(async () => {
@@ -29,15 +30,18 @@ async function open({ manageJobs = true, mayWrite = true }) {
     await transport.close()
     await replica.close()
   })
+
   const mails = await replica.create('/mails', DistributedJobQueue<string>)
   const worker = await mails.work(() => Promise.reject(new UnrecoverableError('no mailbox')))
   const ids = (await mails.addBulk([{ data: 'ada' }, { data: 'b'.repeat(1_000) }])).map(({ id }) => id)
   await Promise.allSettled(ids.map((id) => mails.result(id)))
   await worker.close()
+
   const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
   const cookie = login.headers.get('set-cookie')!.split(';')[0]!
   const looking = await fetch(`${served.url}events`, { headers: { cookie } })
   const own = { cookie, 'x-copycat-console': 'change' }
+
   return {
     replica,
     mails,
@@ -54,6 +58,7 @@ async function open({ manageJobs = true, mayWrite = true }) {
 it('lists, retries, cancels and removes jobs, and has a session only while a page is open', async () => {
   const { replica, mails, ids, list, change, leave } = await open({})
   const listResponse = await list()
+
   expect(await listResponse.json()).toMatchObject({
     jobs: [
       { data: expect.stringMatching(/^"b{299}…$/) },
@@ -61,6 +66,7 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
     ],
     read: 2,
   })
+
   const results: unknown[] = []
   for (const [action, at] of [
     ['retry', 0],
@@ -71,10 +77,12 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
     const changeResponse = await change(action, ids[at])
     results.push(await changeResponse.json())
   }
+
   expect(results).toEqual([true, false, true, true])
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
   const names = async (): Promise<string[]> => (await replica.server.cluster.sessions()).map(({ name }) => name)
   expect(await names()).toContain('copycat console')
+
   await leave()
   await expect.poll(names).not.toContain('copycat console')
   expect((await list()).status).toBe(503)
@@ -85,11 +93,13 @@ it('shows only the start of data whose parts refer to each other, and only the l
   const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`k${at}`, inner]))
   const queue = await replica.create('/hostile', DistributedJobQueue)
   const ids: number[] = []
+
   for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
   const hostileResponse = await list('path=/hostile&state=waiting')
   expect(await hostileResponse.json()).toMatchObject({
     jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
   })
+
   const page = await get(`job?path=/hostile&id=${ids[0]}`)
   expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })
   expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toMatchObject({ jobs: [] })
@@ -100,6 +110,7 @@ it('escapes control characters, also those that reverse the direction of a text'
   const text = 'a\u202Eb'
   const { id } = await mails.add(text, { name: text, key: text, group: text })
   await mails.schedule(text, { every: 86_400_000 }, text)
+
   for (const address of ['jobs?path=/mails&state=waiting', `job?path=/mails&id=${id}`, 'schedules?path=/mails']) {
     const answer = JSON.stringify(await get(address))
     expect(answer, address).toContain(String.raw`a\\u202eb`)
@@ -112,8 +123,10 @@ it('searches one page in each request, and retries all', async () => {
   const [oldest] = await mails.addBulk(Array.from({ length: 300 }, (_, at) => ({ data: `Customer ${at}.` })))
   const search = 'jobs?path=/mails&state=waiting&search=customer 0.'
   const first = (await get(search)) as { next: number }
+
   expect(first).toMatchObject({ jobs: [], read: 250 })
   expect(await get(`${search}&after=${first.next}`)).toEqual({ jobs: [expect.objectContaining({ id: oldest!.id })], read: 50 })
+
   const retryResponse = await change('retryAll', '')
   expect(await retryResponse.json()).toBe(2)
   expect(await get('counts?path=/mails')).toMatchObject({ failed: 0, waiting: 302 })
@@ -130,18 +143,21 @@ it('changes nothing for unauthenticated users, for forms of other pages, and for
     await list('path=/letters&state=failed'),
     await list('path=/mails&state=lost'),
   ]
+
   expect(answers.map(({ status }) => status)).toEqual([401, 403, 400, 400, 400, 400])
   expect(await mails.counts()).toMatchObject({ failed: 2 })
 })
 
 it('neither shows nor changes jobs without the option', async () => {
   const { ids, list, change } = await open({ manageJobs: false })
+
   expect((await list()).status).toBe(403)
   expect((await change('remove', ids[0])).status).toBe(405)
 })
 
 it('only shows jobs if its client may not write', async () => {
   const { mails, ids, list, change } = await open({ mayWrite: false })
+
   expect((await list()).status).toBe(200)
   expect((await change('remove', ids[0])).status).toBe(403)
   expect(await mails.counts()).toMatchObject({ failed: 2 })

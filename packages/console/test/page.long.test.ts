@@ -23,6 +23,7 @@ async function checkLayout(page: Page, name: string): Promise<void> {
   for (const size of ['narrow', 'wide'] as const) {
     await page.setViewportSize(sizes[size])
     const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
+
     for (const colorScheme of folder === undefined ? [] : (['dark', 'light'] as const)) {
       await page.emulateMedia({ colorScheme })
       await page.screenshot({ path: path.join(folder!, `${name}-${size}-${colorScheme}.png`) })
@@ -42,14 +43,17 @@ async function openPage(url: string): Promise<{ page: Page; errors: string[] }> 
   const errors: string[] = []
   const browser = await chromium.launch({ executablePath: executablePath! })
   onTestFinished(() => browser.close())
+
   const page = await browser.newPage({ viewport: sizes.wide })
   page.setDefaultTimeout(20_000)
   page.on('dialog', (dialog) => void dialog.accept())
   page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
   page.on('pageerror', ({ message }) => errors.push(message))
+
   await page.goto(url)
   await page.keyboard.type('not the token')
   await page.keyboard.press('Enter')
+
   await page.getByText('That token is not valid.').waitFor()
   await page.locator('input').focus()
   await page.keyboard.type(token)
@@ -66,6 +70,7 @@ it.skipIf(executablePath === undefined)(
     const { leader } = cluster
     const { memberId } = leader.server
     const follower = cluster.replicas.find((replica) => replica !== leader)!
+
     await follower.create('/<b>bold</b>', DistributedMap)
     const lock = await follower.create('/lock', DistributedLock)
     await lock.lock()
@@ -73,11 +78,13 @@ it.skipIf(executablePath === undefined)(
     await page.getByText(`member ${memberId} is the leader in term`).waitFor()
     await checkLayout(page, 'healthy')
     await page.getByRole('link', { name: 'Resources' }).click()
+
     await page
       .getByRole('row', { name: new RegExp(`^/lock lock held: 1 holder ".+/${process.pid}" \\(from member \\d\\)`) })
       .waitFor()
     await page.getByRole('row', { name: '/<b>bold</b> map entries: 0' }).waitFor()
     await checkLayout(page, 'resources')
+
     await page.getByRole('searchbox').fill('/l')
     await page.getByRole('row', { name: '/<b>bold</b>' }).waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'Sessions' }).click()
@@ -101,15 +108,18 @@ it.skipIf(executablePath === undefined)(
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const mails = await cluster.leader.create('/mails', DistributedJobQueue<{ to: string }>)
     let isRepaired = false
+
     await mails.work(async function sendMail(job) {
       await job.step('render', () => ({ subject: 'Your receipt' }))
       if (isRepaired) return
       throw new UnrecoverableError(`550 no such mailbox <${job.data.to}>`, { cause: new Error('<b>refused</b>') })
     })
+
     // The first job runs last, so the order of the ids is not that of the failures.
     const jobs = Array.from({ length: 500 }, (_, at) => ({ data: { to: `customer-${at}@example.org` }, name: 'receipt' }))
     const [last] = await mails.addBulk([{ data: { to: 'last@example.org' }, name: 'receipt', priority: 1 }, ...jobs.slice(1)])
     await expect.poll(() => mails.counts(), { timeout: 120_000 }).toMatchObject({ failed: 500 })
+
     const { page, errors } = await openPage(served.url)
     const links = page.getByRole('link', { name: /^#\d+ receipt$/ })
 
@@ -118,6 +128,7 @@ it.skipIf(executablePath === undefined)(
     await page.getByRole('link', { name: 'Show failed jobs' }).click()
     await page.getByRole('link', { name: 'Failed 500' }).waitFor()
     expect(await links.first().textContent()).toBe(`#${last!.id} receipt`)
+
     await checkLayout(page, 'failed')
     await page.getByRole('button', { name: 'Show older jobs' }).click()
     await links.nth(99).waitFor()
@@ -132,6 +143,7 @@ it.skipIf(executablePath === undefined)(
       .waitFor()
     await page.getByText('Caused by Error: <b>refused</b>').waitFor()
     await page.getByText('"to": "last@example.org"').waitFor()
+
     await page.getByRole('row', { name: 'render {"subject":"Your receipt"}' }).waitFor()
     await checkLayout(page, 'job')
     isRepaired = true
@@ -141,6 +153,7 @@ it.skipIf(executablePath === undefined)(
     await page.goBack()
     await page.getByRole('link', { name: 'Failed 499' }).waitFor()
     await page.getByRole('button', { name: 'Retry all' }).click()
+
     await page.getByText('Retried 499 jobs.').waitFor()
     await page.getByRole('link', { name: 'Completed 500' }).waitFor({ timeout: 120_000 })
     await page.getByText('No failed jobs.').waitFor()
@@ -157,11 +170,13 @@ it.skipIf(executablePath === undefined)(
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const reports = await cluster.leader.create('/reports', DistributedJobQueue<string>)
     let starts = 0
+
     await reports.work(({ signal }) => {
       starts += 1
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)))
     })
     await reports.schedule('new year', { cron: '0 0 1 1 *', timeZone: 'Europe/Lisbon' }, 'turnover')
+
     const { id } = await reports.add('x'.repeat(1_000), { name: 'n'.repeat(1_000) })
     const { page, errors } = await openPage(served.url)
 
@@ -170,9 +185,11 @@ it.skipIf(executablePath === undefined)(
     await checkLayout(page, 'active')
     await page.getByRole('button', { name: `Requeue job ${id}` }).click()
     await expect.poll(() => starts, { timeout: 10_000 }).toBe(2)
+
     await page.getByRole('button', { name: `Cancel job ${id}` }).click()
     await page.getByRole('link', { name: 'Cancelled 1' }).click()
     await page.getByRole('button', { name: `Remove job ${id}` }).click()
+
     await page.getByText('No cancelled jobs.').waitFor()
     await page.getByRole('link', { name: 'Schedules' }).click()
     await page.getByRole('row', { name: /^new year "turnover" 0 0 1 1 \* Europe\/Lisbon in \d+ / }).waitFor()
@@ -190,6 +207,7 @@ it.skipIf(executablePath === undefined)(
     const browser = await chromium.launch({ executablePath: executablePath! })
     onTestFinished(() => browser.close())
     const context = await browser.newContext()
+
     // The second tab is logged in already.
     for (const page of [await context.newPage(), await context.newPage()]) {
       await page.goto(`${served.url}#token=${encodeURIComponent(token)}`, { waitUntil: 'commit' })
@@ -206,10 +224,12 @@ it.skipIf(executablePath === undefined)(
     await using cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const mails = await cluster.leader.create('/mails', DistributedJobQueue<{ to: string }>)
+
     await mails.work(function sendMail({ data }) {
       if (data.to.startsWith('ada')) throw new Error('the mail server is down')
     })
     await mails.add({ to: 'grace@example.org' }, { name: 'receipt' })
+
     // The third backoff outlasts the test.
     const { id } = await mails.add({ to: 'ada@example.org' }, { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
     const { page, errors } = await openPage(served.url)
@@ -219,13 +239,16 @@ it.skipIf(executablePath === undefined)(
     await page.getByRole('link', { name: '/mails' }).click()
     await page.getByRole('link', { name: 'Retrying 1' }).waitFor()
     await page.getByRole('row', { name: /welcome Error: the mail server is down \{"to":"ada@example.org"\}/ }).waitFor()
+
     await checkLayout(page, 'retrying')
     await page.getByRole('link', { name: `#${id} welcome` }).click()
     await page.getByText(/at .*sendMail/).waitFor()
+
     await checkLayout(page, 'retrying-job')
     await page.goBack()
     await page.getByRole('link', { name: 'Completed 1' }).click()
     await page.getByRole('row', { name: /receipt \{"to":"grace@example.org"\}/ }).waitFor()
+
     expect(errors).toEqual([])
   },
   240_000,

@@ -10,7 +10,9 @@ it('finds queues after many other resources, one page in each step, and forgets 
   const list = async ({ after = '', limit }: ResourceListOptions) => resources.filter(({ path }) => path > after).slice(0, limit)
   const scan = new QueueScan()
   const step = async (): Promise<string[]> => (await scan.step(list)).map(({ path }) => path)
+
   expect([await step(), await step(), await step()]).toEqual([['/invoices'], ['/mails', '/invoices'], ['/mails', '/invoices']])
+
   resources = [queue('/mails', 3)]
   await step()
   expect(await step()).toEqual(['/mails'])

@@ -40,6 +40,7 @@ it('does not show its token when it is printed', async () => {
   const options = { members: ['nobody:5001'], transport, token }
   await using served = await serveConsole(options)
   const objects = [served, consoleHandler(options)]
+
   expect(inspect(objects, { depth: Infinity, showHidden: true }) + JSON.stringify(objects)).not.toContain(token)
 })
 
@@ -54,6 +55,7 @@ describe('a console whose cluster is not there', () => {
   it('listens on this machine only, and shows an anonymous visitor nothing but the login page', async () => {
     const url = await serve()
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/)
+
     const pageResponse = await fetch(url)
     expect(await pageResponse.text()).toContain('type="password"')
     for (const path of ['events', 'resources', 'console.js', 'index.html', 'nothing'])
@@ -67,11 +69,14 @@ describe('a console whose cluster is not there', () => {
     expect(wrong.status).toBe(303)
     expect(wrong.headers.get('location')).toBe('./#refused')
     expect(wrong.headers.get('set-cookie')).toBeNull()
+
     const right = await logIn(url)
     expect(right.status).toBe(303)
     expect(right.headers.get('location')).toBe('./')
+
     const cookie = right.headers.get('set-cookie')!
     expect(cookie).toMatch(/^copycat-[0-9a-f]{8}=[0-9a-f]{64}; HttpOnly; SameSite=Strict$/)
+
     const page = await fetch(url, { headers: { cookie: `other=1; ${cookie.split(';')[0]}` } })
     expect(await page.text()).toContain('id="members"')
     expect((await fetch(`${url}console.js`, { headers: { cookie: 'copycat=1' } })).status).toBe(401)
@@ -83,6 +88,7 @@ describe('a console whose cluster is not there', () => {
     const [name] = (await logIn(url)).headers.get('set-cookie')!.split('=')
     const headers = { cookie: `${name}=;`.repeat(200) + 'a;'.repeat(5_000) }
     const before = process.cpuUsage()
+
     for (let count = 0; count < 20; count++) expect((await fetch(`${url}events`, { headers })).status).toBe(401)
     // Two hashes for each cookie would take more than a second.
     expect(process.cpuUsage(before).user / 1_000).toBeLessThan(700)
@@ -90,6 +96,7 @@ describe('a console whose cluster is not there', () => {
 
   it('allows only its own scripts, and cannot be framed or stored', async () => {
     const { headers } = await fetch(await serve())
+
     expect(headers.get('content-security-policy')).toMatch(/^default-src 'none'; script-src 'self'; .*frame-ancestors 'none'/)
     expect(headers.get('content-security-policy')).not.toContain('unsafe')
     expect(headers.get('cache-control')).toBe('no-store')
@@ -99,6 +106,7 @@ describe('a console whose cluster is not there', () => {
   it('serves its own files and no others, and changes nothing', async () => {
     const url = await serve()
     const headers = { cookie: await cookieOf(url) }
+
     expect((await fetch(`${url}plot.js`, { headers })).headers.get('content-type')).toBe('text/javascript; charset=utf-8')
     for (const path of ['package.json', '..%2fpackage.json', 'src/index.ts'])
       expect((await fetch(url + path, { headers })).status, path).toBe(404)
@@ -121,21 +129,25 @@ it('a page that has left before the console got its request is not kept as a vie
   const handler = consoleHandler({ members: ['nobody:5001'], transport, token })
   await using server = createServer((request, response) => {
     if (request.url !== '/events') return handler(request, response)
+
     // A slow middleware passes the request on after its connection has ended.
     response.once('close', () => setImmediate(() => server.emit('passed', handler(request, response))))
     request.socket.destroy()
   })
+
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
   const headers = { cookie: await cookieOf(url) }
   await Promise.allSettled([once(server, 'passed'), fetch(`${url}events`, { headers })])
   const resourcesResponse = await fetch(`${url}resources`, { headers })
+
   expect(await resourcesResponse.text()).toContain('the console is not connected')
 })
 
 it('a short token is refused, and is not repeated in the error', () => {
   const transport = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
   const open = (): unknown => consoleHandler({ members: ['nobody:5001'], transport, token: 'secret' })
+
   expect(open).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', message: expect.not.stringContaining('secret') }))
 })
 
@@ -144,7 +156,9 @@ it('a page hears the status of the cluster, and can list its resources while it 
   await using served = await serveConsole({ ...cluster.access, token })
   const headers = { cookie: await cookieOf(served.url) }
   const resources = (): Promise<Response> => fetch(`${served.url}resources?prefix=/l`, { headers })
+
   expect((await resources()).status).toBe(503)
+
   const response = await fetch(`${served.url}events`, { headers })
   for await (const seen of eventsOf(response)) {
     // The latency is known when the leader has answered once.
@@ -152,8 +166,10 @@ it('a page hears the status of the cluster, and can list its resources while it 
     expect(seen.history).toEqual({ points: [], changes: [] })
     expect(seen.cluster).toMatchObject({ leader: cluster.leader.server.memberId, canWrite: true, sessions: 3 })
     expect(seen.sessions).toHaveLength(3)
+
     const listResponse = await resources()
     expect(await listResponse.json()).toEqual([])
+
     break
   }
 })

@@ -25,7 +25,9 @@ describe('withinLimit', () => {
   it('rejects with TimeoutError when the time of all steps together is over', async () => {
     const { limiter, fire, run } = bench()
     const call = withinLimit(limiter, { timeout: 50 }, run)
+
     fire()
+
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
   })
 
@@ -37,8 +39,10 @@ describe('withinLimit', () => {
     const { limiter, run } = bench()
     const controller = new AbortController()
     const call = withinLimit(limiter, { timeout: 50, signal: controller.signal }, run)
+
     controller.abort(reason)
     const error: unknown = await call.catch((failure: unknown) => failure)
+
     expect(error).toBeInstanceOf(AbortedError)
     expect((error as AbortedError).cause).toBe(controller.signal.reason)
   })

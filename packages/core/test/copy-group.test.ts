@@ -19,9 +19,11 @@ describe('the local copies of a client', () => {
     const { client, shelf } = await openShelf()
     const steps: string[] = []
     const { copies } = shelf['~context'].events
+
     for (const name of ['a', 'b']) copies.add(id, copyOf(name, steps))
     copies.add(id, copyOf('closed', steps)).close()
     client.publish(id, 1, 2)
+
     expect(steps).toEqual(['a applies 1,2', 'b applies 1,2', 'a notifies', 'b notifies'])
   })
 
@@ -30,11 +32,13 @@ describe('the local copies of a client', () => {
     const steps: string[] = []
     const { copies } = shelf['~context'].events
     const reloading = copyOf('b', [])
+
     copies.add(id, copyOf('a', steps))
     const membership = copies.add(id + 1, reloading)
     copies.reloadStarted(reloading)
     client.publish(id, 1)
     expect(steps).toEqual([])
+
     if (end === 'is closed') membership.close()
     else copies.loadEnded(reloading)
     expect(steps).toEqual(['a applies 1', 'a notifies'])
@@ -44,12 +48,15 @@ describe('the local copies of a client', () => {
     const { client, shelf } = await openShelf()
     const other = await client.create('/other', Shelf, id + 1)
     let catchUp = (): void => {}
+
     shelf['~context'].events.copies.add(id, copyOf('a', [], new Promise((resolve) => (catchUp = resolve))))
     const settled: string[] = []
     const writes = [shelf, other].map((each) => each.put('jam').then(() => settled.push(each.path)))
+
     await client.answer('put')
     await client.answer('put')
     expect(settled).toEqual([])
+
     catchUp()
     await Promise.all(writes)
     expect(settled).toEqual(['/shelf', '/other'])

@@ -22,6 +22,7 @@ describe('CopycatClient', () => {
 
     await run(client.open())
     expect(await run(client.health())).toEqual({ isLive: true, isReady: true, canWrite: true, problems: [] })
+
     const calls = [client.exists('/a'), client.get('/a', Shelf), client.delete('/a'), client.keys(), client.transaction(() => 1)]
     expect(await run(Promise.all(calls))).toEqual([false, undefined, false, [], 1])
 
@@ -32,9 +33,11 @@ describe('CopycatClient', () => {
 
   it('is live but not ready while the cluster is silent', async () => {
     const { cluster, client, run } = setUp()
+
     await run(client.open())
     cluster.mood = 'silent'
     const health = await run(client.health())
+
     expect(health).toMatchObject({ isLive: true, isReady: false, canWrite: false })
     expect(health.problems.map(({ code }) => code)).toEqual(['COPYCAT_NO_RESPONSE', 'COPYCAT_SESSION_SUSPENDED'])
   })
@@ -46,9 +49,11 @@ describe('CopycatClient', () => {
     const { cluster, client, run } = setUp(options)
     const failures: Error[] = []
     client.onFailure((failure) => failures.push(failure))
+
     await run(client.open())
     cluster.mood = 'expired'
     await cluster.context.advance(2_000)
+
     expect(failures).toHaveLength(count)
     expect((await run(client.health())).isLive).toBe(count === 0)
   })
@@ -57,7 +62,9 @@ describe('CopycatClient', () => {
     const { cluster, client, run } = setUp()
     cluster.mood = 'undialled'
     const opening = watch(client.open())
+
     await run(client.close())
+
     expect(opening.error).toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
@@ -66,6 +73,7 @@ describe('CopycatClient', () => {
     await run(client.open())
     await expect(client.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(client.isOpen).toBe(true)
+
     await run(client.drain())
     expect(client.isOpen).toBe(false)
   })

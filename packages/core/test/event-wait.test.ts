@@ -18,17 +18,21 @@ describe('a call that waits for an event', () => {
   it('resolves at once if the response has the answer', async () => {
     const { client, shelf } = await openShelf()
     const take = shelf.take()
+
     await client.answer('take', serializer.encode('jam'))
+
     expect(await take).toBe('jam')
   })
 
   it('waits for the event with its own request number, for as long as it takes', async () => {
     const { client, take } = await inLine()
     await client.advance(10 * client.callTimeout)
+
     client.publish(id, delivered.of({ request: 2, item: 'tea' }), delivered.of({ request: 1, item: 'jam' }))
     await client.advance(0)
     client.loseEvents()
     client.endLease()
+
     expect(await client.waiting()).toEqual([])
     expect(take).toEqual({ value: 'jam' })
   })
@@ -42,14 +46,18 @@ describe('a call that waits for an event', () => {
   ])('withdraws its request when it ends with %s', async (code, cause) => {
     const controller = new AbortController()
     const { client, take } = await inLine({ timeout: 100, signal: controller.signal }, { isForWork: true })
+
     await cause(client, controller)
+
     expect(await client.waiting()).toEqual(['withdraw'])
     expect(take.error).toMatchObject({ code })
   })
 
   it('goes on while the client drains, unless it waits for work', async () => {
     const { client, take } = await inLine()
+
     client.beginClosing()
+
     expect(await client.waiting()).toEqual([])
     expect(take).toEqual({})
   })
@@ -57,7 +65,9 @@ describe('a call that waits for an event', () => {
   it('has nothing to withdraw if the request was refused or never sent', async () => {
     const { client, shelf } = await openShelf()
     const takes = [shelf.take(), shelf.take({ signal: AbortSignal.abort() })].map(watch)
+
     await client.fail('take', refusal('COPYCAT_QUOTA'))
+
     expect(takes).toMatchObject([{ error: { code: 'COPYCAT_QUOTA' } }, { error: { outcome: 'not-applied' } }])
     expect(await client.waiting()).toEqual([])
   })
@@ -66,17 +76,21 @@ describe('a call that waits for an event', () => {
     const { client, shelf } = await openShelf()
     const controller = new AbortController()
     const take = watch(shelf.take({ signal: controller.signal }))
+
     controller.abort()
     await client.answer('take', serializer.encode('jam'))
+
     expect(take.error).toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(await client.waiting()).toEqual(['withdraw'])
   })
 
   it('asks again after a gap, in case the answer was among the lost events', async () => {
     const { client, take } = await inLine()
+
     client.loseEvents()
     await client.answer('isWaiting', yes)
     await client.answer('take', serializer.encode('jam'))
+
     expect(take).toEqual({ value: 'jam' })
   })
 
@@ -85,15 +99,19 @@ describe('a call that waits for an event', () => {
     [undefined, { error: { code: 'COPYCAT_SESSION_EXPIRED', outcome: 'unknown' } }],
   ])('recalls the answer if its request is gone after a gap (%o)', async (recalled, end) => {
     const { client, take } = await inLine({}, { recall: async () => recalled })
+
     client.loseEvents()
     await client.answer('isWaiting', no)
+
     expect(take).toMatchObject(end)
   })
 
   it.each(['COPYCAT_RESOURCE_DELETED', 'COPYCAT_CLOSED'] as const)('has an unknown outcome after a gap and %s', async (code) => {
     const { client, take } = await inLine()
+
     client.loseEvents()
     await client.fail('isWaiting', refusal(code))
+
     expect(take.error).toMatchObject({ code, outcome: 'unknown' })
   })
 
@@ -102,10 +120,12 @@ describe('a call that waits for an event', () => {
     client.endLease()
     await client.answer('isWaiting', yes)
     await client.advance(client.callTimeout)
+
     client.millisSinceLastAck = 5_000
     client.endLease()
     await client.advance(client.callTimeout - 5_001)
     expect(take).toEqual({})
+
     await client.advance(1)
     expect(take.error).toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
   })

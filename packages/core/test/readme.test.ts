@@ -9,6 +9,7 @@ it('README has a row for everything that a Copycat has', () => {
   const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)(?:<[^>]*>+)?[(:]/gm), ([, name]) => name!)
   const table = read('../README.md').split('| Method | Description |')[1]!.split('\n\n')[0]!
   const rows = Array.from(table.matchAll(/^\| `(\w+)/gm), ([, name]) => name!)
+
   expect(members.length).toBeGreaterThan(8)
   expect(rows.sort()).toEqual(members.sort())
 })

@@ -16,7 +16,9 @@ describe('ResourceClient', () => {
     ['half of a surrogate pair', false, '/\ud800'],
   ])('takes %s as a path: %s', async (_, isValid, path) => {
     const client = new ScriptedClient()
+
     watch(client.resources.exists(path))
+
     expect(isResourcePath(path)).toEqual(isValid)
     expect(await client.waiting()).toEqual(isValid ? ['exists'] : [])
   })
@@ -35,8 +37,10 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const { resources } = client
     const found = [resources.exists('/a'), resources.typeOf('/a'), resources.get('/a', Shelf), resources.get('/b', Shelf)]
+
     await client.answer('exists', Uint8Array.of(1))
     for (const answer of [creation, creation, undefined]) await client.answer('get', answer)
+
     expect(await Promise.all(found)).toEqual([true, 'shelf', expect.any(Shelf), undefined])
   })
 
@@ -44,17 +48,21 @@ describe('ResourceClient', () => {
     const type = 'drawer'
     const client = new ScriptedClient()
     const created = watch(client.resources.create('/a', Shelf))
+
     await client.answer('create', encodeCreation({ id, type }))
+
     expect(created.error).toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE', requested: 'shelf', actual: type })
   })
 
   it.each(['COPYCAT_FORBIDDEN', 'COPYCAT_QUOTA'] as const)('opens only a resource that exists after %s', async (code) => {
     const client = new ScriptedClient()
     const [existing, missing] = ['/a', '/b'].map((path) => watch(client.resources.create(path, Shelf)))
+
     await client.fail('create', refusal(code))
     await client.fail('create', refusal(code))
     await client.answer('get', creation)
     await client.answer('get')
+
     expect(existing?.value).toBeInstanceOf(Shelf)
     expect(missing?.error).toMatchObject({ code })
   })
@@ -63,8 +71,10 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const page = Array.from({ length: 1_000 }, (_, at) => `/a/${at}`)
     const keys = client.resources.keys('/a')
+
     await client.answer('keys', encodeKeys(page))
     const second = HeapBuffer.wrap((await client.answer('keys', encodeKeys(['/a/z']))).bytes.subarray(1))
+
     expect([second.readString(), second.readString()]).toEqual(['/a', '/a/999'])
     expect(await keys).toEqual([...page, '/a/z'])
   })
@@ -73,6 +83,7 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const deleted = client.resources.delete('/a', { force })
     const sent = HeapBuffer.wrap((await client.answer('delete', Uint8Array.of(0))).bytes.subarray(1))
+
     expect(sent.readString()).toBe('/a')
     expect(readForce(sent)).toEqual(force)
     expect(await deleted).toBe(false)
@@ -81,7 +92,9 @@ describe('ResourceClient', () => {
   it('names the resource that cannot be deleted because it is held', async () => {
     const client = new ScriptedClient()
     const deleted = watch(client.resources.delete('/a'))
+
     await client.fail('delete', refusal('COPYCAT_RESOURCE_HELD'))
+
     expect(deleted.error).toBeInstanceOf(ResourceHeldError)
     expect(deleted.error).toMatchObject({ path: '/a' })
   })
@@ -90,9 +103,12 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const created = client.resources.create('/a', Shelf, { timeout: 100 })
     await client.advance(40)
+
     await client.fail('create', refusal('COPYCAT_TYPE_ACTIVATING', 'in the words of another release'))
     await client.answer('get')
+
     expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
+
     const resource = await created
     await resource.waitUntilCreated()
   })
@@ -105,6 +121,7 @@ describe('a resource whose type some members lack', () => {
     await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', 'member 3 lacks it'))
     await client.answer('get')
     await client.answer('unavailableReason', 'member 3 lacks it')
+
     return { client, shelf: await created }
   }
 
@@ -115,10 +132,12 @@ describe('a resource whose type some members lack', () => {
 
   it('rejects calls with the latest reason, and warns once a minute', async () => {
     const { client, shelf } = await postponed()
+
     for (let round = 0; round < 300; round++) {
       await client.advance(250)
       await client.answer('unavailableReason', 'member 2 lacks it')
     }
+
     await expect(shelf.put('jam')).rejects.toThrow('member 2 lacks it')
     await expect(shelf.count('jam')).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
     expect(client.logged).toEqual([expect.stringContaining('member 3'), expect.stringContaining('member 2')])
@@ -127,12 +146,14 @@ describe('a resource whose type some members lack', () => {
 
   it('is created after the update despite a passing error, and then starts its listeners and takers', async () => {
     const { client, shelf } = await postponed()
+
     await shelf.onAdded('', () => {})
     void shelf.take({}, { isForWork: true })
     await finishUpdate(client)
     await client.fail('create', refusal('COPYCAT_SESSION_EXPIRED'))
     await finishUpdate(client)
     await client.answer('create', creation)
+
     expect(operationResource((await client.next('subscribe')).bytes, 0)).toBe(id)
     expect(await client.waiting()).toEqual(['take'])
     expect(client.resources.waits).toEqual([])
@@ -140,8 +161,10 @@ describe('a resource whose type some members lack', () => {
 
   it('fails for good if another type has taken the path', async () => {
     const { client, shelf } = await postponed()
+
     await finishUpdate(client)
     await client.answer('create', encodeCreation({ id, type: 'drawer' }))
+
     await expect(shelf.put('jam')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })
     expect(client.logged.at(-1)).toContain('cannot be created')
   })
@@ -155,7 +178,9 @@ describe('a resource whose type some members lack', () => {
     const { client, shelf } = await postponed()
     const controller = new AbortController()
     const created = shelf.waitUntilCreated({ timeout: 100, signal: controller.signal })
+
     cause(client, controller)
+
     await expect(created).rejects.toMatchObject({ code, outcome: 'not-applied' })
   })
 })

@@ -9,7 +9,9 @@ describe('a call on a resource', () => {
   it('sends a command with the id of the resource, and resolves to its result', async () => {
     const { client, shelf } = await openShelf()
     const put = shelf.put('jam')
+
     const { bytes, isQuery } = await client.answer('put', serializer.encode(3))
+
     expect(isQuery).toBe(false)
     expect(operationResource(bytes, 0)).toEqual(id)
     expect(readOperation(Put, bytes, operationHeaderBytes + 1 + 'put'.length, bytes.length, serializer)).toEqual(new Put('jam'))
@@ -19,21 +21,26 @@ describe('a call on a resource', () => {
   it('sends a query as a query', async () => {
     const { client, shelf } = await openShelf()
     const count = shelf.count('jam')
+
     expect(await client.answer('count', serializer.encode(2))).toMatchObject({ isQuery: true })
     expect(await count).toBe(2)
   })
 
   it('names the operation and the path when it times out', async () => {
     const { client, shelf } = await openShelf()
+
     const call = watch(shelf.withOptions({ timeout: 50 }).inspect(() => new Promise(() => {})))
     await client.advance(50)
+
     expect(String(call.error)).toMatch(/inspect on \/shelf.*the callback has not returned/)
   })
 
   it('rejects with the path when the resource was deleted', async () => {
     const { client, shelf } = await openShelf()
     const put = watch(shelf.put('jam'))
+
     await client.fail('put', refusal('COPYCAT_RESOURCE_DELETED'))
+
     expect(put.error).toBeInstanceOf(ResourceDeletedError)
     expect(put.error).toMatchObject({ path: '/shelf', outcome: 'not-applied' })
   })
@@ -43,7 +50,9 @@ describe('withOptions', () => {
   it('adds to earlier defaults, yields to the options of a call, and leaves the original alone', async () => {
     const { client, shelf } = await openShelf()
     const hasty = shelf.withOptions({ timeout: 9 }).withOptions({ consistency: 'SERIALIZABLE' }).withOptions({ timeout: 10 })
+
     void [hasty.count('a'), hasty.count('a', { timeout: 20 }), shelf.count('a')]
+
     expect((await client.next('count')).options).toEqual({ timeout: 10, consistency: 'SERIALIZABLE' })
     expect((await client.next('count')).options).toEqual({ timeout: 20, consistency: 'SERIALIZABLE' })
     expect((await client.next('count')).options).toBeUndefined()
@@ -61,6 +70,7 @@ describe('withOptions', () => {
   ] as const)('turns a serializable query with the defaults %o and the options %o into %o', async (defaults, options, sent) => {
     const { client, shelf } = await openShelf()
     void shelf.withOptions(defaults).estimate(options)
+
     expect((await client.next('estimate')).options).toEqual(sent)
   })
 })
@@ -69,7 +79,9 @@ describe('submitWithRetry', () => {
   it('repeats a command without a timeout while the cluster is overloaded', async () => {
     const { client, shelf } = await openShelf()
     const call = shelf.restock()
+
     await client.fail('put', refusal('COPYCAT_OVERLOADED'))
+
     expect((await client.answer('put', serializer.encode(1))).options).toEqual({ timeout: Infinity })
     expect(await call).toBe(1)
   })
@@ -80,7 +92,9 @@ describe('submitWithRetry', () => {
   ] as const)('gives up when %s', async (_, code, isWanted) => {
     const { client, shelf } = await openShelf()
     const call = watch(shelf.restock(() => isWanted))
+
     await client.fail('put', refusal(code))
+
     expect(call.error).toMatchObject({ code })
   })
 })
@@ -91,12 +105,14 @@ describe('submitRelease', () => {
     const call = watch(shelf.withdraw({ timeout: 100 }))
     await client.advance(100)
     expect(call.error).toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
+
     await client.fail('withdraw', refusal('COPYCAT_QUOTA'))
     expect((await client.next('withdraw')).options).toEqual({ timeout: Infinity, whileDraining: true })
   })
 
   it('sends the release even if the signal has fired', async () => {
     const { client, shelf } = await openShelf()
+
     await expect(shelf.withdraw({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(await client.waiting()).toEqual(['withdraw'])
   })
@@ -104,7 +120,9 @@ describe('submitRelease', () => {
   it('resolves when the lease ends', async () => {
     const { client, shelf } = await openShelf()
     const call = shelf.withdraw()
+
     client.endLease()
+
     await expect(call).resolves.toBeUndefined()
   })
 
@@ -116,7 +134,9 @@ describe('submitRelease', () => {
   ] as const)('rejects only if something is still held (%s)', async (code, end) => {
     const { client, shelf } = await openShelf()
     const call = watch(shelf.withdraw())
+
     await client.fail('withdraw', refusal(code))
+
     expect(Object.keys(call)).toEqual([end])
   })
 })
@@ -126,19 +146,23 @@ describe('the events of a resource', () => {
     const { client, shelf } = await openShelf()
     const heard: string[] = []
     const listener = shelf.overhear((item) => heard.push(item))
+
     shelf.overhear((item) => heard.push(item.toUpperCase()))
     client.publish(id + 1, added.of('elsewhere'))
     client.publish(id, delivered.of({ request: 1, item: 'other' }), added.of('jam'))
     listener.close()
     client.publish(id, added.of('tea'))
+
     expect(heard).toEqual(['jam', 'JAM', 'TEA'])
   })
 
   it('have a new epoch after a gap and after a deletion', async () => {
     const { client, shelf } = await openShelf()
     const first = shelf.epoch
+
     client.publish(id, added.of('jam'))
     expect(shelf.epoch).toBe(first)
+
     client.loseEvents()
     const second = shelf.epoch
     client.publish(id, deletion.of(null))

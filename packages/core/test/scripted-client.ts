@@ -150,6 +150,7 @@ export class ScriptedClient implements OperationClient {
     return new Promise((resolve, reject) => {
       const out = HeapBuffer.allocate()
       write(out)
+
       const bytes = out.flip().readBytes(out.remaining)
       this.calls.push({
         name: nameOf(bytes),

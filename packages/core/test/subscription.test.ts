@@ -19,23 +19,28 @@ describe('a subscription', () => {
   it('delivers the events after its own confirmation, even before the response', async () => {
     const { client, shelf } = await openShelf()
     const heard: string[] = []
+
     void shelf.onAdded('', (item) => heard.push(item))
     client.publish(id, subscribed.of(2), added.of('early'), subscribed.of(1), added.of('jam'))
+
     expect(heard).toEqual(['jam'])
   })
 
   it('delivers the events on its topic, and those without one', async () => {
     const { client, heard } = await listening('food')
     client.publish(id, ['added', 'jam', 'food'], ['added', 'saw', 'tools'], ['added', 'oil', ['tools', 'food']], added.of('bag'))
+
     expect(heard).toEqual(['jam', 'oil', 'bag'])
   })
 
   it('unsubscribes once when it is closed, and then stays silent', async () => {
     const { client, heard, listener } = await listening()
+
     listener.close()
     listener.close()
     client.publish(id, added.of('jam'))
     client.loseEvents()
+
     expect(await client.waiting()).toEqual(['unsubscribe'])
     expect(heard).toEqual([])
   })
@@ -46,7 +51,9 @@ describe('a subscription', () => {
   ] as const)('unsubscribes after a failure only if it may exist (%s)', async (outcome, sent) => {
     const { client, shelf } = await openShelf()
     const listener = watch(shelf.onAdded('', () => {}))
+
     await client.fail('subscribe', new TimeoutError('late', { outcome }))
+
     expect(listener.error).toBeInstanceOf(TimeoutError)
     expect(await client.waiting()).toEqual(sent)
   })
@@ -58,6 +65,7 @@ describe('a subscription', () => {
     await client.answer('subscribe')
     expect(heard).toEqual([])
     expect((await client.answer('subscribe')).bytes).toEqual(first.bytes)
+
     client.publish(id, added.of('jam'), skipped.of(null))
     expect(heard).toEqual(['gap', 'jam', 'gap'])
   })
@@ -68,6 +76,7 @@ describe('a subscription', () => {
     for (let attempt = 0; attempt < 3; attempt++) await client.fail('subscribe', refusal('COPYCAT_QUOTA'))
     expect(await client.waiting()).toEqual([])
     expect(heard).toEqual(['gap'])
+
     await client.advance(500)
     await client.answer('subscribe')
     expect(heard).toEqual(['gap', 'gap'])
@@ -80,13 +89,16 @@ describe('a subscription', () => {
     it('and an event says so', async () => {
       const { client, heard } = await listening()
       client.publish(id, event.of(null), added.of('late'))
+
       expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
     })
 
     it('during a gap', async () => {
       const { client, heard } = await listening()
+
       client.loseEvents()
       await client.fail('subscribe', refusal(code))
+
       expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
     })
   })

@@ -32,8 +32,10 @@ describe('a transaction', () => {
     const { client, shelf } = await openShelf()
     const onCommit = vi.fn()
     const result = client.resources.transaction(increment(shelf, onCommit))
+
     await client.answer('count')
     expect(partsOf(await client.answer('transaction', unmet(0)))).toEqual({ expects: ['absent'], puts: [1] })
+
     await client.answer('readAll', encodeAnswers([encoded(5)]))
     expect(partsOf(await client.answer('transaction'))).toEqual({ expects: [encoded(5)], puts: [6] })
     expect(await result).toBe(6)
@@ -43,30 +45,37 @@ describe('a transaction', () => {
   it('takes turns with the other transactions of its client that lost on the same read', async () => {
     const { client, shelf } = await openShelf()
     const both = [1, 2].map(() => client.resources.transaction(increment(shelf)))
+
     await client.answer('count')
     await client.answer('count')
     await client.answer('transaction', unmet(0))
     await client.answer('transaction', unmet(0))
+
     for (const count of [5, 6]) {
       await client.answer('readAll', encodeAnswers([encoded(count)]))
       await client.answer('transaction')
     }
+
     expect(await Promise.all(both)).toEqual([6, 7])
   })
 
   it('sends the last write for each key, before any later call of the client', async () => {
     const { client, shelf } = await openShelf()
+
     void client.resources.transaction((t) => {
       for (const item of ['a1', 'b1', 'a2']) t.on(shelf).write(new Put(item), item[0])
     })
     void shelf.put('later')
+
     expect(partsOf(await client.next('transaction')).puts).toEqual(['b1', 'a2'])
   })
 
   it('sends a repeated read once, and need not verify it', async () => {
     const { client, shelf } = await openShelf()
     const result = client.resources.transaction((t) => Promise.all([1, 2].map(() => t.on(shelf).read(new Count('jam')))))
+
     await client.answer('count', encoded(3))
+
     expect(await client.waiting()).toEqual([])
     expect(await result).toEqual([3, 3])
   })
@@ -79,9 +88,11 @@ describe('a transaction', () => {
         throw new Error(`${await t.on(shelf).read(new Count('a'))} and ${await t.on(shelf).read(new Count('b'))}`)
       }),
     )
+
     for (const count of [1, 2]) await client.answer('count', encoded(count))
     await client.answer('verify', unmet(0))
     await client.answer('readAll', encodeAnswers([encoded(3), undefined]))
+
     expect(await client.waiting()).toEqual([])
     expect(result.error).toEqual(new Error('3 and undefined'))
   })
@@ -89,7 +100,9 @@ describe('a transaction', () => {
   it('checks its guards first, and does not run again when one is lost', async () => {
     const { client, shelf } = await openShelf()
     const result = watch(client.resources.transaction((t) => increment(shelf)(t).then(() => t.require(guardOf(shelf)))))
+
     await client.answer('count')
+
     expect(partsOf(await client.answer('transaction', unmet(0))).expects).toEqual([encoded(1), 'absent'])
     expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'not-applied' })
   })
@@ -99,8 +112,10 @@ describe('a transaction', () => {
     ['unknown', []],
   ] as const)('runs again in the next session only if it cannot have committed (%s)', async (outcome, sent) => {
     const { client, shelf } = await openShelf()
+
     watch(client.resources.transaction((t) => t.on(shelf).write(new Put('jam'))))
     await client.fail('transaction', new SessionExpiredError('ended', { outcome }))
+
     expect(await client.waiting()).toEqual(sent)
   })
 
@@ -112,8 +127,10 @@ describe('a transaction', () => {
         t.on(shelf).write(new Put('jam'))
       }),
     )
+
     await client.fail('transaction', new SessionExpiredError('ended', { outcome: 'unknown' }))
     await client.answer('transaction', unmet(0))
+
     expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
   })
 
@@ -121,9 +138,11 @@ describe('a transaction', () => {
     const { client, shelf } = await openShelf()
     const controller = new AbortController()
     const result = watch(client.resources.transaction(increment(shelf), { timeout: 100, signal: controller.signal }))
+
     if (code === 'COPYCAT_ABORTED') controller.abort()
     await client.advance(100)
     await client.answer('count')
+
     expect(result.error).toMatchObject({ code, outcome: 'not-applied' })
     expect(await client.waiting()).toEqual([])
   })
@@ -137,14 +156,17 @@ describe('a transaction', () => {
   ])('rejects a mistake in its function (%s)', async (message, body) => {
     const { client, shelf } = await openShelf()
     const foreign = await openShelf()
+
     await expect(client.resources.transaction((t) => body(t, shelf, foreign.shelf))).rejects.toThrow(message)
   })
 
   it('is malformed when it is truncated', async () => {
     const { client, shelf } = await openShelf()
+
     void client.resources.transaction(increment(shelf))
     await client.answer('count')
     const { bytes } = await client.next('transaction')
+
     for (let end = 1; end < bytes.length; end++) expect(() => readTransaction(bytes, 0, end)).toThrow('malformed')
   })
 })

@@ -9,6 +9,7 @@ describe('WaitingRequests', () => {
     const changed = new EventType<unknown>('changed')
     const requests = new WaitingRequests()
     const told: string[] = []
+
     for (const request of [1, 2, 3]) requests.add(request, (event) => told.push(`${request}: ${JSON.stringify(event)}`))
     for (const event of [
       judged.of({ request: 2 }),
@@ -21,8 +22,10 @@ describe('WaitingRequests', () => {
     ]) {
       requests.dispatch(event)
     }
+
     requests.remove(1)
     requests.dispatch(deletion.of(null))
+
     expect(told).toEqual(['2: ["judged",{"request":2}]', '2: ["\\u0000deletion",null]', '3: ["\\u0000deletion",null]'])
     expect(requests.size).toBe(2)
   })

@@ -10,6 +10,7 @@ export async function openCluster(...resources: ResourceType[]): Promise<{ clust
   const error = (message: string, cause?: unknown): void => void errors.push(`${message}: ${String(cause)}`)
   const cluster = await TestCluster.open({ resources, logger: { debug: ignore, info: ignore, warn: ignore, error } })
   onTestFinished(() => cluster.close())
+
   return { cluster, errors }
 }
 
@@ -18,6 +19,7 @@ export function forged(operation: string, fields: object, kind: 'command' | 'que
   class Forged extends ((kind === 'command' ? Command : Query) as typeof Command<void>) {
     static readonly operation = operation
   }
+
   return Object.assign(new Forged(), fields)
 }
 

@@ -13,6 +13,7 @@ describe('the seats', () => {
       const seat = (): string => String(random.integer(12))
       if (random.chance(0.05)) return new Subscribe({ id: random.integer(2), topic: 'freed' })
       if (random.chance(0.3)) return Seats.command('book', { seat: seat(), name: 'Ada' })
+
       return Seats.command('hold', { seats: [seat(), seat()], ms: 1 + random.integer(3_000) })
     },
     probes: [Seats.query('held'), Seats.query('owner', '0')],

@@ -61,6 +61,7 @@ describe.each([
 
   it('draws a random default at the caller, or on the server if the caller has not', async () => {
     const ids = await open()
+
     expect(Ids.command('make', {})).toHaveProperty('input.id.length', 36)
     expect(await send(ids, forged('make', { input: {} }))).toHaveLength(36)
     expect(await send(ids, forged('peek', { input: {} }, 'query'))).toHaveLength(36)
@@ -80,10 +81,12 @@ describe.each([
     const admitted: Uint8Array[] = []
     const admit = manager.admit.bind(manager)
     manager.admit = (bytes, start, end) => (admitted.push(bytes.slice(start, end)), admit(bytes, start, end))
+
     const resource = await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)
     await resource.make({})
     const behind = new ResourceManager([Ids])
     const command = admitted.at(-1)!
+
     // That leader logs the call as it is. By the time it is applied, the resource exists.
     expect(behind.admit(command, 0, command.length)).toBeUndefined()
     expect(() => manager.command(command, 0, command.length, { index: 9, time: 2_000_000 }, 1)).toThrow(VoidEntryError)

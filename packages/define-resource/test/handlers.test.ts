@@ -31,6 +31,7 @@ function machineOf(run: (c: Context) => unknown): Machine {
           c.state.rows.delete('old')
           c.timers.ring.set('new', { after: 1 })
           c.timers.ring.cancel('soon')
+
           return run(c)
         },
       },
@@ -45,6 +46,7 @@ it('awkward values and keys are the same after a restart from a snapshot', () =>
     '{"__proto__": {"__proto__": [1], "valueOf": 0}, "\\ufeffkey": "\\ufeff\\ud83d", "keys": {"b": -0, "\\udc00": 1, "2": 2}}',
   )
   const machine = machineOf((c) => c.state.rows.get('__proto__'))
+
   machine.command('fill', rows)
   const hash = machine.manager.stateHash()
   machine.restart()
@@ -52,6 +54,7 @@ it('awkward values and keys are the same after a restart from a snapshot', () =>
     JSON.stringify(Object.fromEntries(Object.entries(rows as object).sort(([a], [b]) => (a < b ? -1 : 1)))),
   )
   expect(machine.manager.stateHash()).toEqual(hash)
+
   machine.command('run')
   expect(machine.manager.stateHash()).toBe(hash)
 })
@@ -65,6 +68,7 @@ it('a command and a query can return the whole state, if it has no table', () =>
       queries: { read: (c) => ({ state: c.state }) },
     }),
   )
+
   expect(machine.command('add')).toEqual({ n: 1 })
   expect(machine.query('read')).toEqual({ state: { n: 1 } })
 })
@@ -166,10 +170,12 @@ describe('a command that makes a mistake', () => {
     ['a value whose parts are shared', (c) => c.state.rows.set('a', wide(30)), /too large/, 'COPYCAT_TOO_LARGE'],
   ])('changes nothing: %s (Z60)', (_name, run, message, code = 'COPYCAT_APPLICATION') => {
     const machine = machineOf(run)
+
     machine.command('fill', { old: 1 })
     machine.command('ringSoon')
     const before = [...machine.manager.snapshot()]
     const error = thrownBy(() => machine.command('changeAndRun'))
+
     expect(error).toMatchObject({ code, outcome: 'not-applied', message: expect.stringMatching(message) as unknown })
     expect([...machine.manager.snapshot()]).toEqual(before)
   })
@@ -184,19 +190,23 @@ it('a handler may read the clock and draw random numbers, also in a tester', () 
   })
   const machine = new Machine(Ids)
   expect(machine.command('next')).toBe(machine.query('last'))
+
   const session = new StateMachineTester(Ids.stateMachine()).register()
   expect(session.submit(Ids.command('next'))).toBe(session.submit(Ids.query('last')))
 })
 
 it('a member without the definition reads a snapshot, and has the same hash and summary', () => {
   const machine = machineOf((c) => c.state.box.list.push(2))
+
   machine.command('fill', { a: 1, b: { at: new Date(1) } })
   machine.command('ringSoon')
   const other = new ResourceManager([])
   other.install(machine.manager.snapshot())
+
   // The hash in the snapshot would be taken on trust, so change the resource on both.
   for (const manager of [machine.manager, other]) manager.advance(2_000_000, 9)
   const list = { prefix: '', after: '', limit: 9 }
+
   expect(other.stateHash()).toEqual(machine.manager.stateHash())
   expect(other.listResources(list)).toEqual(machine.manager.listResources(list))
   expect(machine.counts).toEqual({ n: 0, rows: 2, timers: 1 })
@@ -223,6 +233,7 @@ describe('a query', () => {
     const needed = operations
       .map((operation) => machine.encode(operation))
       .map((bytes) => machine.manager.accessOf(bytes, 0, bytes.length))
+
     expect(needed).toMatchObject(['read', 'write', 'write', 'read'].map((access) => ({ access })))
   })
 
@@ -231,6 +242,7 @@ describe('a query', () => {
       for (let row = 0; row < 1_000; row++) c.state.rows.get('a')
     })
     const ask = (count: number): unknown => machine.submit(forged('ask.after', { after: Array(count).fill(['run']) }, 'query'))
+
     expect(ask(10)).toBeUndefined()
     expect(() => ask(200)).toThrow(/10000 steps/)
   })
@@ -243,8 +255,10 @@ describe('a query', () => {
     const keys = (c: Context, range: object): string => Array.from(c.state.rows.entries(range), ([key]) => key).join()
     const ranges = [{}, { prefix: 'b' }, { after: 'b' }, { prefix: 'b', after: 'a' }, { prefix: 'b', after: 'b1' }]
     const machine = machineOf((c) => [c.state.rows.size, ...ranges.map((range) => keys(c, range))])
+
     machine.command('fill', { c: 1, b2: 1, b1: 1, b: 1, a: 1 })
     machine.command('ringSoon')
+
     expect(machine.query('ask')).toEqual([5, 'a,b,b1,b2,c', 'b,b1,b2', 'b1,b2,c', 'b,b1,b2', 'b2'])
   })
 })
@@ -253,9 +267,11 @@ describe('stored values', () => {
   it('may be bytes and dates, and come back from a snapshot', () => {
     const machine = machineOf(() => undefined)
     const rows = { file: { at: new Date(5), bytes: Buffer.of(1) }, raw: Buffer.of(2), big: 2n ** 70n, half: '\ud800' }
+
     machine.command('fill', rows)
     const hash = machine.manager.stateHash()
     machine.restart()
+
     expect(machine.query('rows')).toEqual(rows)
     expect(machine.manager.stateHash()).toEqual(hash)
   })
@@ -263,8 +279,10 @@ describe('stored values', () => {
   it('are copied when the handler returns, even from another realm', () => {
     const mine = runInNewContext('({ list: [1], at: new Date(5) })') as { list: number[] }
     const machine = machineOf((c) => (c.state.rows.set('a', mine), mine.list.push(2)))
+
     machine.command('run')
     mine.list.push(3)
+
     expect(machine.query('rows')).toEqual({ a: { list: [1, 2], at: new Date(5) } })
   })
 
@@ -274,6 +292,7 @@ describe('stored values', () => {
       for (let row = 0; row < 2_000; row++) c.timers.ring.set(String(row), { after: 1_000 })
     })
     expect(runToEnd(machine.manager.countMemory(false))).toBeLessThan(25_000)
+
     machine.command('run')
     expect(runToEnd(machine.manager.countMemory(false))).toBeGreaterThan(2_000 * 1_200)
     expect([...machine.manager.installInSlices([...machine.manager.snapshot()])].length).toBeGreaterThan(25)
@@ -292,6 +311,7 @@ describe.each(['', "'use strict';"])('a change in place, in code that begins wit
         queries: { read: compile(`return ${read}`) },
       }),
     )
+
     machine.command('init')
     return machine
   }
@@ -308,8 +328,10 @@ describe.each(['', "'use strict';"])('a change in place, in code that begins wit
     ['c.state.bits[0] = 7', '[...c.state.bits]', [7, 0]],
   ])('lasts: %s', (change, read, expected) => {
     const machine = machineFor(change, read)
+
     machine.command('change')
     machine.restart()
+
     expect(machine.query('read')).toEqual(expected)
   })
 
@@ -325,6 +347,7 @@ describe.each(['', "'use strict';"])('a change in place, in code that begins wit
 
   it('is dropped if the handler fails, and has no effect in a query', () => {
     const machine = machineFor('c.state.user.age++; throw new Error("no")', 'c.state.user.age++')
+
     expect(() => machine.command('change')).toThrow('no')
     expect([machine.query('read'), machine.query('read')]).toEqual([1, 1])
   })
@@ -340,10 +363,12 @@ describe('a timer that throws', () => {
     const machine = machineOf(needsRow)
     machine.command('ringSoon')
     machine.advance(3_600_000)
+
     machine.restart()
     expect(machine.errors).toHaveLength(1)
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with key .soon. keeps failing/)
+
     machine.command('fill', { needed: 1 })
     machine.advance(300_000)
     expect(machine.problems).toEqual([])
@@ -352,20 +377,24 @@ describe('a timer that throws', () => {
 
   it('is no problem any more when a command has set it anew', () => {
     const machine = machineOf(needsRow)
+
     machine.command('ringSoon')
     machine.advance(10)
     machine.command('ringSoon')
+
     expect(machine.problems).toEqual([])
     expect(machine.counts).toMatchObject({ timers: 1 })
   })
 
   it('is retried on time although the clock is set back', () => {
     const machine = machineOf(needsRow)
+
     machine.command('ringSoon')
     machine.advance(10)
     machine.command('fill', { needed: 1 })
     machine.cluster.setTimeOfDay(machine.cluster.timeOfDay - 500_000)
     machine.advance(1_000)
+
     expect(machine.counts).toEqual({ n: 1, rows: 0 })
   })
 
@@ -374,8 +403,10 @@ describe('a timer that throws', () => {
     ['writes more than fits into an entry', (c) => c.state.rows.set('a', 'x'.repeat(9_000_000)), /maxEntrySize/],
   ])('may be one that %s', (_name, run, message) => {
     const machine = machineOf(run)
+
     machine.command('ringSoon')
     machine.advance(10)
+
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(String(machine.errors)).toEqual(expect.stringMatching(message))
   })
@@ -387,8 +418,10 @@ describe('over quota', () => {
   it('a command that is allowed may delete, but not grow the state', () => {
     const shrinking = machineOf((c) => c.state.rows.delete('a'))
     const growing = machineOf(grow)
+
     shrinking.command('fill', { a: 1 })
     shrinking.cluster.isOverQuota = growing.cluster.isOverQuota = true
+
     expect(shrinking.command('free')).toBe(true)
     expect(thrownBy(() => growing.command('free'))).toMatchObject({ code: 'COPYCAT_QUOTA', outcome: 'not-applied' })
     expect(growing.query('rows')).toEqual({})
@@ -399,9 +432,11 @@ describe('over quota', () => {
     machine.command('ringSoon')
     machine.cluster.isOverQuota = true
     machine.advance(10_000)
+
     expect(machine.query('rows')).toEqual({})
     expect(machine.errors).toEqual([])
     expect(machine.problems).toEqual([])
+
     machine.cluster.isOverQuota = false
     machine.advance(20_000)
     expect(machine.query('rows')).toHaveProperty('large')
@@ -427,10 +462,12 @@ describe('onSessionEnd', () => {
         onSessionEnd: (c) => void (c.state.left = c.session),
       }),
     )
+
     thrownBy(() => machine.command(command))
     machine.restart()
     machine.cluster.endSession(machine.session, 'closed')
     machine.advance(1)
+
     expect(machine.counts).toEqual({ left })
   })
 })

@@ -73,9 +73,11 @@ describe('a missing migration', () => {
 
   it('is not skipped if it was removed halfway through', () => {
     const machine = updatedTo(Second)
+
     totalOf(machine)
     machine.restart(shop(2))
     runSlices(machine)
+
     expect(String(totalOf(machine))).toContain('which the definition lacks')
   })
 
@@ -84,6 +86,7 @@ describe('a missing migration', () => {
     const client = await cluster.client()
     const shops = [await client.create('/busy', First), await client.create('/idle', First)]
     await deploy(cluster, shop(2, { 2: addUp }))
+
     for (const [at, resource] of shops.entries()) {
       await cluster.until(resource.sum())
       const { revisions } = await cluster.replica(await cluster.leader()).health()
@@ -95,12 +98,16 @@ describe('a missing migration', () => {
 describe('a migration in slices', () => {
   it('rejects calls until it has finished, survives restarts, and runs before the next one (Z62)', () => {
     const machine = updatedTo(Third)
+
     for (let slice = 0; slice < 3; slice++) {
       expect([totalOf(machine), thrownBy(() => machine.query('sum'))]).toMatchObject([migrating, migrating])
+
       machine.restart()
       expect(machine.manager.preparer.storedVersions().get('shop')).toEqual({ oldest: 1, newest: 2 })
+
       machine.advance(1)
     }
+
     expect(machine.counts).toEqual({ prices: rows, sum: 100 * rows })
     expect(machine.errors).toEqual([])
   })
@@ -111,6 +118,7 @@ describe('a migration in slices', () => {
     machine.restart(First)
     runSlices(machine)
     expect(String(totalOf(machine))).toContain('needs version 2')
+
     machine.restart(Second)
     runSlices(machine)
     expect(totalOf(machine)).toEqual({ returned: 100 * rows })
@@ -118,9 +126,11 @@ describe('a migration in slices', () => {
 
   it('can be started by a timer, which waits for it without failing', () => {
     const machine = updatedTo(First)
+
     machine.command('countSoon')
     machine.restart(Second)
     runSlices(machine)
+
     expect(machine.counts).toEqual({ prices: rows, sum: 100 * rows })
     expect(machine.errors).toEqual([])
   })
@@ -129,10 +139,12 @@ describe('a migration in slices', () => {
     const { cluster, errors } = await openCluster(First)
     const client = await cluster.client()
     const resource = await client.create('/shop', First)
+
     await resource.fill()
     await deploy(cluster, Third)
     const call = kind === 'query' ? resource.sum() : client.transaction((t) => t.on(resource).fill())
     await expect(cluster.until<unknown>(call)).rejects.toMatchObject(migrating)
+
     await cluster.kill(await cluster.leader())
     await cluster.advance(3_000)
     expect(await cluster.until(resource.sum())).toBe(100 * rows)
@@ -157,6 +169,7 @@ describe('a migration in slices', () => {
 
     machine.restart(Second)
     expect(totalOf(machine)).toMatchObject(migrating)
+
     runSlices(machine)
     expect(totalOf(machine)).toEqual({ returned: 100 * rows })
     expect(machine.problems).toEqual([])
@@ -235,8 +248,10 @@ it('migrations that are too large only together run one after the other', () => 
   const large: Migration = (c) => {
     for (let step = 0; step < 51_000; step++) c.state.sum += 1
   }
+
   const machine = updatedTo(shop(3, { 2: large, 3: large }))
   expect(totalOf(machine)).toMatchObject(migrating)
+
   machine.advance(1)
   expect(machine.query('sum')).toBe(102_000)
 })
@@ -247,8 +262,10 @@ it('a migration does not count as finished if it has caught the error of the ste
       for (;;) c.state.sum += 1
     })
   }
+
   const machine = updatedTo(shop(2, { 2: tooLarge }))
   expect(totalOf(machine)).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED' })
+
   machine.restart(First)
   expect(machine.query('sum')).toBe(0)
 })
@@ -260,15 +277,20 @@ describe('a migration that takes too long', () => {
       c.state.sum += 1
       if (runs++ === 0) machine.cluster.time += 1_000
     }
+
     const machine = updatedTo(shop(2, { 2: slowAtFirst })).limitTime()
+
     expect([totalOf(machine), totalOf(machine), runs]).toMatchObject([migrating, migrating, 1])
     expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
+
     return machine
   }
 
   it('is retried after a delay, and not by every call', () => {
     const machine = overrun()
+
     machine.advance(30_000)
+
     expect(machine.query('sum')).toBe(1)
     expect(machine.problems).toEqual([])
   })
@@ -277,6 +299,7 @@ describe('a migration that takes too long', () => {
     const machine = overrun()
     machine.restart(First)
     expect(totalOf(machine)).toEqual({ returned: rows })
+
     machine.advance(30_000)
     expect(machine.counts).toEqual({ prices: rows, sum: 0 })
     expect(machine.problems).toEqual([])

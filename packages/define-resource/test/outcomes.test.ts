@@ -55,6 +55,7 @@ class Leader extends Machine {
       lose()
       return outcome
     }
+
     return { apply, lose }
   }
 }
@@ -64,11 +65,13 @@ const add = (by: number) => Counter.command('add', by)
 describe('after an outcome that was not applied', () => {
   it('outcomes and refusals are void, and no handler runs until all of them have been applied (Z64)', () => {
     const leader = new Leader(Counter)
+
     leader.command('add', 5)
     const lost = leader.log(add(-5))
     const refusal = leader.log(add(-1))
     const outcome = leader.log(add(1))
     lost.lose()
+
     expect(refusal.apply()).toBeInstanceOf(VoidEntryError)
     expect(leader.prepare(add(1))).toBe('wait')
     expect(outcome.apply()).toBeInstanceOf(VoidEntryError)
@@ -78,20 +81,24 @@ describe('after an outcome that was not applied', () => {
   it('a condition that holds only in the overlay makes its whole transaction void', () => {
     const leader = new Leader(Counter)
     const other = bytesOf((out) => out.writeUint8(ManagerTag.create).writeString('/b').writeString('counter'))
+
     leader.cluster.command(other, leader.session)
     const write = leader.encode(add(1))
     write[1] = leader.cluster.index
+
     const condition = {
       query: latin1FromBytes(leader.encode(Counter.query('n'))),
       comparison: 'equals',
       expected: encodeValue(5),
     } as const
+
     const lost = leader.log(add(5))
     const transaction = leader.log(
       bytesOf((out) => writeTransaction(out, ManagerTag.transaction, [condition], [() => void out.writeBytes(write)])),
     )
     const before = leader.manager.stateHash()
     lost.lose()
+
     expect(transaction.apply()).toBeInstanceOf(VoidEntryError)
     expect(leader.manager.stateHash()).toEqual(before)
   })
@@ -109,8 +116,10 @@ describe('a timer that comes due', () => {
     const leader = due()
     const [first] = leader.logTimers()
     expect(leader.logTimers()).toEqual([])
+
     first!.lose()
     expect(leader.logTimers()).toHaveLength(1)
+
     leader.restart()
     for (const outcome of leader.logTimers()) outcome.apply()
     expect(leader.logTimers()).toEqual([])
@@ -120,6 +129,7 @@ describe('a timer that comes due', () => {
   it('does not run if a command in flight cancels it', () => {
     const leader = due()
     leader.log(Counter.command('silence'))
+
     expect(leader.logTimers()).toEqual([])
   })
 })
@@ -137,6 +147,7 @@ describe('a client', () => {
     const client = await cluster.client()
     const counter = await client.create('/counter', Counter)
     const { id } = counter['~context']
+
     const changes = {
       base: 0,
       stamp: 1,
@@ -145,12 +156,14 @@ describe('a client', () => {
       result: undefined,
       hasFailed: false,
     }
+
     const outcome = bytesOf((out) => (writeOperationHeader(out, ManagerTag.outcome, id), encodeOutcome(changes, out)))
     const verdict = bytesOf((out) => (writeOperationHeader(out, ManagerTag.verdict, id), out.writeVarint(0).writeUint8(1)))
     const honest = bytesOf(
       (out) => (writeOperationHeader(out, ManagerTag.command, id), out.writeLatin1(`\x03add${encodeValue({ input: 1 })}`)),
     )
     const conditions = [{ query: latin1FromBytes(verdict), comparison: 'absent', expected: '' } as const]
+
     const transaction = (tag: number, withVerdict: boolean, ...commands: Uint8Array[]): Uint8Array =>
       bytesOf((out) =>
         writeTransaction(
@@ -160,6 +173,7 @@ describe('a client', () => {
           commands.map((part) => () => void out.writeBytes(part)),
         ),
       )
+
     const forgeries = [
       outcome,
       verdict,
@@ -174,11 +188,13 @@ describe('a client', () => {
         encodeOutcome(changes, out.writeUint8(ManagerTag.preparedCreate).writeString('/forged').writeString('counter')),
       ),
     ]
+
     for (const bytes of forgeries) {
       for (const isQuery of [false, true])
         await expect(sendRaw(counter, bytes, isQuery)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
     }
     await expect(send(counter, new Restore(changes.writes))).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+
     await sendRaw(counter, honest, false)
     expect(await counter.n()).toBe(1)
     expect(await cluster.replica(1).keys()).toEqual(['/counter'])
@@ -188,6 +204,7 @@ describe('a client', () => {
   it('needs the permission admin to restore', () => {
     const machine = new Machine(Counter)
     const bytes = machine.encode(new Restore(new Map()))
+
     expect(machine.manager.accessOf(bytes, 0, bytes.length)).toMatchObject({ access: 'write', needsAdmin: true })
   })
 })

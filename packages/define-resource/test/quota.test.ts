@@ -18,6 +18,7 @@ it('many calls at once that store much are refused before they pass the quota', 
   const tickets = await client.create('/tickets', Tickets)
   const calls = await cluster.until(Promise.allSettled(Array.from({ length: 300 }, () => tickets.print())))
   expect(calls.at(-1)).toMatchObject({ reason: { code: 'COPYCAT_QUOTA' } })
+
   await cluster.advance(2_000)
   const { usedBytes, quotaBytes } = cluster.replica(1).server.status.memory!
   expect(usedBytes / quotaBytes).toBeLessThan(1)
@@ -30,7 +31,9 @@ it('small commands that store much are refused before they pass the quota', asyn
   const flood = async (): Promise<void> => {
     for (let call = 0; call < 1_000; call++) await tickets.print()
   }
+
   await expect(flood()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+
   await cluster.advance(2_000)
   const { usedBytes, quotaBytes } = cluster.replica(1).server.status.memory!
   expect(usedBytes / quotaBytes).toBeLessThan(0.93)

@@ -9,6 +9,7 @@ async function twoClients() {
   const two = await cluster.client()
   const ada = await one.create('/seats', Seats)
   const bob = await two.create('/seats', Seats)
+
   const freed: string[] = []
   await bob.on('freed', ({ seat }) => freed.push(seat))
   return { cluster, one, two, ada, bob, freed }
@@ -18,22 +19,26 @@ describe('the seats in a cluster', () => {
   it('drops the writes and timers of a command that fails, and returns its code and data (Z60)', async () => {
     const { cluster, ada, bob, freed } = await twoClients()
     await ada.hold({ seats: ['7B'], ms: 1_000 })
+
     const error: unknown = await bob.hold({ seats: ['7A', '7B'], ms: 500 }).catch((thrown: unknown) => thrown)
     expect(error).toBeInstanceOf(ApplicationError)
     expect(error).toMatchObject({ code: 'TAKEN', outcome: 'not-applied', data: { seat: '7B' } })
     expect(Seats.failed(error, 'TAKEN')).toBe(true)
     expect(Seats.failed(error, 'NOT_YOURS')).toBe(false)
     expect(await ada.held()).toEqual(['7B'])
+
     await cluster.advance(1_500)
     expect(freed).toEqual(['7B'])
   })
 
   it('frees the seats of a session that ends, however many, but not one that is booked', async () => {
     const { cluster, one, ada, bob, freed } = await twoClients()
+
     await ada.hold({ seats: Array.from({ length: 1_100 }, (_, seat) => String(seat)), ms: 600_000 })
     await ada.book({ seat: '7', name: 'Ada' })
     await cluster.until(one.close())
     await cluster.advance(1_000)
+
     expect(new Set(freed).size).toBe(1_099)
     expect(freed).not.toContain('7')
     expect(await bob.held()).toEqual([])
@@ -43,11 +48,14 @@ describe('the seats in a cluster', () => {
   it('refuses invalid input at the caller, and on the leader if the caller has not checked it', async () => {
     const { two, bob } = await twoClients()
     const refusal = { code: 'COPYCAT_INVALID_INPUT', outcome: 'not-applied' }
+
     await expect(bob.hold({ seats: ['1'], ms: -1 })).rejects.toThrow(/input of 'hold' is invalid: ms: Too small/)
     for (const input of [{ seats: ['1'], ms: 1e9 }, undefined])
       await expect(send(bob, forged('hold', { input }))).rejects.toMatchObject(refusal)
+
     const long = { seats: ['1'], ms: 1e9 }
     await expect(send(bob, forged('held.after', { after: [['hold', long]] }, 'query'))).rejects.toMatchObject(refusal)
+
     Object.defineProperty(bob, '~inTransaction', {
       value: (parts: { write(command: unknown): void }) => parts.write(forged('hold', { input: long })),
     })
@@ -57,8 +65,10 @@ describe('the seats in a cluster', () => {
 
   it('lets no client fire a timer (Z61)', async () => {
     const { ada, bob } = await twoClients()
+
     await ada.hold({ seats: ['7A'], ms: 60_000 })
     const timer = forged('defined.timer', { name: 'expire', key: '7A', owner: 0, attempts: 0, failedSince: 0 })
+
     await expect(send(bob, timer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
     expect(await bob.held()).toEqual(['7A'])
   })
@@ -67,12 +77,14 @@ describe('the seats in a cluster', () => {
 describe('the seats in a transaction', () => {
   it('runs hundreds of commands, each of which sees the one before', async () => {
     const { two, bob } = await twoClients()
+
     await two.transaction((t) => {
       for (let seat = 0; seat < 500; seat++) {
         t.on(bob).hold({ seats: [String(seat)], ms: 1_000 })
         t.on(bob).book({ seat: String(seat), name: 'Bob' })
       }
     })
+
     expect(await bob.owner('499')).toBe('Bob')
     expect(await bob.held()).toEqual([])
   })
@@ -83,9 +95,11 @@ describe('the seats in a transaction', () => {
     const twice = two.transaction((t) => {
       for (const seats of [other, bob, bob]) t.on(seats).hold({ seats: ['2A'], ms: 9 })
     })
+
     await expect(twice).rejects.toMatchObject({ code: 'TAKEN', outcome: 'not-applied', data: { seat: '2A' } })
     expect(await other.held()).toEqual([])
     expect(await bob.held()).toEqual([])
+
     await cluster.advance(100)
     expect(freed).toEqual([])
   })
@@ -93,12 +107,14 @@ describe('the seats in a transaction', () => {
   it('shows its own commands to its queries, and runs again if their answers have changed', async () => {
     const { cluster, two, ada, bob } = await twoClients()
     const seen: unknown[] = []
+
     const done = two.transaction(async (t) => {
       t.on(bob).hold({ seats: ['1'], ms: 60_000 })
       seen.push(await t.on(bob).held())
       if (seen.length === 1) await ada.hold({ seats: ['2'], ms: 60_000 })
     })
     await cluster.until(done)
+
     expect(seen).toEqual([['1'], ['1', '2']])
   })
 
@@ -106,6 +122,7 @@ describe('the seats in a transaction', () => {
     const { two } = await twoClients()
     const halls = await Promise.all([1, 2, 3].map((hall) => two.create(`/hall/${hall}`, Seats)))
     const rows = (row: number): string[] => Array.from({ length: 4_000 }, (_, seat) => `${row} ${seat}`)
+
     for (const used of [[halls[0]!, halls[0]!], halls]) {
       const all = two.transaction((t) => used.forEach((hall, row) => t.on(hall).hold({ seats: rows(row), ms: 1_000 })))
       await expect(all).rejects.toMatchObject({ code: 'COPYCAT_TOO_LARGE', outcome: 'not-applied' })

@@ -46,6 +46,7 @@ function slowMachine(): { machine: Machine; runs: number[] } {
 describe('a handler that exceeds its time limit', () => {
   it('is interrupted when it touches the state, and has no effect', () => {
     const { machine, runs } = slowMachine()
+
     expect(thrownBy(() => machine.command('loop'))).toMatchObject(timeout)
     expect(runs).toHaveLength(6)
     expect(machine.query('done')).toBe(0)
@@ -66,10 +67,12 @@ describe('a handler that exceeds its time limit', () => {
   ] as const)('is held back after it has blocked twice with one input, but serves other input (%s)', (kind, name) => {
     const { machine, runs } = slowMachine()
     const call = (): void => expect(thrownBy(() => machine[kind](name, 1_000))).toMatchObject(timeout)
+
     for (let retry = 0; retry < 5; retry++) call()
     machine[kind](name, 1)
     call()
     expect(runs).toEqual([1_000, 1_000, 1])
+
     machine.advance(30_000)
     call()
     expect(runs).toHaveLength(4)
@@ -77,8 +80,10 @@ describe('a handler that exceeds its time limit', () => {
 
   it('is retried after growing delays if it is a timer', () => {
     const { machine, runs } = slowMachine()
+
     machine.command('later', 1_000)
     const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => (machine.advance(millis), runs.length))
+
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.query('done')).toBe(0)
     expect(counts).toEqual([1, 1, 2, 2, 3])
@@ -89,6 +94,7 @@ describe('a handler that exceeds its time limit', () => {
     for (const millis of [1_000, 1_001, 1_002, 1_003, 1]) machine.command('later', millis)
     machine.advance(1)
     expect(runs).toEqual([1_000, 1_001])
+
     for (let second = 0; second < 1_200; second++) machine.advance(1_000)
     expect(machine.counts).toEqual({ done: 1, timers: 4 })
   })
@@ -102,12 +108,15 @@ describe('in a cluster', () => {
       // All members share one virtual clock, which a handler can only move from the inside.
       ;(cluster as unknown as { time: { now: number } }).time.now += millis
       if (millis < 500) return
+
       const leader = cluster.members.find((id) => !paused.includes(id) && cluster.replica(id).server.state === 'leader')!
       cluster.pause(leader)
       for (const list of [ranOn, paused]) list.push(leader)
     })
+
     const { cluster } = await openCluster(Slow)
     const client = await cluster.client()
+
     /** Keeps each blocked leader paused until the others have had time to replace it. */
     async function passElections(): Promise<void> {
       for (let round = 0; round < 10; round++) {
@@ -116,13 +125,16 @@ describe('in a cluster', () => {
         for (const id of paused.splice(0, length)) cluster.resume(id)
       }
     }
+
     return { cluster, client, ranOn, passElections, slow: await client.create('/slow', Slow) }
   }
 
   it('a command that deposes its leader runs at most once on each member, and then fails', async () => {
     const { slow, ranOn, passElections } = await slowCluster()
     const call = slow.work(2_000, { timeout: 60_000 }).catch((error: unknown) => error)
+
     await passElections()
+
     expect(ranOn.length).toBeGreaterThan(1)
     expect(ranOn).toEqual([...new Set(ranOn)])
     expect(await call).toMatchObject(timeout)
@@ -130,8 +142,10 @@ describe('in a cluster', () => {
 
   it('a timer that deposes its leader runs at most once on each member, and is then reported', async () => {
     const { cluster, slow, ranOn, passElections } = await slowCluster()
+
     await slow.later(2_000)
     await passElections()
+
     expect(ranOn.length).toBeGreaterThan(1)
     expect(ranOn).toEqual([...new Set(ranOn)])
     expect(await problemsOf(cluster)).toContain('COPYCAT_TIMER_FAILED')
@@ -144,6 +158,7 @@ describe('in a cluster', () => {
       slowType(() => {}),
     )
     const both = client.transaction((t) => [slow, other].forEach((resource) => t.on(resource).work(300)))
+
     await expect(cluster.until(both)).rejects.toMatchObject(timeout)
     expect(await cluster.until(slow.done())).toBe(0)
   })

@@ -22,11 +22,14 @@ function stored(value: unknown): unknown[] {
       },
     }),
   )
+
   machine.command('write')
   machine.restart()
   const hash = machine.manager.stateHash()
   machine.command('read')
+
   expect(machine.manager.stateHash()).toBe(hash)
+
   return found
 }
 
@@ -34,6 +37,7 @@ function stored(value: unknown): unknown[] {
 function observe(value: unknown, seen: unknown[] = []): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (seen.includes(value)) return { sameAs: seen.indexOf(value) }
+
   seen.push(value)
   const properties = Reflect.ownKeys(value).map((key) => {
     const descriptor = Object.getOwnPropertyDescriptor(value, key)!
@@ -53,7 +57,9 @@ describe('a stored value', () => {
         queries: { users: (c) => Object.keys(c.state.users) },
       }),
     )
+
     for (const user of ['__proto__', 'ada', '__proto__']) machine.command('promote', user)
+
     expect('isAdmin' in {}).toBe(false)
     expect(machine.query('users')).toEqual(['__proto__', 'ada'])
   })

@@ -19,11 +19,14 @@ it('a chain of timers runs without pauses at first, and slows down to sixty link
   const { cluster } = await openCluster(Chain)
   const client = await cluster.client()
   const chain = await client.create('/chain', Chain)
+
   await chain.start()
   await cluster.advance(3_000)
   const early = await chain.links()
   expect(early).toBeGreaterThan(1_000)
+
   await cluster.advance(2_000)
+
   // Each second has fifty ticks, and ten hash entries that advance the time too.
   expect((await chain.links()) - early).toBeCloseTo(120, -1)
 }, 30_000)

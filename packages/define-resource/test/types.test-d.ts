@@ -11,6 +11,7 @@ declare const copycat: Copycat
 const seats = await copycat.create('/seats', Seats)
 expectTypeOf(await seats.hold({ seats: ['7B'], ms: 5 }, { timeout: 100 })).toEqualTypeOf<number>()
 expectTypeOf(await seats.owner('7B', { consistency: 'SERIALIZABLE' })).toEqualTypeOf<string | undefined>()
+
 await seats.on('freed', (value) => expectTypeOf(value).toEqualTypeOf<{ seat: string }>())
 // @ts-expect-error a field is missing
 await seats.hold({ seats: ['7B'] })
@@ -18,6 +19,7 @@ await seats.hold({ seats: ['7B'] })
 await seats.hold({ seats: ['7B'], ms: 5 }, { consistency: 'SERIALIZABLE' })
 // @ts-expect-error a timer is no command
 expectTypeOf(seats.expire)
+
 // @ts-expect-error there is no such event
 await seats.on('sold', () => {})
 // @ts-expect-error there is no such code
@@ -39,15 +41,18 @@ const WithValibot = defineResource({
   commands: {
     add(c, { by }) {
       expectTypeOf(by).toEqualTypeOf<number>()
+
       c.state.rows.get('a')!.tags[0] = 'x'
       // @ts-expect-error there is no such timer
       expectTypeOf(c.timers.tock)
+
       // @ts-expect-error a timer has one time
       c.timers.tick.set('a', { after: 1, at: 1 })
       // @ts-expect-error the event has a value
       c.emit('added')
       // @ts-expect-error there is no such code
       if (by > 9) c.fail('FUL')
+
       return (c.state.n += by)
     },
     reset: (c) => c.emit('emptied'),
@@ -61,6 +66,7 @@ const WithValibot = defineResource({
 })
 const withValibot = await copycat.create('/valibot', WithValibot)
 expectTypeOf(await withValibot.add({})).toEqualTypeOf<number>()
+
 await withValibot.reset()
 // @ts-expect-error the field is a number
 await withValibot.add({ by: '1' })
@@ -82,6 +88,7 @@ const WithoutSchemas = defineResource({
 defineResource({ name: 'typo', state: {}, commands: { next: () => 1 }, allowedOverQuota: ['nest'] })
 const plain = await copycat.create('/plain', WithoutSchemas)
 expectTypeOf(await plain.next()).toEqualTypeOf<number>()
+
 // @ts-expect-error the input is missing
 await plain.skip()
 // @ts-expect-error there are no queries

@@ -36,6 +36,7 @@ function wallet(migrate: (state: { euros: number; cents: number }) => unknown = 
     queries: { read: (c) => ({ cents: c.state.cents, limit: c.state.limit, version: 2 }) },
   })
 }
+
 const Wallet = wallet()
 
 async function updateAll(cluster: TestCluster, ...resources: ResourceType[]): Promise<void> {
@@ -56,8 +57,10 @@ describe('a handler that is edited in place', () => {
     const client = await cluster.client()
     const resource = await client.create('/bookings', Before)
     await cluster.until(Promise.all(Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))))
+
     for (const id of cluster.members) await cluster.kill(id)
     await Promise.all(cluster.members.map((id) => cluster.update(id, [After])))
+
     await expect(cluster.until(resource.book(5))).rejects.toMatchObject({ code: 'TOO_MANY' })
     expect(await resource.count()).toBe(100)
     expect(errors).toEqual([])
@@ -67,12 +70,15 @@ describe('a handler that is edited in place', () => {
     const { cluster, errors } = await openCluster(Before)
     const client = await cluster.client()
     const resource = await client.create('/bookings', Before)
+
     await lead(cluster, 1)
     for (const id of [3, 2]) {
       await cluster.update(id, [After])
       await cluster.until(Promise.all(Array.from({ length: 100 }, () => resource.book(6))))
     }
+
     await cluster.update(1, [After])
+
     for (const id of cluster.members)
       expect(await cluster.until((await cluster.replica(id).create('/bookings', After)).count())).toBe(200)
     expect(errors).toEqual([])
@@ -85,9 +91,11 @@ describe('a new version', () => {
     const client = await cluster.client()
     const paid = await client.create('/paid', Wallet)
     const untouched = await client.create('/untouched', Wallet)
+
     await paid.pay(1)
     await updateAll(cluster, Wallet)
     const later = await cluster.until(client.create('/later', Wallet))
+
     expect(
       await cluster.until(Promise.all([paid.read(), client.transaction((t) => t.on(untouched).read()), later.read()])),
     ).toEqual([
@@ -101,11 +109,13 @@ describe('a new version', () => {
     const { cluster } = await openCluster(OldWallet)
     await lead(cluster, 1)
     await cluster.update(2, [Wallet])
+
     const onFollower = await cluster.until(cluster.replica(2).create('/wallet', Wallet))
     await cluster.advance(3_000)
     expect(await onFollower.pay(1)).toBe(900)
     for (const consistency of ['LINEARIZABLE', 'SERIALIZABLE'] as const)
       expect(await cluster.until(onFollower.read(undefined, { consistency }))).toMatchObject({ cents: 900, version: 1 })
+
     await cluster.update(2, [OldWallet])
     await lead(cluster, 2)
     expect(await cluster.until((await cluster.replica(2).create('/wallet', OldWallet)).pay(1))).toBe(800)
@@ -114,13 +124,16 @@ describe('a new version', () => {
   it('gets leadership back from a member that is older than the state, and no call fails meanwhile', async () => {
     const { cluster } = await openCluster(OldWallet)
     const resource = await cluster.replica(1).create('/wallet', Wallet)
+
     await cluster.update(3, [Wallet])
     await lead(cluster, 3)
     expect(await cluster.until(resource.pay(1))).toBe(900)
+
     const transferred = cluster.replica(3).server.cluster.transferLeadership(1)
     const calls = Promise.all([resource.pay(1), resource.read()])
     await cluster.until(transferred)
     expect(await cluster.until(calls)).toMatchObject([800, { cents: 800, version: 2 }])
+
     await cluster.advance(2_000)
     expect(await cluster.leader()).toBe(3)
   })
@@ -129,11 +142,14 @@ describe('a new version', () => {
     const { cluster } = await openCluster(Wallet)
     const client = await cluster.client()
     const resource = await client.create('/wallet', Wallet)
+
     await updateAll(cluster, OldWallet)
     for (const call of [() => resource.pay(1), () => resource.read()])
       await expect(cluster.until<unknown>(call())).rejects.toThrow(/needs version 2 or later of the definition 'wallet'/)
+
     await cluster.advance(1_000)
     expect(await problemsOf(cluster)).toContain('COPYCAT_DEFINITION_MISSING')
+
     await cluster.update(
       cluster.members.find((id) => cluster.replica(id).server.state !== 'leader')!,
       [Wallet],
@@ -144,7 +160,9 @@ describe('a new version', () => {
   it('keeps its migration even if the command that triggered it is refused', () => {
     let runs = 0
     const machine = new Machine(OldWallet)
+
     machine.restart(wallet((state) => (state.cents = ++runs)))
+
     expect(thrownBy(() => machine.command('pay', 1))).toMatchObject({ code: 'POOR' })
     expect(machine.query('read')).toMatchObject({ cents: 1 })
     expect(runs).toBe(1)
@@ -155,7 +173,9 @@ describe('a new version', () => {
     const machine = new Machine(defineResource({ name: 'log', version: 2, state, commands: {} }))
     const to = (version: number) => (c: { state: typeof state }) => void c.state.log.push(version)
     const migrations = { 4: to(4), 2: to(2), 3: to(3) }
+
     machine.restart(defineResource({ name: 'log', version: 4, state, migrations, commands: { read: (c) => c.state.log } }))
+
     expect([machine.command('read'), machine.command('read')]).toEqual([
       [3, 4],
       [3, 4],
@@ -170,8 +190,10 @@ describe('a new version', () => {
     machine.restart(wallet(migrate))
     const error = { code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied', message: expect.stringMatching(message) as unknown }
     expect(thrownBy(() => machine.command('pay', 1))).toMatchObject(error)
+
     machine.restart(OldWallet)
     expect(machine.command('pay', 1)).toBe(900)
+
     machine.restart(Wallet)
     expect(machine.command('pay', 1)).toBe(800)
   })
@@ -182,16 +204,20 @@ describe('members without the definition', () => {
     const { cluster, errors } = await openCluster(OldWallet)
     await lead(cluster, 1)
     await cluster.update(3, [OldWallet, Seats])
+
     const seats = await cluster.until((await cluster.client()).create('/seats', Seats))
     await cluster.until(seats.hold({ seats: ['1', 'late'], ms: 30_000 }))
     expect(await cluster.leader()).toBe(3)
+
     await seats.book({ seat: '1', name: 'Ada' })
     for (const id of [1, 2]) await cluster.until(cluster.replica(id).server.cluster.backup(`backup-${id}`))
     await cluster.update(1, [OldWallet])
     expect(cluster.replica(1).server.status.snapshotIndex).toBeGreaterThan(0)
+
     // The timer comes due while no member can run it.
     await cluster.kill(3)
     await cluster.advance(35_000)
+
     await cluster.restart(3)
     await cluster.advance(3_000)
     expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])

@@ -21,6 +21,7 @@ import {
 } from '../src/index.ts'
 
 const empty: HandlerOutcome = { ...noChanges, base: 3, stamp: 300, result: undefined, hasFailed: false }
+
 const changes: Changes = {
   writes: new Map([
     ['größe', '\xff'.repeat(127)],
@@ -88,6 +89,7 @@ describe('a restore', () => {
 describe('a stored row', () => {
   it('keeps a null prototype', () => {
     const row = decodeState(encodeState(Object.assign(Object.create(null), { a: 1 }), () => 'row'))
+
     expect(row).toEqual({ a: 1 })
     expect(Object.getPrototypeOf(row)).toBeNull()
   })

@@ -7,6 +7,7 @@ const empty: StateView = { get: () => undefined, nextKey: () => undefined }
 describe('a layer', () => {
   it.each(['', 'z'])('takes linear time to find and delete the first key again and again (adding "%s")', (added) => {
     const rows = new Layer(empty)
+
     for (let row = 0; row < 1_000; row++) rows.put(String(row), 'value')
     let lookups = 0
     const layer = new Layer({ get: (key) => rows.get(key), nextKey: (from) => (lookups++, rows.nextKey(from)) })
@@ -14,6 +15,7 @@ describe('a layer', () => {
       layer.put(new Layer(layer).nextKey('')!, null)
       if (added !== '') layer.put(added + String(row), 'value')
     }
+
     expect(layer.nextKey('')).toBe(added === '' ? undefined : 'z0')
     expect(lookups).toBeLessThan(4_000)
   })
@@ -23,10 +25,12 @@ describe('a layer', () => {
     const keys = 'a b c d e f g h i j'.split(' ')
     const applied = new Layer(empty)
     const layer = new Layer(applied)
+
     for (let round = 0; round < 5_000; round++) {
       const key = random.pick(keys)
       const from = random.pick(keys)
       const action = random.pick(['set', 'delete', 'delete', 'apply'])
+
       if (action === 'apply') {
         applied.put(key, layer.get(key) ?? null)
         layer.forget(key)

@@ -17,6 +17,7 @@ export function writeSnippets(directory: string, markdown: string): string[] {
   mkdirSync(directory, { recursive: true })
   return typescriptBlocks(markdown).map((text, index) => {
     const file = path.join(directory, `snippet-${index + 1}.ts`)
+
     // A block without imports would be a script, in which `await` is not allowed.
     writeFileSync(file, /^(import|export) /m.test(text) ? text : `${text}export {}\n`)
     return file

@@ -33,25 +33,31 @@ describe('documentation', () => {
       writeFileSync(file, program)
       return file
     })
+
     expect(files.length).toBeGreaterThan(0)
     expect(typeCheck(root, files)).toEqual(new Map())
   })
 
   it('README.md stays short, and so does its first program', () => {
     const linesOf = (text: string): number => text.trimEnd().split('\n').length
+
     expect(linesOf(readFileSync(path.join(root, 'README.md'), 'utf8'))).toBeLessThanOrEqual(160)
     expect(linesOf(programsOf('README.md').get('mails.mjs')!)).toBeLessThanOrEqual(7)
   })
 
   it.concurrent.each(pages)('%s has snippets, and each passes the type check and runs to its end', async (page) => {
     const files = snippets.get(page) ?? []
+
     expect(files.length, 'number of ts blocks').toBeGreaterThan(0)
+
     for (const file of files) {
       expect(messages.get(file) ?? []).toEqual([])
+
       // Otherwise `openCopycat` would look upwards, and all pages would share the cluster of this package.
       mkdirSync(path.join(path.dirname(file), '.copycat'), { recursive: true })
       const { exitCode, output } = await runSnippet(root, file, 60_000)
       expect(exitCode, output).toBe(0)
+
       // The next snippet may lack a type of resource that this one has stored.
       rmSync(path.join(path.dirname(file), '.copycat'), { recursive: true, force: true })
     }

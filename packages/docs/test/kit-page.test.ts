@@ -8,6 +8,7 @@ it('the page about the kit lists exactly the names that the kit exports', () => 
   const exported = [...lists].flatMap(([, list]) => list!.match(/\w+/g) ?? [])
   const firstCells = read('../manual/resources/kit.md').match(/^\| `[^|]*/gm) ?? []
   const listed = firstCells.flatMap((cell) => cell.match(/\w+/g) ?? [])
+
   expect(exported).toContain('RequestTable')
   expect(listed.sort()).toEqual(exported.sort())
 })

@@ -11,6 +11,7 @@ describe('links between pages', () => {
   it('lead to files and headings that exist', () => {
     const pages = readPages(root)
     expect(pages.length).toBeGreaterThan(50)
+
     const text = readFileSync(path.join(root, 'README.md'), 'utf8')
     const readme: Page = { file: 'README.md', sitePath: '', title: 'Copycat', order: 0, text }
     expect(brokenLinks(root, [...pages, readme])).toEqual([])

@@ -13,6 +13,7 @@ describe('sideBar', () => {
       page('io/index.md', 1),
       page('other/x.md', 1),
     ]
+
     expect(sideBar(pages, ['io', 'api', 'none'])).toEqual([
       { text: 'title of io/index.md', link: '/io/', collapsed: true, items: [] },
       {

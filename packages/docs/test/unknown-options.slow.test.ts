@@ -66,6 +66,7 @@ function signaturesOf(node: ts.Node): [member: string | undefined, ts.SignatureD
     const flags = ts.getCombinedModifierFlags(member)
     if ((flags & ts.ModifierFlags.Private) !== 0) return []
     if (ts.isConstructorDeclaration(member)) return [['constructor', member]]
+
     return ts.isMethodDeclaration(member) && (flags & ts.ModifierFlags.Static) !== 0 ? [[member.name.getText(), member]] : []
   })
 }
@@ -84,15 +85,18 @@ function findRows(): Row[] {
     module: ts.ModuleKind.NodeNext,
     customConditions: ['@copycat/source'],
   })
+
   const checker = program.getTypeChecker()
   const rows = new Map<ts.Node, Row>()
   for (const file of files) {
     const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)
     for (const symbol of module === undefined ? [] : checker.getExportsOfModule(module)) {
       const { name } = symbol
+
       // An error's options describe a failure, which a second error would hide.
       if (name.endsWith('Error') || exempt.has(name)) continue
       if (symbol.declarations?.some(ts.isTypeOnlyImportOrExportDeclaration) === true) continue
+
       const { declarations = [] } = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol)
       for (const [member, signature] of declarations.flatMap(signaturesOf)) {
         const position = signature.parameters.map(takesOptions).lastIndexOf(true)
@@ -101,6 +105,7 @@ function findRows(): Row[] {
       }
     }
   }
+
   return [...rows.values()]
 }
 
@@ -108,6 +113,7 @@ async function call({ file, name, member, position }: Row, options: object): Pro
   const exported = ((await import(file)) as Record<string, Callable & Record<string, Callable>>)[name]!
   const values = [...Array.from({ length: position }, () => ({})), options]
   if (member === 'constructor') return Reflect.construct(exported, values) as unknown
+
   return member === undefined ? exported(...values) : exported[member]!(...values)
 }
 
@@ -121,6 +127,7 @@ it('finds constructors, static factories and functions', () => {
 
 it.each(table)('$title rejects an unknown option, without revealing its value', async (row) => {
   const error = await call(row, { password: 'hunter2' }).catch((reason: unknown) => reason)
+
   expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'password' })
   expect(inspect(error)).not.toContain('hunter2')
 })

@@ -65,9 +65,11 @@ describe.each<[string, (part: Snapshottable) => StateMachine]>([
 
   it('is not copied for a hash, nor for a snapshot if it has a hash of its own', () => {
     let taken = 0
+
     function* snapshot(): Generator<Uint8Array> {
       while (++taken % 100 !== 0) yield new Uint8Array(64 * 1024)
     }
+
     const plain = new StateMachineExecutor(createMachine({ install, snapshot }))
     const hashed = new StateMachineExecutor(
       createMachine({ install, snapshot: () => Object.assign(snapshot(), { stateHash: 1 }) }),

@@ -5,6 +5,7 @@ import { DeterminismGuard } from '../src/index.ts'
 import { Ask, Do, puppet } from './machine-fixture.ts'
 
 let determinismGuard: DeterminismGuard
+
 beforeEach(() => {
   determinismGuard = new DeterminismGuard()
 })
@@ -37,11 +38,13 @@ describe('DeterminismGuard', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = use
     let error: Error | undefined
+
     try {
       submit(new Do())
     } catch (reason) {
       error = reason as Error
     }
+
     expect(error).toBeInstanceOf(HaltError)
     expect(error!.message).toContain(`the handler of 'do' used ${name}, at `)
     expect(error!.message).toContain('determinism-guard.test.ts')
@@ -57,9 +60,12 @@ describe('DeterminismGuard', () => {
         return 1
       }
     }
+
     expect(() => submit(new Do())).toThrow(HaltError)
+
     machine.ask = () => Date.now()
     expect(() => query(new Ask())).toThrow(HaltError)
+
     machine.hook = () => void Date.now()
     expect(() => open()).toThrow(/^onRegister used Date.now/)
     expect(executor.releasedTwice).toBe(0)
@@ -71,11 +77,13 @@ describe('DeterminismGuard', () => {
       trap.enter('the handler')
       console.log('here')
       trap.leave()`
+
     const { stdout, stderr } = spawnSync(
       process.execPath,
       ['--import', 'tsx', '--conditions=@copycat/source', '--input-type=module', '-e', program],
       { encoding: 'utf8' },
     )
+
     expect(stdout).toBe('here\n')
     expect(stderr).toBe('')
   })
@@ -84,6 +92,7 @@ describe('DeterminismGuard', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = ({ time }) => [new Date(time).getTime(), Date.UTC(2020, 1), new Date(0) instanceof Date]
     expect(submit(new Do())).toEqual([1001, Date.UTC(2020, 1), true])
+
     machine.work = () => [new Date(0).getUTCHours(), JSON.stringify(new Date(0))]
     expect(submit(new Do())).toEqual([0, '"1970-01-01T00:00:00.000Z"'])
     expect(Date.now()).toBeGreaterThan(1_600_000_000_000)
@@ -97,8 +106,10 @@ describe('DeterminismGuard', () => {
     const originals = functions()
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = () => functions().filter((each, at) => each === originals[at]).length
+
     expect(submit(new Do())).toBe(0)
     expect(functions()).toEqual(originals)
+
     machine.work = () => Date.now()
     expect(() => submit(new Do())).toThrow(HaltError)
     expect(functions()).toEqual(originals)
@@ -108,6 +119,7 @@ describe('DeterminismGuard', () => {
   it('lets a handler recognise a date by its constructor', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = () => new Date(0).constructor === Date
+
     expect(submit(new Do())).toBe(true)
   })
 
@@ -115,16 +127,20 @@ describe('DeterminismGuard', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     let random = (): number => 1
     machine.work = () => void (random = Math.random)
+
     submit(new Do())
+
     expect(random()).toBeLessThan(1)
   })
 
   it('guards a function that the application has replaced between two handlers, and leaves it in place', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = () => undefined
+
     submit(new Do())
     using fake = vi.spyOn(Math, 'random')
     machine.work = () => Math.random()
+
     expect(() => submit(new Do())).toThrow(HaltError)
     expect(Math.random).toBe(fake)
   })

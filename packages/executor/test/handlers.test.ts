@@ -8,6 +8,7 @@ describe('handlers', () => {
   it('of a class also take the operations of classes that extend it, once these are registered', () => {
     const { machine, submit } = puppet((executor) => executor.register(DoMore))
     machine.work = ({ operation }) => operation.constructor.name
+
     expect(submit(new Do())).toBe('Do')
     expect(submit(new DoMore())).toBe('DoMore')
     expect(submit(new DoQuick())).toBe('DoQuick')
@@ -17,10 +18,12 @@ describe('handlers', () => {
     class DoEvenMore extends DoMore {
       static override readonly operation = 'doEvenMore'
     }
+
     const { submit } = puppet((executor) => {
       executor.register(DoMore, () => 'more')
       executor.register(DoEvenMore)
     })
+
     expect(submit(new DoEvenMore())).toBe('more')
   })
 
@@ -36,13 +39,16 @@ describe('handlers', () => {
         ]
       })
     })
+
     class Strange extends Other {
       static override readonly operation: never = 'strange' as never
       readonly field = 7
     }
+
     class StrangeQuestion extends Ask {
       static override readonly operation: never = 'strangeQuestion' as never
     }
+
     expect(submit(new Strange())).toEqual([{ field: 7 }, 1])
     expect(submit(new Other())).toEqual([true, 2])
     expect(query(new StrangeQuestion())).toEqual([{}, 2])
@@ -54,6 +60,7 @@ describe('handlers', () => {
       (register: (executor: Executor) => void): (() => void) =>
       () =>
         void puppet(register)
+
     expect(wrong((executor) => executor.register(Other))).toThrow('needs a handler, a parent class with a handler, or a default')
     expect(
       wrong((executor) => {
@@ -65,6 +72,7 @@ describe('handlers', () => {
 
   it('are described by the name of the operation', () => {
     const { executor } = puppet()
+
     expect(executor.describe(Uint8Array.of(2, 100, 111), 0, 3)).toBe("operation 'do'")
     expect(executor.describe(Uint8Array.of(9, 100), 0, 2)).toBe('an incomplete operation')
     expect(executor.operations).toEqual(['do', 'doQuick', 'ask'])
@@ -77,8 +85,10 @@ describe('sessions of a state machine', () => {
     const first = open()
     const second = open()
     machine.hook = () => machine.state.calls.push([...machine.executor.context.sessions.keys()].join())
+
     end(first, 'closed')
     end(second, 'expired')
+
     expect(machine.state.calls).toEqual([
       'register 1 true',
       'register 2 true',
@@ -97,19 +107,23 @@ describe('sessions of a state machine', () => {
     const { open, end, submit, advance, machine, events } = puppet()
     const first = open()
     const second = open()
+
     const all = (): void => {
       for (const session of machine.executor.context.sessions.values()) expect(session.publish('all')).toBe(true)
     }
+
     machine.work = ({ session }) => {
       session.publish({ to: session.id })
       machine.executor.schedule(5, new Do())
       machine.work = all
     }
+
     submit(new Do(), second)
     advance(5)
     machine.hook = all
     end(first, 'expired')
     machine.work = ({ session }) => session.publish('late')
+
     expect(submit(new Do(), first)).toBe(false)
     expect(events).toEqual([
       [2, { to: 2 }],
@@ -124,14 +138,17 @@ describe('sessions of a state machine', () => {
     const { open, submit, machine, executor } = puppet()
     const sessions = [open(), open(), open()]
     const published: [number, Uint8Array][] = []
+
     executor.attach({ publish: (session, event) => published.push([session, event]) })
     const encode = vi.spyOn(serializer, 'encode')
+
     machine.work = () => {
       const event = new SharedEvent({ to: 'all' })
       for (const session of machine.executor.context.sessions.values()) session.publish(event)
     }
     submit(new Do())
     expect(encode.mock.calls.filter(([value]) => (value as { to?: string } | undefined)?.to === 'all')).toHaveLength(1)
+
     encode.mockRestore()
     expect(published.map(([session]) => session)).toEqual(sessions)
     expect(new Set(published.map(([, event]) => event)).size).toBe(1)
@@ -142,21 +159,26 @@ describe('sessions of a state machine', () => {
     const { open, end, submit, advance, machine, events, errors } = puppet()
     const session = open()
     open()
+
     const fail = (): never => {
       for (const each of machine.executor.context.sessions.values()) each.publish('half done')
       throw new Error('no')
     }
+
     machine.work = fail
     expect(() => submit(new Do(), session)).toThrow('no')
+
     machine.work = () => {
       machine.executor.schedule(1, new Do())
       machine.work = fail
     }
     submit(new Do(), session)
     advance(1)
+
     machine.hook = fail
     end(session, 'closed')
     expect(errors).toHaveLength(3)
+
     machine.work = ({ session: { publish } }) => typeof publish
     submit(new Do(), session)
     expect(events).toEqual([])
@@ -168,10 +190,12 @@ describe('sessions of a state machine', () => {
     const seen = new Set<unknown>()
     machine.work = ({ session }) => void seen.add(session)
     machine.onClose = (session) => void seen.add(session)
+
     sessions.register(5)
     submit(new Do(), 5)
     sessions.end(5)
     end(5, 'expired')
+
     expect(seen.size).toBe(1)
   })
 
@@ -181,6 +205,7 @@ describe('sessions of a state machine', () => {
     const session = machine.executor.context.sessions.get(1)!
     machine.ask = () => session.publish('no')
     expect(() => query(new Ask())).toThrow(/^only commands, timers and session hooks may/)
+
     machine.ask = (commit) => commit.clean()
     expect(() => query(new Ask())).toThrow(/^only commands, timers and session hooks may/)
     expect(() => session.publish('no')).toThrow(/^only commands, timers and session hooks may/)
@@ -193,9 +218,11 @@ describe('commits', () => {
     const { submit, machine, released, executor } = puppet()
     const kept: Commit<Do>[] = []
     machine.work = (commit) => void kept.push(commit)
+
     submit(new Do())
     submit(new Do())
     submit(new Do())
+
     machine.work = () => {
       kept[0]!.clean()
       kept[0]!.clean()
@@ -203,6 +230,7 @@ describe('commits', () => {
       kept[1]!.clean()
     }
     submit(new Do())
+
     // A commit whose handle was released before can still clean its entry.
     expect(released).toEqual([1, 2])
     expect(executor.releasedTwice).toBe(2)
@@ -216,7 +244,9 @@ describe('commits', () => {
       commit.clean()
       throw new Error('no')
     }
+
     expect(() => submit(new Do())).toThrow('no')
+
     machine.work = (commit) => {
       kept?.clean()
       commit.clean()
@@ -228,6 +258,7 @@ describe('commits', () => {
   it('of timers have a class that a snapshot can name', () => {
     const { submit, machine } = puppet()
     machine.work = () => void machine.executor.schedule(5, new DoMore())
+
     expect(() => submit(new Do())).toThrow('DoMore is not a registered command')
   })
 
@@ -240,8 +271,10 @@ describe('commits', () => {
         timer.clean()
       }
     }
+
     submit(new Do())
     advance(5)
+
     expect(released).toEqual([1])
   })
 })
@@ -257,8 +290,10 @@ describe('the command of a timer', () => {
       executor.register(Other, () => undefined)
     })
     expect(() => submit(new Ring())).toThrow("clients cannot send 'ring'")
+
     machine.work = () => void machine.executor.schedule(5, new Other() as never)
     expect(() => submit(new Do())).toThrow('Other must extend ScheduledCommand')
+
     machine.work = () => void machine.executor.schedule(5, new Ring())
     submit(new Do())
     advance(5)
@@ -281,17 +316,21 @@ describe('supersedes', () => {
     machine.work = () => void machine.executor.schedule(5, new SetKey())
     submit(new Do())
     expect(released).toEqual([1])
+
     advance(5)
     expect(released).toEqual([1, 2])
+
     submit(new SetKey())
     expect(released).toEqual([1, 2])
   })
 
   it('forgets a command that released its own entry, as a remove does', () => {
     const { submit, released, machine } = puppet((executor) => executor.register(SetKey, (commit) => commit.clean()))
+
     submit(new SetKey())
     machine.work = () => machine.executor.supersede('key')
     submit(new Do())
+
     expect(released).toEqual([1])
   })
 })

@@ -19,6 +19,7 @@ describe('state that a client has chosen', () => {
     const table = new KeyTable<number>()
     const keys = Array.from({ length: 4_000 }, (_, at) => String((at * 7) % 4_000).padStart(17_000, 'x'))
     expect(cpuOf(() => keys.forEach((key, at) => table.set(key, at)))).toBeLessThan(1_000)
+
     table.set(keys[1]!, -1)
     expect(table.delete(keys[2]!)).toBe(true)
     expect(table.delete(keys[2]!)).toBe(false)
@@ -30,12 +31,15 @@ describe('state that a client has chosen', () => {
 
   it('may turn over like a queue while a snapshot is written', () => {
     const map = new VersionedMap<number>()
+
     for (let at = 0; at < 8_000; at++) map.set(`a${at}`, at)
     const capture = map.capture()
+
     for (let at = 0; at < 8_000; at++) {
       map.delete(`a${at}`)
       map.set(`b${at}`, at)
     }
+
     expect(cpuOf(() => expect([...capture]).toHaveLength(8_000))).toBeLessThan(1_000)
   })
 
@@ -47,7 +51,9 @@ describe('state that a client has chosen', () => {
       (read) => void (installed = read),
     )
     const chunks = [...list.snapshot()]
+
     list.install(chunks)
+
     expect(chunks).toHaveLength(3)
     expect(installed).toEqual(items)
   })
@@ -59,6 +65,7 @@ describe('state that a client has chosen', () => {
     const machine = new Holder()
     const executor = new StateMachineExecutor(machine)
     machine.state.value = make()
+
     expect(cpuOf(() => executor.stateHash())).toBeLessThan(1_000)
   })
 })

@@ -77,6 +77,7 @@ class List extends StateMachine {
   private add(commit: Commit<Add>): number {
     const { name, ttl } = commit.operation
     this.drop(name)
+
     const timer = ttl === 0 ? undefined : this.executor.schedule(ttl, new Drop(name))
     this.state.items.set(name, { commit, timer })
     this.state.log.push(`${name} of ${commit.session.id}, ${commit.session.isOpen ? 'open' : 'closed'}`)
@@ -108,9 +109,11 @@ describe('a state machine that is compacted by entries', () => {
   it('a value that was removed stays away on a server that starts from live entries (C1)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
+
     for (const name of ['a', 'b', 'a']) ada.submit(new Add(name))
     ada.submit(new Drop('b'))
     expect(namesOf(restart(tester), ada)).toEqual(['a'])
+
     ada.submit(new Drop('a'))
     expect(namesOf(restart(tester), ada)).toEqual([])
   })
@@ -118,8 +121,10 @@ describe('a state machine that is compacted by entries', () => {
   it('later commands find the same state as on a server that has applied the whole log (C2)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
+
     ada.submit(new Add('a'))
     ada.submit(new Add('b'))
+
     const copy = restart(tester)
     for (const each of [tester, copy]) {
       const session = each.session(ada.id)
@@ -127,6 +132,7 @@ describe('a state machine that is compacted by entries', () => {
       expect(session.submit(new Drop('a'))).toBe(false)
       expect(session.submit(new Add('c'))).toBe(2)
     }
+
     expect(copy.stateHash()).toBe(tester.stateHash())
   })
 
@@ -134,10 +140,12 @@ describe('a state machine that is compacted by entries', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
     const bob = tester.register()
+
     ada.submit(new Add('a'))
     bob.submit(new Add('b'))
     tester.expire(ada)
     tester.unregister(tester.register())
+
     const copy = restart(tester)
     const log = ['1 starts', '2 starts', 'a of 1, open', 'b of 2, open', '1 ends']
     expect(copy.machine.state.log).toEqual(log)
@@ -145,6 +153,7 @@ describe('a state machine that is compacted by entries', () => {
     expect(
       [copy.machine.state.items.get('a')!, copy.machine.state.items.get('b')!].map(({ commit }) => commit.session.isOpen),
     ).toEqual([false, true])
+
     bob.submit(new Drop('a'))
     expect(restart(tester).machine.state.log).toEqual(['2 starts', 'b of 2, open'])
   })
@@ -152,8 +161,10 @@ describe('a state machine that is compacted by entries', () => {
   it('applying live entries again sends no events, and keeps the entries of commands that failed (C10)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
+
     ada.submit(new Add('a'))
     expect(() => ada.submit(new Fail())).toThrow('on purpose')
+
     const copy = restart(tester)
     expect(copy.session(ada.id).events).toEqual([])
     expect(copy.machine.state.log).toEqual(tester.machine.state.log)
@@ -163,15 +174,18 @@ describe('a state machine that is compacted by entries', () => {
   it('keeps timers: those that have fired, and those that will', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
+
     ada.submit(new Add('short', 50))
     ada.submit(new Add('long', 1000))
     ada.submit(new Add('cancelled', 1000))
     ada.submit(new Add('cancelled'))
     tester.advance(100)
+
     const copy = restart(tester)
     expect(namesOf(copy, ada)).toEqual(['long', 'cancelled'])
     expect(copy.scheduled).toEqual(tester.scheduled)
     expect(copy.scheduled).toEqual([copy.machine.state.items.get('long')!.timer])
+
     copy.session(ada.id).submit(new Add('long'))
     expect(copy.scheduled).toEqual([])
   })
@@ -179,9 +193,11 @@ describe('a state machine that is compacted by entries', () => {
   it('has snapshots that do not grow with the number of entries that were cleaned', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
+
     ada.submit(new Add('a', 10_000))
     const before = bytesOf(tester)
     for (let count = 0; count < 1000; count++) ada.submit(new Add('a', 10_000))
+
     expect(bytesOf(tester)).toBeLessThan(before + 10)
   })
 })

@@ -91,6 +91,7 @@ export function puppet(register?: (executor: Executor) => void, options: StateMa
   const machine = new Puppet(register)
   const events: unknown[] = []
   const released: number[] = []
+
   const errors: unknown[] = []
   const executor = new StateMachineExecutor(machine, {
     serializer,
@@ -99,8 +100,10 @@ export function puppet(register?: (executor: Executor) => void, options: StateMa
     ...options,
     host: { publish: (session, event) => events.push([session, serializer.readObject(event)]) },
   })
+
   let index = 0
   const next = (): { index: number; time: number } => ({ index: ++index, time: 1000 + index })
+
   return {
     machine,
     executor,

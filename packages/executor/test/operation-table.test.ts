@@ -11,10 +11,12 @@ describe('OperationTable', () => {
       fc.property(fc.uniqueArray(name, { maxLength: 30 }), name, fc.nat(9), (names, other, shift) => {
         const table = new OperationTable<string>()
         for (const each of names) expect(table.add(each, each)).toBe(true)
+
         const lookUp = (wanted: string): string | undefined => {
           const bytes = Uint8Array.from([...Array<number>(shift).fill(7), ...bytesOf(wanted), 9, 9])
           return table.find(bytes, shift, bytes.length)
         }
+
         for (const each of names) {
           expect(lookUp(each)).toBe(each)
           expect(table.named(each)).toBe(each)
@@ -29,9 +31,11 @@ describe('OperationTable', () => {
     const one = 'ab'
     const two = `b${String.fromCharCode(98 - 31)}`
     const table = new OperationTable<number>()
+
     table.add(one, 1)
     const bytes = Uint8Array.from(bytesOf(two))
     expect(table.find(bytes, 0, bytes.length)).toBe(undefined)
+
     table.add(two, 2)
     expect(table.find(bytes, 0, bytes.length)).toBe(2)
     expect(table.find(Uint8Array.from(bytesOf(one)), 0, 3)).toBe(1)
@@ -39,8 +43,10 @@ describe('OperationTable', () => {
 
   it('finds nothing when the bytes end within the name', () => {
     const table = new OperationTable<number>()
+
     table.add('put', 1)
     const bytes = Uint8Array.from([...bytesOf('put'), 0])
+
     expect(table.find(bytes, 0, 4)).toBe(1)
     for (const end of [0, 1, 3]) expect(table.find(bytes, 0, end)).toBe(undefined)
     expect(table.find(new Uint8Array(0), 0, 0)).toBe(undefined)
@@ -48,7 +54,9 @@ describe('OperationTable', () => {
 
   it('keeps the first of two values for a name', () => {
     const table = new OperationTable<number>()
+
     table.add('put', 1)
+
     expect(table.add('put', 2)).toBe(false)
     expect(table.named('put')).toBe(1)
   })

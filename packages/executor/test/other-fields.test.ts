@@ -60,7 +60,9 @@ describe.each<[string, (machine: Orders) => unknown]>([
 
   it('fails the next snapshot in every mode, so that the log is kept', () => {
     const [executor, run] = start(new Orders(handler), false)
+
     run()
+
     expect(() => executor.snapshot()).toThrow(CaptureError)
     expect(() => executor.snapshot()).toThrow(new RegExp(`^Orders\\.${field} cannot .* Move it into Orders\\.state`))
   })
@@ -72,7 +74,9 @@ it('private caches, a second reference to the state and the open sessions may ch
     orders.alias.orders = new Map([[1, 'tea']])
   })
   const [executor, run] = start(machine, true)
+
   run()
+
   expect([...executor.snapshot()]).not.toEqual([])
 })
 
@@ -84,7 +88,9 @@ it('a class with its own snapshot() may keep its state in any field', () => {
 
     install(): void {}
   }
+
   const [executor, run] = start(new OwnSnapshot((machine) => machine.nextId++), true)
   run()
+
   expect([...executor.snapshot()]).not.toEqual([])
 })

@@ -52,15 +52,19 @@ describe('the revision of a state machine', () => {
   it.each(['state', 'entries'] as const)('upgrades step by step before a timer, and survives snapshots of %s', (compaction) => {
     const tester = new StateMachineTester(new Diary(compaction), { revision: 1 })
     const session = tester.register()
+
     session.submit(new Note())
     tester.advance(10)
     session.submit(new Note())
     expect(() => session.submit(new Newer())).toThrow("no operation 'newer' at revision 1")
+
     const early = new StateMachineTester(new Diary(compaction), { revision: 3, snapshot: tester.snapshot() })
     expect(early.stateHash()).toBe(tester.stateHash())
+
     early.advance(10)
     const late = new StateMachineTester(new Diary(compaction), { revision: 3, snapshot: early.snapshot() })
     expect(late.stateHash()).toBe(early.stateHash())
+
     late.session(session.id).submit(new Note())
     expect(late.machine.state.lines).toEqual(['note 1', 'ring 1', 'note 1', 'upgrade 2', 'upgrade 3', 'ring 3', 'note 3'])
   })
@@ -69,10 +73,12 @@ describe('the revision of a state machine', () => {
     const tester = new StateMachineTester(new Diary(), { revision: 1 })
     const owner = tester.register()
     const other = tester.register()
+
     owner.submit(new Note())
     tester.upgrade(2)
     tester.expire(other)
     expect(tester.machine.state.lines).toEqual(['note 1'])
+
     tester.expire(owner)
     expect(tester.machine.state.lines).toEqual(['note 1', 'upgrade 2', 'close'])
   })
@@ -81,6 +87,7 @@ describe('the revision of a state machine', () => {
     class Incomplete extends Diary {
       static readonly revision = 1
     }
+
     expect(() => new StateMachineTester(new Incomplete())).toThrow("since of operation 'newer'")
   })
 })

@@ -43,9 +43,12 @@ function hashesOf(value: unknown): number[] {
     const machine = new Holder()
     const executor = new StateMachineExecutor(machine)
     const copy = new StateMachineExecutor(new Holder())
+
     put(machine)
     copy.install(executor.snapshot())
+
     expect(copy.stateHash()).toBe(executor.stateHash())
+
     return executor.stateHash()
   })
 }

@@ -46,6 +46,7 @@ function afterOneRun<S>(state: S, step: Step<S>): StateMachineTester<Holder<S>> 
 /** The state of a new machine that has installed the snapshot of `tester`. Both must have the same hash. */
 function copyOf<S>(tester: StateMachineTester<Holder<never>> | StateMachineTester<StateMachine>, first: S): S {
   const copy = new StateMachineTester(new Holder(first), { snapshot: tester.snapshot() })
+
   expect(copy.stateHash()).toBe(tester.stateHash())
   return copy.machine.state
 }
@@ -58,6 +59,7 @@ describe('the field `state`', () => {
     ['more than a chunk', '', 'x'.repeat(2_000_000)],
   ])('is restored from a snapshot: %s', (_name, first, later) => {
     const tester = afterOneRun(first, (machine) => (machine.state = later))
+
     expect(tester.stateHash()).not.toBe(afterOneRun(first, () => {}).stateHash())
     expect(copyOf(tester, first)).toEqual(later)
   })
@@ -68,16 +70,19 @@ describe('the field `state`', () => {
       Object.defineProperty(state, '__proto__', { value: 3, enumerable: true })
     })
     const first = { a: 1, b: 2 }
+
     expect(copyOf(tester, first)).toBe(first)
     expect(JSON.stringify(first)).toBe('{"b":2,"__proto__":3}')
   })
 
   it('keeps two references to one object identical', () => {
     const create = (): { list: object[]; last?: object } => ({ list: [] })
+
     const { list, last } = copyOf(
       afterOneRun(create(), ({ state }) => state.list.push((state.last = { n: 1 }))),
       create(),
     )
+
     expect(list[0]).toBe(last)
   })
 
@@ -86,6 +91,7 @@ describe('the field `state`', () => {
       for (let key = 0; key < 1_000; key++) state.set(String(key), 'x'.repeat(1_000))
     })
     expect(copyOf(tester, new VersionedMap<string>()).size).toBe(1_000)
+
     const executor = new StateMachineExecutor(new Holder(new VersionedMap()))
     expect([...executor.installInSlices(tester.snapshot().chunks)].length).toBeGreaterThan(10)
   })
@@ -94,8 +100,10 @@ describe('the field `state`', () => {
     const create = () => ({ list: [] as number[], map: new VersionedMap<number>() })
     const tester = afterOneRun(create(), ({ state }) => state.map.set('n', state.list.push(1)))
     const snapshot = tester.snapshot()
+
     tester.register().submit(new Run())
     const { list, map } = new StateMachineTester(new Holder(create()), { snapshot }).machine.state
+
     expect(map.get('n')).toBe(1)
     expect(list).toEqual([1])
   })
@@ -105,14 +113,17 @@ describe('the field `state`', () => {
       executor.schedule(10, new Tick())
       executor.schedule(20, new Tick()).cancel()
     })
+
     const copy = new StateMachineTester(new Holder(0, (machine) => machine.state++), { snapshot: tester.snapshot() })
     copy.advance(100)
+
     expect(copy.machine.state).toBe(1)
   })
 
   it('fails a snapshot while it holds something else, and names the property', () => {
     const machine = new Holder<{ owner?: unknown }>({}, ({ state }, { session }) => void (state.owner = session))
     const tester = new StateMachineTester(machine)
+
     expect(() => tester.register().submit(new Run())).toThrow('Holder.state.owner cannot be written')
     expect(() => tester.snapshot()).toThrow(CaptureError)
     expect(() => tester.snapshot()).toThrow(/^Holder\.state\.owner cannot be written to a snapshot: .* a session/)
@@ -129,8 +140,10 @@ describe('the field `state`', () => {
     const executor = new StateMachineExecutor(new Holder({}), {
       host: { publish: () => {}, cpuTime: () => times.shift()!, warn: (message) => warnings.push(message) },
     })
+
     for (let capture = 0; capture < 3; capture++) executor.snapshot()
     expect(warnings).toEqual([])
+
     executor.snapshot()
     expect(warnings).toEqual([expect.stringMatching(/Holder .* for 101 ms.* VersionedMap/)])
   })
@@ -139,11 +152,13 @@ describe('the field `state`', () => {
     class BuiltIn extends Holder<object> {
       static override readonly deterministic = true
     }
+
     const warnings: string[] = []
     const times = [0, 1_000, 0, 1_000]
     const host = { publish: () => {}, cpuTime: () => times.shift()!, warn: (message: string) => warnings.push(message) }
     const executor = new StateMachineExecutor(new BuiltIn({}), { host })
     for (let capture = 0; capture < 2; capture++) executor.snapshot()
+
     expect(warnings).toEqual([])
   })
 })
@@ -159,8 +174,10 @@ describe('two releases of a class', () => {
         older(),
       ),
     ).toEqual({ n: 1 })
+
     const used = newer()
     const executor = new StateMachineExecutor(new Holder(used))
+
     used.map.set('a', used.fee++)
     executor.install(afterOneRun(older(), ({ state }) => state.n++).snapshot().chunks)
     expect(used.n).toBe(1)

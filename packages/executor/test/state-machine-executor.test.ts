@@ -92,12 +92,14 @@ function start() {
   const errors: unknown[] = []
   const executor = new StateMachineExecutor(journal, { onTimerError: (error) => errors.push(error) })
   const position = { index: 5, time: 1000 }
+
   const decode = (operation: Operation<unknown>, result: EncodedResult): unknown =>
     decodeResult(
       operation.constructor as unknown as OperationType<Operation<unknown>>,
       result as Uint8Array | undefined,
       serializer,
     )
+
   return {
     journal,
     executor,
@@ -117,6 +119,7 @@ function start() {
 describe('StateMachineExecutor', () => {
   it('runs the handler of an operation and encodes what it returns', () => {
     const { command, query } = start()
+
     expect(command(new Append('a'))).toBe(1)
     expect(command(new Append('b'))).toBe(2)
     expect(query(new Read())).toEqual(['a at 5, 1000, by 3', 'b at 5, 1000, by 3'])
@@ -124,14 +127,17 @@ describe('StateMachineExecutor', () => {
 
   it('refuses a query as a command, a command as a query, and operations that are unknown or unreadable', () => {
     const { command, query, executor, position, journal } = start()
+
     class Unknown extends Command {
       static readonly operation = 'unknown'
     }
+
     const unknown = { code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' }
     expect(() => command(new Read())).toThrow(expect.objectContaining(unknown))
     expect(() => query(new Append('a'))).toThrow(expect.objectContaining(unknown))
     expect(() => command(new Unknown())).toThrow(expect.objectContaining(unknown))
     expect(() => command(new Unknown())).toThrow("this state machine has no operation 'unknown'")
+
     const bytes = bytesOf(new Append('text'))
     for (let end = 1; end < bytes.length; end++) {
       expect(() => executor.command(bytes, 1, end, position, 1)).toThrow(expect.objectContaining(unknown))
@@ -142,7 +148,9 @@ describe('StateMachineExecutor', () => {
   it('fails a handler that returns a promise, and handles the rejection of that promise', async () => {
     const { command, journal } = start()
     journal.work = () => Promise.reject(new Error('later'))
+
     expect(() => command(new Do())).toThrow("the handler of 'do' returned a promise; handlers must be synchronous")
+
     // An unhandled rejection would fail this run.
     await new Promise((resolve) => setImmediate(resolve))
   })
@@ -150,6 +158,7 @@ describe('StateMachineExecutor', () => {
   it('reports a command as applied if only its result cannot be encoded', () => {
     const { command, journal } = start()
     journal.work = () => new (class Stranger {})()
+
     expect(() => command(new Do())).toThrow(expect.objectContaining({ code: 'COPYCAT_SERIALIZATION', outcome: 'applied' }))
   })
 
@@ -168,6 +177,7 @@ describe('StateMachineExecutor', () => {
     const recurse = (): number => recurse() + 1
     journal.work = recurse
     expect(() => command(new Do())).toThrow(HaltError)
+
     for (const cause of [
       'Array buffer allocation failed',
       'Invalid string length',
@@ -179,10 +189,12 @@ describe('StateMachineExecutor', () => {
       }
       expect(() => command(new Do()), cause).toThrow(HaltError)
     }
+
     journal.work = () => {
       throw new Error('cannot serialize', { cause: new RangeError('Array buffer allocation failed') })
     }
     expect(() => command(new Do()), 'also where it was wrapped').toThrow(HaltError)
+
     for (const own of [
       'an ordinary one',
       'the name is longer than 10 characters',
@@ -204,8 +216,10 @@ describe('StateMachineExecutor', () => {
       each.schedule(10.2, new Append('later'))
       each.schedule({ delay: 5, interval: 4 }, new Append('again'))
     }
+
     command(new Do())
     expect(executor.nextDue).toBe(1005)
+
     executor.advance(1004, 8)
     executor.advance(1012, 9)
     expect(journal.state.lines).toEqual(['again at 9, 1005, by 0', 'again at 9, 1009, by 0', 'later at 9, 1011, by 0'])
@@ -219,9 +233,12 @@ describe('StateMachineExecutor', () => {
       fired += 1
       schedule.call(executor, fired % 2 === 0 ? 0 : -5, new Do())
     }
+
     command(new Do())
+
     // The first timer is due one millisecond after the command that sets it, at 1001.
     expect(executor.nextDue).toBe(1_001)
+
     executor.advance(1_010, 6)
     expect(fired).toBe(11)
   })
@@ -231,28 +248,36 @@ describe('StateMachineExecutor', () => {
     const scheduled: Scheduled[] = []
     journal.work = (each) =>
       scheduled.push(each.schedule(1, new Append('a')), each.schedule({ delay: 2, interval: 1 }, new Append('b')))
+
     command(new Do())
     expect(() => scheduled[0]!.cancel()).toThrow(/^only commands, timers and session hooks may/)
+
     journal.work = () => scheduled[0]!.cancel()
     command(new Do())
     expect(executor.nextDue).toBe(1002)
+
     executor.close()
     expect(executor.nextDue).toBe(Infinity)
+
     executor.advance(2000, 9)
     expect(journal.state.lines).toEqual([])
   })
 
   it('fails the handler, and does not stop the server, when a timer cannot be set', () => {
     const { command, query, journal } = start()
+
     for (const delay of [NaN, Infinity, { delay: 1, interval: NaN }, { delay: 1, interval: -1 }]) {
       journal.work = (executor) => executor.schedule(delay, new Append('a'))
       expect(() => command(new Do())).toThrow(TypeError)
     }
+
     for (const operation of [new Read(), new (class extends Command {})()]) {
       journal.work = (executor) => executor.schedule(1, operation as never)
       expect(() => command(new Do())).toThrow(/is not a registered command/)
     }
+
     journal.onQuery = (executor) => executor.schedule(1, new Append('a'))
+
     expect(() => query(new Read())).toThrow(/^only commands, timers and session hooks may/)
     expect(() => journal.executor!.schedule(1, new Append('a'))).toThrow(/^only commands, timers and session hooks may/)
   })
@@ -265,12 +290,15 @@ describe('StateMachineExecutor', () => {
         throw new Error('failed in a timer')
       }
     }
+
     command(new Do())
     executor.advance(1001, 6)
+
     executor.sessionRegistered(4, position)
     executor.sessionEnded(4, 'expired', position)
     expect(errors).toMatchObject([{ message: 'failed in a timer' }, { message: 'failed at the end' }])
     expect(journal.state.lines).toEqual(['registered 4', 'expired 4'])
+
     journal.work = (each) => {
       each.schedule(1, new Do())
       journal.work = () => {
@@ -285,9 +313,11 @@ describe('StateMachineExecutor', () => {
     class Nameless extends Command {
       static readonly operation = 'no spaces'
     }
+
     class Twin extends Command {
       static readonly operation = 'append'
     }
+
     class Broken extends StateMachine {
       readonly types: OperationType<Operation<void>>[]
       readonly state = null
@@ -302,10 +332,12 @@ describe('StateMachineExecutor', () => {
         for (const type of this.types) executor.register(type, () => {})
       }
     }
+
     for (const type of [Nameless, Twin]) {
       const wrong = { code: 'COPYCAT_CONFIGURATION', value: type.operation }
       expect(() => new StateMachineExecutor(new Broken(type))).toThrow(expect.objectContaining(wrong))
     }
+
     const { journal } = start()
     expect(() => journal.executor!.register(Twin, () => {})).toThrow(/must be registered in configure/)
   })
@@ -315,6 +347,7 @@ describe('StateMachineExecutor', () => {
       journal.work = (each) => {
         each.schedule(3, new Append('timer'))
       }
+
       const results = [
         command(new Append('a')),
         command(new Do()),
@@ -324,6 +357,7 @@ describe('StateMachineExecutor', () => {
       ]
       return JSON.stringify(results)
     })
+
     expect(runs[0]).toBe(runs[1])
     expect(runs[0]).toContain('timer at 6, 1003')
   })

@@ -94,17 +94,21 @@ describe('StateMachineTester', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
     const bob = tester.register()
+
     const previous = ada.submit(new Put('a', '1', 50))
     expectTypeOf(previous).toEqualTypeOf<string | undefined>()
     expectTypeOf(ada.submit(new Remove('x'))).toEqualTypeOf<boolean>()
     expectTypeOf(tester.machine).toEqualTypeOf<Values>()
+
     expect(previous).toBeUndefined()
     expect(bob.submit(new Get('a'))).toBe('1')
     expect(tester.index).toBe(4)
     expect(ada.events).toEqual([{ key: 'a', value: '1' }])
     expect(bob.events).toEqual([{ key: 'a', value: '1' }])
+
     tester.advance(49)
     expect(bob.submit(new Get('a'))).toBe('1')
+
     tester.advance(1)
     expect(bob.submit(new Get('a'))).toBe(undefined)
   })
@@ -112,11 +116,13 @@ describe('StateMachineTester', () => {
   it('lists the entries that were cleaned', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
+
     ada.submit(new Put('a', '1'))
     ada.submit(new Put('a', '2', 10))
     ada.submit(new Put('b', '1'))
     ada.submit(new Remove('b'))
     expect(tester.released).toEqual([2, 5, 4])
+
     tester.advance(10)
     expect(tester.released).toEqual([2, 5, 4, 3])
   })
@@ -128,22 +134,27 @@ describe('StateMachineTester', () => {
       commit.clean()
       commit.release()
     }
+
     expect(() => ada.submit(new Do())).toThrow('the commit of entry 2 was cleaned or released a second time')
   })
 
   it('continues from a snapshot like the original, whatever the original has applied since', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
+
     ada.submit(new Put('a', '1', 50))
     const snapshot = tester.snapshot()
     ada.submit(new Put('a', '2'))
+
     const restored = new StateMachineTester(new Values(), { snapshot })
     const again = restored.session(ada.id)
     expect(restored.index).toBe(2)
     expect(again.submit(new Get('a'))).toBe('1')
     expect(restored.scheduled[0]?.operation).toEqual(new Remove('a'))
+
     restored.advance(50)
     expect(again.submit(new Get('a'))).toBe(undefined)
+
     again.submit(new Put('b', '1'))
     expect(again.events).toEqual([{ key: 'b', value: '1' }])
   })
@@ -154,9 +165,11 @@ describe('StateMachineTester', () => {
     tester.machine.work = () => {
       throw new RangeError('no')
     }
+
     expect(() => ada.submit(new Do())).toThrow(
       expect.objectContaining({ code: 'COPYCAT_APPLICATION', message: 'RangeError: no' }),
     )
+
     ada.submit(new Put('fail', ''))
     expect(() => tester.expire(ada)).toThrow('session 1 expired')
     expect(ada.isOpen).toBe(false)
@@ -169,6 +182,7 @@ describe('StateMachineTester', () => {
     const ada = tester.register()
     const { now } = Date
     tester.machine.work = () => Date.now()
+
     expect(() => ada.submit(new Do())).toThrow(HaltError)
     expect(Date.now).toBe(now)
   })

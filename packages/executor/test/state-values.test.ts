@@ -31,6 +31,7 @@ type Tester = StateMachineTester<Holder>
 function run(tester: Tester, step: Holder['step']): void {
   const idle = tester.machine.step
   tester.machine.step = step
+
   try {
     tester.register().submit(new Run())
   } finally {
@@ -40,6 +41,7 @@ function run(tester: Tester, step: Holder['step']): void {
 
 function restored(tester: Tester, machine = new Holder()): Tester {
   const copy = new StateMachineTester(machine, { snapshot: tester.snapshot() })
+
   expect(copy.stateHash()).toBe(tester.stateHash())
   return copy
 }
@@ -52,6 +54,7 @@ function objectsOf(root: unknown): object[] {
     if (value instanceof Map || value instanceof Set) for (const item of [...value.keys(), ...value.values()]) found.add(item)
     for (const { value: item } of Object.values(Object.getOwnPropertyDescriptors(value))) found.add(item)
   }
+
   return [...found].filter((value) => typeof value === 'object' && value !== null)
 }
 
@@ -92,7 +95,9 @@ const text = fc.oneof(
   fc.string({ maxLength: 4 }),
   fc.constantFrom('__proto__', 'constructor', 'length', '7', '\ud800', '\ufeffa'),
 )
+
 const bytes = fc.uint8Array({ maxLength: 4 })
+
 const wrappers: readonly ((item: unknown) => unknown)[] = [
   (item) => [item, item],
   (item) => Object.freeze({ item }),
@@ -129,6 +134,7 @@ function values(...leaves: fc.Arbitrary<Build>[]): fc.Arbitrary<Build> {
       ),
       ...leaves,
     )
+
     return {
       value: fc.oneof(
         { maxDepth: 3 },
@@ -170,6 +176,7 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
       if (mayBeRejected && String(error).includes(path)) return
       throw error
     }
+
     const copy = restored(original)
     for (const step of [read, (state) => change(read(state)), (state) => write(state, [read(state)])] as Holder['step'][]) {
       for (const tester of [original, copy]) run(tester, step)
@@ -197,6 +204,7 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
 
   it.each(unstorable)('is rejected for what it has at %s, and later commands still work', (rest, build) => {
     const tester = new StateMachineTester(new Holder())
+
     expect(() => run(tester, (state) => write(state, [new Date(0), build()]))).toThrow(`${path}[1]${rest} cannot be written`)
     run(tester, (state) => state.last++)
   })
@@ -217,9 +225,11 @@ describe('a Set in a VersionedMap', () => {
     ],
   ])('can be changed %s, without affecting a snapshot in progress', (_, join) => {
     const tester = new StateMachineTester(new Holder())
+
     run(tester, ({ map }) => join(map as Rooms, 'ada'))
     const snapshot = tester.snapshot()
     run(tester, ({ map }) => join(map as Rooms, 'bob'))
+
     expect(restored(tester).machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
     expect(new StateMachineTester(new Holder(), { snapshot }).machine.state.map.get('lobby')).toEqual(new Set(['ada']))
   })
@@ -231,6 +241,7 @@ describe('a Set in a VersionedMap', () => {
   ])('does not come back after it was %s', (_, remove, expected) => {
     const tester = new StateMachineTester(new Holder())
     run(tester, ({ map }) => [map.set('a', new Set()), remove(map)])
+
     expect(tester.machine.state.map.get('a')).toBe(expected)
   })
 })
@@ -239,6 +250,7 @@ it('a key of a VersionedMap survives a snapshot or is rejected', () => {
   const tester = new StateMachineTester(new Holder())
   for (const key of ['😀'.slice(0, 1), 7])
     expect(() => run(tester, ({ map }) => map.set(key as string, 1))).toThrow('well-formed string')
+
   const keys = ['😀', '\ufeffa', '\ufeff'.repeat(200)]
   run(tester, ({ map }) => keys.map((key) => map.set(key, 1)))
   expect([...restored(tester).machine.state.map.keys()]).toEqual(keys)
@@ -247,6 +259,7 @@ it('a key of a VersionedMap survives a snapshot or is rejected', () => {
 it('an initial value that differs between instances keeps its value and its hash after a snapshot', () => {
   const later = new Holder()
   later.state.last = 1_700_000_000_000
+
   expect(restored(restored(new StateMachineTester(new Holder()), later)).machine.state.last).toBe(0)
 })
 
@@ -255,8 +268,10 @@ it.each([Object, Object.seal, Object.freeze])(
   (protect) => {
     const one = new Holder()
     const other = new Holder()
+
     for (const each of [one, other]) Reflect.apply(protect, undefined, [Object.assign(each.state, { plain: [] })])
     const { state } = restored(new StateMachineTester(one), other).machine
+
     expect(Object.keys(state)).toEqual(['plain', 'map', 'last'])
     expect(Object.isFrozen(state)).toBe(protect === Object.freeze)
     expect(Object.isSealed(state)).toBe(protect !== Object)
@@ -265,9 +280,11 @@ it.each([Object, Object.seal, Object.freeze])(
 
 it('a timer shares no objects with the state, just as after a snapshot', () => {
   const tester = new StateMachineTester(new Holder())
+
   run(tester, (state, executor) => executor.schedule(1, Object.assign(new Later(), { items: (state.plain = []) })))
   const copy = restored(tester)
   for (const each of [tester, copy]) each.advance(1)
+
   expect(copy.stateHash()).toBe(tester.stateHash())
 })
 
@@ -278,6 +295,8 @@ it('a SnapshotList keeps missing prototypes and the class of bytes', () => {
     () => items,
     (read) => void (installed = read),
   )
+
   list.install(list.snapshot())
+
   expect(observe(installed)).toEqual(observe(items))
 })

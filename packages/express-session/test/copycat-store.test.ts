@@ -57,6 +57,7 @@ describe('the methods of a store', () => {
     const store = promised(new CopycatStore(map))
     await store.set('a', sessionOf(null, { name: 'Ada' }))
     expect(await store.get('a')).toEqual({ cookie: { originalMaxAge: null, maxAge: null, path: '/' }, name: 'Ada' })
+
     await store.destroy('a')
     expect(await store.get('a')).toBeUndefined()
   })
@@ -67,6 +68,7 @@ describe('the methods of a store', () => {
     await store.set('b', sessionOf(1_000, { name: 'Bob' }))
     expect(await store.all()).toMatchObject({ a: { name: 'Ada' }, b: { name: 'Bob' } })
     expect(await store.length()).toBe(2)
+
     await store.clear()
     expect(await store.all()).toEqual({})
   })
@@ -78,20 +80,25 @@ describe('the methods of a store', () => {
     await store.set('over', sessionOf(60_000))
     await store.set('over', sessionOf(0))
     expect(Object.keys((await store.all())!)).toEqual(['by its cookie', 'by default'])
+
     await cluster.advance(2_000)
     expect(Object.keys((await store.all())!)).toEqual(['by default'])
+
     await cluster.advance(2_000)
     expect(await store.length()).toBe(0)
   })
 
   it('touch a session, without bringing back old data or an ended session', async () => {
     const store = promised(new CopycatStore(map))
+
     await store.set('untouched', sessionOf(3_000, { visits: 1 }))
     await store.set('touched', sessionOf(3_000, { visits: 1 }))
     await store.set('changed', sessionOf(3_000, { visits: 2 }))
     await cluster.advance(2_000)
+
     for (const sid of ['touched', 'changed', 'ended']) await store.touch(sid, sessionOf(3_000, { visits: 1 }))
     await cluster.advance(2_000)
+
     expect(await store.all()).toMatchObject({ touched: { visits: 1 }, changed: { visits: 2 } })
     expect(await store.length()).toBe(2)
   })
@@ -99,11 +106,13 @@ describe('the methods of a store', () => {
   it('neither return nor revive a session whose time ran out while the cluster was switched off', async () => {
     const store = promised(new CopycatStore(map))
     await store.set('a', sessionOf(900_000))
+
     const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 1_000_000)
     onTestFinished(() => clock.mockRestore())
     expect(await store.get('a')).toBeUndefined()
     expect(await store.all()).toEqual({})
     expect(await store.length()).toBe(0)
+
     await store.touch('a', sessionOf(900_000))
     expect(await store.get('a')).toBeUndefined()
   })
@@ -128,6 +137,7 @@ describe('an application on two servers', () => {
       const app = express()
       const secret = 'a secret of the test'
       const cookie = { maxAge: 60_000 }
+
       app.use(session({ store: new CopycatStore(sessions), secret, cookie, resave: false, saveUninitialized: false }))
       app.post('/visits', ({ session: mine }, response) => void response.json((mine.visits = (mine.visits ?? 0) + 1)))
       app.get('/visits', ({ session: mine }, response) => void response.json([mine.visits, mine.cookie.maxAge! > 50_000]))
@@ -136,11 +146,13 @@ describe('an application on two servers', () => {
         mine.cookie.expires = false as never
         response.json((mine.visits = 1))
       })
+
       app.delete('/visits', ({ session: mine }, response) => void mine.destroy(() => response.json('gone')))
       const server = app.listen(0, '127.0.0.1')
       servers.push(server)
       await once(server, 'listening')
     }
+
     urls = servers.map((server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/visits`)
   })
   afterAll(async () => {
@@ -152,10 +164,12 @@ describe('an application on two servers', () => {
     const first = await fetch(urls[0]!, { method: 'POST' })
     const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
     const visits = async (at: number, method = 'GET'): Promise<unknown> => (await fetch(urls[at]!, { method, headers })).json()
+
     expect(await visits(1, 'POST')).toBe(2)
     expect(await visits(0, 'POST')).toBe(3)
     expect(await visits(0)).toEqual([3, true])
     expect(await visits(1)).toEqual([3, true])
+
     await visits(0, 'DELETE')
     expect(await visits(1)).toEqual([null, true])
   })
@@ -166,6 +180,7 @@ describe('an application on two servers', () => {
     const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
     const readResponse = await fetch(urls[1]!, { headers })
     expect(await readResponse.json()).toEqual([1, false])
+
     const writeResponse = await fetch(urls[0]!, { method: 'POST', headers })
     expect(await writeResponse.json()).toBe(2)
   })

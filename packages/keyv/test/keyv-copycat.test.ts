@@ -35,24 +35,30 @@ describe.each([
   it('shares values between processes', async () => {
     const client = await cluster.client()
     const elsewhere = await client.create('/cache', DistributedMap)
+
     await new Keyv({ store: store(), namespace: 'prices' }).set('apple', { cents: 30 })
+
     expect(await new Keyv({ store: new KeyvCopycat(elsewhere), namespace: 'prices' }).get('apple')).toEqual({ cents: 30 })
   })
 
   it('lets the cluster remove what has expired', async () => {
     const keyv = new Keyv({ store: store(), ttl: 100 })
+
     await keyv.set('short', 1)
     await keyv.set('long', 2, 60_000)
     await cluster.advance(1_000)
+
     expect(await map.size()).toBe(1)
     expect(await keyv.get(['short', 'long'])).toEqual([undefined, 2])
   })
 
   it('does not find what has expired while the cluster was switched off', async () => {
     const keyv = new Keyv({ store: store() })
+
     await keyv.set('link', 1, 900_000)
     const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 901_000)
     onTestFinished(() => clock.mockRestore())
+
     expect(await keyv.has('link')).toBe(false)
     expect(await keyv.get('link')).toBeUndefined()
   })
@@ -61,9 +67,11 @@ describe.each([
     const keyv = new Keyv({ store: store() })
     const entries = Array.from({ length: 1_200 }, (_, at) => ({ key: `key ${at}`, value: at }))
     const keys = entries.map(({ key }) => key)
+
     expect(await keyv.setMany(entries)).toEqual(entries.map(() => true))
     expect(await keyv.get(keys)).toEqual(entries.map(({ value }) => value))
     expect(await keyv.has([...keys.slice(-2), 'none'])).toEqual([true, true, false])
+
     await keyv.delete(keys)
     expect(await map.size()).toBe(0)
   })
@@ -72,17 +80,20 @@ describe.each([
     const shared = store()
     const one = new Keyv({ store: shared, namespace: 'one' })
     const other = new Keyv({ store: shared, namespace: 'other' })
+
     await one.set('key', 1)
     await other.set('key', 2)
     await other.set('key 2', 3)
     expect(await one.get('key')).toBe(1)
     expect(await other.get('key')).toBe(2)
+
     const entries = []
     for await (const entry of other.iterator!(undefined)) entries.push(entry)
     expect(entries).toEqual([
       ['key', 2],
       ['key 2', 3],
     ])
+
     await other.clear()
     expect(await one.get('key')).toBe(1)
     expect(await other.get('key')).toBeUndefined()
@@ -91,13 +102,16 @@ describe.each([
   it('does not clear the namespaces of others when its own is missing, unless it is configured to', async () => {
     await new Keyv({ store: store(), namespace: 'ada' }).set('key', 1)
     const nameless = new Keyv({ store: store(), namespace: undefined as never })
+
     const errors: unknown[] = []
     nameless.on('error', (error) => errors.push(error))
     await nameless.clear()
     expect(await map.size()).toBe(1)
     expect(errors).toMatchObject([{ code: 'COPYCAT_CONFIGURATION', option: 'namespace' }])
+
     await new Keyv({ store: new KeyvCopycat(map, { noNamespaceAffectsAll: true }), namespace: '' }).clear()
     expect(await map.size()).toBe(0)
+
     await nameless.set('key', 1)
     await nameless.clear()
     expect(await map.size()).toBe(0)
@@ -107,6 +121,7 @@ describe.each([
     const keyv = new Keyv({ store: new KeyvCopycat(map.withOptions({ signal: AbortSignal.abort() })) })
     const errors: unknown[] = []
     keyv.on('error', (error) => errors.push(error))
+
     expect(await keyv.set('key', 'value')).toBe(false)
     expect(errors).toMatchObject([{ code: 'COPYCAT_ABORTED' }])
   })
@@ -120,10 +135,12 @@ it.each([
   const keyv = new Keyv5({ store: store(), namespace: 'pages' })
   await keyv.setMany(Array.from({ length: count }, (_, at) => ({ key: `${at}`.padEnd(length), value: at })))
   await map.set('other:key', [1])
+
   const versions = new Set<number>()
   const listener = await map.onChange(({ version }) => void versions.add(version))
   await keyv.clear()
   listener.close()
+
   expect(await map.size()).toBe(1)
   expect(await map.has('other:key')).toBe(true)
   expect(versions.size).toEqual(commands)
@@ -134,11 +151,13 @@ it('serves cache-manager', async () => {
   let calls = 0
   const price = (): Promise<number> => cache.wrap('price', () => ++calls)
   expect([await price(), await price()]).toEqual([1, 1])
+
   await cache.mset([
     { key: 'a', value: 1 },
     { key: 'b', value: 2 },
   ])
   expect(await cache.mget(['a', 'b', 'c'])).toEqual([1, 2, undefined])
+
   await cache.clear()
   expect(await cache.get('price')).toBeUndefined()
 })

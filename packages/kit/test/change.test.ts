@@ -10,7 +10,9 @@ describe('publishedChange', () => {
     ['has no previous value if there was none, however large the new one is', 8, undefined, undefined],
   ])('%s', (_, value, previous, expected) => {
     const before = previous === undefined ? undefined : text(previous)
+
     const [, , , after, published] = publishedChange(writtenChange(7, 'k', text(value), before))
+
     expect(after?.length).toBe(value * 1024 * 1024)
     expect(published === null ? null : published?.length).toEqual(expected)
   })

@@ -39,6 +39,7 @@ describe('a defined operation', () => {
     const total = first.register().submit(new Add({ amount: 300, isTemporary: true }))
     expectTypeOf(total).toEqualTypeOf<number>()
     expect(total).toBe(300)
+
     const second = new StateMachineTester(new Sum(), { snapshot: first.snapshot() })
     second.advance(10)
     expect(second.register().submit(new Total())).toBe(0)

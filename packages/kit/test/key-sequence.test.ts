@@ -20,15 +20,18 @@ describe('KeySequence', () => {
             sequence.remove(at)
             model.delete(at)
           }
+
           for (let at = 1; at <= count; at += step) {
             sequence.append(at, `key ${at}`)
             model.set(at, `key ${at}`)
           }
           for (const at of removed) remove(at)
+
           // Enough to remove whole chunks.
           for (let at = Math.min(...gone); at < Math.max(...gone); at++) remove(at)
           sequence.append(2_200, 'last')
           model.set(2_200, 'last')
+
           expect(sequence.get(after)).toEqual(model.get(after))
           expect(sequence.get(2_200)).toBe('last')
           for (const through of [after + 300, 2_200]) {
@@ -36,6 +39,7 @@ describe('KeySequence', () => {
               [...model].filter(([at]) => at > after && at <= through).map(([, key]) => key),
             )
           }
+
           sequence.clear()
           expect([...sequence.between(0, 2_200)]).toEqual([])
         },

@@ -54,6 +54,7 @@ class Prices extends Resource {
         return value === undecodable ? undecodable : [key, value]
       },
     })
+
     const rows = (read: ReadOptions): Promise<Row[]> => this.submit(new Rows(), read)
     const source = {
       topic: '',
@@ -75,7 +76,9 @@ class Client extends ScriptedClient {
   async load(rows: Row[], ...meanwhile: Row[]): Promise<void> {
     await this.answer(Subscribe.operation)
     this.change(...meanwhile)
+
     expect((await this.answer('rows', serializer.encode(rows))).options).toMatchObject({ consistency: 'LINEARIZABLE' })
+
     await this.answer('exists')
   }
 
@@ -91,13 +94,16 @@ async function open(rows: Row[], options?: LocalOptions) {
   const [copy] = await Promise.all([prices.local(options), client.load(rows)])
   const changes: LocalChange<string, unknown>[] = []
   copy.onChange((change) => changes.push(change))
+
   return { client, prices, copy, changes }
 }
 
 describe('a local copy', () => {
   it('follows the events of its resource, and tells listeners the previous values', async () => {
     const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2)])
+
     client.change(put(3, 'apple', 5), ['expire', 3, 'pear'], put(3, 'fig', 6), ['delete', 3, 'unknown'])
+
     expect(['apple', 'pear', 'fig'].map((key) => copy.get(key))).toEqual([5, undefined, 6])
     expect(changes).toEqual([
       { type: 'update', key: 'apple', value: 5, previous: 1 },
@@ -109,6 +115,7 @@ describe('a local copy', () => {
   it('cannot be changed through an object that it has returned', async () => {
     const { copy } = await open([put(1, 'apple', { cents: 1 })])
     Object.assign(copy.get('apple')!, { cents: 2 })
+
     expect(copy.get('apple')).toEqual({ cents: 1 })
   })
 
@@ -117,6 +124,7 @@ describe('a local copy', () => {
     client.loseEvents()
     await client.answer(Unsubscribe.operation)
     expect(copy.get('pear')).toBe(2)
+
     await client.load([put(1, 'apple', 1), put(5, 'fig', 4)])
     expect(changes).toEqual([
       { type: 'update', key: 'fig', value: 4, previous: 3 },
@@ -126,8 +134,10 @@ describe('a local copy', () => {
 
   it('prefers the events that arrive during a reload to the rows that it reads', async () => {
     const { client, copy } = await open([])
+
     await client.skipEvents()
     await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['delete', 3, 'pear'])
+
     expect(copy.get('apple')).toBe(9)
     expect(copy.get('pear')).toBeUndefined()
   })
@@ -136,10 +146,12 @@ describe('a local copy', () => {
     const { client, copy } = await open([])
     await client.skipEvents()
     await client.answer(Subscribe.operation)
+
     await client.fail('rows', new OverloadedError('busy'))
     await client.answer(Unsubscribe.operation)
     await client.advance(999)
     expect(await client.waiting()).toEqual([])
+
     await client.advance(1)
     await client.load([put(1, 'apple', 1)])
     expect(copy.get('apple')).toBe(1)
@@ -149,10 +161,12 @@ describe('a local copy', () => {
     const { client, prices, copy } = await open([])
     const shown = watch(prices.write().then(() => copy.get('apple')))
     const write = await client.next('write')
+
     await client.skipEvents()
     await write.answer()
     await client.load([put(1, 'apple', 1)])
     await client.answer('exists')
+
     expect(shown).toEqual({ value: 1 })
   })
 
@@ -160,8 +174,10 @@ describe('a local copy', () => {
     const { client, copy } = await open([put(1, 'apple', 1)], { maxAge: 400 })
     await client.advance(400)
     expect(copy.get('apple')).toBe(1)
+
     await client.advance(1)
     expect(() => copy.get('apple')).toThrow(StaleCopyError)
+
     await client.answer('exists')
     expect(copy.age).toBe(301)
     expect(copy.get('apple')).toBe(1)
@@ -169,9 +185,11 @@ describe('a local copy', () => {
 
   it('stays readable after it is closed, but neither changes nor sends requests', async () => {
     const { client, copy } = await open([put(1, 'apple', 1)])
+
     await copy.close()
     client.change(put(2, 'apple', 2))
     await client.advance(10_000)
+
     expect(copy.get('apple')).toBe(1)
     expect(await client.waiting()).toEqual([Unsubscribe.operation])
     await expect(copy.refresh()).rejects.toThrow(ClosedError)
@@ -180,7 +198,9 @@ describe('a local copy', () => {
   it('ends with the deletion of its resource', async () => {
     const onDelete = vi.fn()
     const { client, copy } = await open([], { onDelete })
+
     client.publish(id, deletion.of(null))
+
     expect(onDelete).toHaveBeenCalledOnce()
     await expect(copy.refresh()).rejects.toThrow(ResourceDeletedError)
   })
@@ -188,8 +208,10 @@ describe('a local copy', () => {
   it('leaves no subscription if its first state cannot be read', async () => {
     const { client, prices } = await open([])
     const second = watch(prices.local())
+
     await client.answer(Subscribe.operation)
     await client.fail('rows', new ForbiddenError('no'))
+
     expect(second.error).toBeInstanceOf(ForbiddenError)
     expect(await client.waiting()).toEqual([Unsubscribe.operation])
   })
@@ -199,9 +221,11 @@ describe('an undecodable value', () => {
   it('counts as removed, and is reported once, even if a reload finds it again', async () => {
     const onDecodeError = vi.fn()
     const { client, changes } = await open([put(1, 'apple', 1)], { onDecodeError })
+
     client.change(garbled(2, 'apple'))
     await client.skipEvents()
     await client.load([garbled(2, 'apple')])
+
     expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: Uint8Array.of(0xc1) }]])
     expect(changes).toEqual([{ type: 'delete', key: 'apple', previous: 1 }])
     expect(client.logged).toEqual([])
@@ -210,6 +234,7 @@ describe('an undecodable value', () => {
   it('is logged without onDecodeError, eight times at first and then once a minute', async () => {
     const { client } = await open(Array.from({ length: 20 }, (_, at) => garbled(1, `key ${at}`)))
     expect(client.logged).toHaveLength(8)
+
     await client.advance(60_000)
     client.change(garbled(2, 'apple'), garbled(2, 'pear'))
     expect(client.logged.slice(8)).toEqual([expect.stringMatching(/apple.*21 so far/)])

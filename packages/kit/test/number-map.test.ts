@@ -24,37 +24,46 @@ describe('NumberMap', () => {
       subkey: fc.integer({ min: 0, max: 1 }),
       deletes: fc.boolean(),
     })
+
     const property = fc.property(fc.array(run, { maxLength: 8 }), (runs) => {
       const map = new NumberMap(countField)
       const model = new Map<string, Entry>()
       const sorted = (): Entry[] => [...model.values()].sort(compare)
       const snapshots = runs.map(({ start, length, stride, subkey, deletes }) => {
         const before = { chunks: map.snapshot(), entries: sorted() }
+
         for (let value = 0; value < length; value++) {
           const key = start + value * stride + 0
           const previous = deletes ? map.delete(key, subkey) : map.set(key, value, subkey)
           if (previous !== model.get(`${key} ${subkey}`)?.value) throw new Error(`wrong previous value of ${key}`)
+
           if (deletes) model.delete(`${key} ${subkey}`)
           else model.set(`${key} ${subkey}`, { key, subkey, value })
         }
+
         const pair = { key: start, subkey }
         const all = sorted()
         expect(map.ceiling(start, subkey)).toEqual(all.find((entry) => compare(entry, pair) >= 0))
         expect(map.higher(start, subkey)).toEqual(all.find((entry) => compare(entry, pair) > 0))
         expect(map.lower(start, subkey)).toEqual(all.findLast((entry) => compare(entry, pair) < 0))
+
         const rank = all.filter((entry) => compare(entry, pair) < 0).length
         expect(map.countBefore(start, subkey)).toEqual(rank)
         expect(map.at(rank)).toEqual(all[rank])
         expect(map.at(-1)).toBeUndefined()
+
         return before
       })
+
       for (const { chunks, entries } of snapshots) expect([...installed(chunks).entries()]).toEqual(entries)
+
       const all = sorted()
       expect([...map.entriesBefore(Infinity)].reverse()).toEqual(all)
       expect(map.size).toBe(all.length)
       expect(map.firstKey).toEqual(all[0]?.key ?? Infinity)
       expect(map.firstValue).toEqual(all[0]?.value)
       expect(all.every(({ key, subkey, value }) => map.get(key, subkey) === value)).toBe(true)
+
       const copy = installed(map.snapshot())
       expect(copy.snapshot().stateHash).toEqual(map.snapshot().stateHash)
       expect(copy.memoryBytes()).toEqual(map.memoryBytes())
@@ -69,6 +78,7 @@ describe('NumberMap', () => {
       for (const key of order) map.set(key, 1)
       return [...map.snapshot()]
     })
+
     expect(Buffer.concat(one!).equals(Buffer.concat(other!))).toBe(true)
     expect([...new NumberMap(countField).installInSlices(one!)].length).toBeGreaterThan(2)
   })
@@ -76,7 +86,9 @@ describe('NumberMap', () => {
   it('keeps keys that are no small integers, and refuses NaN', () => {
     const keys = [-Infinity, -(2 ** 31), 0.25, Number.MAX_SAFE_INTEGER, 2 ** 60, Infinity]
     const map = new NumberMap(countField)
+
     for (const key of keys) map.set(key, 1)
+
     expect(() => map.set(Number.NaN, 1)).toThrow('NaN')
     expect(Array.from(installed(map.snapshot()).entries(), ({ key }) => key)).toEqual(keys)
   })

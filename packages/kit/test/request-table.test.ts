@@ -24,14 +24,17 @@ describe('RequestTable', () => {
     table.set({ session: 9, request: 9, rank: 4 })
     expect(table.size).toBe(3)
     expect(table.countOf(9)).toBe(2)
+
     for (const waiter of table.of(9)) table.delete(waiter)
     expect([table.size, ...table.sessions()]).toEqual([1, 10])
   })
 
   it('has the same requests and counts after a snapshot, and visits them by rank', () => {
     const copy = new RequestTable<Waiter>()
+
     copy.set({ session: 1, request: 1, rank: 9 })
     copy.install(filled().snapshot())
+
     const ranks: number[] = []
     runToEnd(
       copy.forEachInOrder(
@@ -39,6 +42,7 @@ describe('RequestTable', () => {
         ({ rank }) => ranks.push(rank),
       ),
     )
+
     expect(ranks).toEqual([1, 2, 3])
     expect([1, 9, 10].map((session) => copy.countOf(session))).toEqual([0, 2, 1])
   })

@@ -61,6 +61,7 @@ class Model {
 
   store(key: string, { ttl, keepsTtl }: Retention, time: number): void {
     if (this.keys.has(key) && keepsTtl === true) return
+
     this.keys.add(key)
     this.dues.delete(key)
     if (ttl > 0) this.dues.set(key, time + ttl)
@@ -81,6 +82,7 @@ class Model {
 
 const anyKey = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f')
 const anyRetention = fc.record({ ttl: fc.nat(6), isEphemeral: fc.constant(false), keepsTtl: fc.boolean() })
+
 const anyStep = fc.oneof(
   {
     weight: 8,
@@ -101,6 +103,7 @@ describe('StoredValues', () => {
         const { id } = steady.register()
         let restored = restarted(steady)
         const submit = (command: Command<void>): void => [steady, restored].forEach((each) => each.session(id).submit(command))
+
         for (const step of steps) {
           if ('store' in step) {
             submit(new Store(step.store))
@@ -113,6 +116,7 @@ describe('StoredValues', () => {
             for (const key of model.keys) model.delete(key)
           } else if ('advance' in step) for (const each of [steady, restored]) each.advance(step.advance)
           else restored = restarted(restored)
+
           const ended = model.advance(steady.time)
           const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
           for (const { machine, scheduled } of [steady, restored]) {
@@ -141,17 +145,20 @@ describe('StoredValues', () => {
   it('keep the place of a key that is overwritten', () => {
     const tester = new StateMachineTester(new Shelf())
     tester.register().submit(new Store({ keys: ['b', 'a', 'b'], retention: permanent }))
+
     expect(restarted(tester).machine.keys).toEqual(['b', 'a'])
   })
 
   it('expire after a snapshot, unless a later write has replaced their time to live', () => {
     const before = new StateMachineTester(new Shelf())
+
     before.register().submit(new Store({ keys: ['left', 'kept', 'replaced'], retention: { ttl: 100, isEphemeral: false } }))
     const tester = restarted(before)
     const session = tester.register()
     session.submit(new Store({ keys: ['kept'], retention: { ...permanent, keepsTtl: true } }))
     session.submit(new Store({ keys: ['replaced'], retention: permanent }))
     tester.advance(100)
+
     expect(tester.machine.keys).toEqual(['replaced'])
     expect(tester.machine.ended).toEqual(['left', 'kept'])
   })
@@ -160,13 +167,16 @@ describe('StoredValues', () => {
     const before = new StateMachineTester(new Shelf())
     const owner = before.register()
     const keys = Array.from({ length: 5_000 }, (_, at) => String(at))
+
     owner.submit(new Store({ keys, retention: { ttl: 0, isEphemeral: true } }))
     before.expire(owner)
+
     const tester = restarted(before)
     const { values } = tester.machine
     expect(values.size).toBe(0)
     expect(values.has(keys.at(-1)!)).toBe(false)
     expect(values.orphanCount).toBeGreaterThan(0)
+
     for (let slice = 0; slice < 100 && values.orphanCount > 0; slice++) tester.advance(1)
     expect([...before.machine.ended, ...tester.machine.ended]).toEqual(keys)
   })

@@ -37,23 +37,28 @@ describe('Subscribers', () => {
     const sessions = [ordered, reversed].map((tester) => [tester.register(), tester.register(), tester.register()] as const)
     const [a, b] = sessions[0]!
     const [c, d] = sessions[1]!
+
     a.submit(new Subscribe({ id: 1, topic: '' }))
     b.submit(new Subscribe({ id: 1, topic: 'news' }))
     b.submit(new Subscribe({ id: 2, topic: 'news' }))
+
     d.submit(new Subscribe({ id: 2, topic: 'news' }))
     d.submit(new Subscribe({ id: 1, topic: 'weather' }))
     d.submit(new Subscribe({ id: 1, topic: 'news' }))
     c.submit(new Subscribe({ id: 1, topic: '' }))
     expect([...ordered.machine.snapshot()]).toEqual([...reversed.machine.snapshot()])
+
     const restored = new StateMachineTester(new TalkStateMachine(), { snapshot: reversed.snapshot() })
     restored.session(d.id).submit(new Unsubscribe(1))
     restored.session(d.id).submit(new Say({ topic: 'news', words: 'x' }))
     expect(restored.session(d.id).events).toEqual([['said', 'x']])
+
     restored.session(d.id).submit(new Unsubscribe(2))
     restored.session(d.id).submit(new Unsubscribe(9))
     restored.session(c.id).submit(new Say({ topic: 'news', words: 'y' }))
     expect(restored.session(d.id).events).toHaveLength(1)
     expect(restored.session(c.id).events).toHaveLength(2)
+
     restored.expire(restored.session(c.id))
     expect(restored.machine.subscribers.has()).toBe(false)
   })

@@ -13,6 +13,7 @@ function labelsOfSeries(): Map<string, string[]> {
   const listener = collectMetrics({ register })
   const metrics = register.getMetricsAsArray() as unknown as { name: string; type: string; labelNames: string[] }[]
   listener.close()
+
   return new Map(
     metrics.map(({ name, type, labelNames }) =>
       type === 'histogram' ? [`${name}_bucket`, [...labelNames, 'job', 'le']] : [name, [...labelNames, 'job']],
@@ -34,6 +35,7 @@ function mistakesOf(query: string, shown: readonly string[] = []): string[] {
       if (type.name === 'LabelName') labels.push(query.slice(from, to))
     },
   })
+
   if (names.length === 0) mistakes.push('no metric')
   const known = names.flatMap((name) => series.get(name) ?? [])
   return [...mistakes, ...names.filter((name) => !series.has(name)), ...labels.filter((label) => !known.includes(label))]
@@ -51,7 +53,9 @@ it('each example alert is a valid query of metrics that exist, and says what to 
   const { groups } = parseYaml(packageFile('alerts.example.yml')) as {
     groups: { rules: { alert: string; expr: string; annotations: { summary: string; description: string } }[] }[]
   }
+
   const rules = groups.flatMap((group) => group.rules)
+
   expect(rules.length).toBeGreaterThan(5)
   for (const { alert, expr, annotations } of rules) {
     expect(mistakesOf(expr, captured(annotations.summary, /\$labels\.(\w+)/g)), alert).toEqual([])
@@ -81,6 +85,7 @@ describe('the dashboard', () => {
         expect(expr, title).toContain('copycat_cluster_id=~"$cluster"')
       }
     }
+
     const [, metric, label] = /^label_values\((\w+), (\w+)\)$/.exec(
       templating.list.find(({ name }) => name === 'cluster')!.query,
     )!

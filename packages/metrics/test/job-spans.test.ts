@@ -12,6 +12,7 @@ async function open() {
   const listener = collectTraces()
   const cluster = await TestCluster.open({ size: 1, resources: [DistributedJobQueue], logger: {} })
   onTestFinished(() => cluster.close().then(() => listener.close()))
+
   const client = await cluster.client()
   return { cluster, client, listener, mails: await client.create('/mails', DistributedJobQueue<string>) }
 }
@@ -19,13 +20,16 @@ async function open() {
 it('each attempt is a child of the span that added the job, and only a failed one is an error', async () => {
   const { cluster, mails } = await open()
   let runs = 0
+
   await mails.work((job) => {
     runs += 1
     if (runs === 1) throw new TypeError('no address')
     if (runs === 2) job.snooze(100)
   })
+
   const { id } = await mails.add('ada', { name: 'receipt' })
   await cluster.until(mails.result(id))
+
   const send = spansOf(exporter).find(({ name }) => name === 'send /mails')!
   const attempts = spansOf(exporter).filter(({ name }) => name === 'process /mails')
   const common = {
@@ -35,11 +39,13 @@ it('each attempt is a child of the span that added the job, and only a failed on
     'copycat.job.name': 'receipt',
   }
   expect(send.attributes).toEqual({ ...common, 'messaging.operation.name': 'send', 'messaging.operation.type': 'send' })
+
   const attempt = (status: SpanStatusCode, attributes: object): object => ({
     parent: send.id,
     status,
     attributes: { ...common, 'messaging.operation.type': 'process', ...attributes },
   })
+
   expect(attempts).toMatchObject([
     attempt(SpanStatusCode.ERROR, { 'copycat.job.attempt': 1, 'copycat.job.outcome': 'failed', 'error.type': 'TypeError' }),
     attempt(SpanStatusCode.UNSET, { 'copycat.job.attempt': 2, 'copycat.job.outcome': 'snoozed' }),
@@ -49,11 +55,13 @@ it('each attempt is a child of the span that added the job, and only a failed on
 
 it('jobs of addBulk and of a transaction carry the trace, until the listener is closed', async () => {
   const { client, mails, listener } = await open()
+
   await mails.addBulk([{ data: 'ada' }, { data: 'bob' }])
   await client.transaction((t) => t.on(mails).add('eve'))
   listener.close()
   await mails.add('joe')
   const [bulk, single, ...others] = spansOf(exporter)
+
   expect(bulk!.attributes['messaging.batch.message_count']).toBe(2)
   expect(others).toEqual([])
   expect((await mails.list('waiting')).jobs.map(({ traceContext }) => traceContext)).toEqual([
@@ -71,14 +79,17 @@ it.each([
   const withBaggage = propagation.setBaggage(context.active(), propagation.createBaggage({ tenant: { value } }))
   const { id } = await context.with(withBaggage, () => mails.add('ada'))
   expect(await cluster.until(mails.result(id))).toBe(arrived)
+
   const [one, other] = spansOf(exporter)
   expect(one!.trace).toBe(other!.trace)
 })
 
 it('a job whose trace context makes no sense runs in a trace of its own', async () => {
   const { cluster, mails } = await open()
+
   await mails.work(() => 'sent')
   const { id } = await mails.add('ada', { traceContext: '__proto__=%ZZ&traceparent=1' })
+
   expect(await cluster.until(mails.result(id))).toBe('sent')
   expect(spansOf(exporter).find(({ name }) => name === 'process /mails')).toMatchObject({ parent: undefined, links: [] })
 })

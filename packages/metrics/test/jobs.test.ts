@@ -8,20 +8,24 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
   const register = new Registry()
   const listener = collectMetrics({ register })
   onTestFinished(() => listener.close())
+
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedJobQueue] })
   const figures = async (): Promise<Record<string, number>> => {
     await cluster.advance(2_000)
     const { values } = await register.getSingleMetric('copycat_resource_stat')!.get()
     return Object.fromEntries(values.map(({ labels, value }) => [labels['copycat_stat']!, value]))
   }
+
   const client = await cluster.client()
   const mails = await client.create('/mails', DistributedJobQueue<string>)
   const addedAt = cluster.now()
+
   await mails.addBulk(['bad', 'slow', 'next', 'last'].map((data) => ({ data })))
   await cluster.advance(3_000)
   let finish = (): void => undefined
   const finished = new Promise<void>((resolve) => (finish = resolve))
   await mails.work(({ data }) => (data === 'bad' ? Promise.reject(new UnrecoverableError('no mailbox')) : finished))
+
   const others = { delayed: 0, retrying: 0, failed: 1, cancelled: 0, workers: 1 }
   expect(await figures()).toEqual({
     ...others,
@@ -31,6 +35,7 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
     oldestWaitingSince: expect.closeTo(addedAt / 1_000, 0),
     oldestActiveSince: expect.closeTo(addedAt / 1_000 + 3, 0),
   })
+
   finish()
   expect(await figures()).toEqual({ ...others, waiting: 0, active: 0, completed: 3 })
 })

@@ -37,8 +37,10 @@ it(
       onTestFinished(() => replica.close())
       return replica.open()
     }
+
     const first = open(1)
     await expect.poll(states).toEqual(['1 starting without a cluster'])
+
     await Promise.all([first, open(2)])
     await expect.poll(async () => (await states()).join()).toMatch(/^1 (leader|follower),2 (leader|follower)$/)
   },
@@ -51,7 +53,9 @@ it('a member that was removed has no metrics, so that it does not count as faile
   const [removed, kept] = cluster.members.filter((id) => id !== leader)
   const { server } = cluster.replica(removed!)
   await cluster.until(cluster.replica(leader).server.cluster.remove(removed!))
+
   await cluster.advance(3_000)
+
   expect(server.state).toBe('failed')
   expect(await states()).toEqual([`${leader} leader`, `${kept} follower`].sort())
 })

@@ -20,6 +20,7 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
   const reader = new Reader()
   const provider = new MeterProvider({ readers: [reader] })
   const listener = collectMetrics({ meter: provider.getMeter('test') })
+
   const clusters = await Promise.all(
     [1, 2].map((seed) => TestCluster.open({ size: 1, resources: [DistributedQueue], seed, maxMemoryBytes: 2 ** 24 })),
   )
@@ -27,25 +28,31 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
     for (const cluster of clusters) await cluster.close()
     listener.close()
   })
+
   for (const cluster of clusters) {
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedQueue)
+
     // Enough to count as a busy session, and as a large resource.
     for (let item = 0; item < 20; item++) await queue.add(new Uint8Array(20_000))
     await cluster.advance(2_000)
   }
+
   const { resourceMetrics } = await reader.collect()
   const metrics = resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics)
   const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
+
   for (const { descriptor, dataPoints, dataPointType } of metrics) {
     const kind = { [DataPointType.HISTOGRAM]: 'histogram', [DataPointType.GAUGE]: 'gauge', [DataPointType.SUM]: 'counter' }
     const { name, unit, description } = descriptor
     expect(readme).toContain(`| \`${name}\` | ${kind[dataPointType as DataPointType.GAUGE]} | \`${unit}\` | ${description} `)
+
     const ids = dataPoints.map(
       ({ attributes }) => `${String(attributes['copycat.cluster.id'])} ${String(attributes['copycat.member.id'])}`,
     )
     expect(new Set(ids).size, name).toBe(2)
   }
+
   // A single member has no peers, no problems, no certificate and no limited client, and has refused nothing.
   const rows = [...readme.matchAll(/^\| `(copycat[\w.]+)`/gm)].map(([, name]) => name!)
   const silent = [

@@ -27,6 +27,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
   const register = new Registry()
   const listener = collectMetrics({ register })
   const server = createServer((_request, response) => void register.metrics().then((text) => response.end(text)))
+
   let cluster: TestCluster
   let leader: number
   let map: DistributedMap<number, string>
@@ -51,6 +52,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     leader = await cluster.leader()
     const client = await cluster.client()
     map = await client.create('/map', DistributedMap<number, string>)
+
     const queue = await client.create('/mails', DistributedQueue<string>)
     for (const mail of ['a', 'b', 'c']) await cluster.until(queue.add(mail))
     for (let key = 0; key < 20; key++) await cluster.until(map.set(key, 'x'.repeat(20_000)))
@@ -78,6 +80,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     expect(values('copycat_session_count')).toEqual(byMember(() => 4))
     expect(new Set(Object.values(values('copycat_term'))).size).toBe(1)
     for (const length of Object.values(values('copycat_log_length'))) expect(length).toBeGreaterThan(20)
+
     const others = cluster.members.filter((id) => id !== leader)
     expect(values('copycat_replication_lag', 'copycat_peer_id')).toEqual(Object.fromEntries(others.map((id) => [id, 0])))
   })
@@ -90,6 +93,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
   it('show the memory of the resources that take at least 1 % of the quota', () => {
     const memory = values('copycat_resource_memory_usage_bytes', 'copycat_resource_path')
+
     expect(Object.keys(memory)).toEqual(['/map'])
     expect(memory['/map']).toBeGreaterThan(20 * 20_000)
     expect(values('copycat_resource_over_quota', 'copycat_resource_path')).toEqual({ '/map': 0 })
@@ -98,12 +102,14 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
   it('name the version of each member', () => {
     const { version } = JSON.parse(packageFile('../raft/package.json')) as { version: string }
+
     expect(values('copycat_member_info')).toEqual(byMember(() => 1))
     expect(values('copycat_member_info', 'copycat_version')).toEqual({ [version]: 1 })
   })
 
   it('count what was measured, on the leader and on the others', () => {
     const committed = values('copycat_commit_duration_seconds')
+
     expect(Object.keys(committed)).toEqual([String(leader)])
     expect(committed[leader]).toBeGreaterThan(20)
     for (const name of ['apply_duration', 'sync_duration', 'event_loop_delay'])
@@ -114,14 +120,17 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
   it('name problems and refusals by their codes, and nothing of a member that was closed', async () => {
     const [closed, killed] = cluster.members.filter((id) => id !== leader)
     await cluster.until(cluster.replica(closed!).close())
+
     await cluster.kill(killed!)
     const refused = expect(map.set(1, 'nobody answers')).rejects.toThrow()
     await cluster.advance(5_000)
     await scrape()
+
     expect(values('copycat_problem_count', 'error_type')).toMatchObject({ COPYCAT_NO_LEADER: 1, COPYCAT_MEMBER_MISSING: 2 })
     expect(values('copycat_request_refusals_total', 'error_type')['COPYCAT_NOT_LEADER']).toBeGreaterThan(0)
     expect(values('copycat_member_writable')).toMatchObject({ [leader]: 0 })
     expect(values('copycat_term')).not.toHaveProperty(String(closed))
+
     await cluster.close()
     await refused
   })

@@ -8,6 +8,7 @@ import { spansOf, startTracing } from './tracing.ts'
 
 const exporter = startTracing()
 collectTraces()
+
 const transport = new TcpTransport()
 const client = await CopycatClient.open({ members: [process.argv[2]!], transport, logger: {} })
 const mails = await client.create('/mails', DistributedJobQueue)
@@ -20,6 +21,7 @@ await new Promise((onCompleted) => {
     { onCompleted },
   )
 })
+
 await client.close()
 await transport.close()
 console.log(JSON.stringify(spansOf(exporter)))

@@ -17,6 +17,7 @@ it('one trace goes from an HTTP request through add to the handler in another pr
   const exporter = startTracing()
   const listener = collectTraces()
   onTestFinished(() => listener.close())
+
   await using replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: '127.0.0.1', port: 0 }],
@@ -26,6 +27,7 @@ it('one trace goes from an HTTP request through add to the handler in another pr
     logger: {},
   })
   const mails = await replica.create('/mails', DistributedJobQueue<string>)
+
   // The span of the request is made as an instrumentation of `node:http` makes it.
   const server = createServer((request, response) => {
     const caller = propagation.extract(context.active(), request.headers)
@@ -35,6 +37,7 @@ it('one trace goes from an HTTP request through add to the handler in another pr
       response.end()
     })
   })
+
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
 

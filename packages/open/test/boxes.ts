@@ -40,6 +40,7 @@ export class Box {
     const logger = Object.fromEntries(['debug', 'info', 'warn', 'error'].map((level) => [level, write(level)]))
     const all = { dataDir, address, resources: [DistributedMap], logger, handleSignals: false, ...options }
     this.opened.push(await openCopycat(all as OpenCopycatOptions))
+
     return this.opened.at(-1)!
   }
 }

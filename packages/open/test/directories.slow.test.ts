@@ -67,6 +67,7 @@ async function prepare(holding: (typeof holdings)[number]): Promise<{ box: Box; 
   await second!.open({ join: token })
   const member = await third!.open({ join: token })
   await expect.poll(() => membersOf(member), { timeout: 20_000 }).toBe('1 voter, 2 voter, 3 voter')
+
   if (holding === 'a removed member') await founder.server!.cluster.remove(3)
   await member.close()
   return { box: third!, token, founder }
@@ -77,6 +78,7 @@ it.each(holdings)('a directory that holds %s has a stated outcome for each start
   const [otherBox, spare] = await boxes(2)
   const other = await otherBox!.open({ bootstrap: 'single' })
   const restore = join(spare!.dataDir, 'backup')
+
   await write(other, 'backup')
   await other.server!.cluster.backup(restore)
   await write(other, 'other')

@@ -32,6 +32,7 @@ function counter(step: () => number): ResourceType<Counter> {
       executor.register(Add, () => (this.state.value += step()))
     }
   }
+
   return Object.assign(class extends Counter {}, { type: 'counter', stateMachine: () => new Machine() })
 }
 
@@ -50,10 +51,12 @@ it('a member that led with a corrupted state recovers with the variable that its
   vi.stubEnv('COPYCAT_MEMBERS', `127.0.0.1:${port}`)
   vi.stubEnv('COPYCAT_ID', '1')
   vi.stubEnv('COPYCAT_SECRET', 'the secret of this one member')
+
   // A flipped bit.
   await (await add(dataDir, () => 1 + 1_024))[0].close()
   const error = await add(dataDir, () => 1).catch((cause: unknown) => cause)
   expect(error).toMatchObject({ code: 'COPYCAT_DIVERGED' })
+
   const [, variable] = /restart all members with (\w+)=\$\(date -u \+%FT%TZ\)/.exec((error as Error).message)!
 
   // That command prints whole seconds, and no operator types it within the second of the failure.
@@ -70,11 +73,14 @@ it('a member that led with a corrupted state recovers with the variable that its
 
 it('a local cluster that was killed warns if edited code has changed its past', { timeout: 60_000 }, async () => {
   const dataDir = newPath()
+
   await (await add(dataDir, () => 10))[0].close()
+
   // A killed process leaves its log, but no final snapshot.
   for (const file of readdirSync(join(dataDir, 'snapshots'))) rmSync(join(dataDir, 'snapshots', file))
   const [copycat, value, warnings] = await add(dataDir, () => 1)
   await copycat.close()
+
   expect(value).toBe(2)
   expect(warnings).toEqual([expect.stringMatching(/'\/counter' \(counter\) ran 'add'.*give it a new revision/)])
 })

@@ -131,6 +131,7 @@ describe('a process', () => {
     const directory = newFolder()
     const env = { ...shop, COPYCAT_DATA_DIR: directory }
     expect(place(env).kind).toBe('client')
+
     writeFileSync(join(directory, 'identity'), '')
     expect(() => place(env)).toThrow(/COPYCAT_ID must say which member this is .* holds a member/)
   })
@@ -140,6 +141,7 @@ describe('the local cluster', () => {
   it('draws its secret once, also for callers at the same time, and hides them from git and other users', async () => {
     const directory = join(newFolder(), '.copycat')
     const [first, ...others] = await Promise.all([1, 2, 3, 4].map(() => ensureLocalCluster(directory)))
+
     expect([...others, await ensureLocalCluster(directory)]).toEqual([first, first, first, first])
     expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
     expect(statSync(join(directory, 'local.json')).mode & 0o077).toBe(0)
@@ -149,6 +151,7 @@ describe('the local cluster', () => {
   it('does not take the directory of a configured member', async () => {
     const directory = newFolder()
     writeFileSync(join(directory, 'identity'), '')
+
     await expect(ensureLocalCluster(directory)).rejects.toThrow('COPYCAT_MEMBERS must list the members')
   })
 })
@@ -175,6 +178,7 @@ describe('COPYCAT_SECRET', () => {
 
   it('can list several secrets, for members and for clients', () => {
     const env = { COPYCAT_SECRET: `${fresh}, ${old}\n` }
+
     expect(secretsOf(readSettings({}, env))).toEqual({ members: [fresh, old] })
     expect(secretsOf(readSettings({ client: 'web' }, env))).toEqual({ clients: { web: [fresh, old] } })
   })

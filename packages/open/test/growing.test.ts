@@ -38,9 +38,11 @@ async function grow([first, ...others]: readonly Box[]): Promise<{ all: CopycatI
 describe('a member with an address', () => {
   it('starts a cluster without a warning, and later needs only its address and directory', async () => {
     const [box] = await boxes(1)
+
     const { all } = await grow([box!])
     await all[0]!.close()
     const again = await box!.open()
+
     expect(await read(again)).toBe('stored')
     expect(await problemsOf(again)).toEqual([])
     expect(box!.warnings).toEqual([])
@@ -51,6 +53,7 @@ describe('a member with an address', () => {
     const both = await boxes(2)
     const { all, token } = await grow(both)
     await all[0]!.server!.cluster.backup(join(both[0]!.dataDir, 'backup'))
+
     for (const { dataDir, file, lines } of both) {
       const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
       const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(file.secrets[0]!))
@@ -70,37 +73,46 @@ describe('a member with an address', () => {
     ['dataDir', { role: 'client' }],
   ] as const)('names %s and leaves an empty directory alone, given %j', async (option, options) => {
     const [box] = await boxes(1)
+
     await expect(box!.open(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
     expect(readdirSync(box!.dataDir)).toEqual([])
   })
 
   it('still counts as empty if its first start ended before the bootstrap, and not if it ended just after', async () => {
     const [box, other] = await boxes(2)
+
     const { all } = await grow([box!])
     await all[0]!.close()
     for (const { dataDir } of [box!, other!])
       writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box!.file, clusterId: undefined }))
+
     await expect(other!.open()).rejects.toMatchObject({ option: 'bootstrap' })
     expect(await read(await box!.open())).toBe('stored')
   })
 
   it('does not take a directory that it cannot read for an empty one', { tags: 'posix' }, async () => {
     const [box] = await boxes(1)
+
     // Unlike missing permissions, a loop also stops root.
     const dataDir = join(box!.dataDir, 'loop')
+
     symlinkSync(dataDir, dataDir)
+
     await expect(box!.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
   })
 
   it('does not quote a damaged file', async () => {
     const [box] = await boxes(1)
     writeFileSync(join(box!.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)
+
     await expect(box!.open({ bootstrap: 'single' })).rejects.toThrow(/^\S+member\.json is damaged\. Check/)
   })
 
   it('is returned again by a second call, which need not repeat how it was set up', async () => {
     const [box] = await boxes(1)
+
     const [first, second] = await Promise.all([box!.open({ bootstrap: 'single' }), box!.open({ bootstrap: 'single' })])
+
     expect(second).toBe(first)
     expect(await box!.open()).toBe(first)
   })
@@ -121,8 +133,10 @@ describe('a member with an address', () => {
 
   it('may change its address while it is the only member', async () => {
     const [box, other] = await boxes(2)
+
     const grown = await grow([box!])
     await grown.all[0]!.close()
+
     expect(await read(await box!.open({ address: other!.address }))).toBe('stored')
     expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
   })
@@ -130,8 +144,10 @@ describe('a member with an address', () => {
   it('refuses to start as a copy of the only member if it is meant to join that member', async () => {
     const [first, clone] = await boxes(2)
     const { all, token } = await grow([first!])
+
     await all[0]!.close()
     cpSync(first!.dataDir, clone!.dataDir, { recursive: true })
+
     await expect(clone!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
@@ -154,6 +170,7 @@ describe('a member with an address', () => {
     const token = await all[0]!.joinToken()
     await all[kept]!.server!.cluster.remove(2 - kept)
     await expect.poll(() => both[kept]!.file.members.length, eventually).toBe(1)
+
     await all[kept]!.close()
 
     expect(await read(await both[kept]!.open({ join: token }))).toBe('stored')
@@ -164,9 +181,11 @@ describe('a member with an address', () => {
     const { all } = await grow([first!, second!])
     await all[1]!.close()
     cpSync(second!.dataDir, clone!.dataDir, { recursive: true })
+
     const error = (await clone!.open().catch((thrown: unknown) => thrown)) as Error
     expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'address' })
     await expect(clone!.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
+
     const reopened = await clone!.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })
     await reopened.close()
     expect(await read(await clone!.open())).toBe('stored')
@@ -176,9 +195,11 @@ describe('a member with an address', () => {
   it('remembers a move of all members, even if they close as soon as they have opened', async () => {
     const [first, second, ...places] = await boxes(4)
     const { all } = await grow([first!, second!])
+
     await all[0]!.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
     const [one, two] = places.map(({ address }) => address)
+
     // One process cannot open the same list twice, so the second list has a spare entry.
     const moved = await Promise.all([
       first!.open({ address: one, members: `${one},${two}` }),
@@ -186,6 +207,7 @@ describe('a member with an address', () => {
     ])
     await Promise.all(moved.map((copycat) => copycat.close()))
     const again = await Promise.all([first!.open({ address: one }), second!.open({ address: two })])
+
     expect(await Promise.all(again.map(read))).toEqual(['stored', 'stored'])
   })
 
@@ -193,9 +215,11 @@ describe('a member with an address', () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])
     await expect.poll(() => problemsOf(all[0]!), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
+
     await all[0]!.close()
     const again = await first!.open({ bootstrap: 'single' })
     await expect.poll(() => problemsOf(again), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
+
     await again.close()
     const safe = await first!.open()
     await expect.poll(() => problemsOf(safe), eventually).toEqual([])
@@ -204,8 +228,10 @@ describe('a member with an address', () => {
   it('reports a peer that has started a second cluster with another secret', async () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])
+
     await all[0]!.close()
     const reinstalled = await new Box(first!.address).open({ bootstrap: 'single' })
+
     await expect.poll(() => problemsOf(reinstalled), eventually).toContain('COPYCAT_SPLIT_BRAIN')
     await expect.poll(() => problemsOf(all[1]!), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
     expect(second!.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
@@ -214,10 +240,12 @@ describe('a member with an address', () => {
   it('stores an explicit list of secrets, but only once it has opened with them', async () => {
     const [first, second] = await boxes(2)
     const founder = await first!.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
+
     const joined = await second!.open({ join: await founder.joinToken() })
     await joined.close()
     await expect(second!.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
     expect(second!.file.secrets).toEqual([oldSecret, newSecret])
+
     const rotated = await second!.open({ secrets: { members: [newSecret, oldSecret] } })
     await rotated.close()
     await second!.open()
@@ -228,9 +256,11 @@ describe('a member with an address', () => {
     const [first, second] = await boxes(2)
     const { all, token } = await grow([first!])
     const restore = join(first!.dataDir, 'backup')
+
     await all[0]!.server!.cluster.backup(restore)
     await all[0]!.close()
     const restored = await new Box(first!.address).open({ bootstrap: 'single', restore })
+
     await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
     expect(await read(await second!.open({ join: await restored.joinToken() }))).toBe('stored')
   })
@@ -239,7 +269,9 @@ describe('a member with an address', () => {
 describe('joining with a token', () => {
   it('gives small ids to machines that join at once, and all three vote', async () => {
     const three = await boxes(3)
+
     const { all } = await grow(three)
+
     await expect.poll(() => membersOf(all[0]!), eventually).toBe('1 voter, 2 voter, 3 voter')
     expect(await Promise.all(all.map(read))).toEqual(['stored', 'stored', 'stored'])
     await expect.poll(() => three.map(({ file }) => file.members.length), eventually).toEqual([3, 3, 3])
@@ -250,6 +282,7 @@ describe('joining with a token', () => {
     const three = await boxes(3)
     const { all, token } = await grow(three)
     await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
+
     await all[0]!.drain()
     const replacement = await new Box(three[0]!.address).open({ join: token, bootstrap: 'single' })
     expect(replacement.server!.memberId).toBe(1)
@@ -261,21 +294,25 @@ describe('joining with a token', () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])
     const outdated = encodeJoinToken(first!.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
+
     await all[1]!.close()
     const rejoined = await second!.open({ join: outdated })
     await rejoined.close()
     await all[0]!.server!.cluster.remove(2)
+
     await expect(second!.open({ join: await all[0]!.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('forgets a removed member, whose machine can join again under a new id', async () => {
     const [first, second] = await boxes(2)
     const { all, token } = await grow([first!, second!])
+
     await Promise.all(all.map((copycat) => copycat.close()))
     const founder = await first!.open()
     await founder.server!.cluster.remove(2)
     const again = new Box(second!.address)
     await again.open({ join: token })
+
     await expect.poll(() => problemsOf(founder), eventually).toEqual([])
     expect(membersOf(founder)).toBe('1 voter, 3 learner')
     expect(again.warnings).toEqual([])
@@ -285,6 +322,7 @@ describe('joining with a token', () => {
     const [first, second, nobody] = await boxes(3)
     const { all, token } = await grow([first!])
     const { clusterId, members, secrets } = first!.file
+
     const elsewhere = [{ id: 1, ...parseAddress(nobody!.address) }]
     const mistakes = [
       ['COPYCAT_INVALID_TOKEN', { join: token.slice(0, -1) }],
@@ -296,17 +334,20 @@ describe('joining with a token', () => {
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: first!.address, listen: second!.address }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: nobody!.address, listen: second!.address }],
     ] as const
+
     for (const [code, options] of mistakes) {
       await expect(second!.open(options)).rejects.toMatchObject({ code })
       expect(existsSync(join(second!.dataDir, 'member.json'))).toBe(false)
       expect(membersOf(all[0]!)).toBe('1 voter')
     }
+
     expect((await second!.open({ join: token })).server!.memberId).toBe(2)
   })
 
   it("refuses an address that leads to a running member, and leaves that member's place alone", async () => {
     const [first, second, third] = await boxes(3)
     const { all, token } = await grow([first!, second!])
+
     await expect(third!.open({ join: token, address: second!.address, listen: third!.address })).rejects.toMatchObject({
       code: 'COPYCAT_UNREACHABLE_ADDRESS',
     })
@@ -315,10 +356,12 @@ describe('joining with a token', () => {
 
   it('gives a new id to a machine at the address that a member has only just left', async () => {
     const [first, second] = await boxes(2)
+
     const grown = await grow([first!])
     await grown.all[0]!.close()
     const moved = await first!.open({ address: second!.address })
     const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
+
     expect(joined.server!.memberId).toBe(2)
     expect(await read(joined)).toBe('stored')
   })
@@ -326,6 +369,7 @@ describe('joining with a token', () => {
   it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
     const [first, second] = await boxes(2)
     const { token } = await grow([first!])
+
     await expect(second!.open({ bootstrap: 'single', address: first!.address })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE',
     })
@@ -337,7 +381,9 @@ describe('joining with a token', () => {
     const [first, second, third] = await boxes(3)
     const { all } = await grow([first!, second!])
     const token = await all[1]!.joinToken()
+
     await all[0]!.close()
+
     await expect(third!.open({ join: token })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       message: expect.stringContaining('without a majority') as unknown,
@@ -348,8 +394,10 @@ describe('joining with a token', () => {
     const [first, second] = await boxes(2)
     const [{ token }, { all }] = await Promise.all([grow([first!]), grow([second!])])
     await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+
     await all[0]!.close()
     expect(await read(await second!.open())).toBe('stored')
+
     rmSync(join(second!.dataDir, 'member.json'))
     await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
     await expect(second!.open({ bootstrap: 'single' })).rejects.toMatchObject({ option: 'COPYCAT_MEMBERS' })
@@ -363,7 +411,9 @@ describe('joinToken', () => {
     const founder = await first!.open({ bootstrap: 'single', secrets, permissions: [{ client: 'web', access: ['admin'] }] })
     const asClient = { members: first!.address, address: undefined, dataDir: undefined }
     const web = await second!.open({ ...asClient, client: 'web', secret: newSecret })
+
     await expect(web.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+
     await web.close()
     const client = await second!.open({ ...asClient, secret: oldSecret })
     expect(await client.joinToken()).toBe(await founder.joinToken())
@@ -373,10 +423,12 @@ describe('joinToken', () => {
     const [box, copy] = await boxes(2)
     const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
     await expect(copy!.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
+
     const { all, token } = await grow([box!])
     cpSync(join(box!.dataDir, 'member.json'), join(copy!.dataDir, 'member.json'))
     const script = await copy!.open(asScript)
     expect(await script.joinToken()).toBe(token)
+
     await all[0]!.close()
     await expect(script.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
   })
@@ -391,10 +443,12 @@ describe('a member that is still opening', () => {
   it('has a server, which can remove a lost voter by force', async () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])
+
     await all[0]!.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
     const survivor = await first!.open({ waitForCluster: false })
     await survivor.server!.cluster.remove(2, { force: true })
+
     expect(await read(survivor)).toBe('stored')
     expect(first!.file.members).toHaveLength(1)
   })

@@ -5,10 +5,12 @@ import { readSettings } from '../src/environment/settings.ts'
 
 const clusterId = '3f9c0b1e5a7d4c2e8b6a1d0f9e7c5b3a'
 const secrets = ['the first of two secrets', 'the second, with a comma']
+
 const members = [
   { id: 1, host: 'box1', port: 5001 },
   { id: 4, host: 'fd00::4', port: 6001 },
 ]
+
 const token = encodeJoinToken(clusterId, members, secrets)
 
 function errorOf(work: () => unknown): unknown {
@@ -46,6 +48,7 @@ describe('a join token', () => {
     'is rejected and hidden in %s',
     (name) => {
       const error = errorOf(() => readSettings({}, { [name]: token }))
+
       expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: name })
       expect(inspect(error)).not.toContain(token.slice(0, 20))
     },

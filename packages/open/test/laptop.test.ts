@@ -24,6 +24,7 @@ describe('under a test runner', () => {
 
   it.each(['production', 'staging'])('a process with NODE_ENV=%s is not taken for a test', (mode) => {
     const env = { VITEST: 'true', NODE_ENV: mode, KUBERNETES_SERVICE_HOST: '10.0.0.1' }
+
     expect(temporaryPlacementOf(readSettings({}, env), env)).toBeUndefined()
     expect(() => placementOf(readSettings({}, env), { env })).toThrow('COPYCAT_MEMBERS must list the voters')
   })
@@ -33,11 +34,14 @@ describe('under a test runner', () => {
     const options = { role, resources: [DistributedMap], logger, handleSignals: false }
     const first = await openCopycat(options)
     const second = await openCopycat(options)
+
     await first.create('/a', DistributedMap)
     await using admin = new AdminClient(first.connection)
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
+
     await first.close()
     expect(await second.keys()).toEqual(['/a'])
+
     await second.close()
     await using next = await openCopycat(options)
     expect(await next.keys()).toEqual([])
@@ -54,7 +58,9 @@ it.each([
 ])('with %j, a script in shop/scripts/old uses the cluster in %s', (files, expected) => {
   const root = mkdtempSync(join(tmpdir(), 'copycat-project-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
+
   mkdirSync(join(root, 'shop/scripts/old'), { recursive: true })
   for (const file of files) writeFileSync(join(root, file), '')
+
   expect(findLocalDirectory(join(root, 'shop/scripts/old'))).toBe(join(root, expected, '.copycat'))
 })

@@ -46,9 +46,11 @@ describe('A client whose server is not the leader', () => {
         CopycatReplica.open({ ...common, memberId: id, transport: newTransport(), storage: new Storage({ level: 'MEMORY' }) }),
       ),
     )
+
     onTestFinished(async () => void (await Promise.all(replicas.map((replica) => replica.close()))))
     const [copycat, client] = await open(members)
     onTestFinished(() => copycat.close())
+
     const serverOfClient = (): number | undefined =>
       members.find(({ host, port }) => client['client'].connectedTo === `${host}:${port}`)?.id
     const target = members.find(({ id }) => id !== serverOfClient())!.id
@@ -56,8 +58,10 @@ describe('A client whose server is not the leader', () => {
     await vi.waitFor(
       async () => {
         const leader = replicas.find(({ server }) => server.state === 'leader')!.server
+
         if (leader.memberId !== target) await leader.cluster.transferLeadership(target)
         await copycat.exists('/anything')
+
         expect(serverOfClient()).toBe(target)
       },
       { timeout: 20_000 },

@@ -26,10 +26,12 @@ function newProject(): Project {
   const lines: string[] = []
   const opened: CopycatInstance[] = []
   const levels = ['info', 'warn', 'error'].map((level) => [level, (line: string) => void lines.push(`${level} ${line}`)] as const)
+
   onTestFinished(async () => {
     for (const copycat of opened) await copycat.drain({ timeout: 0 })
     rmSync(dataDir, { recursive: true, force: true })
   })
+
   const open = async (options: OpenCopycatOptions = {}): Promise<CopycatInstance> => {
     opened.push(
       await openCopycat({
@@ -42,6 +44,7 @@ function newProject(): Project {
     )
     return opened.at(-1)!
   }
+
   return { dataDir, lines, open }
 }
 
@@ -54,19 +57,23 @@ describe('openCopycat', () => {
   it('runs alone without a warning, says so in one line, and keeps the data', async () => {
     const { open, lines, dataDir } = newProject()
     const first = await open()
+
     const map = await first.create('/a', DistributedMap)
     await map.set('key', 1)
     expect(first.role).toBe('member')
     expect(first.server?.memberId).toBe(1)
     expect((await first.health()).problems).toEqual([])
+
     await using admin = new AdminClient(first.connection)
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
+
     await first.close()
     expect(lines.filter((line) => !line.startsWith('info member'))).toEqual([
       expect.stringContaining(
         `info copycat: is running alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS`,
       ),
     ])
+
     const reopened = await open()
     const reopenedMap = await reopened.create('/a', DistributedMap)
     expect(await reopenedMap.get('key')).toBe(1)
@@ -76,10 +83,12 @@ describe('openCopycat', () => {
     const { open, dataDir } = newProject()
     const members = `127.0.0.1:${(await freePorts(1))[0]}`
     const created = join(dataDir, 'data', '1')
+
     for (const directory of [created, created, dataDir]) {
       const member = await open({ members, memberId: 1, dataDir: directory })
       await member.close()
     }
+
     expect(readFileSync(join(created, '.gitignore'), 'utf8')).toBe('*\n')
     expect(existsSync(join(dataDir, '.gitignore'))).toBe(false)
   })
@@ -88,11 +97,14 @@ describe('openCopycat', () => {
     const { open } = newProject()
     const [first, second] = await Promise.all([open(), open({ role: 'auto' })])
     expect(second).toBe(first)
+
     await first.close()
     expect(await second.exists('/a')).toBe(false)
+
     const closing = second.close()
     const third = await open()
     await closing
+
     expect(third).not.toBe(first)
     expect(first.isOpen).toBe(false)
     expect(third.isOpen).toBe(true)
@@ -103,6 +115,7 @@ describe('openCopycat', () => {
   it('refuses other options and another version, and says when a definition has changed', async () => {
     const { open, lines, dataDir } = newProject()
     const first = await open({ resources: [seatsWith(() => 1)] })
+
     await expect(open()).rejects.toMatchObject({ option: 'resources' })
     await expect(open({ resources: [seatsWith(() => 1)], sessionTimeout: 9_000 })).rejects.toMatchObject({
       option: 'sessionTimeout',
@@ -119,12 +132,15 @@ describe('openCopycat', () => {
 
   it('says what to do when the data of the local cluster needs a type that is gone', async () => {
     const { open, dataDir } = newProject()
+
     // Only classes can be missing, because a member follows a defined resource without its code.
     const Seats = Object.assign(class extends DistributedMap<string, string> {}, { type: 'seats' } as object)
     const first = await open({ resources: [Seats] })
+
     await first.create('/seats', Seats)
     await first.close()
     const opening = open()
+
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'resources' })
     await expect(opening).rejects.toThrow(`or delete ${dataDir} to start over without its data`)
     await expect(opening).rejects.toThrow('needs the type seats')
@@ -135,9 +151,11 @@ describe('openCopycat', () => {
     const members = (await freePorts(2)).map((port) => `127.0.0.1:${port}`).join()
     const copycat = await open({ members, memberId: 1, waitForCluster: false })
     const waiting = expect(copycat.create('/a', DistributedMap)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+
     await expect.poll(async () => (await copycat.health()).problems[0]?.message).toContain('is waiting for member 2')
     expect(await copycat.health()).toMatchObject({ isLive: true, isReady: false })
     await expect(copycat.keys('/', { timeout: 10 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
+
     await copycat.close()
     await waiting
 
@@ -152,9 +170,11 @@ describe('openCopycat', () => {
     const [port] = await freePorts(1)
     const stranger = createServer().listen(port, '127.0.0.1')
     onTestFinished(() => void stranger.close())
+
     await once(stranger, 'listening')
     const copycat = await open({ members: `127.0.0.1:${port}`, memberId: 1, waitForCluster: false })
     const failure = await new Promise<Error>((resolve) => void copycat.onFailure(resolve))
+
     expect(failure.message).toMatch(/^the port of member 1 is in use.* Cause: .*EADDRINUSE.*\d$/)
     expect((await copycat.health()).isLive).toBe(false)
     expect(lines.at(-1)).toBe('error copycat: failed to open')
@@ -197,12 +217,15 @@ describe('openCopycat', () => {
       secret,
       transport: (settings) => new WebSocketTransport(settings),
     })
+
     const { address } = copycat.server!
     const logger = { warn: vi.fn() }
     const friend = new WebSocketTransport({ secrets: { members: [secret] } })
     const stranger = new WebSocketTransport({ logger })
+
     await friend.connect(address, { timeout: 10_000 })
     await expect(stranger.connect(address, { timeout: 10_000 })).rejects.toThrow('requires a secret')
+
     await Promise.all([friend.close(), stranger.close(), copycat.close()])
     await expect(copycat.connection.transport.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
@@ -215,6 +238,7 @@ describe('openCopycat', () => {
   it('passes COPYCAT_ELECTION_TIMEOUT to the member', async () => {
     vi.stubEnv('COPYCAT_ELECTION_TIMEOUT', '400')
     onTestFinished(() => void vi.unstubAllEnvs())
+
     await expect(newProject().open()).rejects.toThrow('COPYCAT_ELECTION_TIMEOUT must be at least')
     expect((await newProject().open({ electionTimeout: 2_000 })).isOpen).toBe(true)
   })
@@ -223,6 +247,7 @@ describe('openCopycat', () => {
     const { open, dataDir } = newProject()
     vi.stubEnv('NEXT_PHASE', 'phase-production-build')
     onTestFinished(() => void vi.unstubAllEnvs())
+
     await expect(open()).rejects.toThrow('await connection()')
     expect(existsSync(join(dataDir, 'identity'))).toBe(false)
   })
@@ -247,18 +272,22 @@ describe('a local cluster whose definition is edited in place', () => {
     const [, copycat] = await add(project, Before, 10)
     cpSync(project.dataDir, copy.dataDir, { recursive: true, filter: (path) => !basename(path).includes('lock') })
     await copycat.close()
+
     return copy
   }
 
   it.each(['close', 'drain'] as const)('keeps what was acknowledged before %s()', async (end) => {
     const project = newProject()
+
     await (await add(project, Before, 10))[1][end]()
+
     expect((await add(project, Edited, 10))[0]).toBe(15)
     expect(warningsOf(project)).toEqual([])
   })
 
   it('keeps what was acknowledged before the process was killed', async () => {
     const project = await killed()
+
     expect((await add(project, Edited, 10))[0]).toBe(15)
     expect(warningsOf(project)).toEqual([])
   })

@@ -55,6 +55,7 @@ async function inspectFully(root: unknown): Promise<string> {
     if (each instanceof Map || each instanceof Set) for (const entry of each) objects.add(entry)
     if (each instanceof Promise) objects.add(await Promise.race([each, Promise.resolve()]).catch((error: unknown) => error))
   }
+
   return texts.join()
 }
 
@@ -71,6 +72,7 @@ describe('no secret shows when printing', () => {
     const client = await third!.open({ members: first!.address, address: undefined, dataDir: undefined, secrets, tls })
     const map = await client.create('/map', DistributedMap)
     await using admin = new AdminClient(client.connection)
+
     await admin.reports()
 
     const { server, connection } = joined

@@ -40,6 +40,7 @@ describe('A program on the same machine without the secret', () => {
   ])('gets no session from %s', async (_, options) => {
     const { server } = await open(newFolder(), options)
     const stranger = { members: [server!.address], transport: newTransport(), logger: silentLogger, openTimeout: 500 }
+
     await expect(CopycatClient.open(stranger)).rejects.toThrow()
     await expect(stranger.transport.connect(server!.address)).rejects.toThrow('the peer requires a secret')
   })
@@ -48,9 +49,11 @@ describe('A program on the same machine without the secret', () => {
     const warn = vi.fn()
     const { server } = await open(newFolder(), { logger: { warn } })
     const second = await newTransport().listen({ host: '127.0.0.1', port: 0 }, (connection) => server!.accept(connection))
+
     await newTransport()
       .connect(second.address)
       .then((connection) => new Promise((closed) => connection.onClose(closed)), vi.fn())
+
     expect(String(warn.mock.calls)).toContain('the transport that accepted it has none')
   })
 })
@@ -60,22 +63,27 @@ describe('The local directory', { tags: 'posix' }, () => {
     const dataDir = newFolder()
     const user = vi.spyOn(process, 'geteuid').mockReturnValue(process.geteuid!() + 1)
     onTestFinished(() => user.mockRestore())
+
     await expect(open(dataDir, { role })).rejects.toThrow(`${dataDir} belongs to another user`)
     expect(readdirSync(dataDir)).toEqual([])
   })
 
   it.skipIf(process.geteuid?.() !== 0)('is refused if another user has put a secret into it (needs root)', async () => {
     const file = join(newFolder(), 'local.json')
+
     writeFileSync(file, JSON.stringify({ secret: 'known to the other user' }))
     chownSync(file, 65_534, 65_534)
+
     await expect(open(dirname(file))).rejects.toThrow(`${file} belongs to another user`)
   })
 
   it.each(['removed', 'local.json', 'log', 'snapshots/1'])('is refused if %s is a link', async (name) => {
     const dataDir = newFolder()
     const elsewhere = newFolder()
+
     mkdirSync(dirname(join(dataDir, name)), { recursive: true })
     symlinkSync(elsewhere, join(dataDir, name))
+
     await expect(open(dataDir)).rejects.toThrow(`${name} is a symbolic link`)
     expect(readdirSync(elsewhere)).toEqual([])
   })
@@ -83,9 +91,11 @@ describe('The local directory', { tags: 'posix' }, () => {
   it('does not write through a link that appears later', () => {
     const dataDir = newFolder()
     const victim = join(newFolder(), 'victim')
+
     writeFileSync(victim, 'precious')
     symlinkSync(victim, join(dataDir, 'removed'))
     new SharedDirectory(dataDir).recordFailure(new CopycatError('COPYCAT_REMOVED', 'removed', { outcome: 'not-applied' }))
+
     expect(readFileSync(victim, 'utf8')).toBe('precious')
   })
 })

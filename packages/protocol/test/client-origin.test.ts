@@ -17,6 +17,7 @@ describe('the name that a client claims', () => {
 
   it('cannot be mistaken for an authenticated name', () => {
     const address = '10.0.0.7:5'
+
     expect(originText({ name: 'a', account: 'ops', address })).toBe('"a" (client ops, from 10.0.0.7:5)')
     expect(originText({ name: 'a" (client ops', account: '@10.0.0.7', address })).toBe('"a\\" (client ops" (from 10.0.0.7:5)')
   })

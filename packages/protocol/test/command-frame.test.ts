@@ -21,13 +21,16 @@ function check(bytes: Uint8Array): CommandFrame {
 describe('frames of commands', () => {
   it('are accepted with an acknowledged sequence, and with an error in place of a command', () => {
     const frame = { session: 7, firstSequence: 5, count: 1 }
+
     expect(check(record())).toEqual(frame)
     expect(check(refuseRecord(record(), 0, encodeError(new ApplicationError('\u20ac'.repeat(2_000)))))).toEqual(frame)
   })
 
   it('are refused if a member could not apply them later: with an invalid acknowledged sequence or error (T6)', () => {
     const bytes = record()
+
     bytes.fill(0xff, recordHeaderBytes, recordHeaderBytes + 8)
+
     expect(() => check(bytes)).toThrow('beyond')
     expect(() => check(refuseRecord(record(), 0, new Uint8Array(70_000)))).toThrow('malformed')
   })

@@ -36,6 +36,7 @@ describe('a defined operation', () => {
   it('is of its own class and kind, and has only its own flags', () => {
     const operations = [new Add({ amount: 1, isTemporary: false }), new Subtract(1), new Total()]
     const classes = [Add, Subtract, Total, Command, ScheduledCommand, Query]
+
     expect(operations.map((operation) => classes.filter((type) => operation instanceof type))).toEqual([
       [Add, Command],
       [Subtract, Command, ScheduledCommand],
@@ -74,6 +75,7 @@ describe('a defined operation', () => {
     const { codec } = defineQuery('text', noField, textField)
     const texts = ['é', 'long'.repeat(2_000), 'short', '']
     const encoded = texts.map((text) => opaqueBytes(codec.encodeResult(text)!))
+
     expect(encoded.map((bytes) => codec.decodeResult(bytes))).toEqual(texts)
   })
 })

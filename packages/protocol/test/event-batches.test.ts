@@ -5,6 +5,7 @@ import { SessionExpiredError } from '../src/index.ts'
 import { decodeSessionEnded, encodeSessionEnded } from '../src/session-ended.ts'
 
 const number = fc.nat({ max: Number.MAX_SAFE_INTEGER })
+
 const message: fc.Arbitrary<EventsMessage> = fc.record({
   session: number,
   binding: fc.nat({ max: 0xffff_ffff }),
@@ -24,6 +25,7 @@ describe('messages of events', () => {
         { index: 6, previousIndex: 4, events: [] },
       ],
     })
+
     expect(Buffer.from(bytes).toString('hex')).toBe(
       '0100000000000000'
         + '02000000'
@@ -69,6 +71,7 @@ describe('the end of a session', () => {
     const { session, error } = decodeSessionEnded(
       encodeSessionEnded({ session: 5, error: new SessionExpiredError('ended by an operator') }),
     )
+
     expect(session).toBe(5)
     expect(error).toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', message: 'ended by an operator', outcome: 'unknown' })
     expect(() => decodeSessionEnded(new Uint8Array(7))).toThrow(expect.objectContaining({ code: 'COPYCAT_PROTOCOL' }) as Error)

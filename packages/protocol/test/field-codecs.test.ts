@@ -19,6 +19,7 @@ describe('encodeField', () => {
   it('returns bytes that later calls leave alone', () => {
     const texts = [0, 1, 4_093, 4_094, 4_095, 100_000, 2].flatMap((length) => ['a'.repeat(length), 'é'.repeat(length)])
     const encoded = texts.map((text) => encodeField(textField, text))
+
     expect(encoded.map((bytes) => decodeField(textField, bytes))).toEqual(texts)
   })
 
@@ -27,7 +28,9 @@ describe('encodeField', () => {
       write: (out, value) => void out.writeBytes(encodeField(countField, value)),
       read: (input) => input.varint(),
     }
+
     encodeField(countField, 0)
+
     expect([...encodeField(listField(nested, 3), [7, 8, 9])]).toEqual([3, 7, 8, 9])
   })
 

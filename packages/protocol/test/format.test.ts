@@ -23,6 +23,7 @@ function encodeCommands({ acknowledged, isRefused, payload }: CommandRecord): Ui
   const start = wire.writeRecordHeader(viewOf(space), 0, 300, 7, acknowledged)
   space.set(payload, start)
   wire.finishRecord(viewOf(space), 0, start + payload.length)
+
   const record = isRefused ? wire.refuseRecord(space, 0, payload) : space.subarray(0, start + payload.length)
   return joinBytes([wire.encodeCommandFrameHeader({ session: 300, firstSequence: 7, count: 1 }), record])
 }

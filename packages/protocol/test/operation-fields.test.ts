@@ -48,6 +48,7 @@ describe('an operation without a codec', () => {
       expect(readOperation(Note, bytes, 1 + Note.operation.length, bytes.length, serializer)).toMatchObject({
         pair: [shared, shared],
       })
+
       const [first, second] = serializer.copy([shared, shared])
       expect(first).toBe(second)
     })

@@ -34,6 +34,8 @@ it('a missing count is an error, and not zero', () => {
 it('an opaque result does not change when the bytes of its message are reused', () => {
   const message = Uint8Array.of(1, 2)
   const result = opaqueResult.decodeResult(message)
+
   message.fill(0)
+
   expect(result).toEqual(Uint8Array.of(1, 2))
 })

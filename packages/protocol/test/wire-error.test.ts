@@ -44,6 +44,7 @@ describe('an error on the wire', () => {
     ['not serializable', () => 1],
   ])('arrives without data that is %s', (_, data) => {
     const error = received(new errors.ApplicationError('why', { code: 'SOLD_OUT', data })) as errors.ApplicationError
+
     expect(error.code).toBe('SOLD_OUT')
     expect(error.message).toBe('why')
     expect(error.data).toBeUndefined()

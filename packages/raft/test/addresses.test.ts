@@ -17,6 +17,7 @@ class Outside extends LocalTransport {
 
   override async connect(address: Address, options?: ConnectOptions): Promise<Connection> {
     if (address.port !== published) throw new Error(`no route to ${address.host}:${address.port}`)
+
     const connection = await super.connect({ host: address.host, port: inside }, options)
     this.dialed.push(connection)
     return connection
@@ -54,6 +55,7 @@ afterEach(async () => {
 describe('Addresses of members', () => {
   it('a server listens elsewhere than others reach it, and advertises that address to clients', async () => {
     await openAll(published, { port: inside })
+
     expect(servers.map(({ address }) => address.port)).toEqual([published, published, published])
     expect(servers[0]!.cluster.members.map(({ port }) => port)).toEqual([published, published, published])
   })
@@ -74,6 +76,7 @@ async function committed(): Promise<void> {
       () => false,
     )
     if (isCommitted === true) return
+
     await new Promise((resolve) => setTimeout(resolve, 5))
   }
 }
@@ -103,12 +106,15 @@ describe('a member that comes back elsewhere', () => {
         if (type === 'moved' && member.host === 'elsewhere') resolve()
       })
     })
+
     await third!.close()
     const moved = await open(3, ['host1', 'host2', 'elsewhere'])
+
     await logged
     await moved.close()
     await first!.close()
     const addressAt = (server: RaftServer): string | undefined => server.cluster.members.find(({ id }) => id === 3)?.host
+
     // It has met nobody since it has started anew, except the second member.
     expect(addressAt(await open(1, initialMembers))).toBe('elsewhere')
   })

@@ -11,9 +11,11 @@ export class Bid extends Command<boolean> {
     this.amount = amount
   }
 }
+
 export class Highest extends Query<number> {
   static readonly operation = 'highest'
 }
+
 export class Auction extends StateMachine {
   readonly state: { highest: number } = { highest: 0 }
   executor!: Executor
@@ -24,6 +26,7 @@ export class Auction extends StateMachine {
   }
   bid({ operation: { amount } }: Commit<Bid>): boolean {
     if (amount <= this.state.highest) return false
+
     this.state.highest = amount
     for (const session of this.executor.context.sessions.values()) session.publish({ highest: amount })
     return true

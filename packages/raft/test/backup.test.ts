@@ -34,17 +34,21 @@ async function copyFile(name: string, from: MemoryFileSystem, to: MemoryFileSyst
 async function backedUp(): Promise<readonly MemoryFileSystem[]> {
   const disks = newDisks()
   const old = clusterOn(disks)
+
   await old.openAll()
   const client = await old.client()
   await client.submit(new Write('page', 'old'))
+
   const follower = [...old.servers.values()].find(({ state }) => state === 'follower')!
   const { index, size } = await follower.cluster.backup('backup')
   expect(index).toBeGreaterThan(2)
+
   await client.submit(new Write('page', 'written after the backup'))
   const fresh = newDisks()
   for (const disk of fresh) await copyFile('backup', disks[follower.memberId - 1]!, disk)
   const backupFile = await fresh[0]!.open('backup')
   expect(await backupFile.size()).toBe(size)
+
   return fresh
 }
 
@@ -77,16 +81,20 @@ describe('a backup', () => {
     const old = clusterOn(disks)
     const runtimes = [1, 2, 3].map(() => new HashedDiary())
     const servers = await Promise.all(runtimes.map((stateMachine, at) => old.open(at + 1, 10_000, { stateMachine })))
+
     const client = await old.client()
     let isOver = false
     const write = async (page: number): Promise<void> => {
       for (let line = 0; !isOver; line++) await client.submit(new Write(`page ${page}`, `line ${line}`))
     }
+
     const writing = Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(write))
     await old.time.waitFor(() => expect(runtimes[0]!.hashes.size).toBeGreaterThan(50))
+
     const { index } = await servers[0]!.cluster.backup('backup')
     const before = runtimes[0]!.hashes.size
     await old.time.waitFor(() => expect(runtimes[0]!.hashes.size).toBeGreaterThan(before + 50))
+
     isOver = true
     await writing
     const fresh = newDisks()
@@ -102,11 +110,14 @@ describe('a backup', () => {
   it('has all that was acknowledged before, and a new cluster begins with it', async () => {
     const disks = await backedUp()
     const restored = clusterOn(disks, 'backup')
+
     await restored.openAll()
     const client = await restored.client()
     expect(await client.submit(new Write('page', 'new'))).toMatch(/^old at/)
+
     // After a restart, the option has no effect any more.
     await restored.close()
+
     const again = clusterOn(disks, 'backup')
     await again.openAll()
     const newClient = await again.client()
@@ -121,13 +132,16 @@ describe('a backup', () => {
   ])('is reported if it is ignored: restoring %s over a cluster that began with %s', async (restore, origin, expected) => {
     const disks = (await backedUp()).slice(0, 1)
     const first = clusterOn(disks, origin)
+
     await first.openAll()
     await first.servers.get(1)!.cluster.backup('later')
     await first.close()
+
     const lines: string[] = []
     await clusterOn(disks, restore).open(1, 10_000, {
       logger: { ...silentLogger, warn: (line: string) => void lines.push(line) },
     })
+
     expect(lines.filter((line) => line.includes('not restoring'))).toEqual(
       expected === undefined ? [] : [expect.stringMatching(expected)],
     )
@@ -137,9 +151,12 @@ describe('a backup', () => {
     const [first, second] = await backedUp()
     const restored = clusterOn([first!, second!], 'backup')
     const withoutBackup = clusterOn([first!, second!])
+
     Object.assign(withoutBackup, { network: restored.network })
+
     // Member 2 gives up first, while member 1 is still there to be asked.
     const openings = await Promise.allSettled([restored.open(1, 3_500), withoutBackup.open(2, 3_000)])
+
     expect(openings.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
     expect(String((openings[1] as PromiseRejectedResult).reason)).toMatch('only one of them is restoring a backup')
   })
@@ -147,8 +164,10 @@ describe('a backup', () => {
   it('is refused when it is corrupt', async () => {
     const [disk] = await backedUp()
     const file = await disk!.open('backup')
+
     file.write(Uint8Array.of(255), (await file.size()) - 40)
     const restored = clusterOn([disk!], 'backup')
+
     await expect(restored.open(1)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: 'backup' })
   })
 })

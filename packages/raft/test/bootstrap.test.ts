@@ -113,12 +113,14 @@ describe('checkCluster', () => {
   it('remembers the initial incarnation of a member that rejoined, even if nobody had met it', () => {
     const own = initialMember(1, 'a', 'b', '-').bootstrap!
     const hello = helloOf({ ...initialMember(3, 'a', 'b', 'c'), incarnation: 'started over' })
+
     expect(bootstrapWith(own, unknownInitialMembers(own, hello)).members.at(-1)).toEqual({ id: 3, incarnation: 'c' })
   })
 })
 
 it('rejects the hello of 0.4.0, whose last fields it would misread', () => {
   const hello = helloOf({ memberId: 2, incarnation: 'b', bootstrap: undefined })
+
   expect(() => checkParties(hello, 1, 2)).not.toThrow()
   expect(() => checkParties({ ...hello, minVersion: 1, maxVersion: 1 }, 1, 2)).toThrow('member 2 speaks versions 1 to 1')
 })
@@ -149,10 +151,12 @@ describe("bootstrap: 'majority'", () => {
     await Promise.all([cluster.open(1), cluster.open(2)])
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
+
     const late = await cluster.open(3)
     await cluster.servers.get(1)!.close()
     expect(await client.submit(new Add(1))).toBe(2)
     expect(late.status.failure).toBeUndefined()
+
     await cluster.close()
     const identities = await Promise.all(fileSystems.map((fileSystem, at) => identityOf(fileSystem, at + 1)))
     const incarnations = identities.map(({ memberId, incarnation }) => ({ id: memberId, incarnation }))
@@ -168,6 +172,7 @@ describe("bootstrap: 'majority'", () => {
     fresh(3)
     await Promise.all([cluster.open(1), cluster.open(2)])
     const late = await open(3, { bootstrap: 'all' })
+
     expect(late.state).toBe('follower')
   })
 
@@ -184,11 +189,13 @@ describe("bootstrap: 'majority'", () => {
     await Promise.all([cluster.open(1), cluster.open(2)])
     const late = await cluster.open(3)
     await late.close()
+
     // Who has met it knows it after a restart too.
     for (const id of [1, 2]) {
       await cluster.servers.get(id)!.close()
       await cluster.open(id)
     }
+
     await expect(open(3, { bootstrap: 'majority', openTimeout: 2_000 })).rejects.toMatchObject({
       message: expect.stringContaining('member 3 has lost its directory') as unknown,
     })
@@ -196,6 +203,7 @@ describe("bootstrap: 'majority'", () => {
 
   it('makes one cluster of members that bootstrapped it with different majorities', async () => {
     fresh(5)
+
     // Members 1, 3 and 4 have a majority before them, each another one.
     const ways = new Map([
       [1, [2, 3]],
@@ -204,14 +212,17 @@ describe("bootstrap: 'majority'", () => {
       [4, [3, 5]],
       [5, [4]],
     ])
+
     const opening = Promise.all(
       cluster.members.map(({ id }) => open(id, { transport: new NarrowTransport(() => ways.get(id)), bootstrap: 'majority' })),
     )
     await cluster.time.sleep(100)
+
     ways.clear()
     await opening
     const client = await cluster.client()
     for (let at = 1; at <= 5; at++) expect(await client.submit(new Add(1))).toBe(at)
+
     const leader = await cluster.leader()
     await leader.close()
     expect(await client.submit(new Get())).toBe(5)

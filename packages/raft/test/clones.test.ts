@@ -15,17 +15,21 @@ async function cloned() {
   const cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
   await cluster.openAll()
+
   // This logs a configuration, and with it the addresses.
   const leader = await cluster.leader()
   await leader.cluster.setLeaseReads(true)
   await cluster.close()
+
   const copies = disks.map((disk) => disk.copy())
   await cluster.openAll()
+
   const dialed = new Set<string>()
   const openClone = async (memberId: number, members: Member[]): Promise<RaftServer> => {
     const transport = cluster.transport()
     const connect = transport.connect.bind(transport)
     transport.connect = (address, options) => (dialed.add(address.host), connect(address, options))
+
     const storage = new Storage({ directory: 'data', fileSystem: copies[memberId - 1]!, maxSegmentSize: 64 * 1024 })
     const { context } = cluster.time
     const clone = await RaftServer.open({
@@ -37,9 +41,11 @@ async function cloned() {
       stateMachine: new Counter(),
       logger: silentLogger,
     })
+
     cluster.servers.set(10 + memberId, clone)
     return clone
   }
+
   const hosts = (): string[] => cluster.servers.get(1)!.cluster.members.map(({ host }) => host)
   return { cluster, openClone, dialed, hosts }
 }
@@ -47,23 +53,27 @@ async function cloned() {
 describe('a clone', () => {
   it('of the whole cluster dials only the machines in its own list, also while they restart', async () => {
     const { cluster, openClone, dialed } = await cloned()
+
     for (const clone of await Promise.all([1, 2, 3].map((id) => openClone(id, staging)))) {
       await clone.close()
       await cluster.time.sleep(2_000)
       await openClone(clone.memberId, staging)
     }
+
     expect([...dialed].sort()).toEqual(['staging1', 'staging2', 'staging3'])
   })
 
   it('of one member is rejected while the original answers, also by members that restart', async () => {
     const { cluster, openClone, hosts } = await cloned()
     const opening = openClone(3, at('host1', 'host2', 'test')).catch((error: Error) => error.message)
+
     for (const id of [1, 2]) {
       await cluster.servers.get(id)!.close()
       await cluster.open(id)
     }
     expect(await opening).toMatch(/member 3 is already running at host3:5001/)
     expect(hosts()).toEqual(['host1', 'host2', 'host3'])
+
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
   })
@@ -72,9 +82,11 @@ describe('a clone', () => {
     const { cluster, openClone, hosts } = await cloned()
     const opening = openClone(3, at('host1', 'host2', 'moved'))
     await cluster.time.sleep(3_000)
+
     await cluster.servers.get(3)!.close()
     await opening
     await cluster.time.sleep(2_000)
+
     expect(hosts()).toEqual(['host1', 'host2', 'moved'])
   })
 })
@@ -82,16 +94,20 @@ describe('a clone', () => {
 it('members that each ran alone and then share a list report the other clusters, for as long as those answer', async () => {
   const cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
   onTestFinished(() => cluster.close())
+
   for (const member of cluster.members) {
     const restarted = await cluster.open(member.id, 10_000, { members: [member] })
     await restarted.close()
   }
+
   const first = await cluster.open(1)
   const reported = (): string[] => first.health.problems.map(({ code, message }) => `${code} ${message.split(' ')[0]}`).sort()
   await cluster.time.sleep(5_000)
+
   const [second] = await Promise.all([cluster.open(2), cluster.open(3)])
   await cluster.time.sleep(20_000)
   expect(reported()).toEqual(['COPYCAT_SPLIT_BRAIN host2:5001', 'COPYCAT_SPLIT_BRAIN host3:5001'])
+
   await second.close()
   await cluster.time.sleep(2_000)
   expect(reported()).toEqual(['COPYCAT_SPLIT_BRAIN host3:5001'])

@@ -46,6 +46,7 @@ describe('a new commit index', () => {
     for (const consistency of ['SERIALIZABLE', 'LINEARIZABLE'] as const) {
       await quiet()
       expect(await reader.submit(new Notes(), { consistency })).toBe(10)
+
       // A read that the follower answers alone tells the leader a little later.
       await cluster.time.sleep(50)
       await writer.submit(new Note(0))
@@ -55,8 +56,10 @@ describe('a new commit index', () => {
 
   it('does not go to a follower whose clients only write, and they still read their own writes', async () => {
     const writer = await cluster.clientAt('follower')
+
     await quiet()
     for (let at = 0; at < 10; at++) await writer.submit(new Note())
+
     expect(told).toEqual(new Set())
     expect(await writer.submit(new Notes(), { consistency: 'SERIALIZABLE' })).toBe(10)
   })
@@ -64,9 +67,11 @@ describe('a new commit index', () => {
   it('goes at once to all when events wait for clients of other servers', async () => {
     const [writer, watcher] = await Promise.all([cluster.clientAt('leader'), cluster.clientAt('follower')])
     const heard = new Promise((resolve) => watcher.session.onReceive(resolve))
+
     await watcher.submit(new Watch())
     await quiet()
     await writer.submit(new Note())
+
     expect(await heard).toBe(1)
     expect(told.size).toBe(2)
   })

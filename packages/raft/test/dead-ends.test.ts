@@ -54,8 +54,10 @@ describe('without a majority', () => {
 
   it('the learner of a lost voter mentions recovery', async () => {
     const { cluster, stop, problemOf } = await openCluster(1)
+
     await cluster.join(2, 1)
     await stop(1)
+
     expect(problemOf(2)).toMatch(/without member 1, .*recoverBackup/)
   })
 })
@@ -68,6 +70,7 @@ describe('a founder that was reverted to a copy from when it was the only voter'
     const fileSystem = when === 'alone' ? alone : disks[0]!.copy()
     const third = await cluster.join(3, 1)
     const client = await cluster.client({ strategy: () => [second.address] })
+
     await client.submit(new Add(1))
     await stop(1)
 
@@ -77,6 +80,7 @@ describe('a founder that was reverted to a copy from when it was the only voter'
       (error: unknown) => error,
     )
     const expected = { code: 'COPYCAT_LOST_WRITES', message: expect.stringContaining('other members have newer data') as unknown }
+
     expect(failure).toMatchObject(expected)
     await expect(cluster.open(1, 10_000, { storage })).rejects.toMatchObject(expected)
     expect(await client.submit(new Get())).toBe(1)

@@ -48,6 +48,7 @@ export class Diary extends StateMachine implements Snapshottable {
     const before = this.pages.set(page, `${line} at ${time}`)
     for (const session of this.executor.context.sessions.values()) session.publish(`${page}: ${line}`)
     if (page === 'torn') throw new Error(`the page had ${before ?? 'nothing'}`)
+
     return before
   }
 }

@@ -46,12 +46,15 @@ describe('events', () => {
       await fresh(3)
       const client = await cluster.clientAt(role)
       const notes = heard(client)
+
       await client.submit(new Watch())
       for (let at = 1; at <= 20; at++) {
         await client.submit(new Note())
         expect(notes).toEqual(upTo(at))
       }
+
       await Promise.all([client.submit(new Note(100)), client.submit(new Note(200))])
+
       expect(notes).toEqual(upTo(320))
     },
   )
@@ -61,6 +64,7 @@ describe('events', () => {
     const [watcher, other] = await Promise.all([cluster.clientAt('follower'), cluster.client()])
     const notes = heard(watcher)
     await watcher.submit(new Watch())
+
     for (let at = 1; at <= 20; at++) {
       await other.submit(new Note())
       expect(await watcher.submit(new Notes())).toBe(at)
@@ -73,13 +77,17 @@ describe('events', () => {
     const client = await cluster.client()
     const order: string[] = []
     client.session.onReceive((note) => order.push(`note ${String(note)}`))
+
     await client.submit(new Watch())
+
     const note = async (): Promise<void> => {
       order.push(`result ${await client.submit(new Note())}`)
     }
+
     for (let at = 0; at < 10; at++) {
       await Promise.all([note(), note()])
     }
+
     // A frame has both: their events first, then their results.
     expect(order.slice(0, 4)).toEqual(['note 1', 'note 2', 'result 1', 'result 2'])
     expect(order).toHaveLength(40)
@@ -94,12 +102,15 @@ describe('events', () => {
       cluster.client(),
     ])
     const notes = heard(watcher)
+
     await watcher.submit(new Watch())
     await watcher.submit(new Notes())
+
     const running = Promise.all(Array.from({ length: 50 }, () => other.submit(new Note())))
     await cluster.servers.get(memberId)!.close()
     await running
     await other.submit(new Note(50))
+
     expect(await watcher.submit(new Notes())).toBe(100)
     expect(notes).toEqual(upTo(100))
   })
@@ -108,11 +119,14 @@ describe('events', () => {
     await fresh(1)
     const client = await cluster.client()
     const notes = heard(client)
+
     await client.submit(new Watch())
     await expect(client.submit(new Note(3, true))).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
+
     const other = await cluster.client()
     await other.submit(new NoteLater())
     while (notes.length === 0) await cluster.time.sleep(5)
+
     const { id } = other.session
     await other.close()
     await client.submit(new Notes())
@@ -123,10 +137,12 @@ describe('events', () => {
     await fresh(1, { maxEventsPerSession: 10 })
     const client = await cluster.client()
     const notes = heard(client)
+
     await client.submit(new Watch())
     await client.submit(new Note(8))
     await client.submit(new Note(11))
     await client.submit(new Note(9))
+
     expect(notes).toEqual([...upTo(8), 'gap', ...upTo(28).slice(19)])
   })
 
@@ -135,10 +151,12 @@ describe('events', () => {
       [1, 2, 3].map(() => new MemoryFileSystem()),
       () => new Greeter(),
     )
+
     await cluster.openAll()
     const client = await cluster.clientAt(role, tuned({ requestTimeout: 600_000 }))
     const notes = heard(client)
     await client.submit(new Notes())
+
     expect(notes).toEqual(['welcome'])
   })
 
@@ -147,9 +165,11 @@ describe('events', () => {
     const transport = cluster.transport({ maxFrameBytes: 1024 })
     const [client, other] = await Promise.all([cluster.client({ transport }), cluster.client()])
     const notes = heard(client)
+
     await client.submit(new Watch())
     await other.submit(new Note(200))
     expect(await client.submit(new Notes())).toBe(200)
+
     for (let note = 0; note < 100; note++) await other.submit(new Note())
     await client.submit(new Notes())
     expect(notes).toEqual(['gap', ...upTo(300).slice(200)])
@@ -158,10 +178,12 @@ describe('events', () => {
   it('wait for a listener that is added right after open, but not for a later one', async () => {
     await fresh(1)
     const client = await cluster.client()
+
     await client.submit(new Watch())
     await client.submit(new Note())
     const notes = heard(client)
     await client.submit(new Note())
+
     expect(notes).toEqual([2])
   })
 
@@ -171,14 +193,17 @@ describe('events', () => {
     client.session.onReceive(() => {
       throw new Error('a listener of this test throws')
     })
+
     const closed: unknown[] = []
     const listener = client.session.onReceive((note) => {
       closed.push(note)
       listener.close()
     })
     const notes = heard(client)
+
     await client.submit(new Watch())
     await client.submit(new Note(3))
+
     expect(notes).toEqual([1, 2, 3])
     expect(closed).toEqual([1])
   })
@@ -186,14 +211,17 @@ describe('events', () => {
   it('are eventually acknowledged and then freed', async () => {
     await fresh(1)
     const client = await cluster.client({ sessionTimeout: 300 })
+
     heard(client)
     await client.submit(new Watch())
     await client.submit(new Note(10))
     const leader = await cluster.leader()
     while ((await leader.cluster.session(client.session.id))?.events !== 0) await cluster.time.sleep(10)
+
     // Once that is logged an idle session costs no log.
     const { lastIndex } = leader.status
     await cluster.time.sleep(250)
+
     expect(leader.status.lastIndex).toBe(lastIndex)
   })
 })

@@ -31,8 +31,10 @@ function recorded(transport: Transport, sent: Sent[]): Transport {
     connection.request = (type, parts, settings) => {
       const answer = request(type, parts, settings)
       if (type !== MessageType.commands) return answer
+
       const command: Sent = { frame: Buffer.concat(parts), result: '' }
       sent.push(command)
+
       return answer.then((bytes) => {
         command.result = resultOf(bytes)
         return bytes
@@ -62,6 +64,7 @@ function ofSession(frame: Uint8Array, session: number): Uint8Array {
   const other = Uint8Array.from(frame)
   const view = new DataView(other.buffer)
   writeSafeInteger(view, 0, session)
+
   // The record says it too, after its length and flags.
   writeSafeInteger(view, commandFrameHeaderBytes + 5, session)
   return other
@@ -79,20 +82,25 @@ async function repeated(connection: Connection, frame: Uint8Array): Promise<stri
 it('after a restart of all servers, a repeated command returns its stored result or says that it is gone (X1, X2)', async () => {
   cluster = new Cluster(Array.from({ length: 3 }, () => new MemoryFileSystem()))
   await cluster.openAll()
+
   const recordedClient = (sent: Sent[]): Promise<RaftClient> =>
     cluster.client({
       sessionTimeout: 30_000,
       transport: recorded(cluster.transport(), sent),
     })
+
   const sent: Sent[] = []
   const failing: Sent[] = []
   const client = await recordedClient(sent)
   await client.submit(new Add(20))
+
   // Each frame says which results its client has: that of the first command need not be kept from here on.
   expect(await client.submit(new Add(22))).toBe(42)
+
   const other = await recordedClient(failing)
   const sessions = [client, other].map((each) => new BorrowedSession(each))
   await expect(other.submit(new Fail())).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
+
   const [first, second] = sent
   const [third] = failing
   expect(second!.result).toMatch(/^[0-9a-f]+$/)
@@ -101,15 +109,18 @@ it('after a restart of all servers, a repeated command returns its stored result
   for (let restart = 0; restart < 2; restart++) {
     await Promise.all([...cluster.servers.values()].map((server) => server.close()))
     await cluster.openAll()
+
     const { memberId } = await cluster.leader()
     const leader = cluster.members.find(({ id }) => id === memberId)!
     const connection = await cluster.transport().connect(leader)
     for (const session of sessions) await session.moveTo(connection)
+
     expect(await repeated(connection, third!.frame)).toBe(third!.result)
     expect(third!.result).toMatch(/^COPYCAT_APPLICATION: .*failed on purpose/)
     expect(await repeated(connection, first!.frame)).toMatch(/^COPYCAT_RESULT_EXPIRED/)
     expect(await repeated(connection, second!.frame)).toBe(second!.result)
     expect(await repeated(connection, ofSession(third!.frame, 1))).toBe('COPYCAT_SESSION_EXPIRED')
+
     connection.close()
   }
   way.isOpen = true

@@ -15,13 +15,16 @@ it('a server votes while its log waits for a full disk, and catches up when ther
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)
+
   await cluster.openAll()
   const client = await cluster.client()
   await client.submit(new Add(1))
+
   const leader = await cluster.leader()
   const full = [...cluster.servers.values()].find((server) => server !== leader)!
   const at = full.memberId - 1
   faults[at]!.capacity = disks[at]!.usedBytes
+
   // The two others have room, so the state may grow.
   let sum = 1
   while (full.health.problems.every(({ code }) => code !== 'COPYCAT_DISK_STALLED')) {
@@ -29,12 +32,15 @@ it('a server votes while its log waits for a full disk, and catches up when ther
     sum += 50
     await cluster.time.sleep(10)
   }
+
   expect(messagesOf(full)).toMatch(
     /a write has been waiting for \d+ ms: the disk of member \d is nearly full \(.* free, .* needed\)/,
   )
+
   await leader.close()
   cluster.servers.delete(leader.memberId)
   expect((await cluster.leader()).memberId).toBe(6 - leader.memberId - full.memberId)
+
   delete faults[at]!.capacity
   expect(await client.submit(new Add(1))).toBe(sum + 1)
 })
@@ -46,17 +52,21 @@ it.each([
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)
+
   await cluster.openAll()
   const { memberId } = await cluster.leader()
+
   // Like the client inside a replica, this one prefers its own member.
   const members = [...cluster.members].sort((a, b) => Number(b.id === memberId) - Number(a.id === memberId))
   const client = await cluster.client({ strategy: () => members })
   faults[memberId - 1]!.capacity = disks[memberId - 1]!.usedBytes + freeBytes
+
   for (let round = 1; round <= 100; round++) {
     const sums = await Promise.all(Array.from({ length: 50 }, () => client.submit(new Add(1))))
     expect(sums.at(-1)).toBe(50 * round)
     await cluster.time.sleep(50)
   }
+
   expect((await cluster.leader()).memberId).not.toBe(memberId)
 })
 
@@ -66,27 +76,33 @@ it('a leader hears of a full disk before it accepts what the disk cannot store (
   cluster = new Cluster(disks)
   const { network, members } = cluster
   const open = ({ id, host }: Member): Promise<RaftServer> => cluster.open(id, 10_000, { transport: cluster.transport({ host }) })
+
   await Promise.all(members.map(open))
   const hearsOf = (leader: RaftServer, { memberId }: RaftServer, timeout: number): Promise<void> =>
     cluster.time.waitFor(() => expect(messagesOf(leader)).toContain(`the disk of member ${memberId} is nearly full`), timeout)
+
   const first = await cluster.leader()
   const [full, ...others] = [...cluster.servers.values()].filter((server) => server !== first)
   const at = full!.memberId - 1
   faults[at]!.capacity = disks[at]!.usedBytes
   await hearsOf(first, full!, 5_000)
+
   for (const next of others) {
     const leader = await cluster.leader()
     await leader.cluster.transferLeadership(next.memberId)
     await hearsOf(next, full!, 500)
   }
+
   const last = others.at(-1)!
   network.partition(
     [`host${full!.memberId}`],
     members.filter(({ id }) => id !== full!.memberId).map(({ host }) => host),
   )
   await cluster.time.waitFor(() => expect(messagesOf(last)).not.toContain('nearly full'), 10_000)
+
   network.heal()
   await cluster.time.waitFor(() => expect(full!.cluster.leader).toBe(last.memberId), 10_000)
+
   await hearsOf(last, full!, 500)
 })
 
@@ -95,12 +111,15 @@ it.each([
   [2, /the change is in progress; the disk of member 3 is nearly full \(.* free, .* needed\)/],
 ])('names the full disk of a member that joins %i voters and cannot store the log', async (voters, expected) => {
   cluster = new Cluster(Array.from({ length: voters }, () => new MemoryFileSystem()))
+
   await cluster.openAll()
   const client = await cluster.client()
   await Promise.all(Array.from({ length: 10_000 }, () => client.submit(new Add(1))))
+
   const fileSystem = new MemoryFileSystem({ capacity: 60_000 })
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 16_384 })
   const message = await cluster.join(3, 1, { storage, openTimeout: 2_500 }).then(() => 'opened', String)
+
   expect(message).toMatch(expected)
   expect(message).not.toMatch(/has not responded|entries/)
 })
@@ -110,10 +129,12 @@ it('names the full disk of a server that cannot begin its term', async () => {
   cluster = new Cluster([fileSystem])
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 2_048 })
   const restarted = await cluster.open(1, 10_000, { storage })
+
   await restarted.close()
   fileSystem.faults.before = (operation, path) => {
     if (operation === 'open' && path.endsWith('.tmp')) throw Object.assign(new Error('over quota'), { code: 'EDQUOT' })
   }
+
   // Each start adds an entry to the last segment, until that is full.
   const restart = async (): Promise<void> => {
     for (let start = 0; start < 50; start++) {
@@ -121,6 +142,7 @@ it('names the full disk of a server that cannot begin its term', async () => {
       await restarted.close()
     }
   }
+
   await expect(restart()).rejects.toThrow('the disk of member 1 is nearly full')
 })
 

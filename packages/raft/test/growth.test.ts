@@ -61,20 +61,25 @@ describe('a cluster whose disks fill up', () => {
     const client = await cluster.client()
     let key = 0
     let refusal: unknown
+
     // Close to the limit, the leader may refuse for a moment, because it estimates what its followers have not stored yet.
     for (let attempt = 0; attempt < 1_000 && (refusal === undefined || leader.health.canWrite); attempt++) {
       refusal = await client.submit(new Put(key, new Uint8Array(10_000).fill(key))).catch((error: unknown) => error)
       if (refusal === undefined) key += 1
     }
+
     expect(refusal).toMatchObject({ code: 'COPYCAT_QUOTA', outcome: 'not-applied' })
     expect(await client.submit(new Keys())).toBe(key)
     expect(leader.health).toMatchObject({ isReady: true, canWrite: false, problems: [{ code: 'COPYCAT_QUOTA' }] })
+
     await client.submit(new Clear())
     expect(await client.submit(new Keys())).toBe(0)
+
     for (;;) {
       const error: unknown = await client.submit(new Put(1, new Uint8Array(10_000))).catch((thrown: unknown) => thrown)
       if (error === undefined) break
       expect(CopycatError.is(error) && error.outcome).toBe('not-applied')
+
       await cluster.time.sleep(50)
     }
     expect(await client.submit(new Keys())).toBe(1)
@@ -84,6 +89,7 @@ describe('a cluster whose disks fill up', () => {
   it('keeps growing while a majority has space, under a leader that has space too', async () => {
     const leader = await fresh([Infinity, Infinity, Infinity])
     const client = await cluster.client()
+
     disks[leader.memberId - 1]!.faults.capacity = 0.5 * megabyte
     for (let key = 0; key < 300;) {
       await client.submit(new Put(key, new Uint8Array(10_000))).then(
@@ -94,6 +100,7 @@ describe('a cluster whose disks fill up', () => {
         },
       )
     }
+
     expect(await client.submit(new Keys())).toBe(300)
     await cluster.time.waitFor(async () => expect((await cluster.leader()).memberId).not.toBe(leader.memberId))
   })

@@ -81,6 +81,7 @@ describe('the error of a handler', () => {
   ])('with %s reaches the caller with the code %s', async (what, code, data) => {
     cluster = new Cluster([new MemoryFileSystem()], () => new Thrower())
     await cluster.openAll()
+
     const client = await cluster.client()
     for (const operation of [new Throw(what), new Ask(what)]) {
       const error = (await client.submit(operation).catch((reason: unknown) => reason)) as ApplicationError
@@ -94,6 +95,7 @@ describe('the error of a handler', () => {
 describe('whatever a handler throws', () => {
   it.each(Object.keys(strange))('is the result of its operation and stops nobody: %s', async (what) => {
     cluster = new Cluster([new MemoryFileSystem()], () => new Thrower())
+
     await cluster.openAll()
     const client = await cluster.client()
     for (const operation of [new Throw(what), new Ask(what)]) {
@@ -101,13 +103,16 @@ describe('whatever a handler throws', () => {
       expect(CopycatError.is(error, 'COPYCAT_TIMEOUT')).toBe(false)
       expect(error).toMatchObject({ outcome: expect.stringMatching(/^(applied|unknown)$/) as unknown })
     }
+
     await client.submit(new Throw('nothing at all'))
+
     expect(cluster.servers.get(1)!.status).toMatchObject({ state: 'leader', failure: undefined })
   })
 
   it('a server that can no longer apply its log does not open', async () => {
     const fileSystems = [new MemoryFileSystem(), new MemoryFileSystem()]
     const machine = new Thrower()
+
     let isWell = true
     cluster = new Cluster(fileSystems, () =>
       isWell
@@ -119,15 +124,20 @@ describe('whatever a handler throws', () => {
               }),
           }),
     )
+
     await cluster.openAll()
     const client = await cluster.client()
     await client.submit(new Throw('nothing at all'))
+
     const { memberId } = await cluster.leader()
     const follower = [...cluster.servers.values()].find((server) => server.memberId !== memberId)!
     await follower.close()
     isWell = false
+
     await expect(cluster.open(follower.memberId)).rejects.toBeInstanceOf(HaltError)
+
     isWell = true
+
     // Its directory and its port are free.
     await cluster.open(follower.memberId)
   })
@@ -139,10 +149,12 @@ describe('whatever a handler throws', () => {
     ['follower', Consistency.SERIALIZABLE],
   ] as const)('stops a %s that runs out of stack in a query, and not its process: %s', async (role, consistency) => {
     cluster = new Cluster([new MemoryFileSystem(), new MemoryFileSystem()], () => new Thrower())
+
     await cluster.openAll()
     const client = await cluster.clientAt(role)
     const { memberId } = await cluster.leader()
     const server = [...cluster.servers.values()].find((candidate) => (candidate.memberId === memberId) === (role === 'leader'))!
+
     await expect(client.submit(new Ask('no end'), { consistency })).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',
       message: expect.stringContaining('out of stack') as unknown,

@@ -11,6 +11,7 @@ it('closes in time while a disk operation hangs, and keeps its directory locked 
   const fileSystem = new MemoryFileSystem()
   let answer: (() => void) | undefined
   let isHung = false
+
   const open = fileSystem.open.bind(fileSystem)
   fileSystem.open = async (path, options) => {
     const file = await open(path, options)
@@ -26,16 +27,20 @@ it('closes in time while a disk operation hangs, and keeps its directory locked 
     return file
   }
   cluster = new Cluster([fileSystem])
+
   const server = await cluster.open(1)
   const client = await cluster.client()
   isHung = true
+
   client.submit(new Add(1)).catch(() => undefined)
   while (answer === undefined) await cluster.time.sleep(5)
   await server.close()
   expect(server.state).toBe('closed')
   await expect(fileSystem.lock('data/lock')).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
+
   isHung = false
   answer()
+
   while (
     await fileSystem.lock('data/lock').then(
       (lock) => lock.release(),
@@ -49,10 +54,12 @@ it('closes in time while a disk operation hangs, and keeps its directory locked 
 it.each(['data/meta', 'data/log'])('fails to open within its timeout when a disk hangs at %s', async (place) => {
   const fileSystem = new MemoryFileSystem()
   cluster = new Cluster([fileSystem])
+
   const restarted = await cluster.open(1)
   await restarted.close()
   const open = fileSystem.open.bind(fileSystem)
   fileSystem.open = (path, options) => (path.startsWith(place) ? new Promise(() => {}) : open(path, options))
+
   await expect(cluster.open(1, 100)).rejects.toMatchObject({
     code: 'COPYCAT_TIMEOUT',
     message: expect.stringContaining('its disk has not responded') as unknown,
@@ -69,6 +76,7 @@ function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: num
         const answer: unknown = Reflect.apply(value, object, args)
         if (!(answer instanceof Promise)) return answer
         if (!disk.isHung) return key === 'open' ? answer.then((file: File) => hanging(file, disk)) : answer
+
         disk.owed += 1
         return new Promise(() => {})
       }
@@ -79,15 +87,18 @@ function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: num
 it('a disk that hangs for long keeps at most two of the four threads busy that Node.js has for files (D13)', async () => {
   const disk = { isHung: false, owed: 0 }
   cluster = new Cluster([hanging(new MemoryFileSystem(), disk)])
+
   await cluster.open(1)
   const client = await cluster.client()
   await client.submit(new Add(1))
   disk.isHung = true
+
   // The room on the disk is looked up every second.
   for (let turn = 0; turn < 35; turn++) {
     client.submit(new Add(1)).catch(() => undefined)
     await cluster.time.sleep(100)
   }
+
   expect(disk.owed).toBeGreaterThan(0)
   expect(disk.owed).toBeLessThanOrEqual(2)
 })

@@ -27,9 +27,11 @@ describe('join: true', () => {
     await cluster.open(1)
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
+
     const second = await cluster.join(2, 1)
     const third = await cluster.join(3, 2)
     expect(await client.submit(new Add(1))).toBe(2)
+
     await cluster.servers.get(1)!.close()
     expect(await client.submit(new Add(1))).toBe(3)
     expect([second, third].map(({ status }) => status.failure)).toEqual([undefined, undefined])
@@ -37,7 +39,9 @@ describe('join: true', () => {
 
   it('never bootstraps a cluster, not even with others that want to join one', async () => {
     const fileSystems = fresh(2)
+
     const openings = [1, 2].map((id) => cluster.open(id, 500, { join: true }))
+
     for (const opening of openings)
       await expect(opening).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',

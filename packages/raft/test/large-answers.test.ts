@@ -34,6 +34,7 @@ class Filler extends StateMachine {
 it('an answer that is larger than its client takes fails its call alone, and is not asked for again', async () => {
   cluster = new Cluster([new MemoryFileSystem()], () => new Filler())
   await cluster.openAll()
+
   const small = await cluster.client({
     transport: cluster.transport({ maxFrameBytes: 1024 }),
   })
@@ -42,6 +43,7 @@ it('an answer that is larger than its client takes fails its call alone, and is 
     outcome: 'unknown',
   })
   await expect(small.submit(new Filled())).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' })
+
   const client = await cluster.client()
   expect(await client.submit(new Filled())).toHaveLength(2_000)
   expect(await small.submit(new Fill(3))).toBe('xxx')

@@ -19,6 +19,7 @@ function slowTransport(cluster: Cluster, delays: Delays): Transport {
     const connection = await connect(...target)
     const send = connection.send.bind(connection)
     const request = connection.request.bind(connection)
+
     connection.send = (...message) => {
       void travel().then(() => connection.isOpen && send(...message))
       return true
@@ -27,8 +28,10 @@ function slowTransport(cluster: Cluster, delays: Delays): Transport {
       await travel()
       return request(...message).finally(travel)
     }
+
     return connection
   }
+
   return transport
 }
 
@@ -38,12 +41,14 @@ async function writeSteadily(slow: Partial<Delays>, seconds: number, bytes: numb
   const disks = [1, 2, 3].map(() => slowFileSystem(() => cluster.time.sleep(delays.sync)))
   const cluster: Cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
+
   await Promise.all(
     disks.map((fileSystem, at) => {
       const storage = new Storage({ directory: 'data', fileSystem })
       return cluster.open(at + 1, 10_000, { storage, transport: slowTransport(cluster, delays) })
     }),
   )
+
   const client = await cluster.clientAt('follower')
   Object.assign(delays, slow)
 
@@ -72,12 +77,14 @@ it('a write takes one and a half syncs', async () => {
 describe.each([0, 4_096])('100 writes a second with values of %d bytes neither fail nor queue up', { tags: 'heavy' }, (bytes) => {
   it('at syncs of 1 s', async () => {
     const { failures, median } = await writeSteadily({ sync: 1_000 }, 15, bytes)
+
     expect(failures).toEqual([])
     expect(median).toBeLessThan(1_700)
   })
 
   it('at 300 ms between members', async () => {
     const { failures, median } = await writeSteadily({ network: 300 }, 15, bytes)
+
     expect(failures).toEqual([])
     expect(median).toBeLessThan(1_300)
   })

@@ -48,6 +48,7 @@ beforeEach(async () => {
   await cluster.openAll()
   leader = (await cluster.leader()).memberId
   follower = (leader % 3) + 1
+
   const client = await cluster.clientAt('leader')
   write = async (count) => {
     for (let done = 0; done < count; done++) await client.submit(new Add(1))
@@ -69,9 +70,11 @@ it('a leader keeps entries in memory until a slow follower has them, even if not
   disks[follower - 1]!.gate = new Promise((resolve) => (open = resolve))
   await write(50)
   await cluster.time.sleep(200)
+
   const whileSlow = cachedBy(leader)
   open()
   expect(whileSlow).toBeGreaterThanOrEqual(50)
+
   await cluster.time.sleep(1_100)
   expect(cachedBy(leader)).toBe(1)
   expect(cachedBy(follower)).toBe(1)
@@ -81,6 +84,7 @@ it('a leader keeps nothing in memory for a follower that is away, which later ca
   await cluster.servers.get(follower)!.close()
   await write(50)
   expect(cachedBy(leader)).toBeLessThanOrEqual(3)
+
   const { lastIndex } = logs.get(leader)!
   const returned = await cluster.open(follower)
   expect(returned.status.lastApplied).toBeGreaterThanOrEqual(lastIndex)

@@ -37,7 +37,9 @@ class Writer {
   /** @throws (rejects) when a write was lost or applied twice. */
   async stop(): Promise<void> {
     this.isStopped = true
+
     await this.work
+
     expect(this.results).toEqual(this.results.map((_, at) => at + 1))
     expect(this.results.length).toBeGreaterThan(20)
   }
@@ -58,16 +60,20 @@ describe('members', () => {
       await fresh(1)
       const client = await cluster.client()
       const writer = new Writer(client)
+
       for (const id of [2, 3, 4, 5]) await cluster.join(id, id - 1)
       expect(idsAt(5)).toEqual([1, 2, 3, 4, 5])
+
       for (const id of [1, 2, 3, 4, 5]) {
         await cluster.join(id + 5, id + 1)
         await cluster.servers.get(id + 1)!.cluster.remove(id)
       }
       expect(idsAt(10)).toEqual([6, 7, 8, 9, 10])
+
       for (const id of [6, 7]) await cluster.servers.get(id)!.cluster.leave()
       await writer.stop()
       expect(idsAt(10)).toEqual([8, 9, 10])
+
       await cluster.servers.get(8)!.close()
       expect(await client.submit(new Get())).toBeGreaterThan(20)
     },
@@ -81,9 +87,11 @@ describe('members', () => {
         if (state === 'failed') resolve()
       })
     })
+
     await cluster.servers.get(1)!.cluster.remove(3)
     await failed
     expect(removed.health.problems).toMatchObject([{ code: 'COPYCAT_REMOVED' }])
+
     await removed.close()
     await expect(cluster.open(3)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
     await expect(cluster.open(3, 5_000, { join: true })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
@@ -94,13 +102,16 @@ describe('members', () => {
     await fresh(3)
     const first = cluster.servers.get(1)!
     const client = await cluster.client()
+
     for (const round of [1, 2]) {
       const [fourth, fifth] = await Promise.all([cluster.join(4, 1), cluster.join(5, 1)])
       await cluster.time.waitFor(() => expect(first.cluster.members.filter(({ type }) => type === 'voter')).toHaveLength(5))
       expect(await client.submit(new Add(1))).toBe(round)
+
       // One is removed while it runs, and stays out. The other one does not hear of its removal.
       await first.cluster.remove(5)
       await cluster.time.waitFor(() => expect(fifth.status.failure).toMatchObject({ code: 'COPYCAT_REMOVED' }))
+
       await Promise.all([fourth.close(), fifth.close()])
       await first.cluster.remove(4)
       await cluster.time.waitFor(() => expect(idsAt(1)).toEqual([1, 2, 3]))
@@ -109,18 +120,22 @@ describe('members', () => {
 
   it('do not join again after their removal if an operator wants to decide', async () => {
     await fresh(2, { rejoin: 'manual' })
+
     const joined = await cluster.join(3, 1)
     await joined.close()
     await cluster.servers.get(1)!.cluster.remove(3)
+
     await expect(cluster.join(3, 1)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('can be replaced in one step, by a server that has not joined yet', async () => {
     await fresh(3)
+
     await cluster.servers.get(3)!.close()
     const joining = cluster.join(4, 1)
     await cluster.servers.get(2)!.cluster.replace(3, { id: 4, host: 'host4', port: 5001 })
     await joining
+
     expect(idsAt(4)).toEqual([1, 2, 4])
   })
 
@@ -129,17 +144,21 @@ describe('members', () => {
     const changes: MemberChange[] = []
     const first = cluster.servers.get(1)!
     first.cluster.onMemberChange((change) => changes.push(change))
+
     const learner = await cluster.join(2, 1, { type: 'learner' })
+
     // The only voter decides alone.
     await learner.close()
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
+
     const again = await cluster.join(2, 1, { type: 'learner' })
     await again.cluster.promote(2)
     await again.cluster.demote(1)
     expect((await cluster.leader()).memberId).toBe(2)
     await expect(first.cluster.demote(2)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     await expect(first.cluster.promote(7)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+
     const types = changes.map(({ type, member }) => `${type} ${member.id}`)
     expect(types.filter((type) => !type.includes('available'))).toEqual(['joined 2', 'promoted 2', 'demoted 1'])
     expect(types).toContain('unavailable 2')
@@ -155,27 +174,33 @@ describe('members', () => {
     const warnings: string[] = []
     const logger = { warn: (message: string) => void (message.includes('type option') && warnings.push(message)) }
     const first = await cluster.join(2, 1, { type: joined, logger })
+
     if (joined === 'voter') await first.cluster.promote(2)
     await cluster.time.sleep(3_000)
     await first.close()
     await cluster.join(2, 1, { ...(type === undefined ? {} : { type }), logger })
     await cluster.time.sleep(3_000)
+
     expect(warnings).toEqual(expected.map((text) => expect.stringContaining(text) as unknown))
   })
 
   it('stay learners when an operator has demoted them, also after a restart from a snapshot', async () => {
     await fresh(1)
     const demoted = await cluster.join(2, 1)
+
     await demoted.cluster.demote(2)
+
     // The snapshot has only the newest configuration, and the restarted member reads no older ones.
     await demoted.cluster.backup('backup')
     await demoted.close()
     const again = await cluster.join(2, 1)
+
     expect(again.cluster.members).toMatchObject([{ type: 'voter' }, { type: 'learner' }])
   })
 
   it('are not taken in while they do not answer, and the error says so (M15)', async () => {
     await fresh(1)
+
     await expect(
       cluster.servers.get(1)!.cluster.join({ id: 2, host: 'nowhere', port: 5001 }, { timeout: 200 }),
     ).rejects.toMatchObject({
@@ -191,17 +216,21 @@ describe('the remaining one of two voters', () => {
     await fresh(2)
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
+
     const survivor = cluster.servers.get(1)!
     await expect(survivor.cluster.remove(2, { force: true })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       message: expect.stringContaining('is not allowed while member 2 is still responding') as unknown,
     })
+
     await cluster.servers.get(2)!.close()
     await cluster.time.waitFor(() => expect(survivor.health.problems.map(({ code }) => code)).toContain('COPYCAT_MEMBER_MISSING'))
+
     await survivor.cluster.remove(2, { force: true })
     expect(idsAt(1)).toEqual([1])
     expect(await client.submit(new Add(1))).toBe(2)
     await expect(cluster.open(2)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+
     await cluster.join(2, 1, { storage: new Storage({ level: 'MEMORY' }) })
     expect(idsAt(1)).toEqual([1, 2])
     expect(await client.submit(new Add(1))).toBe(3)
@@ -210,6 +239,7 @@ describe('the remaining one of two voters', () => {
   it('is the only kind of member that can be forced', async () => {
     await fresh(3)
     await cluster.servers.get(3)!.close()
+
     await expect(cluster.servers.get(1)!.cluster.remove(3, { force: true })).rejects.toMatchObject({
       message: expect.stringContaining('is allowed only on the remaining member of a cluster with two voters') as unknown,
     })
@@ -227,6 +257,7 @@ describe('members with empty directories', () => {
   it('are admitted anew, one after the other, and nothing is lost (M8)', { tags: 'heavy' }, async () => {
     await openInMemory()
     const writer = new Writer(await cluster.client())
+
     for (const id of [1, 2, 3, 1]) {
       await cluster.servers.get(id)!.close()
       await cluster.open(id, 10_000, inMemory())
@@ -237,21 +268,26 @@ describe('members with empty directories', () => {
   it('do not bootstrap a second cluster, not even the member that bootstrapped the first one alone (M8)', async () => {
     cluster = new Cluster([new MemoryFileSystem()])
     const [one, two, three] = [1, 2, 3].map((id) => ({ id, host: `10.0.0.${id}`, port: 5001 }))
+
     await cluster.open(1, 10_000, { members: [one!], bootstrap: 'single' })
     await cluster.join(2, 1, { members: [two!, one!] })
     await cluster.join(3, 1, { members: [three!, one!] })
     await cluster.servers.get(3)!.cluster.join(three!)
     await cluster.servers.get(1)!.close()
     await cluster.open(1, 10_000, { members: [one!], ...inMemory() })
+
     expect(idsAt(1)).toEqual([1, 2, 3])
   })
 
   it('wait for the operator where that is wanted', async () => {
     await openInMemory({ rejoin: 'manual' })
+
     await cluster.servers.get(3)!.close()
+
     await expect(cluster.open(3, 3_000, inMemory())).rejects.toMatchObject({
       message: expect.stringContaining('member 3 has lost its directory') as unknown,
     })
+
     const opening = cluster.open(3, 10_000, inMemory())
     await cluster.servers.get(1)!.cluster.join(cluster.members[2]!)
     await opening
@@ -259,17 +295,21 @@ describe('members with empty directories', () => {
 
   it('are admitted anew also if they had joined later, whatever their options say of initial members', async () => {
     await openInMemory()
+
     await cluster.join(4, 1, inMemory())
     await cluster.servers.get(4)!.close()
     const members = [...cluster.members, { id: 4, host: 'host4', port: 5001 }]
     await cluster.open(4, 10_000, { ...inMemory(), members })
+
     expect(idsAt(4)).toEqual([1, 2, 3, 4])
   })
 
   it('do not take the place of a member that runs: the error names both addresses (M7)', async () => {
     await openInMemory()
     const members = cluster.members.map((member) => (member.id === 3 ? { ...member, host: 'elsewhere' } : member))
+
     const running = cluster.servers.get(3)!
+
     await expect(cluster.open(3, 1_500, { ...inMemory(), members })).rejects.toMatchObject({
       message: expect.stringMatching(/one at host3:5001, and one at elsewhere:5001/) as unknown,
     })

@@ -17,14 +17,17 @@ describe('a member', () => {
   it('that waits for an old lock names the lock, and not its disk', async () => {
     const disk = new MemoryFileSystem()
     disk.lock = (_: string, onWait?: () => void) => new Promise(() => onWait?.())
+
     await expect(logging(disk).cluster.open(1, 100)).rejects.toThrow('directory lock')
   })
 
   it('that leaves logs one line, without an error', async () => {
     const { cluster, lines } = logging(new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem())
+
     await cluster.openAll()
     await cluster.servers.get(3)!.cluster.leave()
     await cluster.time.sleep(1_000)
+
     expect(lines).toEqual([[expect.stringContaining('removed'), undefined]])
   })
 
@@ -34,23 +37,28 @@ describe('a member', () => {
     const listen = transport.listen.bind(transport)
     const certificateEnd = cluster.time.context.wall() + 7 * 86_400_000
     transport.listen = async (...all) => Object.assign(await listen(...all), { certificateEnd })
+
     await cluster.open(1, 10_000, { transport })
     await cluster.time.sleep(5_000)
+
     expect(lines).toEqual([[expect.stringContaining('Renew it before then'), undefined]])
   })
 
   it.each([true, false])('warns of edits after a crash only if it has custom code: %s', async (hasCustomCode) => {
     const disk = new MemoryFileSystem()
     const { cluster, lines } = logging(disk)
+
     await cluster.open(1)
     const client = await cluster.client()
     for (const amount of [1, 2]) await client.submit(new Add(amount))
+
     const storage = new Storage({ directory: 'data', fileSystem: disk.copy(), maxSegmentSize: 64 * 1024 })
     await cluster.close()
     await cluster.open(1, 10_000, {
       storage,
       stateMachine: Object.assign(new StateMachineExecutor(new Counter()), { hasCustomCode }),
     })
+
     expect(lines.join().includes('was edited')).toBe(hasCustomCode)
   })
 })

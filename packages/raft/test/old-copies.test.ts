@@ -44,6 +44,7 @@ async function add(count: number): Promise<void> {
   const client = await cluster.client()
   for (let each = 0; each < count; each++) await client.submit(new Add(1))
   await client.close()
+
   // Leaders tell with heartbeats what was acknowledged. Nobody else knows what happened since the last one.
   await cluster.time.sleep(4 * heartbeatInterval)
 }
@@ -52,6 +53,7 @@ async function add(count: number): Promise<void> {
 async function storeWithout2(): Promise<Copy> {
   await cluster.openAll()
   await add(5)
+
   const copy = await copyOf(disks[2]!)
   await cluster.servers.get(2)!.close()
   await add(20)
@@ -74,6 +76,7 @@ const reason =
 /** All members are there again, and 3 is a new server: its files are aside, and one line says why. */
 async function expectNothingLost(three: RaftServer, lines: readonly string[]): Promise<void> {
   await cluster.time.waitFor(() => expect(three.health.isReady).toBe(true), 5_000)
+
   const client = await cluster.client()
   expect(await client.submit(new Get())).toBe(25)
   expect(lines.filter((line) => line.includes('is rejoining without them'))).toEqual([expect.stringMatching(reason)])
@@ -85,10 +88,12 @@ describe('a member that was restored from an old copy of its directory (D15)', (
   it('while a follower is down that lacks what was acknowledged', async () => {
     const copy = await storeWithout2()
     await restore(disks[2]!, copy)
+
     const lines: string[] = []
     const opening = cluster.open(3, 20_000, { logger: recorded(lines) })
     await cluster.time.waitFor(() => expect(lines.length).toBeGreaterThan(0))
     expect(lines[0]).toContain('still opening; member 3 acknowledged entry')
+
     const [two, three] = await Promise.all([cluster.open(2, 20_000), opening])
     expect(two.status.failure).toBeUndefined()
     await expectNothingLost(three, lines)
@@ -96,14 +101,17 @@ describe('a member that was restored from an old copy of its directory (D15)', (
 
   it('after all were restarted', async () => {
     const copy = await storeWithout2()
+
     await cluster.servers.get(1)!.close()
     await restore(disks[2]!, copy)
+
     const lines: string[] = []
     const opened = await Promise.all([
       cluster.open(3, 20_000, { logger: recorded(lines) }),
       cluster.open(1, 20_000),
       cluster.open(2, 20_000),
     ])
+
     await expectNothingLost(opened[0], lines)
   })
 
@@ -113,6 +121,7 @@ describe('a member that was restored from an old copy of its directory (D15)', (
     await add(5)
     await cluster.servers.get(3)!.close()
     await restore(disks[2]!, copy)
+
     await expect(cluster.open(3, 20_000, { rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_LOST_WRITES',
       message: expect.stringMatching(/^member 3 acknowledged entry .*; .*empty the directory and call cluster\.join/) as unknown,
@@ -125,15 +134,18 @@ it('a whole cluster goes on with copies that were made one after the other', asy
   const copies: Copy[] = []
   for (const disk of disks) {
     await add(5)
+
     // What a member knows of others is stored every second.
     await cluster.time.sleep(1_200)
     copies.push(await copyOf(disk))
   }
+
   await add(5)
   await Promise.all([...cluster.servers.values()].map((server) => server.close()))
   for (const [at, copy] of copies.entries()) await restore(disks[at]!, copy)
   await cluster.openAll()
   const client = await cluster.client()
+
   expect(await client.submit(new Get())).toBe(15)
   for (const disk of disks) expect(await disk.list('data/quarantine')).toEqual([])
 })

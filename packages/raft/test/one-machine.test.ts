@@ -14,6 +14,7 @@ describe('the state machine of the README', () => {
     const lines = source.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('//'))
     expect(lines.length).toBeLessThan(40)
     expect(source).not.toMatch(/\bas\s|\bany\b|<unknown>|@ts-/)
+
     const readme = readFileSync(new URL('../../state-machine/README.md', import.meta.url), 'utf8')
     const withoutFormat = (code: string): string => code.replaceAll(/[\s;]+/g, ' ')
     const classes = source.slice(source.indexOf('export class')).replaceAll('export ', '')
@@ -24,6 +25,7 @@ describe('the state machine of the README', () => {
     const tester = new StateMachineTester(new Auction())
     const ada = tester.register()
     const bob = tester.register()
+
     expect(ada.submit(new Bid(5))).toBe(true)
     expect(bob.submit(new Bid(3))).toBe(false)
     expect(bob.submit(new Highest())).toBe(5)
@@ -46,17 +48,21 @@ describe('the state machine of the README', () => {
         }),
       ),
     )
+
     const [ada, bob] = await Promise.all(
       [1, 2].map(() => RaftClient.open({ members, logger: {}, transport: new LocalTransport({ network }) })),
     )
     const heard: unknown[] = []
     bob!.session.onReceive((event) => heard.push(event))
+
     const bid = ada!.submit(new Bid(5))
+
     expectTypeOf(bid).resolves.toEqualTypeOf<boolean>()
     expect(await bid).toBe(true)
     expect(await bob!.submit(new Highest())).toBe(5)
     expect(await bob!.submit(new Bid(3))).toBe(false)
     expect(heard).toEqual([{ highest: 5 }])
+
     await Promise.all([ada!, bob!, ...servers].map((each) => each.close()))
   })
 })

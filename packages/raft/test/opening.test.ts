@@ -28,14 +28,17 @@ it('a server that applies its log for longer than openTimeout still opens, and s
   const lines: string[] = []
   const logger = { info: (line: string) => void lines.push(line) }
   cluster = new Cluster([new MemoryFileSystem()], () => new Thinker(), { logger, checkDeterminism: false })
+
   await cluster.openAll()
   const client = await cluster.client()
   await Promise.all(Array.from({ length: 600 }, () => client.submit(new Think())))
   await client.close()
   await cluster.servers.get(1)!.close()
   cost = 10
+
   const start = cluster.time.now()
   const server = await cluster.open(1, 1_000)
+
   expect(cluster.time.now() - start).toBeGreaterThan(5_900)
   expect(server.status.lastApplied).toBeGreaterThan(600)
   expect(lines.join('\n')).toMatch(/still opening; it is applying its log: \d+ of 6\d\d entries are done/)
@@ -44,10 +47,13 @@ it('a server that applies its log for longer than openTimeout still opens, and s
 it('a member that the others cannot reach at its address says that it waits for them to connect', async () => {
   const lines: string[] = []
   cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
+
   await cluster.openAll()
   await cluster.servers.get(3)!.close()
+
   // It listens elsewhere, as a replaced pod does while the others still have its old address in their DNS cache.
   const moved = { listen: { host: 'elsewhere' }, logger: { info: (line: string) => void lines.push(line) } }
+
   await expect(cluster.open(3, 6_000, moved)).rejects.toThrow('to connect back to host3:5001')
   expect(lines.join('\n')).toMatch(/still opening; it is waiting for members 1 and 2 to connect back to host3:5001.*DNS/)
 })
@@ -56,15 +62,18 @@ it('a server uses the serializer that it is given', async () => {
   class Money {
     cents = 5
   }
+
   class Pay extends Command<Money> {
     static readonly operation = 'pay'
     amount = new Money()
   }
+
   class Till extends Thinker {
     override configure(executor: Executor): void {
       executor.register(Pay, ({ operation }) => operation.amount)
     }
   }
+
   const serializer = new Serializer().register(Money)
   cluster = new Cluster([new MemoryFileSystem()], () => new Till(), { serializer })
   await cluster.openAll()

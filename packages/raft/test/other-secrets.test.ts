@@ -96,9 +96,11 @@ describe('a founder that was reinstalled', () => {
 
   it('does not wait for them on loopback', async () => {
     const { cluster, stop, reinstall } = await grown('127.0.0')
+
     await stop(1)
     const startedAt = cluster.time.context.monotonic()
     await reinstall()
+
     expect(cluster.time.context.monotonic() - startedAt).toBeLessThan(100)
   })
 })
@@ -115,6 +117,7 @@ describe('a member that missed a rotation', () => {
     })
     expect(warnings.filter((line) => /^member 3: .*aside/.test(line))).toEqual([])
     expect(problemsOf(1)).not.toContain('two clusters')
+
     await open(3, 'new')
   })
 
@@ -131,8 +134,10 @@ describe('a member that missed a rotation', () => {
 
   it('opens if only learners reject it', async () => {
     const { cluster, open, stop } = await grown()
+
     for (const id of [2, 3]) await cluster.servers.get(1)!.cluster.demote(id)
     await stop(1)
+
     expect((await open(1, 'new')).state).toBe('leader')
   })
 })

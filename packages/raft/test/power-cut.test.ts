@@ -17,6 +17,7 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
   const client = await cluster.client()
   let acknowledged = 0
   const writes: Promise<unknown>[] = []
+
   for (let turn = 0; turn < 50; turn++) {
     for (let at = 0; at < 20; at++) {
       writes.push(
@@ -30,13 +31,16 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
     }
     await cluster.time.nextTurn()
   }
+
   await Promise.race(writes)
   const before = acknowledged
+
   for (const fileSystem of fileSystems) fileSystem.powerCut()
   await Promise.all([...cluster.servers.values()].map((server) => server.close().catch(() => undefined)))
   await client.close()
   await Promise.all(writes)
   await cluster.openAll()
+
   const reader = await cluster.client()
   return { acknowledged: before, found: await reader.submit(new Get()) }
 }
@@ -44,17 +48,20 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
 describe('a power cut of all members at once', () => {
   it('loses nothing that was acknowledged (D4)', async () => {
     const { acknowledged, found } = await cutPowerOfAll([new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem()])
+
     expect(acknowledged).toBeGreaterThan(0)
     expect(found).toBeGreaterThanOrEqual(acknowledged)
   })
 
   it('loses what was acknowledged where syncs do nothing, so that the test above can fail (D4)', async () => {
     const faults = { syncIsNoOp: true }
+
     const outcome = await cutPowerOfAll([
       new MemoryFileSystem(faults),
       new MemoryFileSystem(faults),
       new MemoryFileSystem(faults),
     ])
+
     expect(outcome.acknowledged).toBeGreaterThan(0)
     expect(outcome.found).toBeLessThan(outcome.acknowledged)
   })

@@ -35,7 +35,9 @@ describe('RaftServer', () => {
   it.each([1, 2, 3, 5])('serves commands and queries in a cluster of %i', async (size) => {
     await fresh(size).openAll()
     const client = await cluster.client()
+
     const results = await Promise.all(Array.from({ length: 100 }, () => client.submit(new Add(1))))
+
     expect(results).toEqual(Array.from({ length: 100 }, (_, at) => at + 1))
     expect(await client.submit(new Get())).toBe(100)
   })
@@ -43,11 +45,13 @@ describe('RaftServer', () => {
   it('keeps the writes that a lost leader acknowledged', async () => {
     await fresh().openAll()
     const client = await cluster.client()
+
     await client.submit(new Add(1))
     const leader = await cluster.leader()
     const closed = leader.close()
     const results = await Promise.all([client.submit(new Add(1)), client.submit(new Add(1))])
     await closed
+
     expect(results).toEqual([2, 3])
   })
 
@@ -55,6 +59,7 @@ describe('RaftServer', () => {
     await fresh().openAll()
     const client = await cluster.client()
     for (let at = 1; at <= 200; at++) expect(await client.submit(new Add(1))).toBe(at)
+
     await Promise.all([...cluster.servers.values()].map((server) => server.close()))
     await cluster.openAll()
     expect(await client.submit(new Get())).toBe(200)
@@ -70,6 +75,7 @@ describe('RaftServer', () => {
       message: 'Error: failed on purpose',
     })
     expect(await client.submit(new Get())).toBe(1)
+
     const leader = await cluster.leader()
     await leader.close()
     expect(await client.submit(new Get())).toBe(1)
@@ -78,10 +84,12 @@ describe('RaftServer', () => {
   it('lets time pass on an idle log: a timer fires when it is due', async () => {
     await fresh().openAll()
     const client = await cluster.client()
+
     await client.submit(new AddLater())
     const start = cluster.time.now()
     while ((await client.submit(new Get())) === 0) await cluster.time.sleep(10)
     const waited = cluster.time.now() - start
+
     expect(waited).toBeGreaterThan(150)
     expect(waited).toBeLessThan(2_000)
   })
@@ -90,12 +98,15 @@ describe('RaftServer', () => {
     await fresh(1).openAll()
     const client = await cluster.client()
     const leader = await cluster.leader()
+
     for (let at = 0; at < 40; at++) {
       await client.submit(new AddLater())
       await cluster.time.sleep(2)
     }
+
     const before = leader.status.lastIndex
     while ((await client.submit(new Get())) < 40) await cluster.time.sleep(10)
+
     expect(leader.status.lastIndex - before).toBeLessThan(10)
   })
 
@@ -105,8 +116,10 @@ describe('RaftServer', () => {
     const silent = await cluster.client({ sessionTimeout: 300, transport, recovery: 'close' })
     const other = await cluster.client()
     const { session } = silent
+
     const leader = await cluster.leader()
     expect(leader.status.sessions).toBe(2)
+
     transport.isSilent = true
     while (leader.status.sessions > 1) await cluster.time.sleep(20)
     await expect(silent.submit(new Add(1))).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
@@ -117,6 +130,7 @@ describe('RaftServer', () => {
   it('keeps what it has when both others come back with wiped directories, because those have no vote (M8)', async () => {
     await fresh().openAll()
     const own = cluster.servers.get(1)!
+
     await Promise.all([2, 3].map((id) => cluster.servers.get(id)!.close()))
     await Promise.all(
       [2, 3].map((id) =>
@@ -134,6 +148,7 @@ describe('RaftServer', () => {
         ).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' }),
       ),
     )
+
     expect(own.status.failure).toBeUndefined()
   })
 
@@ -141,6 +156,7 @@ describe('RaftServer', () => {
     await fresh().openAll()
     const [own, ...others] = cluster.members
     const members = [own!, ...others.map(({ id }) => ({ id, host: `stranger${id}`, port: 5001 }))]
+
     const unmetMembers = (): Promise<void[]> =>
       Promise.all(
         others.map(({ id }) =>
@@ -158,8 +174,11 @@ describe('RaftServer', () => {
           ).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' }),
         ),
       )
+
     await unmetMembers()
+
     expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
+
     // Nor do they keep it from starting anew, though it hears nobody else yet.
     await Promise.all([...cluster.servers.values()].map((server) => server.close()))
     const opening = expect(cluster.open(own!.id, 1_000)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
@@ -173,13 +192,16 @@ describe('RaftServer', () => {
     })
     const fileSystem = new MemoryFileSystem()
     cluster = new Cluster([fileSystem])
+
     await cluster.open(1)
     await cluster.servers.get(1)!.close()
+
     const list = fileSystem.list.bind(fileSystem)
     let isListed = (): void => {}
     const listed = new Promise<void>((resolve) => {
       isListed = resolve
     })
+
     fileSystem.list = async (directory) => {
       // What is looked at before it listens is no matter here.
       if (directory.endsWith('log') && cluster.network.serverAt(cluster.members[0]!) !== undefined) {
@@ -188,12 +210,15 @@ describe('RaftServer', () => {
       }
       return list(directory)
     }
+
     const opening = cluster.open(1)
     await listed
     const connection = await cluster.transport().connect(cluster.members[0]!)
+
     await expect(connection.request(ServerMessageType.hello, [new Uint8Array(1)], { timeout: 5_000 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
     })
+
     recover()
     await opening
   })
@@ -201,6 +226,7 @@ describe('RaftServer', () => {
   it('keeps its directory locked until its disk operations have ended, if it is closed during the bootstrap', async () => {
     const fileSystem = new MemoryFileSystem()
     cluster = new Cluster([fileSystem])
+
     const open = fileSystem.open.bind(fileSystem)
     let goOn = (): void => {}
     const isBootstrapping = new Promise<void>((resolve) => {
@@ -214,6 +240,7 @@ describe('RaftServer', () => {
         return open(path, options)
       }
     })
+
     const given = new AbortController()
     const opening = RaftServer.open({
       memberId: 1,
@@ -225,21 +252,26 @@ describe('RaftServer', () => {
       storage: new Storage({ directory: 'data', fileSystem }),
       signal: given.signal,
     })
+
     opening.catch(() => undefined)
     await isBootstrapping
     given.abort()
     for (let turn = 0; turn < 5; turn++) await cluster.time.nextTurn()
     await expect(fileSystem.lock('data/lock')).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
+
     goOn()
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+
     fileSystem.open = open
     expect((await cluster.open(1)).state).toBe('leader')
   })
 
   it('rejects an invalid drain timeout, and closes connections that it is given after close', async () => {
     const server = await fresh(1).open(1)
+
     await expect(server.drain({ timeout: NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
     expect(server.state).toBe('leader')
+
     const another = cluster.transport({ network: new LocalNetwork() })
     await another.listen(cluster.members[0]!, (connection) => server.accept(connection))
     await server.close()
@@ -257,12 +289,14 @@ describe('RaftServer', () => {
       storage: new Storage({ level: 'MEMORY' }),
       stateMachine: new Counter(),
     }
+
     await expect(RaftServer.open({ ...options, memberId: 7 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'memberId',
       value: 7,
       rule: 'must be the id of one of the members (1, 2, 3)',
     })
+
     await expect(RaftServer.open({ ...options, electionTimeout: 100 })).rejects.toMatchObject({
       option: 'electionTimeout',
       value: 100,

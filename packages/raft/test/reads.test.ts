@@ -34,6 +34,7 @@ async function clientOfFollower(): Promise<{ client: RaftClient; id: number }> {
   await cluster.leader()
   const first = await cluster.client()
   await first.submit(new Add(1))
+
   const client = await cluster.client({ strategy: followersFirst })
   const member = cluster.members.find(({ host, port }) => client.connectedTo === `${host}:${port}`)!
   return { client, id: member.id }
@@ -45,6 +46,7 @@ async function withLeases(): Promise<RaftServer> {
   await cluster.client()
   await leader.cluster.setLeaseReads(true)
   await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.leaseReadsEnabled))
+
   // A heartbeat dates the first lease.
   await cluster.time.sleep(200)
   return leader
@@ -53,6 +55,7 @@ async function withLeases(): Promise<RaftServer> {
 describe('reads: SERIALIZABLE', () => {
   it('are answered by the follower that is asked, and see the own writes', async () => {
     const { client, id } = await clientOfFollower()
+
     for (let sum = 2; sum <= 20; sum++) {
       expect(await client.submit(new Add(1))).toBe(sum)
       expect(await client.submit(new Get(), { consistency: 'SERIALIZABLE' })).toBe(sum)
@@ -65,7 +68,9 @@ describe('reads: SERIALIZABLE', () => {
       override readonly consistency = 'SERIALIZABLE'
       override readonly maxStaleness = 2_000
     }
+
     const { client, id } = await clientOfFollower()
+
     expect(await client.submit(new Glance())).toBe(1)
     expect(answered).toEqual([`${id} SERIALIZABLE`])
     expect(await client.submit(new Glance(), { consistency: 'LINEARIZABLE' })).toBe(1)
@@ -74,6 +79,7 @@ describe('reads: SERIALIZABLE', () => {
 
   it('are the only reads that accept a staleness bound', async () => {
     const { client } = await clientOfFollower()
+
     await expect(client.submit(new Get(), { maxStaleness: 100 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'maxStaleness',
@@ -87,9 +93,11 @@ describe('reads: SERIALIZABLE', () => {
   it('without a leader, only reads that accept any age are answered; others time out as not applied (L11)', async () => {
     const { client, id } = await clientOfFollower()
     expect(await client.submit(new Get())).toBe(1)
+
     for (const [other, server] of cluster.servers) if (other !== id) await server.close()
     await cluster.time.until(() => cluster.servers.get(id)!.leader === undefined)
     expect(await client.submit(new Get(), { consistency: 'SERIALIZABLE', maxStaleness: Infinity })).toBe(1)
+
     await cluster.time.sleep(600)
     await expect(client.submit(new Get(), { consistency: 'SERIALIZABLE', timeout: 300 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
@@ -102,17 +110,21 @@ describe('reads: LINEARIZABLE on a follower', () => {
   it('see everything that was acknowledged anywhere before', async () => {
     const { client } = await clientOfFollower()
     const writer = await cluster.client({ strategy: leaderFirst })
+
     for (let sum = 2; sum <= 50; sum++) {
       await writer.submit(new Add(1))
       expect(await client.submit(new Get())).toBe(sum)
     }
+
     expect(answered).toEqual([])
   })
 
   it('go on when the leader is gone', async () => {
     const { client } = await clientOfFollower()
     const closed = (await cluster.leader()).close()
+
     expect(await client.submit(new Get())).toBe(1)
+
     await closed
   })
 })
@@ -120,6 +132,7 @@ describe('reads: LINEARIZABLE on a follower', () => {
 describe('reads: LINEARIZABLE_LEASE', () => {
   it('are LINEARIZABLE where leases are off', async () => {
     const { client } = await clientOfFollower()
+
     expect(await client.submit(new Get(), { consistency: 'LINEARIZABLE_LEASE' })).toBe(1)
     expect(answered).toEqual([])
   })
@@ -127,9 +140,11 @@ describe('reads: LINEARIZABLE_LEASE', () => {
   it('are answered by the leader alone where they are on, until they are off again', async () => {
     const leader = await withLeases()
     const client = await cluster.client()
+
     expect(await client.submit(new Add(1))).toBe(1)
     expect(await client.submit(new Get(), { consistency: 'LINEARIZABLE_LEASE' })).toBe(1)
     expect(answered).toEqual([`${leader.memberId} LINEARIZABLE_LEASE`])
+
     await leader.cluster.setLeaseReads(false)
     expect(await client.submit(new Get(), { consistency: 'LINEARIZABLE_LEASE' })).toBe(1)
     expect(answered).toHaveLength(1)
@@ -139,7 +154,9 @@ describe('reads: LINEARIZABLE_LEASE', () => {
     const leader = await withLeases()
     const client = await cluster.client({ strategy: leaderFirst })
     const successor = cluster.members.find(({ id }) => id !== leader.memberId)!.id
+
     await cluster.servers.get(successor)!.close()
+
     await expect(leader.cluster.transferLeadership(successor)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSFER',
       outcome: 'not-applied',
@@ -153,6 +170,7 @@ describe('reads: LINEARIZABLE_LEASE', () => {
     const leader = await withLeases()
     const follower = [...cluster.servers.values()].find((server) => server !== leader)!
     await expect(follower.cluster.setLeaseReads(false)).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
+
     await leader.close()
     await cluster.time.until(() => [...cluster.servers.values()].some((server) => server !== leader && server.state === 'leader'))
     expect(follower.cluster.leaseReadsEnabled).toBe(true)
@@ -165,8 +183,10 @@ describe('reads: LINEARIZABLE_LEASE', () => {
     await cluster.openAll()
     await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.leaseReadsEnabled))
     const client = await cluster.client({ strategy: leaderFirst })
+
     // The lease begins with a heartbeat of the new leader.
     while (answered.length === 0) await client.submit(new Get(), { consistency: 'LINEARIZABLE_LEASE' })
+
     expect(answered[0]).toContain('LINEARIZABLE_LEASE')
   })
 })

@@ -19,10 +19,12 @@ afterEach(() => cluster.close())
 /** Writes a few entries and closes a member, whose files are corrupt then. */
 async function damage(id: number, change: (disk: MemoryFileSystem) => Promise<void>): Promise<void> {
   const client = await cluster.client()
+
   for (let sum = 1; sum <= 20; sum++) expect(await client.submit(new Add(1))).toBe(sum)
   await cluster.time.waitFor(async () =>
     expect(cluster.servers.get(id)!.status.lastApplied).toBe((await cluster.leader()).status.lastApplied),
   )
+
   await cluster.servers.get(id)!.close()
   await change(disks[id - 1]!)
 }
@@ -73,11 +75,13 @@ describe('a member with corrupt files', () => {
     const lines: string[] = []
     const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
     const about = lines.filter((line) => line.includes('is corrupt'))
+
     expect(about).toEqual([expect.stringMatching(reason)])
     expect(about[0]).toMatch(/^member 3: .*moved its files to data\/quarantine and is rejoining without them$/)
     expect(await disks[2]!.list('data/quarantine')).toContain('identity')
     // Its vote counts again, and it has everything.
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
+
     await cluster.servers.get(1)!.close()
     const client = await cluster.client()
     expect(await client.submit(new Get())).toBe(20)
@@ -90,15 +94,19 @@ describe('a member with corrupt files', () => {
       const leader = await cluster.leader()
       await leader.cluster.transferLeadership()
     }
+
     await damage(3, () => Promise.resolve())
     const lines: string[] = []
     const before = await cluster.open(3, 10_000, { logger: recorded(lines) })
     await cluster.time.sleep(1_000)
+
     const { index } = await before.cluster.backup('backup')
     expect(before.status.lastIndex).toBe(index)
+
     const ended = before.status.term
     await before.close()
     await storeTerm(disks[2]!, term)
+
     const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
     expect(again.status.term).toBeGreaterThanOrEqual(ended)
     expect(await disks[2]!.list('data/quarantine')).toEqual([])
@@ -107,7 +115,9 @@ describe('a member with corrupt files', () => {
 
   it('refuses to open where the operator decides, and says what to do', async () => {
     await fresh(3)
+
     await damage(3, flipBits)
+
     await expect(cluster.open(3, 10_000, { rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(/is corrupt at offset \d+.*; .*empty the directory and call cluster\.join/) as unknown,
@@ -121,6 +131,7 @@ describe('a member with corrupt files', () => {
   ])('refuses to open where it does not know its cluster, because its identity %s', async (_name, change) => {
     await fresh(3)
     await damage(3, change)
+
     await expect(cluster.open(3)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(
@@ -132,6 +143,7 @@ describe('a member with corrupt files', () => {
   it('refuses to open where nobody else has its data, and says what to do', async () => {
     await fresh(1)
     await damage(1, flipBits)
+
     await expect(cluster.open(1)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(/copycat recover.*restore that or another backup/) as unknown,
@@ -143,8 +155,10 @@ describe('a member with corrupt files', () => {
     await cluster.join(2, 1)
     await cluster.join(3, 1)
     await damage(1, flipBits)
+
     const again = await cluster.open(1)
     expect(again.cluster.members.length).toBe(3)
+
     await cluster.servers.get(3)!.cluster.remove(2)
     await cluster.servers.get(3)!.cluster.leave()
     await again.close()
@@ -158,15 +172,18 @@ describe('a server that must not trust its files while it runs', () => {
     await fresh(3)
     const client = await cluster.client()
     for (let sum = 1; sum <= 20; sum++) expect(await client.submit(new Add(1))).toBe(sum)
+
     const { memberId } = await cluster.leader()
     const server = cluster.servers.get((memberId % 3) + 1)!
     await cluster.time.waitFor(() => expect(server.status.lastApplied).toBeGreaterThan(20))
+
     const changes: string[] = []
     server.cluster.onMemberChange(({ type, member }) => changes.push(`${type} ${member.id}`))
     resetAndRejoin(server, new Error('the test says so'))
     expect(server.state).toBe('starting')
     await cluster.time.waitFor(() => expect(changes).toContain(`replaced ${server.memberId}`), 5_000)
     await cluster.time.waitFor(() => expect(server.health.isReady).toBe(true))
+
     await cluster.servers.get(memberId)!.cluster.transferLeadership(server.memberId)
     expect(await client.submit(new Add(1))).toBe(21)
     expect(server.state).toBe('leader')
@@ -175,9 +192,11 @@ describe('a server that must not trust its files while it runs', () => {
   it('can be closed meanwhile', async () => {
     await fresh(3)
     const server = cluster.servers.get(1)!
+
     resetAndRejoin(server, new Error('the test says so'))
     await server.close()
     expect(server.state).toBe('closed')
+
     const again = await cluster.open(1)
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
   })

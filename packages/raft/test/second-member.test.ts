@@ -29,6 +29,7 @@ describe('a member that joins a single voter', () => {
     const [, second] = await voterAndLearner()
     const client = await cluster.client({ strategy: () => [second.address] })
     expect(await client.submit(new Add(1))).toBe(1)
+
     await cluster.time.sleep(60_000)
     expect(await client.submit(new Get())).toBe(1)
     expect(second.health).toMatchObject({ isReady: true, canWrite: true })
@@ -37,16 +38,20 @@ describe('a member that joins a single voter', () => {
 
   it('stays a learner with a member list too', async () => {
     cluster = new Cluster([new MemoryFileSystem()])
+
     await cluster.open(1)
     await cluster.join(2, 1, { join: false })
+
     expect(typesAt(2)).toBe('1 voter, 2 learner')
   })
 
   it('can be switched off, and the voter still writes and restarts (M19)', async () => {
     const [first, second] = await voterAndLearner()
     const client = await cluster.client()
+
     await second.close()
     expect(await client.submit(new Add(1))).toBe(1)
+
     await first.close()
     const again = await cluster.open(1)
     expect(await client.submit(new Add(1))).toBe(2)
@@ -56,11 +61,14 @@ describe('a member that joins a single voter', () => {
   it('keeps waiting after it has lost its disk, and votes once a third has caught up', async () => {
     const [first, second] = await voterAndLearner()
     const client = await cluster.client()
+
     await second.close()
     await cluster.join(2, 1, { storage: new Storage({ level: 'MEMORY' }) })
     expect(typesAt(2)).toBe('1 voter, 2 learner')
+
     await cluster.join(3, 1)
     await cluster.time.waitFor(() => expect(typesAt(3)).toBe('1 voter, 2 voter, 3 voter'))
+
     await first.close()
     expect(await client.submit(new Add(1))).toBe(1)
   })
@@ -71,28 +79,34 @@ describe('a member that joins a single voter', () => {
     await cluster.join(3, 1)
     await cluster.time.sleep(30_000)
     expect(typesAt(1)).toBe('1 voter, 2 learner, 3 learner')
+
     await cluster.join(2, 1)
     await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 5_000)
   })
 
   it('votes when an operator promotes it', async () => {
     const [first] = await voterAndLearner()
+
     await first.cluster.promote(2)
     await cluster.time.sleep(5_000)
+
     expect(typesAt(1)).toBe('1 voter, 2 voter')
   })
 
   it('votes when it replaces the voter', async () => {
     const [, second] = await voterAndLearner()
     await second.cluster.replace(1, second.address)
+
     expect(typesAt(2)).toBe('2 voter')
   })
 
   it('stays a learner for good when an operator demotes it', async () => {
     const [first] = await voterAndLearner()
+
     await first.cluster.demote(2)
     await cluster.join(3, 1)
     await cluster.time.sleep(5_000)
+
     expect(typesAt(1)).toBe('1 voter, 2 learner, 3 learner')
   })
 })
@@ -108,6 +122,7 @@ function slowDisk(): { storage: Storage; syncMillis: number } {
     file.sync = () => cluster.time.sleep(disk.syncMillis).then(sync)
     return file
   }
+
   return disk
 }
 
@@ -131,12 +146,14 @@ describe('a third member beside a slow learner, under steady writes', () => {
   it('opens without waiting for its promotion', async () => {
     await voterAndSlowLearner(8_000)
     await cluster.join(3, 1, { openTimeout: 2_000 })
+
     expect(typesAt(3)).toBe('1 voter, 2 learner, 3 learner')
   })
 
   it.each([300, 700, 1_000])('is promoted together with it at syncs of %d ms', async (syncMillis) => {
     await voterAndSlowLearner(syncMillis)
     await cluster.join(3, 1)
+
     await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 15_000)
   })
 
@@ -145,6 +162,7 @@ describe('a third member beside a slow learner, under steady writes', () => {
     const disk = slowDisk()
     await cluster.join(3, 1, { storage: disk.storage })
     disk.syncMillis = 1_000
+
     await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 25_000)
   })
 })
@@ -168,15 +186,19 @@ describe('removing the only voter', () => {
 
   it('is rejected while the learner is down', async () => {
     const [first, second] = await voterAndLearner()
+
     await second.close()
     await cluster.time.sleep(100)
+
     await expect(first.cluster.remove(1)).rejects.toThrow('Start member 2, which is not connected')
   })
 
   it('never promotes a member that was configured as a learner', async () => {
     cluster = new Cluster([new MemoryFileSystem()])
     const first = await cluster.open(1)
+
     await cluster.join(2, 1, { type: 'learner' })
+
     await expect(first.cluster.remove(1)).rejects.toThrow('Promote a learner first')
     expect(typesAt(1)).toBe('1 voter, 2 learner')
   })
@@ -184,6 +206,7 @@ describe('removing the only voter', () => {
   it('waits for a learner that lags, and is called off by removing that', async () => {
     const first = await voterAndSlowLearner(8_000)
     await expect(first.cluster.remove(1, { timeout: 2_000 })).rejects.toThrow('member 2 has yet to confirm')
+
     await first.cluster.remove(2)
     expect(typesAt(1)).toBe('1 voter')
   })
@@ -193,10 +216,12 @@ describe('the survivor of two voters', () => {
   it('removes the other by force while it is still opening, even before it has read its log', async () => {
     const fileSystem = new MemoryFileSystem()
     cluster = new Cluster([fileSystem, new MemoryFileSystem()])
+
     await cluster.openAll()
     await Promise.all([...cluster.servers.values()].map((server) => server.close()))
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
     const shared = { transport: cluster.transport(), context: cluster.time.context, logger: silentLogger }
+
     let removal: Promise<void> | undefined
     const survivor = await RaftServer.open(
       { ...shared, memberId: 1, members: cluster.members, storage, stateMachine: new Counter() },
@@ -204,6 +229,7 @@ describe('the survivor of two voters', () => {
     )
     cluster.servers.set(1, survivor)
     await removal
+
     expect(typesAt(1)).toBe('1 voter')
   })
 })

@@ -45,6 +45,7 @@ function tinyCommands(session: number, firstSequence: number, count: number): Ui
     finishRecord(view, at, end)
     at = end
   }
+
   return [encodeCommandFrameHeader({ session, firstSequence, count }), records]
 }
 
@@ -52,7 +53,9 @@ describe('sessions of a cluster', () => {
   it('accept a burst of tiny commands, because each frame frees the results that it acknowledges', async () => {
     await fresh(1)
     const connection = await cluster.transport().connect(cluster.members[0]!)
+
     const id = await registerRaw(connection)
+
     for (const firstSequence of [1, 10_001, 20_001]) {
       expect(
         errorOf(await connection.request(MessageType.commands, tinyCommands(id, firstSequence, 10_000), { timeout: 5_000 })),
@@ -66,12 +69,15 @@ describe('sessions of a cluster', () => {
       await cluster.clientAt('follower', { sessionTimeout: 30_000, name: 'web-1' }),
       await cluster.clientAt('leader'),
     ]
+
     await Promise.all(clients.map((client) => client.submit(new Watch())))
     await clients[0]!.submit(new Note(3))
+
     const ids = clients.map(({ session }) => session.id).sort((a, b) => a - b)
     for (const server of cluster.servers.values()) {
       const listed = await server.cluster.sessions()
       expect(listed.map(({ id }) => id)).toEqual(ids)
+
       const first = listed.find(({ id }) => id === clients[0]!.session.id)
       expect(first).toMatchObject({
         name: 'web-1',
@@ -82,13 +88,16 @@ describe('sessions of a cluster', () => {
         client: expect.stringMatching(/^[0-9a-f]{32}$/) as unknown,
       })
       expect(first!.eventBytes).toBeGreaterThan(3)
+
       expect(first!.age).toBeLessThan(10_000)
       expect(await server.cluster.sessions({ limit: 1 })).toMatchObject([{ id: ids[0] }])
       expect(await server.cluster.sessions({ after: ids[0]! })).toMatchObject([{ id: ids[1] }])
       expect(await server.cluster.session(ids[1]!)).toMatchObject({ id: ids[1] })
       expect(await server.cluster.session(ids[1]! + 1)).toBeUndefined()
     }
+
     const leader = await cluster.leader()
+
     expect((await leader.cluster.session(clients[1]!.session.id))?.connectedFrom).toEqual(expect.any(String))
     expect((await leader.cluster.session(clients[0]!.session.id))?.connectedFrom).toBeUndefined()
   })
@@ -98,9 +107,11 @@ describe('sessions of a cluster', () => {
     const leader = await cluster.leader()
     const client = await cluster.client({ sessionTimeout: 1_000 })
     const { id } = client.session
+
     await client.submit(new Note())
     const results = async (): Promise<number | undefined> => (await leader.cluster.session(id))?.results
     const connection = await cluster.transport().connect(cluster.members[0]!)
+
     expect(
       errorOf(
         await connection.request(MessageType.keepAlive, [new BorrowedSession(client).renewal({ acknowledgedSequence: 1 })], {
@@ -109,6 +120,7 @@ describe('sessions of a cluster', () => {
       ),
     ).toBeUndefined()
     expect(await results()).toBe(1)
+
     await cluster.time.until(async () => (await results()) === 0)
     connection.close()
   })
@@ -118,8 +130,10 @@ describe('sessions of a cluster', () => {
     const { memberId } = await cluster.leader()
     const connection = await cluster.transport().connect(cluster.members[memberId - 1]!)
     const session = await registerRaw(connection)
+
     const renewals = async (binding: (at: number) => number): Promise<number> => {
       const start = cluster.time.now()
+
       for (let at = 0; at < 8; at++) {
         const renewal = encodeKeepAliveRequest({
           session,
@@ -130,25 +144,32 @@ describe('sessions of a cluster', () => {
         })
         expect(errorOf(await connection.request(MessageType.keepAlive, [renewal], { timeout: 5_000 }))).toBeUndefined()
       }
+
       return cluster.time.now() - start
     }
+
     const patient = await renewals(() => 0)
+
     // Each after the first waits for a heartbeat of its own.
     expect(patient).toBeGreaterThan(7 * 150 * 0.9)
     expect(await renewals((at) => at + 100)).toBeLessThan(patient / 2)
+
     connection.close()
   })
 
   it.each(['leader', 'follower'] as const)('are ended by an operator, and a client at a %s learns that at once', async (role) => {
     await fresh(3)
     const client = await cluster.clientAt(role, { recovery: 'close' })
+
     await client.submit(new Watch())
     const { session } = client
     const servers = [...cluster.servers.values()]
+
     const leader = await cluster.leader()
     const other = servers.find((server) => server !== leader)!
     expect(await other.cluster.endSession(session.id)).toBe(true)
     expect(await leader.cluster.endSession(session.id)).toBe(false)
+
     await cluster.time.until(() => session.state === 'EXPIRED')
     await expect(client.submit(new Note())).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
     expect(leader.status.sessions).toBe(0)
@@ -158,22 +179,26 @@ describe('sessions of a cluster', () => {
     await fresh(1)
     const leader = await cluster.leader()
     const connection = await cluster.transport().connect(cluster.members[0]!)
+
     // The renewal is to come just after the end: in one of the next turns.
     for (let turns = 0; turns < 4; turns++) {
       const client = await cluster.clientAt('leader')
       await client.submit(new Watch())
       await client.submit(new Note())
       const { id } = client.session
+
       // It acknowledges the note, which is what is logged.
       const renewal = new BorrowedSession(client).renewal({ acknowledgedSequence: 1, eventIndex: Number.MAX_SAFE_INTEGER })
       const answer = connection.request(MessageType.keepAlive, [renewal], { timeout: 5_000 })
       for (let turn = 0; turn < turns; turn++) await cluster.time.nextTurn()
       expect(await leader.cluster.endSession(id)).toBe(true)
+
       const bytes = (await answer).slice()
       const error = bytes[0] === 0 ? undefined : errorOf(bytes)
       if (error !== undefined)
         expect(error).toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', message: `session ${id} was ended by an operator` })
     }
+
     connection.close()
   })
 
@@ -183,7 +208,9 @@ describe('sessions of a cluster', () => {
     const leader = await cluster.leader()
     const other = [...cluster.servers.values()].find((server) => server !== leader)!
     const asked = Promise.allSettled([other.cluster.endSession(client.session.id), other.cluster.sessions()])
+
     await leader.close()
+
     for (const answer of await asked) {
       expect(answer.status === 'fulfilled' ? 'answered' : (answer.reason as CopycatError).code).toMatch(
         /^(answered|COPYCAT_NOT_LEADER|COPYCAT_INDETERMINATE)$/,
@@ -196,6 +223,7 @@ describe('sessions of a cluster', () => {
     const [one, ...others] = [...cluster.servers.values()]
     await expect(one!.cluster.sessions({ limit: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'limit' })
     await expect(one!.cluster.endSession(-1)).rejects.toMatchObject({ option: 'id' })
+
     await Promise.all(others.map((server) => server.close()))
     await cluster.time.until(() => one!.leader === undefined)
     await expect(one!.cluster.sessions()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })

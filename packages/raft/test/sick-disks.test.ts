@@ -53,6 +53,7 @@ afterEach(() => {
 async function start(size: number, options: Partial<RaftServerOptions> = {}) {
   disks = Array.from({ length: size }, () => new SickDisk())
   warnings = []
+
   const logger = { ...silentLogger, warn: (...parts: unknown[]) => void warnings.push(JSON.stringify(parts)) }
   cluster = new Cluster(disks, () => new Archive(), { logger, ...options })
   await cluster.openAll()

@@ -17,13 +17,16 @@ describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
     const { cluster, syncMillis, leader, client } = await openCluster(3)
     const { term } = leader.status
     const { signal } = client.session.lease
+
     syncMillis.fill(millis)
     const writes: Promise<unknown>[] = []
     while (writes.push(client.submit(new Add(1))) < 100) await cluster.time.sleep(130)
     expect(leader.health).toMatchObject({ isReady: true, problems: [{ code: 'COPYCAT_DISK_SLOW' }] })
+
     await Promise.all(writes)
     expect(leader.status.term).toEqual(term)
     expect(signal.aborted).toBe(false)
+
     await cluster.time.sleep(5 * millis)
     await client.submit(new Add(1))
     expect(leader.health.problems[0]!.message).toContain(`about ${millis} ms`)
@@ -31,25 +34,31 @@ describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
 
   it.each(['both', 'one'])('two members elect a leader when %s of them are that slow', async (which) => {
     const { cluster, syncMillis, leader, client } = await openCluster(3)
+
     syncMillis.fill(millis)
     if (which === 'one') syncMillis[leader.memberId === 1 ? 1 : 0] = 0
     await leader.close()
+
     expect(await client.submit(new Add(1), { timeout: 20_000 })).toBe(1)
     expect((await cluster.leader()).status.term).toBeLessThan(8)
   })
 
   it('a sole voter starts', async () => {
     const { cluster, syncMillis, leader } = await openCluster(1)
+
     await leader.close()
     syncMillis.fill(millis)
+
     expect((await cluster.open(1, 30_000)).status.term).toBe(2)
   })
 })
 
 it('a leader steps down if only its own disk is slow', async () => {
   const { cluster, syncMillis, leader, client } = await openCluster(3)
+
   syncMillis[leader.memberId - 1] = 1_200
   await client.submit(new Add(1))
   await cluster.time.sleep(1_000)
+
   expect(leader.state).toBe('follower')
 })

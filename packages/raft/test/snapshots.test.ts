@@ -20,6 +20,7 @@ class Fill extends Command {
     this.bytes = new Uint8Array(length)
   }
 }
+
 const fillBytes = 2 * 1024 * 1024
 
 class FilledDiary extends Diary {
@@ -58,15 +59,19 @@ describe('snapshots', () => {
   it('bound the log of every member, and a member starts from one', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
+
     const first = await client.submit(new Write('page', 'first'))
     expect(first).toBeUndefined()
+
     await outgrow(client)
     await cluster.time.until(() => servers().every(({ status }) => status.firstIndex > 1 && status.bytesOnDisk < 8 * 1024 * 1024))
     await cluster.servers.get(1)!.close()
+
     const again = await cluster.open(1)
     expect(again.status.snapshotIndex).toBeGreaterThan(0)
     expect(again.status.lastApplied).toBeGreaterThan(again.status.snapshotIndex)
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
+
     await cluster.time.until(() => again.status.lastApplied === cluster.servers.get(2)!.status.lastApplied)
   })
 
@@ -74,18 +79,22 @@ describe('snapshots', () => {
     cluster = new Cluster([new MemoryFileSystem()], () => new FilledDiary())
     const before = await cluster.open(1)
     const client = await cluster.client()
+
     for (let at = 0; at < 4; at++) await client.submit(new Fill())
     await client.close()
+
     const { lastIndex } = before.status
     await before.close()
     const again = await cluster.open(1, 10_000, { snapshotThresholdBytes: fillBytes })
     await cluster.time.until(() => again.status.snapshotIndex > 0)
+
     expect(again.status.snapshotIndex).toBeGreaterThanOrEqual(lastIndex)
   })
 
   it('bound a log whose commands leave half of each segment empty', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
+
     // These are 10 MiB of commands, in 19 MiB of segments of 64 KiB.
     for (let at = 0; at < 300; at++) await client.submit(new Fill(33 * 1024))
     await cluster.time.until(() => servers().every(({ status }) => status.firstIndex > 1 && status.bytesOnDisk < 8 * 1024 * 1024))
@@ -94,19 +103,23 @@ describe('snapshots', () => {
   it('that are corrupt are fetched from the other members, if the log does not make up for them', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
+
     await client.submit(new Write('page', 'first'))
     await outgrow(client)
     const server = cluster.servers.get(1)!
     await cluster.time.until(() => server.status.firstIndex > 1)
     await server.close()
+
     const disk = disks[0]!
     for (const name of await disk.list('data/snapshots')) {
       const bytes = disk.contentOf(`data/snapshots/${name}`)!.slice()
       bytes[Math.floor(bytes.length / 2)]! ^= 1
       disk.overwrite(`data/snapshots/${name}`, bytes)
     }
+
     const again = await cluster.open(1)
     expect(await disk.list('data/quarantine/snapshots')).not.toEqual([])
+
     await cluster.time.until(() => again.health.isReady)
     await cluster.servers.get(2)!.close()
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
@@ -115,23 +128,28 @@ describe('snapshots', () => {
   it('bring a follower up to date whose next entries are gone, and its clients get their events', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
+
     await client.submit(new Write('page', 'first'))
     const follower = servers().find(({ state }) => state === 'follower')!
     const { lastIndex } = follower.status
     await follower.close()
     const others = servers().filter((server) => server !== follower)
+
     // Up to 32 MiB of log are kept after an older snapshot.
     for (let round = 0; round < 3; round++) await outgrow(client)
     await cluster.time.until(() => others.every(({ status }) => status.firstIndex > lastIndex + 1))
     const committed = Math.max(...others.map(({ status }) => status.commitIndex))
     const back = await cluster.open(follower.memberId)
+
     // The term has not changed, but a member is not open before it has what was committed.
     expect(back.status.lastApplied).toBeGreaterThanOrEqual(committed)
     expect(back.status.firstIndex).toBeGreaterThan(lastIndex)
+
     const reader = await cluster.client({ strategy: () => [cluster.members[follower.memberId - 1]!] })
     const heard: unknown[] = []
     reader.session.onReceive((event) => heard.push(event))
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
+
     await cluster.time.until(() => heard.includes('page: second'))
   })
 
@@ -141,13 +159,16 @@ describe('snapshots', () => {
     async () => {
       await fresh()
       const client = await cluster.client()
+
       await client.submit(new Write('page', 'first'))
       const [lagging, restarted] = servers().filter(({ state }) => state === 'follower')
       await lagging!.close()
+
       for (let round = 0; round < 3; round++) await outgrow(client)
       await cluster.open(lagging!.memberId)
       await restarted!.close()
       await cluster.open(restarted!.memberId)
+
       const hashes = new Map<number, Map<number, number>>()
       const events = new Map<number, string[]>()
       const record = (message: unknown): void => {
@@ -160,6 +181,7 @@ describe('snapshots', () => {
             `${event.index} ${event.session} ${String(event.event)}`,
           ])
       }
+
       subscribe(raftChannel, record)
       try {
         await Promise.all(Array.from({ length: 1_100 }, (_, at) => client.submit(new Write(`page ${at % 20}`, String(at)))))
@@ -170,6 +192,7 @@ describe('snapshots', () => {
         unsubscribe(raftChannel, record)
       }
       for (const of of hashes.values()) expect(new Set(of.values()).size).toBe(1)
+
       const [one, ...others] = [...events.values()]
       expect(one!.length).toBeGreaterThanOrEqual(1_100)
       expect(others).toEqual([one, one])

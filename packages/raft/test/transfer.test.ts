@@ -20,18 +20,23 @@ describe('transfer of leadership', () => {
   it('the named member leads, long before an election timeout, and nothing is lost or done twice', async () => {
     await fresh(3)
     const client = await cluster.client()
+
     await client.submit(new Add(1))
     for (const to of [1, 2, 3, 1]) {
       const leader = await cluster.leader()
       if (leader.memberId === to) continue
+
       const start = cluster.time.now()
       const commands = Array.from({ length: 50 }, () => client.submit(new Add(1)))
       expect(await leader.cluster.transferLeadership(to)).toBe(to)
       expect(cluster.time.now() - start).toBeLessThan(500)
+
       const results = await Promise.all(commands)
       expect(results).toEqual(results.map((_, at) => results[0]! + at))
     }
+
     const sum = await client.submit(new Get())
+
     expect((sum - 1) % 50).toBe(0)
   })
 
@@ -39,7 +44,9 @@ describe('transfer of leadership', () => {
     await fresh(3)
     const leader = await cluster.leader()
     const { term } = leader.cluster
+
     const successor = await leader.cluster.transferLeadership()
+
     expect(successor).not.toBe(leader.memberId)
     expect(leader.cluster).toMatchObject({ leader: successor, leaseReadsEnabled: false })
     expect(leader.cluster.term).toBeGreaterThan(term)
@@ -52,7 +59,9 @@ describe('transfer of leadership', () => {
   ])('to %s is refused', async (_, offset) => {
     await fresh(3)
     const leader = await cluster.leader()
+
     const to = offset === 0 ? leader.memberId : offset
+
     await expect(leader.cluster.transferLeadership(to)).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'to',
@@ -68,17 +77,22 @@ describe('transfer of leadership', () => {
       server.onLeaderElection((election) => elections.push(election))
       return elections
     })
+
     const leader = await before.cluster.transferLeadership()
+
     await cluster.time.waitFor(() => expect(told).toEqual(told.map(() => [{ leader, term: before.cluster.term }])))
   })
 
   it('is refused by a server that does not lead, by one that is alone, and while another is in progress', async () => {
     await fresh(3)
     const leader = await cluster.leader()
+
     const follower = [...cluster.servers.values()].find((server) => server !== leader)!
     await expect(follower.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
+
     const first = leader.cluster.transferLeadership()
     await expect(leader.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER' })
+
     await first
     await cluster.close()
     await fresh(1)
@@ -89,22 +103,27 @@ describe('transfer of leadership', () => {
     await fresh(3)
     const leader = await cluster.leader()
     const gone = cluster.members.find(({ id }) => id !== leader.memberId)!.id
+
     await cluster.servers.get(gone)!.close()
     const first = leader.cluster.transferLeadership(gone)
     await cluster.time.nextTurn()
     await Promise.allSettled([first, leader.close()])
+
     await expect(leader.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
   it('to a member that is gone is aborted, and commands that waited are served (E15)', async () => {
     await fresh(3)
     const client = await cluster.client()
+
     await client.submit(new Add(1))
     const leader = await cluster.leader()
     const gone = cluster.members.find(({ id }) => id !== leader.memberId)!.id
     await cluster.servers.get(gone)!.close()
+
     const given = leader.cluster.transferLeadership(gone)
     const command = client.submit(new Add(1))
+
     await expect(given).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER', outcome: 'not-applied' })
     expect(await command).toBe(2)
     expect(leader.state).toBe('leader')
@@ -115,12 +134,14 @@ describe('drain', () => {
   it('hands leadership over, then closes: nobody waits for an election timeout', async () => {
     await fresh(3)
     const client = await cluster.client()
+
     await client.submit(new Add(1))
     const leader = await cluster.leader()
     const start = cluster.time.now()
     const drained = leader.drain()
     expect(await client.submit(new Add(1))).toBe(2)
     expect(cluster.time.now() - start).toBeLessThan(450)
+
     await drained
     expect(leader.state).toBe('closed')
     expect((await cluster.leader()).memberId).not.toBe(leader.memberId)
@@ -130,10 +151,12 @@ describe('drain', () => {
     const lines: string[] = []
     const fileSystems = [1, 2, 3].map(() => new MemoryFileSystem())
     cluster = new Cluster(fileSystems, undefined, { logger: { info: (line) => void lines.push(line) } })
+
     await cluster.openAll()
     const leader = await cluster.leader()
     await leader.drain()
     expect(lines.filter((line) => line.includes('audit'))).toEqual([])
+
     const currentLeader = await cluster.leader()
     await currentLeader.cluster.setLimits({ maxSessions: 500 })
     expect(lines.filter((line) => line.includes('audit'))).toHaveLength(1)
@@ -141,15 +164,19 @@ describe('drain', () => {
 
   it('of a follower, of a single server and without a majority just closes', async () => {
     await fresh(1)
+
     const leaderToDrain = await cluster.leader()
     await leaderToDrain.drain()
     await fresh(3)
+
     const leader = await cluster.leader()
     const others = [...cluster.servers.values()].filter((server) => server !== leader)
     await others[0]!.drain()
     await others[1]!.close()
+
     const start = cluster.time.now()
     await leader.drain({ timeout: 300 })
+
     expect(cluster.time.now() - start).toBeLessThan(1_500)
     expect(leader.state).toBe('closed')
   })

@@ -37,14 +37,18 @@ it('a follower starts to sync a new entry before it applies the one that the sam
   const disks = Array.from({ length: 3 }, () => new RecordingFileSystem())
   const cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
+
   await Promise.all(disks.map((disk, at) => cluster.open(at + 1, 10_000, { stateMachine: disk.machine() })))
   const client = await cluster.clientAt('leader')
   const follower = disks[(await cluster.leader()).memberId % 3]!
+
   // A new leader announces each commit in a message of its own for a second, and it logs a hash after the first write.
   await cluster.time.sleep(2_000)
+
   for (let by = 1; by <= 5; by++) await client.submit(new Add(by))
   follower.steps = []
   await client.submit(new Add(6))
   await client.submit(new Add(7))
+
   expect(follower.steps).toEqual(['sync', 'apply 5', 'sync', 'apply 6'])
 })

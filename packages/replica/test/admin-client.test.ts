@@ -23,6 +23,7 @@ it('refuses over the network what only the application of a server may call', as
   const { network, members } = await openCluster(1)
   const connection = await transportOn(network).connect(members[0]!)
   onTestFinished(() => connection.close())
+
   for (const method of ['backup', 'setLeaseReads', 'constructor']) {
     const answer = await connection.request(MessageType.admin, [encodeAdminCall({ method, args: [] })], { timeout: 5_000 })
     expect(() => decodeResponse(answer)).toThrow(`no admin method '${method}'`)
@@ -34,12 +35,15 @@ describe('AdminClient', () => {
     const cluster = await openCluster(3)
     const admin = adminOf(cluster)
     const reports = await admin.reports()
+
     expect(reports.map(({ report }) => report?.memberId)).toEqual([1, 2, 3])
     expect(reports.filter(({ report }) => report?.state === 'leader')).toHaveLength(1)
     expect(reports.every(({ report }) => report?.health.isReady)).toBe(true)
+
     await Promise.all([cluster.replicas[1]!.close(), cluster.replicas[2]!.close()])
     await time().waitFor(async () => {
       const [first, ...others] = await admin.reports()
+
       expect(first!.report?.health.problems.map(({ code }) => code)).toContain('COPYCAT_NO_LEADER')
       expect(others.map(({ report }) => report)).toEqual([undefined, undefined])
     }, 5_000)
@@ -56,17 +60,21 @@ describe('AdminClient', () => {
       logger: silentLogger,
     })
     const { id } = client.session
+
     expect((await admin.sessions()).map((session) => session.id)).toContain(id)
     expect([await admin.endSession(id), await admin.endSession(id)]).toEqual([true, false])
     await expect(client.exists('/x')).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+
     const leader = cluster.replicas.find(({ server }) => server.state === 'leader')!.server.memberId
     const next = (leader % 3) + 1
     expect(await admin.transferLeadership(next)).toBe(next)
     expect(await admin.transferLeadership(leader)).toBe(leader)
+
     // As if the answer had been lost.
     expect(await admin.transferLeadership(leader)).toBe(leader)
     for (const call of [admin.transferLeadership(Number.NaN), admin.setClientLimits('web', { maxSessions: Number.NaN })])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+
     await admin.setLimits({ maxSessions: 77 })
     await time().waitFor(async () =>
       expect((await admin.reports()).map(({ report }) => report?.limits.maxSessions)).toEqual([77, 77, 77]),
@@ -79,18 +87,22 @@ describe('AdminClient', () => {
     const admin = adminOf(cluster)
     const members = [...cluster.members, { id: 2, host: 'member-2', port: 5001 }]
     const joining = CopycatReplica.open({ ...replicaOptions(cluster.network, members, 2), join: true })
+
     await admin.join(members[1]!)
     const joined = await joining
     onTestFinished(() => joined.close())
     const types = async (): Promise<unknown> => (await admin.reports())[0]!.report!.members.map(({ id, type }) => [id, type])
     expect(await types()).toContainEqual([2, 'learner'])
+
     await admin.promote(2)
     expect(await types()).toEqual([
       [1, 'voter'],
       [2, 'voter'],
     ])
+
     await admin.demote(2)
     expect(await types()).toContainEqual([2, 'learner'])
+
     await admin.remove(2)
     expect(await types()).toEqual([[1, 'voter']])
   })
@@ -98,6 +110,7 @@ describe('AdminClient', () => {
   it('knows that nothing has happened when no member could be reached', async () => {
     const transport = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
     await using admin = new AdminClient({ members: ['nobody:5001'], transport, timeout: 50 })
+
     await expect(admin.remove(2, { timeout: 0 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
   })
 
@@ -106,6 +119,7 @@ describe('AdminClient', () => {
     const context = new SystemContext()
     const cluster = await openCluster(1, undefined, { context })
     const map = await cluster.replicas[0]!.create('/map', DistributedMap<string, string>)
+
     await Promise.all(Array.from({ length: 300 }, (_, at) => map.set(`key ${at}`, 'x'.repeat(10_000))))
     const parts: Uint8Array[] = []
     const { size } = await adminOf(cluster, context).backup((bytes, offset) => {
@@ -113,12 +127,15 @@ describe('AdminClient', () => {
       parts.push(bytes)
     })
     expect(parts.length).toBeGreaterThan(1)
+
     const bytes = Buffer.concat(parts)
     expect(bytes).toHaveLength(size)
+
     const directory = await mkdtemp(join(tmpdir(), 'copycat-backup-'))
     onTestFinished(() => rm(directory, { recursive: true }))
     const file = join(directory, 'backup')
     await writeFile(file, bytes)
+
     const members = [{ id: 1, host: 'other', port: 5001 }]
     const restored = await CopycatReplica.open({ ...replicaOptions(new LocalNetwork(), members, 1, context), restore: file })
     onTestFinished(() => restored.close())
@@ -134,6 +151,7 @@ describe('AdminClient', () => {
     })
     onTestFinished(() => replica.close())
     const wrong = { clients: { web: ['this is not the secret of web'] } }
+
     const [members, web, stranger] = [{ members: secrets.members }, { clients: secrets.clients }, wrong].map((own) => {
       const admin = new AdminClient({
         members: [replica.server.address],
@@ -143,6 +161,7 @@ describe('AdminClient', () => {
       return admin
     })
     expect(await members!.sessions()).toHaveLength(1)
+
     const forbidden = {
       code: 'COPYCAT_FORBIDDEN',
       message: "client 'web' may not administer the cluster: no entry in the permissions option allows it",
@@ -150,6 +169,7 @@ describe('AdminClient', () => {
     await expect(web!.sessions()).rejects.toMatchObject(forbidden)
     expect((await web!.reports())[0]!.error).toMatchObject(forbidden)
     await expect(web!.backup(() => {})).rejects.toMatchObject(forbidden)
+
     const start = performance.now()
     await expect(stranger!.sessions()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
     // Asking again would be of no use.

@@ -17,6 +17,7 @@ function ticketsWith(initial: () => unknown) {
       executor.register(Next, () => ++this.#last)
     }
   }
+
   return class extends Resource {
     static readonly type = 'tickets'
     static readonly stateMachine = (): StateMachine => new Tickets()
@@ -41,6 +42,7 @@ it('a command fails if a copy of its resource that was restored from a snapshot 
   const type = ticketsWith(() => new Date(0))
   const { replicas } = await openCluster(1, () => [type], { checkDeterminism: true })
   const tickets = await replicas[0]!.create('/tickets', type)
+
   expect(await tickets.next()).toBe(1)
   await expect(tickets.next()).rejects.toThrow('produced a different result or event on a copy of Tickets')
 })

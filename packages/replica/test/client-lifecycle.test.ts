@@ -19,12 +19,16 @@ it('a client is live from its construction to the end of its drain, and ready wh
   const heard: unknown[] = []
   client.onStateChange((state) => heard.push(state))
   client.onFailure((failure) => heard.push(failure))
+
   expect(await client.health()).toMatchObject({ isLive: true, isReady: false, problems: [{ code: 'COPYCAT_STARTING' }] })
   await expect(client.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+
   await Promise.all([client.open(), client.open()])
   expect(await client.health()).toMatchObject({ isLive: true, isReady: true })
+
   const drained = client.drain()
   expect(await client.health()).toMatchObject({ isLive: true, isReady: false })
+
   await drained
   expect(await client.health()).toMatchObject({ isLive: false, isReady: false })
   await expect(client.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
@@ -34,12 +38,15 @@ it('a client is live from its construction to the end of its drain, and ready wh
 it.each(['drain', 'close'] as const)('%s aborts an opening', async (method) => {
   const client = clientIn()
   const opening = client.open().catch((error: unknown) => error)
+
   await client[method]()
+
   expect(await opening).toMatchObject({ code: 'COPYCAT_CLOSED' })
 })
 
 it('the constructor checks the options, and a client that could not open is not live', async function theCaller() {
   expect(() => clientIn(undefined, { openTimeout: -1 })).toThrow(ConfigurationError)
+
   const client = clientIn(undefined, { openTimeout: 1 })
   expect(await client.open().catch((error: Error) => error.stack)).toMatch(/^TimeoutError.*theCaller/s)
   expect((await client.health()).isLive).toBe(false)

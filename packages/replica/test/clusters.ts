@@ -62,6 +62,7 @@ export async function openCluster(
       }),
     ),
   )
+
   onTestFinished(async () => {
     await Promise.all(replicas.map((replica) => replica.close()))
   })

@@ -21,14 +21,17 @@ describe('coordination on a real cluster', () => {
         }),
       ),
     )
+
     try {
       const locks = await Promise.all(replicas.map((replica) => replica.create('/lock', DistributedLock)))
       const first = await locks[0]!.lock()
       const second = locks[1]!.lock()
       expect(await locks[2]!.tryLock()).toBe(undefined)
       expect(await locks[2]!.tryLock({ timeout: 50 })).toBe(undefined)
+
       await first.release()
       expect((await second).token).toBeGreaterThan(0)
+
       const third = locks[2]!.lock()
       const [elections, topics] = await Promise.all([
         Promise.all(replicas.map((replica) => replica.create('/leader', DistributedLeaderElection))),
@@ -36,6 +39,7 @@ describe('coordination on a real cluster', () => {
       ])
       const leadership = await elections[1]!.campaign()
       expect(await elections[0]!.isLeader(leadership.epoch)).toBe(true)
+
       const heard: string[] = []
       const both = new Promise<void>((resolve) => {
         topics[2]!
@@ -51,11 +55,14 @@ describe('coordination on a real cluster', () => {
             (error: unknown) => heard.push(String(error)),
           )
       })
+
       await both
       expect(heard).toEqual(['one', 'two'])
+
       const secondHold = await second
       await secondHold.release()
       expect((await third).token).toBeGreaterThan((await second).signal.aborted ? 0 : Infinity)
+
       await leadership.resign()
     } finally {
       await Promise.all(replicas.map((replica) => replica.close()))
@@ -73,20 +80,24 @@ describe('coordination on a real cluster', () => {
       storage: new Storage({ level: 'MEMORY' }),
       resources: [DistributedLock],
     })
+
     await using client = await CopycatClient.open({ members, logger: {}, transport: new LocalTransport({ network }) })
     const own = await client.create('/lock', DistributedLock)
     const other = await replica.create('/lock', DistributedLock)
     let hasTurnEnded = false
+
     {
       await using handle = await own.lock()
       expect(handle.token).toBeGreaterThan(0)
       setImmediate(() => (hasTurnEnded = true))
     }
+
     expect(hasTurnEnded).toBe(false)
     {
       await using handle = await own.tryLock()
       expect(handle).toBeDefined()
     }
+
     await client.drain()
     expect(await other.isLocked()).toBe(false)
   })

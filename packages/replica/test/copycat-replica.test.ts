@@ -32,6 +32,7 @@ async function freePorts(count: number): Promise<number[]> {
         }),
     ),
   )
+
   const ports = servers.map((server) => (server.address() as AddressInfo).port)
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
   return ports
@@ -44,12 +45,14 @@ describe('CopycatReplica', () => {
     } = await openCluster(3)
     const users = await one!.create('/users', DistributedMap<string, { name: string }>)
     expect(await users.set('ada', { name: 'Ada' })).toBe(undefined)
+
     const same = await two!.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
     expect(await same!.getAndSet('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
     expect(await users.get('ada')).toEqual({ name: 'Ada Lovelace' })
     expect(await three!.keys('/')).toEqual(['/users'])
     expect(await three!.exists('/users')).toBe(true)
+
     const leaders = [one, two, three].map((replica) => replica!.server.leader)
     expect(new Set(leaders).size).toBe(1)
   })
@@ -57,8 +60,10 @@ describe('CopycatReplica', () => {
   it('applies many concurrent writes of all replicas', async () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/numbers', DistributedMap<number, number>)))
+
     await Promise.all(maps.flatMap((map, side) => Array.from({ length: 300 }, (_, at) => map.set(at * 3 + side, at))))
     expect(await maps[0]!.size()).toBe(900)
+
     const seen: number[] = []
     for await (const [key, value] of maps[1]!.entries({ pageSize: 100 })) {
       expect(value).toBe(Math.floor(key / 3))
@@ -73,8 +78,10 @@ describe('CopycatReplica', () => {
     } = await openCluster(3)
     const old = await one!.create('/a', DistributedMap<string, number>)
     const other = await two!.create('/a', DistributedMap<string, number>)
+
     await old.set('key', 1)
     expect(await two!.delete('/a')).toBe(true)
+
     const fresh = await one!.create('/a', DistributedMap<string, number>)
     expect(await fresh.get('key')).toBe(undefined)
     for (const dead of [old, other]) {
@@ -89,12 +96,15 @@ describe('CopycatReplica', () => {
       replicas: [one, ...others],
     } = await openCluster(3)
     const map = await one!.create('/a', DistributedMap<string, number>)
+
     for (const other of others) await other.close()
     const put = map.set('key', 1)
     const start = time().now()
     const drained = one!.drain({ timeout: 600_000 })
+
     await time().nextTurn()
     await Promise.all([one!.close(), drained, expect(put).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
+
     expect(time().now() - start).toBeLessThan(5_000)
   })
 
@@ -102,22 +112,27 @@ describe('CopycatReplica', () => {
     const network = new LocalNetwork()
     const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem() })
+
     // No other member runs, so the replica finds no leader.
     const alone = { ...replicaOptions(network, members, 1), storage, openTimeout: Infinity }
+
     for (const end of ['close', 'drain'] as const) {
       const replica = new CopycatReplica(alone)
       const opening = replica.open()
       opening.catch(() => undefined)
+
       await time().nextTurn()
       await replica[end]()
       await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
       expect(replica.isOpen).toBe(false)
     }
+
     const controller = new AbortController()
     const aborted = CopycatReplica.open({ ...alone, signal: controller.signal })
     aborted.catch(() => undefined)
     await time().nextTurn()
     controller.abort(new Error('no time'))
+
     await expect(aborted).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied' })
     await expect(CopycatReplica.open({ ...alone, signal: controller.signal })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
@@ -125,17 +140,20 @@ describe('CopycatReplica', () => {
   it('rejects at once with the reason when its server fails before it has a session', async () => {
     const network = new LocalNetwork()
     let logSyncs = 0
+
     // The first two syncs create the segment; the others write entries.
     const fileSystem = new MemoryFileSystem({
       before: (operation, path) => {
         if (operation === 'sync' && path.includes('/log/') && ++logSyncs > 2) throw new Error('EIO')
       },
     })
+
     const options = {
       ...replicaOptions(network, [{ id: 1, host: 'member-1', port: 5001 }], 1),
       storage: new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 }),
     }
     const start = time().now()
+
     await expect(CopycatReplica.open(options)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
     expect(time().now() - start).toBeLessThan(5_000)
   })
@@ -144,7 +162,9 @@ describe('CopycatReplica', () => {
     const {
       replicas: [one, two],
     } = await openCluster(2, () => [DistributedMap, Registry])
+
     await one!.create('/a', DistributedMap)
+
     await expect(two!.create('/a', Registry)).rejects.toMatchObject({
       name: 'ResourceTypeError',
       requested: 'registry',
@@ -154,9 +174,11 @@ describe('CopycatReplica', () => {
 
   it('creates no resource of a type that one voter does not know', async () => {
     const typesOf = (memberId: number): ResourceType[] => (memberId === 3 ? [DistributedMap] : [DistributedMap, Registry])
+
     const {
       replicas: [one, two, three],
     } = await openCluster(3, typesOf)
+
     for (const replica of [one, two, three]) {
       const created = replica!.create('/a', Registry).then((registry) => registry.waitUntilCreated({ timeout: 600 }))
       await expect(created).rejects.toMatchObject({
@@ -166,6 +188,7 @@ describe('CopycatReplica', () => {
       })
     }
     expect(await one!.exists('/a')).toBe(false)
+
     await one!.create('/a', DistributedMap)
   })
 
@@ -178,10 +201,12 @@ describe('CopycatReplica', () => {
       logger: silentLogger,
     })
     const map = await client.create('/a', DistributedMap<string, number>)
+
     await map.setAll([
       ['a', 1],
       ['b', 2],
     ])
+
     expect(await map.getAll(['a', 'b', 'c'])).toEqual(
       new Map([
         ['a', 1],
@@ -203,10 +228,12 @@ describe('CopycatReplica', () => {
         }),
       ),
     )
+
     onTestFinished(async () => {
       await Promise.all(replicas.map((replica) => replica.close()))
     })
     const map = await replicas[0]!.create('/a', DistributedMap<string, string>)
+
     await map.set('key', 'value')
     await using client = await CopycatClient.open({
       members: ports.map((port) => `127.0.0.1:${port}`),
@@ -214,6 +241,7 @@ describe('CopycatReplica', () => {
       logger: silentLogger,
     })
     const clientMap = await client.create('/a', DistributedMap<string, string>)
+
     expect(await clientMap.get('key')).toBe('value')
   })
 
@@ -223,6 +251,7 @@ describe('CopycatReplica', () => {
       { id: 1, host: '127.0.0.1', port: port1! },
       { id: 2, host: '127.0.0.1', port: port2! },
     ]
+
     const [one, two] = await Promise.all(
       members.map(({ id }) => {
         const transport = new TcpTransport({ logger: silentLogger, secrets: { members: ['the secret of members'] } })
@@ -239,6 +268,7 @@ describe('CopycatReplica', () => {
       }),
     )
     onTestFinished(async () => void (await Promise.all([one!.close(), two!.close()])))
+
     expect(two!.server.cluster.members[0]).toMatchObject(members[0]!)
     expect(one!.server.cluster.members[1]).toMatchObject(members[1]!)
   })
@@ -248,11 +278,13 @@ describe('CopycatReplica', () => {
     const leader = replicas.find((replica) => replica.server.memberId === replica.server.leader)!
     const [one, two] = replicas.filter((replica) => replica !== leader)
     const map = await one!.create('/a', DistributedMap<number, number>)
+
     for (let key = 0; key < 20; key++) await map.set(key, key)
     const writes = Array.from({ length: 50 }, (_, at) => map.set(100 + at, at))
     await leader.close()
     await Promise.all(writes)
     const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
+
     expect(await mapOnTwo!.size()).toBe(70)
     expect(await map.setIfAbsent(100, -1)).toBe(false)
   })
@@ -265,12 +297,15 @@ describe('CopycatReplica', () => {
       ...replicaOptions(network, members, id),
       ...(id === 1 ? { storage: new Storage({ directory: 'data', fileSystem }) } : {}),
     })
+
     const replicas = await Promise.all([1, 2].map((id) => CopycatReplica.open(optionsOf(id))))
     const map = await replicas[0]!.create('/map', DistributedMap<string, number>)
+
     await map.set('key', 1)
     await Promise.all(replicas.map((replica) => replica.close()))
     const survivor = new CopycatReplica(optionsOf(1))
     onTestFinished(() => survivor.close())
+
     const opening = survivor.open()
     await time().waitFor(async () => {
       await survivor.server.cluster.remove(2, { force: true, timeout: 1_000 })
@@ -278,6 +313,7 @@ describe('CopycatReplica', () => {
     }, 10_000)
     await opening
     const survivorMap = await survivor.create('/map', DistributedMap<string, number>)
+
     expect(await survivorMap.get('key')).toBe(1)
   })
 
@@ -286,7 +322,9 @@ describe('CopycatReplica', () => {
       replicas: [replica],
     } = await openCluster(1)
     const map = await replica!.create('/a', DistributedMap<string, number>)
+
     await map.set('a', 1)
+
     expect(await map.get('a')).toBe(1)
     expect(replica!.isOpen).toBe(true)
     expect(replica!.server.memberId).toBe(1)
@@ -306,6 +344,7 @@ describe('CopycatReplica', () => {
       .build()
     expect(replica.isOpen).toBe(false)
     await expect(replica.keys()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+
     await using opened = await replica.open()
     expect(opened).toBe(replica)
     expect(await replica.keys()).toEqual([])
@@ -316,7 +355,9 @@ describe('CopycatReplica', () => {
       replicas: [replica],
     } = await openCluster(1)
     const map = await replica!.create('/a', DistributedMap<string, number>)
+
     await Promise.all([replica!.close(), replica!.close()])
+
     expect(replica!.isOpen).toBe(false)
     await expect(replica!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect(map.set('a', 1)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
@@ -327,16 +368,19 @@ describe('CopycatReplica', () => {
     const before = time().context.wall()
     const { replicas } = await openCluster(3)
     const well = { isLive: true, isReady: true, canWrite: true, problems: [{ code: 'COPYCAT_NOT_DURABLE' }] }
+
     await time().waitFor(async () =>
       expect(await Promise.all(replicas.map((replica) => replica.health()))).toMatchObject([well, well, well]),
     )
     const [one, two, three] = replicas
     await Promise.all([two!.drain({ timeout: 0 }), three!.drain({ timeout: 0 })])
+
     // Other errors may come first, but this one comes in the end and stays.
     await time().waitFor(async () =>
       expect((await one!.health()).problems.map(({ code }) => code)).toContain('COPYCAT_NO_LEADER'),
     )
     const { isLive, isReady, canWrite, problems } = await one!.health()
+
     expect(isLive).toBe(true)
     expect(isReady).toBe(false)
     expect(canWrite).toBe(false)
@@ -349,10 +393,12 @@ describe('CopycatReplica', () => {
       replicas: [one, two],
     } = await openCluster(2, undefined, { sessionTimeout: 2_000 })
     await two!.close()
+
     const age = async (): Promise<number> => {
       const { problems } = await one!.health()
       return time().context.wall() - (problems.find(({ code }) => code === 'COPYCAT_SESSION_SUSPENDED')?.since ?? Infinity)
     }
+
     // The session is certain for three quarters of its timeout.
     await time().waitFor(async () => expect(await age()).toBeGreaterThan(1_400))
   })
@@ -362,9 +408,12 @@ describe('CopycatReplica', () => {
     const leader = replicas.find((replica) => replica.server.state === 'leader')!
     const others = replicas.filter((replica) => replica !== leader)
     const map = await others[0]!.create('/a', DistributedMap<string, number>)
+
     await leader.drain()
+
     expect(leader.isOpen).toBe(false)
     expect(others.map(({ server }) => server.leader)).not.toContain(leader.server.memberId)
+
     await map.set('a', 1)
   })
 
@@ -375,7 +424,9 @@ describe('CopycatReplica', () => {
     const map = await one!.create('/a', DistributedMap<number, number>)
     const writes = Promise.all(Array.from({ length: 20 }, (_, key) => map.set(key, key)))
     const drained = one!.drain()
+
     await expect(one!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+
     await writes
     await drained
     const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
@@ -389,23 +440,29 @@ describe('CopycatReplica', () => {
     } = await openCluster(3, () => [DistributedMap, DistributedJobQueue])
     const queue = await one!.create('/jobs', DistributedJobQueue<number>)
     const results = await one!.create('/done', DistributedMap)
+
     for (const job of [1, 2]) await queue.add(job)
     const watch = results.watch()
     const change = watch.next()
+
     const jobs: number[] = []
     await new Promise<void>((resolve, reject) => {
       const handler = async ({ data }: { readonly data: number }): Promise<void> => {
         jobs.push(data)
         resolve(one!.drain())
         await time().sleep(100)
+
         expect(one!.isOpen).toBe(false)
+
         const done = await one!.create('/done', DistributedMap<number, boolean>)
         await done.set(data, true)
       }
       queue.work(handler).catch(reject)
     })
+
     expect(await change).toEqual({ done: true, value: undefined })
     expect(jobs).toEqual([1])
+
     const queueOnTwo = await two!.create('/jobs', DistributedJobQueue)
     expect(await queueOnTwo.counts()).toMatchObject({
       completed: 1,
@@ -419,10 +476,12 @@ describe('CopycatReplica', () => {
     const resources = [Misbehaving, DistributedMap, DistributedQueue]
     const replica = await CopycatReplica.open({ ...options, resources, checkDeterminism: true })
     onTestFinished(() => replica.close())
+
     const map = await replica.create('/map', DistributedMap)
     const queue = await replica.create('/queue', DistributedQueue)
     const ends = [map.watch().next(), queue.take()].map((next) => expect(next).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' }))
     await map.size()
+
     const misbehaving = await replica.create('/a', Misbehaving)
     await misbehaving.readClock().catch(() => undefined)
     await Promise.all(ends)
@@ -435,8 +494,10 @@ describe('CopycatReplica', () => {
     const options = replicaOptions(new LocalNetwork(), [{ id: 1, host: 'a', port: 1 }], 1)
     const replica = await CopycatReplica.open({ ...options, resources: [Misbehaving], checkDeterminism })
     onTestFinished(() => replica.close())
+
     const misbehaving = await replica.create('/a', Misbehaving)
     await misbehaving.readClock().catch(() => undefined)
+
     expect(replica.server.state).toBe(state)
   })
 
@@ -460,8 +521,10 @@ describe('CopycatReplica', () => {
     const {
       replicas: [one, two, three],
     } = await openCluster(3)
+
     await Promise.all([two!.close(), three!.close()])
     await one!.close()
+
     expect(one!.isOpen).toBe(false)
   })
 
@@ -501,21 +564,26 @@ describe('CopycatReplica', () => {
     const network = new LocalNetwork()
     const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const lines: string[] = []
+
     const warnings: string[] = []
     const logger = { info: (line: string) => void lines.push(line), warn: (line: string) => void warnings.push(line) }
     const replica = new CopycatReplica({ ...replicaOptions(network, members, 1), logger })
     const begun = time().context.wall()
     const opening = replica.open()
+
     await time().waitFor(async () =>
       expect((await replica.health()).problems.slice(0, 1)).toMatchObject([
         { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/) as unknown },
       ]),
     )
+
     const waiting = /^member 1: still opening; member 1 is waiting for member 2 to bootstrap the cluster/
     await time().waitFor(() => expect(lines).toContainEqual(expect.stringMatching(waiting)))
     expect(warnings.filter((line) => line.includes('still opening'))).toEqual([])
+
     const [problem] = (await replica.health()).problems
     expect(Math.abs(problem!.since - begun)).toBeLessThan(1_000)
+
     await replica.close()
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })

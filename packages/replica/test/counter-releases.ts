@@ -71,5 +71,6 @@ export function release({
       this.state.value *= 100
     }
   }
+
   return Object.assign(class extends Counter {}, { type, revision, stateMachine: () => new Machine() })
 }

@@ -9,17 +9,21 @@ it('a signal drains once, after the application has closed what uses the replica
     done.push(options)
     return Promise.resolve()
   }
+
   let closed = (): void => {}
   const before = (): Promise<void> => {
     done.push('closing')
     return new Promise((resolve) => (closed = resolve))
   }
+
   const listener = drainOnSignals({ drain }, { timeout: 2_000, before })
   onTestFinished(() => listener.close())
+
   process.emit('SIGTERM', 'SIGTERM')
   process.emit('SIGINT', 'SIGINT')
   await new Promise(setImmediate)
   expect(done).toEqual(['closing'])
+
   closed()
   await expect.poll(() => done).toEqual(['closing', { timeout: 2_000 }])
 })
@@ -27,10 +31,13 @@ it('a signal drains once, after the application has closed what uses the replica
 it('refuses wrong options at once, and leaves no listener behind when it is closed', () => {
   const drain = (): Promise<void> => Promise.resolve()
   const count = process.listenerCount('SIGTERM')
+
   expect(() => drainOnSignals({ drain }, { timeout: -1 })).toThrow(/timeout must be a positive number/)
   expect(process.listenerCount('SIGTERM')).toBe(count)
+
   const listener = drainOnSignals({ drain })
   expect(process.listenerCount('SIGTERM')).toBe(count + 1)
+
   listener.close()
   expect(process.listenerCount('SIGTERM')).toBe(count)
 })

@@ -9,6 +9,7 @@ describe('events of resources', () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/users', DistributedMap<string, number>)))
     const heard: (readonly [string, number | undefined])[][] = []
+
     await Promise.all(
       maps.map(async (map, at) => {
         heard[at] = []
@@ -16,7 +17,9 @@ describe('events of resources', () => {
       }),
     )
     await maps[0]!.set('ada', 1)
+
     expect(heard[0]).toEqual([['ada', 1]])
+
     await Promise.all(Array.from({ length: 50 }, (_, value) => maps[value % 3]!.set('grace', value)))
     for (const [at, map] of maps.entries()) {
       expect(await map.size()).toBe(2)
@@ -31,19 +34,24 @@ describe('events of resources', () => {
     } = await openCluster(1)
     const told: string[] = []
     const listen = (failure: unknown): void => void told.push(((failure as ListenerFailure).error as Error).message)
+
     subscribe(listenerChannel, listen)
     onTestFinished(() => void unsubscribe(listenerChannel, listen))
+
     const fail = (message: string) => () => {
       throw new Error(message)
     }
+
     const map = await one!.create('/users', DistributedMap<string, number>)
     await map.onChange(fail('change'))
+
     const changes: unknown[] = []
     await map.onChange(({ value }) => changes.push(value))
     one!.session.onStateChange(fail('session'))
     one!.server.onStateChange(fail('server'))
     await map.set('ada', 1)
     await one!.close()
+
     expect(changes).toEqual([1])
     expect(new Set(told)).toEqual(new Set(['change', 'session', 'server']))
   })
@@ -54,11 +62,13 @@ describe('events of resources', () => {
     const [one, two] = replicas.filter((replica) => replica !== leader)
     const map = await one!.create('/users', DistributedMap<string, number>)
     const values: unknown[] = []
+
     await map.onChange(({ value }) => values.push(value))
     const other = await two!.create('/users', DistributedMap<string, number>)
     const writing = Promise.all(Array.from({ length: 30 }, (_, value) => other.set('ada', value)))
     await leader.close()
     await writing
+
     expect(await map.get('ada')).toBe(29)
     expect(values).toEqual(Array.from({ length: 30 }, (_, value) => value))
   })

@@ -20,19 +20,25 @@ it('health reports when failed jobs are evicted, until there is space for them a
   await using replica = await open()
   const problems = async (): Promise<unknown[]> => (await replica.health()).problems.filter(({ code }) => code.includes('JOBS'))
   const queue = await replica.create('/mails', DistributedJobQueue<string>)
+
   await queue.configure({ retention: { failed: { count: 2 } } })
   await queue.work(() => Promise.reject(new Error('no server')))
+
   const fail = async (): Promise<number> => {
     const { id } = await queue.add('mail', { attempts: 1 })
+
     await expect(queue.result(id)).rejects.toMatchObject({ code: 'COPYCAT_JOB_FAILED' })
     return id
   }
+
   await Promise.all([fail(), fail()])
   expect(await problems()).toEqual([])
+
   const id = await fail()
   expect(await problems()).toMatchObject([
     { code: 'COPYCAT_JOBS_DROPPED', message: expect.stringMatching(/^'\/mails': .*1 so far/) },
   ])
+
   await queue.remove(id)
   expect(await problems()).toEqual([])
 })
@@ -40,6 +46,7 @@ it('health reports when failed jobs are evicted, until there is space for them a
 it('drain closes the workers, and waits until their jobs are reported', async () => {
   await using replica = await open()
   const queue = await replica.create('/mails', DistributedJobQueue<string>)
+
   await queue.addBulk([{ data: 'first' }, { data: 'second' }])
   const seen: unknown[] = []
   let draining: Promise<void> | undefined
@@ -48,6 +55,7 @@ it('drain closes the workers, and waits until their jobs are reported', async ()
     seen.push(data, await queue.counts())
   })
   await expect.poll(() => draining !== undefined).toBe(true)
+
   await draining
   expect(worker.isOpen).toBe(false)
   expect(seen).toMatchObject(['first', { active: 1, waiting: 1 }])

@@ -51,6 +51,7 @@ describe('a voter with an empty directory', () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await withOrder(machines, 1)
     const added = await machines.until(start(machines, [2, 3], 3, { bootstrap: 'single' }))
+
     expect(votersOf(first!)).toEqual([1, 2, 3])
     expect(clusterOf(added[1]!)).toEqual(clusterOf(first!))
     expect(await readOrder(machines, added[0]!)).toBe('paid')
@@ -61,6 +62,7 @@ describe('a voter with an empty directory', () => {
     await machines.close(await withOrder(machines, 1))
     const added = start(machines, [2, 3], 3, { bootstrap: 'single' })
     expect(await waits(machines, added)).toBe(true)
+
     await machines.until(start(machines, [1], 3))
     expect(await readOrder(machines, (await machines.until(added))[1]!)).toBe('paid')
   })
@@ -70,6 +72,7 @@ describe('a voter with an empty directory', () => {
     const early = start(machines, [1, 2, 3], 4)
     const fourth = start(machines, [5], 5)
     expect(await waits(machines, Promise.race([early, fourth]))).toBe(true)
+
     await machines.until(start(machines, [4], 4))
     expect(votersOf((await machines.until(fourth))[0]!)).toEqual([1, 2, 3, 4, 5])
   })
@@ -77,6 +80,7 @@ describe('a voter with an empty directory', () => {
   it('bootstraps only with members that have the same list (M16)', async () => {
     await using machines = new Machines([DistributedMap])
     const openings = [start(machines, [1, 2], 3), start(machines, [3, 4, 5], 5)]
+
     expect(await waits(machines, Promise.race(openings))).toBe(true)
     expect(machines.warnings.filter((line) => line.includes('bootstrapped'))).toEqual([])
     expect(machines.warnings).toContainEqual(
@@ -88,12 +92,15 @@ describe('a voter with an empty directory', () => {
     await using machines = new Machines([DistributedMap])
     const replicas = await withOrder(machines, 3)
     await machines.until(replicas[0]!.server.cluster.remove(3))
+
     await loseDisks(machines, replicas.slice(2))
     for (const replica of replicas.slice(0, 2)) await machines.until(replica.server.cluster.backup('backup'))
     await machines.close(replicas)
+
     const [first] = await machines.until(start(machines, [1, 2], 3))
     await expect(machines.until(start(machines, [3], 3))).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
     expect(votersOf(first!)).toEqual([1, 2])
+
     await machines.until(start(machines, [3], 3, { join: true }))
     expect(votersOf(first!)).toEqual([1, 2, 3])
   })
@@ -105,10 +112,12 @@ describe('the option clusterId', () => {
     const old = await withOrder(machines, 3)
     const clusterId = clusterOf(old[0]!)
     const volumes = new Map(machines.disks)
+
     await loseDisks(machines, old)
     const giveUp = new AbortController()
     expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: giveUp.signal }))).toBe(true)
     expect(machines.warnings).toContainEqual(expect.stringContaining(`is waiting for a member of cluster ${clusterId}`))
+
     giveUp.abort()
     await machines.time.sleep(1_000)
     for (const [id, volume] of volumes) machines.disks.set(id, volume)
@@ -118,22 +127,26 @@ describe('the option clusterId', () => {
   it('on one member is enough to keep the others from bootstrapping with it', async () => {
     await using machines = new Machines([DistributedMap])
     const openings = [start(machines, [1, 2], 3), start(machines, [3], 3, { clusterId: 'a'.repeat(32) })]
+
     expect(await waits(machines, Promise.race(openings))).toBe(true)
   })
 
   it('lets the initial members of seven, which are cut off without their disks, wait and return', async () => {
     await using machines = new Machines([DistributedMap])
     const initial = await withOrder(machines, 3)
+
     const clusterId = clusterOf(initial[0]!)
     await machines.until(start(machines, [4, 5, 6, 7], 7))
     expect(await problemsOf(initial[0]!)).toEqual([
       expect.stringMatching(/members 1, 2 and 3 lose their disks.*COPYCAT_CLUSTER_ID/),
     ])
+
     await loseDisks(machines, initial)
     const hosts = listOf(7).map(({ host }) => host)
     machines.network.partition(hosts.slice(0, 3), hosts.slice(3))
     const back = start(machines, [1, 2, 3], 3, { clusterId })
     expect(await waits(machines, back)).toBe(true)
+
     machines.network.heal()
     const [first] = await machines.until(back)
     expect(await readOrder(machines, first!)).toBe('paid')
@@ -144,8 +157,10 @@ describe('the option clusterId', () => {
     await using machines = new Machines([DistributedMap])
     const old = await withOrder(machines, 1)
     const message = expect.stringContaining(clusterOf(old[0]!)) as string
+
     await machines.close(old)
     const wrong = machines.until(start(machines, [1], 1, { clusterId: 'a'.repeat(32) }))
+
     await expect(wrong).rejects.toMatchObject({ option: 'clusterId', message })
     expect(await readOrder(machines, (await machines.until(start(machines, [1], 1)))[0]!)).toBe('paid')
   })
@@ -153,6 +168,7 @@ describe('the option clusterId', () => {
   it('keeps an empty member out of another cluster', async () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await withOrder(machines, 1)
+
     expect(await waits(machines, start(machines, [2], 2, { clusterId: 'a'.repeat(32) }))).toBe(true)
     expect(votersOf(first!)).toEqual([1])
   })
@@ -162,12 +178,14 @@ describe('the option clusterId', () => {
     const old = await withOrder(machines, 1)
     const client = await machines.client(listOf(1), { clusterId: clusterOf(old[0]!) })
     const orders = await machines.until(client.create('/orders', Orders))
+
     await machines.close(old)
     const other = await machines.until(
       start(machines, [1], 1, { bootstrap: 'single', storage: new Storage({ level: 'MEMORY' }) }),
     )
     await expect(machines.until(client.exists('/orders', { timeout: 3_000 }))).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     expect(machines.warnings).toContainEqual(expect.stringContaining(`the id of the server's cluster, ${clusterOf(other[0]!)}`))
+
     await machines.close(other)
     await machines.until(start(machines, [1], 1))
     expect(await machines.until(orders.get('first'))).toBe('paid')
@@ -178,8 +196,10 @@ describe('the option clusterId', () => {
     const [young] = await withOrder(machines, 1)
     const clusterId = clusterOf(young!)
     expect(await problemsOf(young!)).toEqual([])
+
     machines.skews.set(1, day)
     expect(await problemsOf(young!)).toEqual([expect.stringContaining(`COPYCAT_CLUSTER_ID=${clusterId}`)])
+
     await machines.close([young!])
     for (const options of [{ clusterId }, { bootstrap: 'local' } as const]) {
       const replicas = await machines.until(start(machines, [1], 1, options))

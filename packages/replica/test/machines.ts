@@ -41,8 +41,10 @@ export class Machines implements AsyncDisposable {
     this.disks.set(memberId, fileSystem)
     const process = this.processOn(members.find(({ id }) => id === memberId)!.host)
     process.context.wall = () => this.time.context.wall() + (this.skews.get(memberId) ?? 0)
+
     // Otherwise a client would take a step of the wall clock for a suspension of its machine.
     process.context.suspended = () => 0
+
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
     const replica = new CopycatReplica({ memberId, members, storage, resources: this.resources, ...process, ...options })
     this.opened.push(replica)
@@ -61,6 +63,7 @@ export class Machines implements AsyncDisposable {
     const gone = transport.close()
     this.disks.get(memberId)!.powerCut()
     await gone
+
     // This only frees what the replica holds, and may fail without its disk.
     replica.close().catch(() => undefined)
   }

@@ -47,6 +47,7 @@ describe('a single-member bootstrap', () => {
     const warning =
       'if member 1 loses its disk, it will start a second cluster: '
       + 'add members 2 and 3 to its options, or set COPYCAT_CLUSTER_ID (option clusterId)'
+
     expect(await problemsOf(first)).toEqual([warning])
     expect(await problemsOf(second)).toEqual([])
     expect(machines.warnings).toContainEqual(expect.stringContaining(warning))
@@ -64,6 +65,7 @@ describe('a single-member bootstrap', () => {
   it.each([1, 9])("is refused on machine %i without bootstrap: 'single'", async (machine) => {
     await using machines = new Machines([DistributedMap])
     const [first] = await grown(machines)
+
     await expect(comeBack(machines, first, {}, machine)).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'bootstrap',
@@ -78,6 +80,7 @@ describe('a single-member bootstrap', () => {
     const [first, second] = await grown(machines)
     const back = await comeBack(machines, first, { ...alone, ...options })
     expect(clusterOf(back)).not.toBe(clusterOf(second))
+
     await healAfterTenSeconds(machines)
 
     expect(clusterOf(back)).toBe(clusterOf(second))
@@ -90,17 +93,21 @@ describe('a single-member bootstrap', () => {
     await using machines = new Machines([DistributedMap])
     const [first, second] = await grown(machines)
     const written = await comeBack(machines, first, alone)
+
     const writtenOrders = await written.create('/orders', Orders)
     await writtenOrders.set('first', 'second cluster')
+
     // After a restart from a snapshot, only that snapshot knows of the write.
     await machines.until(written.server.cluster.backup('backup'))
     await machines.close([written])
+
     const back = await machines.until(machines.start(1, [memberAt(1)], alone))
     const message = expect.stringMatching(`${clusterOf(back)}.*${clusterOf(second)}`) as string
     await healAfterTenSeconds(machines)
 
     expect(await back.health()).toMatchObject({ isLive: false, problems: [{ code: 'COPYCAT_SPLIT_BRAIN', message }] })
     expect((await second.health()).canWrite).toBe(true)
+
     machines.network.partition(['10.0.0.1'], ['10.0.0.2', '10.0.0.3'])
     await expect(machines.until(machines.start(1, [memberAt(1)], alone))).rejects.toMatchObject({ message })
     expect(await machines.disks.get(1)!.list('data/snapshots')).toHaveLength(1)
@@ -110,8 +117,10 @@ describe('a single-member bootstrap', () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await grown(machines)
     const back = await comeBack(machines, first, alone)
+
     const orders = await back.create('/orders', Orders)
     await orders.set('first', 'second cluster')
+
     const disks: MemoryFileSystem[] = []
     back.server.onStateChange((state) => {
       if (state === 'failed') disks.push(machines.disks.get(1)!.copy())
@@ -130,7 +139,9 @@ describe('a single-member bootstrap', () => {
     const [first, second] = await grown(machines)
     const back = await comeBack(machines, first, alone)
     await machines.until(machines.start(4, [memberAt(4), memberAt(1)], { join: true }))
+
     await healAfterTenSeconds(machines)
+
     expect((await back.health()).canWrite).toBe(true)
     expect(await problemsOf(back)).toContainEqual(expect.stringMatching(`two clusters.*${clusterOf(back)}.*${clusterOf(second)}`))
   })
@@ -138,11 +149,13 @@ describe('a single-member bootstrap', () => {
   it('at a new address is reported by a client that reaches both clusters', async () => {
     await using machines = new Machines([DistributedMap])
     const [first, second, third] = await grown(machines)
+
     await machines.client([memberAt(2), memberAt(1, 9)])
     const back = await comeBack(machines, first, alone, 9)
     const warning = `reached two clusters: ${clusterOf(second)} before, and now ${clusterOf(back)} at 10.0.0.9:5001`
     await machines.close([second, third])
     await machines.time.sleep(10_000)
+
     expect(machines.warnings).toContainEqual(expect.stringContaining(warning))
   })
 })

@@ -18,6 +18,7 @@ it.each([
   const shared = { context: time.context, logger: silentLogger }
   const network = new LocalNetwork()
   const members = [1, 2, 3].map((id) => ({ id, host: `server-${id}`, port: 5001 }))
+
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   const replicas = await Promise.all(
@@ -27,6 +28,7 @@ it.each([
       return CopycatReplica.open({ ...shared, memberId: at + 1, members, storage, transport, resources: [DistributedJobQueue] })
     }),
   )
+
   const sick = replicas.findIndex(({ server }) => server.state === role)
   const transport = new LocalTransport({ ...shared, network })
   const client = await CopycatClient.open({
@@ -35,25 +37,32 @@ it.each([
     transport,
     strategy: () => [...members.slice(sick), ...members.slice(0, sick)],
   })
+
   const orders = await (host === 'a client' ? client : replicas[sick]!).create('/orders', DistributedJobQueue<string, string>)
   let charges = 0
+
   await orders.work(async ({ step, attempt }) => {
     await step('charge', () => void charges++)
     if (attempt === 1) throw new Error('the carrier is down')
     return 'shipped'
   })
+
   // The log still has room for the small jobs, but not for the large ones.
   faults[sick]!.capacity = disks[sick]!.usedBytes
+
   let slowest = 0
   for (let order = 0; order < 60; order++) {
     const start = time.context.monotonic()
     const { id } = await orders.add('x'.repeat(dataBytes), { backoff: { delay: 0 } })
     expect(await orders.result(id)).toBe('shipped')
+
     slowest = Math.max(slowest, time.context.monotonic() - start)
     await time.sleep(50)
   }
+
   expect(charges).toBe(60)
   expect(slowest).toBeLessThan(5_000)
+
   await client.close()
   delete faults[sick]!.capacity
   await Promise.all(replicas.map((replica) => replica.close()))

@@ -29,6 +29,7 @@ async function open(writable: string) {
       sessionTimeout: 30_000,
       logger: silentLogger,
     })
+
   let replica = await start(writable, 0)
   const { address } = replica.server
   const transport = new TcpTransport({ secrets: { clients }, logger: silentLogger })
@@ -38,10 +39,12 @@ async function open(writable: string) {
     await replica.close()
     rmSync(directory, { recursive: true })
   })
+
   const restart = async (path: string): Promise<CopycatReplica> => {
     await replica.close()
     return (replica = await start(path, address.port))
   }
+
   return { replica, web, restart }
 }
 
@@ -49,10 +52,12 @@ describe('the permission to read', { timeout: 60_000 }, () => {
   it('is included in the permission to write, for the same paths', async () => {
     const { web } = await open('/public/')
     const map = await web.create('/public/map', DistributedMap)
+
     await map.set('k', 1)
     expect(await map.getAndSet('k', 2)).toBe(1)
     expect(await map.get('k')).toBe(2)
     expect(await web.keys('/public/')).toEqual(['/public/map'])
+
     const hidden = await web.create('/map', DistributedMap)
     await expect(hidden.get('k')).rejects.toMatchObject(forbidden)
   })
@@ -62,12 +67,15 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const jobs = await web.create('/jobs', DistributedJobQueue)
     const handled: unknown[] = []
     const worker = await jobs.work(({ data }) => handled.push(data))
+
     const restarted = await restart('/public/')
     const queue = await restarted.create('/jobs', DistributedJobQueue)
     const { id } = await queue.add('secret')
     const calls = [jobs.add(1), jobs.work(() => 1), jobs.result(id), jobs.get(id), jobs.list('waiting')]
+
     expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason: forbidden })))
     await expect.poll(() => worker.isOpen, patiently).toBe(false)
+
     await web.close()
     await expect.poll(() => queue.counts(), patiently).toMatchObject({ active: 1, workers: 0 })
     expect(handled).toEqual([])
@@ -77,14 +85,17 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const { web, restart } = await open('/')
     const { id } = web.session
     const heard: unknown[] = []
+
     for (const path of ['/topic', '/public/topic']) {
       const topic = await web.create(path, DistributedTopic)
       await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push(`gap in ${path}`) })
     }
+
     const map = await web.create('/map', DistributedMap)
     await map.set('k', 'known')
     const watch = map.watch({ initial: true })
     await watch.next()
+
     const latch = await web.create('/latch', DistributedCountDownLatch)
     await latch.trySetCount(1)
     const waiting = Promise.allSettled([watch.next(), latch.await(), (await web.create('/queue', DistributedQueue)).take()])
@@ -94,10 +105,12 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const secretTopic = await replica.create('/topic', DistributedTopic)
     await secretTopic.publish('secret')
     await replica.delete('/topic')
+
     const secretMap = await replica.create('/map', DistributedMap)
     await secretMap.set('k', 'secret')
     const secretLatch = await replica.create('/latch', DistributedCountDownLatch)
     await secretLatch.countDown()
+
     const queue = await replica.create('/queue', DistributedQueue)
     await queue.add('secret')
     const publicTopic = await replica.create('/public/topic', DistributedTopic)

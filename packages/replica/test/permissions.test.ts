@@ -43,6 +43,7 @@ async function openCluster(): Promise<readonly CopycatReplica[]> {
       }),
     ),
   )
+
   onTestFinished(async () => {
     await Promise.all(replicas.map((replica) => replica.close()))
   })
@@ -66,6 +67,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     const listener = (event: unknown): void => void denied.push(event as DeniedEvent)
     subscribe(deniedChannel, listener)
     onTestFinished(() => void unsubscribe(deniedChannel, listener))
+
     const replicas = await openCluster()
     replica = replicas.find(({ server }) => (server.state === 'leader') === (role === 'leader'))!
   })
@@ -82,12 +84,14 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
 
   it('has a whole transaction refused if one part lacks its permission', { tags: 'heavy' }, async () => {
     const adminClient = await connect('admin')
+
     await adminClient.create('/config/web', DistributedMap)
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap)
     const carts = await web.create('/carts', DistributedMap)
     await web.transaction(async (t) => t.on(carts).set('ada', await t.on(config).size()))
     const both = web.transaction((t) => [t.on(carts).set('ada', 1), t.on(config).set('limit', 1)])
+
     await expect(both).rejects.toMatchObject(forbidden("may not write '/config/web'"))
     expect(await carts.get('ada')).toBe(0)
   })
@@ -95,10 +99,13 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   it('may do what its permissions list, and gets an error that names what it may not do', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
     const config = await admin.create('/config/web', DistributedMap<string, number>)
+
     await config.set('limit', 5)
     const web = await connect('web')
+
     // To open a map and to listen to it is to read it.
     const seen = await web.create('/config/web', DistributedMap<string, number>)
+
     const changes: unknown[] = []
     await seen.onChange(({ key }) => void changes.push(key))
     expect(await seen.get('limit')).toBe(5)
@@ -109,6 +116,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     await expect(web.delete('/config/web')).rejects.toMatchObject(forbidden("may not delete '/config/web'"))
     await expect(web.create('/config/other', DistributedMap)).rejects.toMatchObject(forbidden("may not create '/config/other'"))
     await expect(web.exists('/secrets')).rejects.toMatchObject(forbidden("may not read '/secrets'"))
+
     await expect(web.keys()).rejects.toMatchObject(forbidden('may not read'))
     expect(denied.map(({ client, access, path }) => `${client} ${access} ${path}`)).toEqual([
       'web write /config/web',
@@ -118,6 +126,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
       'web read ',
     ])
     expect(denied.every(({ session }) => session === web.session.id)).toBe(true)
+
     await config.set('limit', 7)
     await expect.poll(() => changes).toEqual(['limit'])
     expect(await web.health()).toMatchObject({ isReady: true, problems: [] })
@@ -125,12 +134,14 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
 
   it('loses only the denied command of many that were sent together', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
+
     await admin.create('/config/web', DistributedMap)
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap<string, number>)
     const carts = await web.create('/carts', DistributedMap<string, number>)
     const calls = [carts.set('a', 1), config.set('a', 1), carts.set('b', 2)]
     const outcomes = await Promise.allSettled(calls)
+
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled'])
     expect(await carts.size()).toBe(2)
     expect(await config.size()).toBe(0)

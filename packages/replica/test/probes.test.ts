@@ -16,6 +16,7 @@ async function serveProbes(replica: CopycatReplica): Promise<() => Promise<{ liv
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => void server.close())
   const ask = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${path}`)
+
   return async () => {
     const live = await ask('live')
     const ready = await ask('ready')
@@ -30,9 +31,12 @@ it('a replica is live and not ready while it opens, and neither when its opening
   const replica = new CopycatReplica({ ...replicaOptions(new LocalNetwork(), members, 1, context), signal: opening.signal })
   const ask = await serveProbes(replica)
   const starting = { live: 200, ready: 503, codes: ['COPYCAT_STARTING'] }
+
   expect(await ask()).toEqual(starting)
+
   const opened = replica.open()
   expect(await ask()).toMatchObject({ live: 200, ready: 503 })
+
   opening.abort()
   await expect(opened).rejects.toThrow()
   expect(await ask()).toMatchObject({ live: 503, ready: 503 })
@@ -44,6 +48,7 @@ it('a replica is ready until it closes', async () => {
   } = await openCluster(1, undefined, { context })
   const ask = await serveProbes(replica!)
   await expect.poll(ask).toEqual({ live: 200, ready: 200, codes: ['COPYCAT_NOT_DURABLE'] })
+
   await replica!.close()
   expect(await ask()).toEqual({ live: 503, ready: 503, codes: ['COPYCAT_CLOSED'] })
 })
@@ -56,6 +61,7 @@ it('probes reveal no addresses', async () => {
     canWrite: true,
     problems: [{ ...problem, message: 'cannot connect to 10.0.0.2' }],
   }
+
   for (const handlerOf of [livenessHandler, readinessHandler]) {
     const body = await new Promise<string>((end) =>
       handlerOf({ health: () => Promise.resolve(health) })({}, { writeHead() {}, end }),

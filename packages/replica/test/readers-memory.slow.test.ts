@@ -21,6 +21,7 @@ async function open(maxMemoryBytes: number): Promise<{ replica: CopycatReplica; 
     ...patient,
   })
   onTestFinished(() => replica.close())
+
   const transport = new TcpTransport({ secrets: { clients }, logger: silentLogger })
   const reader = await CopycatClient.open({ members: [replica.server.address], transport, ...patient })
   onTestFinished(() => reader.close())
@@ -34,7 +35,9 @@ it('A client that may only read cannot take the last memory from writers with it
   const subscribe = async (): Promise<void> => {
     for (let key = 0; key < 1_000; key++) await read.onChange(String(key).padEnd(2_000), () => {})
   }
+
   await expect(subscribe()).rejects.toThrow('member 1 has memory for')
+
   await written.set('key', 'value')
   expect(await read.get('key')).toBe('value')
 }, 60_000)
@@ -42,9 +45,11 @@ it('A client that may only read cannot take the last memory from writers with it
 it('Resources that a reader loads are passivated again when memory is short', async () => {
   const { replica, reader } = await open(10_000_000)
   const paths = Array.from({ length: 1_200 }, (_, at) => `/${at}`)
+
   await Promise.all(paths.map((path) => replica.create(path, DistributedMap)))
   const used = (): number => replica.server.status.memory!.usedBytes
   const woken = expect.poll(used, { timeout: 30_000 }).toBeGreaterThan(8_000_000)
   await Promise.all([woken, ...paths.map(async (path) => (await reader.get(path, DistributedMap))!.size())])
+
   await expect.poll(used, { timeout: 30_000 }).toBeLessThan(8_000_000)
 }, 90_000)

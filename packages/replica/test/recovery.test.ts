@@ -11,14 +11,17 @@ describe('recovery of a session that the cluster has ended', () => {
     const own = await one!.create('/presence', Presence)
     const other = await two!.create('/presence', Presence)
     const told: string[] = []
+
     const recoveries: SessionRecovery[] = []
     one!.onRecover((recovery) => recoveries.push(recovery))
     const restored = new Promise<void>((resolve) => void own.appear('ada', resolve))
+
     await time().waitFor(async () => expect(await other.present()).toEqual(['ada']))
     let gapTold!: () => void
     const goesOn = new Promise<void>((resolve) => {
       gapTold = resolve
     })
+
     // `other` uses another session, so its command could overtake a subscription that is not awaited.
     await own.onAppear(
       (name) => told.push(name),
@@ -27,10 +30,12 @@ describe('recovery of a session that the cluster has ended', () => {
         gapTold()
       },
     )
+
     await other.appear('bob', () => undefined)
     await time().waitFor(() => expect(told).toEqual(['bob']))
     const before = one!.session
     expect(await two!.server.cluster.endSession(before.id)).toBe(true)
+
     await Promise.all([restored, goesOn])
     expect(before.state).toBe('EXPIRED')
     expect(one!.session.state).toBe('CONNECTED')
@@ -38,6 +43,7 @@ describe('recovery of a session that the cluster has ended', () => {
     expect(recoveries.map(({ previous, session }) => [previous, session])).toEqual([[before, one!.session]])
     expect(recoveries[0]!.missed.through).toBe(one!.session.id)
     expect((await other.present()).sort()).toEqual(['ada', 'bob'])
+
     await other.appear('cyd', () => undefined)
     await own.present()
     expect(told.filter((name) => name !== 'ada')).toEqual(['bob', 'gap', 'cyd'])
@@ -50,8 +56,10 @@ describe('recovery of a session that the cluster has ended', () => {
     const presence = await one!.create('/presence', Presence)
     const states: SessionState[] = []
     one!.onStateChange((state) => states.push(state))
+
     await one!.server.cluster.endSession(one!.session.id)
     await time().waitFor(() => expect(states).toEqual(['EXPIRED', 'CONNECTED']))
+
     expect(await presence.present()).toEqual([])
     expect(await one!.health()).toMatchObject({ isLive: true, isReady: true })
   })
@@ -61,10 +69,12 @@ describe('recovery of a session that the cluster has ended', () => {
       replicas: [one],
     } = await openCluster(1, () => [Presence], { recovery: 'close' })
     const presence = await one!.create('/presence', Presence)
+
     await one!.server.cluster.endSession(one!.session.id)
     await time().waitFor(async () =>
       expect((await one!.health()).problems.map(({ code }) => code)).toContain('COPYCAT_SESSION_EXPIRED'),
     )
+
     await expect(presence.present()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'not-applied' })
     expect(one!.isOpen).toBe(false)
     expect((await one!.health()).isLive).toBe(false)

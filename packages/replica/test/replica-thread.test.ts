@@ -27,12 +27,15 @@ async function start(changes: Partial<ThreadStart> = {}) {
     port: data.port2,
     ...changes,
   }
+
   const messages: FromThread[] = []
   control.port1.on('message', (message: FromThread) => messages.push(message))
+
   const ended = once(control.port1, 'close')
   let calls = 0
   const call = (method: ThreadCall['method'], argument?: unknown): void =>
     control.port1.postMessage({ call: ++calls, method, argument })
+
   const next = async (type: FromThread['type']): Promise<FromThread> => {
     const position = (): number => messages.findIndex((message) => message.type === type)
     while (position() === -1) await once(control.port1, 'message')
@@ -59,15 +62,18 @@ describe("the program of a replica's thread", () => {
         { url: new URL('./presence.ts', import.meta.url).href },
       ],
     })
+
     await next('opened')
     const transport = new ThreadTransport({ port, logger: silentLogger })
     onTestFinished(() => transport.close())
+
     await using client = await CopycatClient.open({ members: [ownAddress], transport, logger: silentLogger })
     await Promise.all([
       client.create('/a', DistributedMap),
       client.create('/b', DistributedAtomicLong),
       client.create('/c', Presence),
     ])
+
     expect(await client.keys()).toEqual(['/a', '/b', '/c'])
   })
 
@@ -78,6 +84,7 @@ describe("the program of a replica's thread", () => {
     call('operate', { method: 'transferLeadership', args: [2] })
     expect(await next('answer')).toMatchObject({ call: 1, value: { isLive: true } })
     expect(await next('refusal')).toMatchObject({ call: 2, error: { name: 'ConfigurationError' } })
+
     call('operate', { method: 'setLeaseReads', args: [true] })
     await expect
       .poll(() => messages.findLast(({ type }) => type === 'update'))
@@ -90,14 +97,18 @@ describe("the program of a replica's thread", () => {
     ['resources[0].export', { module: '@copycat/resources-atomic', export: 'Missing' }],
   ])('names %s if that cannot be loaded, and ends', async (option, resource) => {
     const { next, ended } = await start({ resources: [resource] })
+
     expect(await next('failed')).toMatchObject({ error: { option } })
     await ended
   })
 
   it('ends when its parent abandons the wait for other members', async () => {
     const { call, next, ended } = await start({ options: { ...options, members: [member, { ...member, id: 2, port: 1 }] } })
+
     call('abandon')
+
     expect(await next('failed')).toMatchObject({ error: { name: 'AbortedError' } })
+
     await ended
   })
 })

@@ -25,6 +25,7 @@ const resources = [
   DistributedSet,
   DistributedSortedMap,
 ]
+
 const hour = 3_600_000
 
 async function open() {
@@ -37,10 +38,12 @@ async function open() {
     resources,
     logger: silentLogger,
   })
+
   onTestFinished(async () => {
     await replica.close()
     await rm(folder, { recursive: true })
   })
+
   const file = join(folder, 'backup')
   const restore = (path: string, options?: Partial<RestoreResourceOptions>) =>
     restoreResource(replica, { file, path, resources, ...options })
@@ -57,18 +60,22 @@ describe('restoreResource', () => {
   it('writes back each kind of data, in its order', async () => {
     const { replica, restore, backup } = await open()
     const entries = Array.from({ length: 700 }, (_, at) => [700 - at, { at }] as const)
+
     const map = await replica.create('/map', DistributedMap)
     await map.setAll(entries)
     const sortedMap = await replica.create('/sorted', DistributedSortedMap)
     await sortedMap.set('a', 1)
+
     const multiMap = await replica.create('/multi', DistributedMultiMap)
     await multiMap.replaceValues('a', [1, 2])
     const set = await replica.create('/set', DistributedSet)
     await set.add('a')
+
     const value = await replica.create('/value', DistributedAtomicValue)
     await value.set('a')
     const counter = await replica.create('/long', DistributedAtomicLong)
     await counter.set(7n)
+
     const queue = await replica.create('/queue', DistributedQueue<string>)
     for (const item of ['polled', 'first', 'second']) await queue.add(item)
     await queue.poll()
@@ -77,13 +84,17 @@ describe('restoreResource', () => {
 
     expect(await all((await replica.get('/new/map', DistributedMap))!)).toEqual(entries)
     expect(await all((await replica.get('/new/sorted', DistributedSortedMap))!)).toEqual([['a', 1]])
+
     const restoredMultiMap = await replica.get('/new/multi', DistributedMultiMap)
     expect(await restoredMultiMap!.get('a')).toEqual([1, 2])
     expect(await all((await replica.get('/new/set', DistributedSet))!)).toEqual(['a'])
+
     const restoredValue = await replica.get('/new/value', DistributedAtomicValue)
     expect(await restoredValue!.get()).toBe('a')
+
     const restoredCounter = await replica.get('/new/long', DistributedAtomicLong)
     expect(await restoredCounter!.get()).toBe(7n)
+
     const restored = (await replica.get('/new/queue', DistributedQueue<string>))!
     expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
   })
@@ -91,15 +102,19 @@ describe('restoreResource', () => {
   it('skips expired and ephemeral values, and keeps the expiry times of the others', async () => {
     const { replica, restore, backup } = await open()
     const map = await replica.create('/map', DistributedMap<string, number>)
+
     await map.set('lasting', 1)
     await map.set('expired', 1, { ttl: hour / 2 })
     await map.set('ephemeral', 1, { persistence: 'EPHEMERAL' })
+
     const began = Date.now()
     await map.set('expiring', 1, { ttl: hour + 1_500 })
     await backup()
     await replica.delete('/map')
+
     const context = Object.assign(new SystemContext(), { wall: () => began + hour })
     expect(await restore('/map', { context })).toMatchObject({ type: 'map', commands: 2 })
+
     const restored = (await replica.get('/map', DistributedMap))!
     await expect.poll(() => all(restored.keys()), { timeout: 10_000 }).toEqual(['lasting'])
   })
@@ -107,17 +122,20 @@ describe('restoreResource', () => {
   it('adds to a resource only if asked to, keeps newer values, and needs no other type of the backup', async () => {
     const { replica, restore, backup } = await open()
     const set = await replica.create('/before', DistributedSet)
+
     await set.add('x'.repeat(200_000))
     const map = await replica.create('/map', DistributedMap<string, string>)
     await map.setAll(Object.entries({ a: 'old', b: 'old' }))
     await replica.create('/ids', DistributedIdGenerator)
     await backup()
+
     await map.clear()
     await map.set('a', 'new')
     await expect(restore('/map')).rejects.toThrow("'/map' already exists: pass merge: true")
     await expect(restore('/nothing')).rejects.toThrow("the backup has no resource at '/nothing'")
     await expect(restore('/ids', { to: '/other' })).rejects.toThrow('that can be restored on its own')
     expect(await replica.keys()).toEqual(['/before', '/ids', '/map'])
+
     await restore('/map', { merge: true, resources: [DistributedMap] })
     expect(Object.fromEntries(await all(map))).toEqual({ a: 'new', b: 'old' })
   })

@@ -38,6 +38,7 @@ class Site extends Machines {
       file.write(backup, 0)
       this.disks.set(id, disk)
     }
+
     this.replicas = await this.openThree({ restore: 'backup' })
   }
 }
@@ -48,10 +49,12 @@ async function draw(copycat: CopycatReplica): Promise<Record<string, number>> {
   await using handle = await lock.lock()
   const election = await copycat.create('/election', DistributedLeaderElection)
   await using office = await election.campaign()
+
   const queue = await copycat.create('/jobs', DistributedJobQueue<string>)
   const job = await queue.add('payment')
   const map = await copycat.create('/map', Prices)
   await map.set('apple', 1)
+
   const { version } = (await map.getVersioned('apple'))!
   const generator = await copycat.create('/ids', DistributedIdGenerator)
   const id = await generator.nextId({ blockSize: 1_024 })
@@ -76,6 +79,7 @@ describe('after a restore', () => {
         last = next
       }
     }
+
     const monday = await site.backup()
     await drawMore()
     await site.restore(monday)
@@ -94,22 +98,27 @@ describe('after a restore', () => {
   it('the log begins at the latest second among the initial members, and a joining member gets it', async () => {
     await using site = await Site.open()
     const backup = await site.backup()
+
     await site.close(site.replicas)
     site.skews.set(3, 3_600_000)
     const second = Math.floor(site.time.context.wall() / 1_000) + 3_600
     await site.restore(backup)
+
     const newcomer = await site.until(site.start(4, [memberAt(4), memberAt(1)], { join: true }))
     const seconds = [...site.replicas, newcomer].map(({ server }) => Math.floor(server.status.firstIndex / 2 ** 20))
+
     expect(seconds).toEqual([second, second, second, second])
   })
 
   it('no request of the backup holds or gets a lock with its old token', async () => {
     await using site = await Site.open()
+
     for (const replica of site.replicas) (await replica.create('/lock', DistributedLock)).lock().catch(() => undefined)
     await site.time.sleep(100)
     await site.restore(await site.backup())
     const lock = await site.copycat.create('/lock', DistributedLock)
     const handle = await lock.tryLock()
+
     expect(handle?.token).toBeGreaterThan(2 ** 50)
   })
 
@@ -120,14 +129,17 @@ describe('after a restore', () => {
       await map.set(key, value)
       return (await map.getVersioned(key))!.version
     }
+
     const restoredMap = await site.copycat.create('/map', Prices)
     await restoredMap.onChange(() => undefined)
     await put('apple', 1)
+
     const backup = await site.backup()
     const lost = await put('pear', 5)
     await site.restore(backup)
     const kept = await put('apple', 2)
     await put('plum', 7)
+
     const newMap = await site.copycat.create('/new', Prices)
     await newMap.onChange(() => undefined)
     await put('fig', 3, '/new')
@@ -137,6 +149,7 @@ describe('after a restore', () => {
     expect(await watched(site.copycat, '/map', 3, { from: lost, initial: true })).toEqual(['gap', 'apple=2', 'plum=7'])
     expect(await watched(site.copycat, '/map', 1, { from: kept })).toEqual(['plum=7'])
     expect(await watched(site.copycat, '/new', 1, { from: 0 })).toEqual(['fig=3'])
+
     await site.restore(backup)
     expect(await watched(site.copycat, '/map', 1, { from: { version: kept, ordinal: 1 } })).toEqual(['gap'])
   })
@@ -146,6 +159,7 @@ describe('a restore', () => {
   it.each(['majority', 'single'] as const)('of three members is refused with bootstrap: %s', async (bootstrap) => {
     await using machines = new Machines(resources)
     const opening = machines.openThree({ restore: 'backup', bootstrap })
+
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'bootstrap' })
   })
 })

@@ -34,34 +34,43 @@ it('an operator sees what is in resources, who holds them and how many wait', as
     ],
     logger: silentLogger,
   })
+
   await using admin = new AdminClient({ members, transport: new LocalTransport({ network, logger: silentLogger }) })
   const { id } = replica.session
   const began = Date.now()
+
   const lately = expect.toSatisfy((time: number) => Math.abs(time - began) < 60_000) as unknown
   const origin = { name: 'web-1', account: expect.stringMatching(/^@/) as unknown, address: 'member 1', startedAt: lately }
   const user = (role: string): object => ({ role, session: id, origin })
   const dated = (role: string): object => ({ ...user(role), since: lately })
   const map = await replica.create('/map', DistributedMap<string, number>)
+
   await map.set('one', 1)
   await map.onChange(() => undefined)
+
   const queue = await replica.create('/queue', DistributedQueue<number>)
   await queue.add(1)
   await queue.add(2)
   await queue.add(3)
   await queue.take()
+
   const lock = await replica.create('/lock', DistributedLock)
   await lock.lock()
+
   const leaving = new AbortController()
   const waiting = expect(lock.lock({ signal: leaving.signal })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   const semaphore = await replica.create('/semaphore', DistributedSemaphore)
   await semaphore.initialize(3)
   await semaphore.acquire(2)
+
   const group = await replica.create('/group', DistributedGroup<string>)
   await group.join('me')
+
   const latch = await replica.create('/latch', DistributedCountDownLatch)
   await latch.trySetCount(2)
   const barrier = await replica.create('/barrier', DistributedBarrier)
   await barrier.initialize(4)
+
   await expect
     .poll(() => admin.resources())
     .toEqual([
@@ -75,6 +84,7 @@ it('an operator sees what is in resources, who holds them and how many wait', as
     ])
   expect((await admin.resources({ prefix: '/l', after: '/latch', limit: 1 })).map(({ path }) => path)).toEqual(['/lock'])
   await expect(admin.resources({ limit: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+
   leaving.abort()
   await waiting
 })

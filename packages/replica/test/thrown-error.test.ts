@@ -13,12 +13,14 @@ describe('an error from the thread of a replica', () => {
       outcome: 'unknown',
       name: 'NotLeaderError',
     })
+
     const errors = [
       new NotLeaderError(undefined),
       new LeadershipTransferError('nobody took over'),
       new IndeterminateError('leadership was lost'),
       new ConfigurationError('to', 5, 'must be another voter'),
     ]
+
     for (const error of errors) {
       const told = crossed(error)
       expect(told).toBeInstanceOf(error.constructor)

@@ -54,6 +54,7 @@ describe('the time of day', () => {
   it('counts an outage of ten minutes, and a time to live does not', async () => {
     const timing = { electionTimeout: 6_000, heartbeatInterval: 2_000, sessionTimeout: minute }
     await using machines = new Machines([AlarmClock, DistributedMap])
+
     await machines.start(1, [memberAt(1)], { bootstrap: 'single', ...timing })
     const read = async (...alarms: number[]): Promise<Reading> =>
       (await machines.replica(1).create('/a', AlarmClock)).read(...alarms)
@@ -61,6 +62,7 @@ describe('the time of day', () => {
     const start = Math.round(machines.time.context.wall())
     const reminders = await map()
     await reminders.set('reminder', 1, { ttl: 20 * minute })
+
     const before = await read(start + 5 * minute, start + 20 * minute)
     await machines.kill(1)
     await machines.time.sleep(10 * minute)
@@ -70,10 +72,13 @@ describe('the time of day', () => {
     expect(after.timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
     expect(after.time - before.time).toBeLessThan(minute)
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
+
     await machines.time.sleep(19 * minute)
     expect((await read()).rung.slice(1)).toEqual([start + 20 * minute])
+
     const beforeExpiry = await map()
     expect(await beforeExpiry.has('reminder')).toBe(true)
+
     await machines.time.sleep(2 * minute)
     const afterExpiry = await map()
     expect(await afterExpiry.has('reminder')).toBe(false)
@@ -105,6 +110,7 @@ describe('the time of day', () => {
     expect(after.time - before.time).toBeCloseTo(10_000, -1)
     expect(after.timeOfDay - before.timeOfDay).toBeCloseTo(2_000, -1)
     expect(after.rung).toEqual([])
+
     await machines.time.sleep(4_000)
     expect((await clock.read()).rung).toEqual([alarm])
   })
@@ -113,9 +119,11 @@ describe('the time of day', () => {
     await using machines = new Machines([AlarmClock])
     const [replica] = await machines.openThree()
     await machines.time.sleep(3_000)
+
     const { lastIndex } = replica!.server.status
     for (const id of [1, 2, 3]) machines.skews.set(id, 900)
     await machines.time.sleep(5_000)
+
     expect(replica!.server.status.lastIndex).toBe(lastIndex)
   })
 })

@@ -33,6 +33,7 @@ class Deployment extends Machines {
     await this.kill(id)
     this.releases.set(id, { resources })
     await this.restart(id)
+
     const { server } = this.replica(id)
     await this.time.until(() => server.status.mayVote || server.state === 'failed')
     if (server.status.failure !== undefined) throw server.status.failure
@@ -49,9 +50,11 @@ async function open({ size = 3, ...options }: Options & { size?: number } = {}) 
   const cluster = new Deployment(size, options)
   onTestFinished(() => cluster[Symbol.asyncDispose]())
   await Promise.all(cluster.members.map((id) => cluster.restart(id)))
+
   const addresses = cluster.members.map((id) => memberAt(id))
   const client = await cluster.client(addresses, { sessionTimeout: 60_000 })
   const counter = await client.create('/c', first)
+
   return {
     cluster,
     client,
@@ -75,6 +78,7 @@ describe('a new operation', () => {
       const { cluster, counter, add, update, problems } = await open()
       await add(1)
       await update([1, 2], doubling)
+
       const present = await cluster.leader()
       if (present !== leader) await cluster.until(cluster.replica(present).server.cluster.transferLeadership(leader))
       await expect(cluster.until(counter.double())).rejects.toMatchObject({
@@ -82,9 +86,11 @@ describe('a new operation', () => {
         outcome: 'not-applied',
         message: "operation 'double' of counter is not known to member 3",
       })
+
       await add(1_100)
       await cluster.time.sleep(1_500)
       expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
+
       await update([3], doubling)
       expect(await cluster.until(counter.double())).toBe(2_202)
     },
@@ -92,15 +98,19 @@ describe('a new operation', () => {
 
   it('is refused for a member that nobody has heard since the update began', async () => {
     const { cluster, counter, update } = await open()
+
     await cluster.kill(3)
     await update([1, 2], doubling)
+
     await expect(cluster.until(counter.double())).rejects.toThrow('is not known to member 3')
+
     await cluster.restart(3)
   })
 
   it('fails the call without stopping a member if no member has it', async () => {
     const { cluster, counter, problems } = await open()
     await expect(counter.double()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
+
     await cluster.time.sleep(500)
     expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
   })
@@ -110,8 +120,10 @@ describe('a new operation', () => {
     await add(1)
     await counter.double()
     await expect(update([3], first)).rejects.toThrow(/entry \d+ needs operation 'double' of counter/)
+
     await cluster.time.sleep(100)
     expect(await cluster.until(counter.double())).toBe(4)
+
     await update([3], doubling)
   })
 })
@@ -122,13 +134,16 @@ describe('a new revision', () => {
     await update([1, 3], second)
     expect(await problems(1)).toBe('counter: revision 2 is waiting for member 2, which is running an older release')
     await expect(upgrade()).rejects.toMatchObject({ code: 'COPYCAT_VERSION' })
+
     await update([2], second)
     await cluster.time.sleep(7_000)
     await expect(counter.reset()).rejects.toThrow('needs revision 2, but revision 1 is active')
+
     await update([2], first)
     await update([2], second)
     await cluster.time.sleep(7_000)
     expect(await add(1)).toEqual([1])
+
     await cluster.time.sleep(5_000)
     expect(await problems(1)).toBe('')
     expect(await counter.look()).toEqual({ value: 1, revision: 1 })
@@ -138,9 +153,11 @@ describe('a new revision', () => {
 
   it('waits for a member that is not connected', async () => {
     const { cluster, update, upgrade } = await open()
+
     await update([1, 2, 3], second)
     await cluster.kill(3)
     await cluster.time.sleep(2_000)
+
     await expect(upgrade()).rejects.toThrow('is waiting for member 3, which is not connected')
   })
 
@@ -149,6 +166,7 @@ describe('a new revision', () => {
     await update([1, 2, 3], second)
     expect(await upgrade()).toEqual([{ type: 'counter', revision: 2 }])
     expect(await upgrade()).toEqual([])
+
     const later = await cluster.until(client.create('/later', first))
     expect(await later.look()).toEqual({ value: 0, revision: 2 })
     await expect(update([2], first)).rejects.toThrow('Start it with a release that has revision 2 of counter')
@@ -159,6 +177,7 @@ describe('a new revision', () => {
 
   it('is active from the start in a new cluster', async () => {
     const { cluster, add } = await open({ resources: [second] })
+
     expect(await add(1)).toEqual([100])
     expect((await cluster.replica(1).health()).revisions).toMatchObject([{ active: 2, oldest: 2 }])
   })
@@ -170,6 +189,7 @@ describe('a learner that is switched off', () => {
     const { cluster, add, update } = opened
     const startLearner = () => cluster.start(2, [memberAt(1), memberAt(2)], { join: true, type })
     await startLearner()
+
     await add(1)
     await cluster.kill(2)
     await update([1], next)
@@ -191,7 +211,9 @@ describe('a learner that is switched off', () => {
 
   it('does not hold up a new revision for good', async () => {
     const { cluster, counter, startLearner } = await withLearnerOff(second)
+
     await cluster.time.sleep(23_000)
+
     expect(await counter.reset()).toBe(0)
     await expect(startLearner()).rejects.toThrow('Start it with a release that has revision 2')
   })
@@ -199,14 +221,17 @@ describe('a learner that is switched off', () => {
   it('counts again after a reboot, however long it then runs the old release', async () => {
     const { cluster, startLearner, upgrade } = await withLearnerOff(second)
     await cluster.time.sleep(7_000)
+
     await startLearner()
     await cluster.time.sleep(23_000)
+
     await expect(upgrade()).rejects.toThrow('member 2, which is running an older release')
   })
 
   it('still counts if it was configured as a learner', async () => {
     const { cluster, counter } = await withLearnerOff(release({ hasDouble: true }), 'learner')
     await cluster.time.sleep(12_000)
+
     await expect(counter.double()).rejects.toThrow('is not known to member 2')
   })
 })
@@ -216,23 +241,29 @@ describe('a state machine that was changed without a new revision', () => {
     const { add, update } = await open({ size })
     await add(3)
     await expect(update([1], release({ marksFrom: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+
     await update([1], first)
     expect(await add(1)).toEqual([4])
   })
 
   it.each([2, 3, 5])('stops no other of %i members, although they were restarted before', { tags: 'heavy' }, async (size) => {
     const { cluster, add, update } = await open({ size })
+
     for (const id of cluster.members) {
       await add(3)
       await update([id], first)
     }
+
     for (const id of cluster.members) {
       await expect(update([id], release({ marksFrom: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+
       await cluster.time.sleep(5_000)
       const others = cluster.members.filter((other) => other !== id)
       expect(others.flatMap((other) => cluster.replica(other).server.status.failure ?? [])).toEqual([])
+
       await update([id], first)
     }
+
     expect(await add(1)).toEqual([3 * size + 1])
   })
 
@@ -241,8 +272,10 @@ describe('a state machine that was changed without a new revision', () => {
     await add(500)
     await update([1], release({ marksFrom: 500 }))
     expect(await cluster.leader()).not.toBe(1)
+
     await add(1)
     await cluster.time.sleep(200)
+
     const { message } = cluster.replica(1).server.status.failure!
     expect(message).toMatch(
       /Since the hashes last matched, the resource '\/c' \(counter\) ran 'add' at entry \d+\. If a state machine/,
@@ -257,9 +290,11 @@ describe('create', () => {
 
   it('does not wait for a member that was never heard', async () => {
     const { cluster, client, update } = await open()
+
     await cluster.kill(3)
     await update([1, 2], first, added)
     await cluster.until(client.create('/new', added).then((counter) => counter.add()))
+
     await expect(cluster.restart(3)).rejects.toThrow('needs the type added')
   })
 })

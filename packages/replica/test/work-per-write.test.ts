@@ -24,6 +24,7 @@ class CountingTransport extends LocalTransport {
   private counted(connection: Connection): Connection {
     const send = connection.send.bind(connection)
     const request = connection.request.bind(connection)
+
     connection.send = (...args) => {
       this.messages += 1
       return send(...args)
@@ -32,6 +33,7 @@ class CountingTransport extends LocalTransport {
       this.messages += 2
       return request(...args)
     }
+
     return connection
   }
 }
@@ -66,6 +68,7 @@ it.each([
     const { context } = time()
     const network = new LocalNetwork()
     const transport = new CountingTransport({ network, context, logger: silentLogger })
+
     const fileSystem = new CountingFileSystem()
     const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const replicas = await Promise.all(
@@ -74,23 +77,27 @@ it.each([
         return CopycatReplica.open({ ...replicaOptions(network, members, id), transport, storage })
       }),
     )
+
     const place = replicas.findIndex(({ server }) => (server.state === 'leader') === (at === 'leader'))
     const client = await CopycatClient.open({ members: [members[place]!], transport, context })
     onTestFinished(async () => {
       await client.close()
       await Promise.all(replicas.map((replica) => replica.close()))
     })
+
     const map = await (from === 'a client' ? client : replicas[place]!).create('/map', DistributedMap<number, string>)
     const totals = () => ({
       entries: Math.max(...replicas.map(({ server }) => server.status.lastIndex)),
       messages: transport.messages,
       syncs: fileSystem.syncs,
     })
+
     const rounds = 20
     const write = async (): Promise<void> => {
       for (let round = 0; round < rounds; round++)
         await Promise.all(Array.from({ length: inFlight }, (_, key) => map.set(key, 'value')))
     }
+
     // A new leader tells all followers about each commit for a second, and it logs a hash of its state after the first write.
     await time().sleep(2_000)
     await write()

@@ -45,12 +45,15 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   it('publishes metrics to listeners in the thread of the application, until it is closed', async () => {
     const measured: MetricEvent[] = []
     const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)
+
     subscribe(metricsChannel, listener)
     onTestFinished(() => void unsubscribe(metricsChannel, listener))
+
     const replica = await openReplica()
     await replica.create('/a', DistributedMap)
     await expect.poll(() => measured.some((one) => one.type === 'duration' && one.of === 'commit')).toBe(true)
     await expect.poll(() => measured.some((one) => one.type === 'status' && one.status.state === 'leader')).toBe(true)
+
     await replica.close()
     expect(measured.at(-1)).toMatchObject({ type: 'closed', member: 1 })
   })
@@ -58,11 +61,13 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   it('publishes metrics while it still waits for the other initial members', async () => {
     const measured: MetricEvent[] = []
     const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)
+
     subscribe(metricsChannel, listener)
     onTestFinished(() => void unsubscribe(metricsChannel, listener))
     const replica = new CopycatReplica({ ...options, members: [...options.members, { id: 2, host: '127.0.0.1', port: 1 }] })
     const opening = expect(replica.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect.poll(() => measured[0], { timeout: 18_000 }).toMatchObject({ cluster: '', status: { state: 'starting' } })
+
     await replica.close()
     await opening
     expect(measured.at(-1)).toEqual({ type: 'closed', cluster: '', member: 1 })
@@ -72,14 +77,17 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     const before = handles()
     const replica = await openReplica()
     const map = await replica.create('/a', DistributedMap<string, number>)
+
     await Promise.all(Array.from({ length: 200 }, (_, at) => map.set(`key ${at}`, at)))
     const { term } = replica.server.status
     for (const end = performance.now() + 700; performance.now() < end;);
+
     expect(await map.size()).toBe(200)
     await expect.poll(() => replica.server.status.lastApplied).toBeGreaterThan(200)
     expect(replica.server).toMatchObject({ memberId: 1, state: 'leader', leader: 1, status: { term } })
     expect(replica.server.address.port).toBeGreaterThan(0)
     expect(replica.server.cluster).toMatchObject({ term, leader: 1, leaseReadsEnabled: false, members: [{ id: 1 }] })
+
     await replica.server.cluster.setLeaseReads(true)
     await expect(replica.server.cluster.transferLeadership(2)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(await replica.health()).toMatchObject({
@@ -91,6 +99,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     expect(() => replica.server.accept({ remoteAddress: 'b' } as never)).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }),
     )
+
     await replica.drain({ timeout: 100 })
     expect(replica.server.state).toBe('closed')
     expect(await replica.health()).toMatchObject({
@@ -110,8 +119,10 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       openTimeout: Infinity,
     })
     const opening = replica.open()
+
     opening.catch(() => undefined)
     await replica.close()
+
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect.poll(handles).toBeLessThanOrEqual(before)
   })
@@ -119,6 +130,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   it('halts when a handler reads the clock, and names the line', async () => {
     await using replica = await CopycatReplica.open({ ...options, checkDeterminism: true })
     const misbehaving = await replica.create('/b', Misbehaving)
+
     await expect(misbehaving.readClock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'unknown' })
     expect(replica.server.state).toBe('failed')
     expect(replica.server.status.failure?.message).toMatch(/'read-clock' used Date\.now\(\), at .*misbehaving\.ts:/)
@@ -140,20 +152,25 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       ...options,
       storage: { module: new URL('./misbehaving.ts', import.meta.url), export: 'shortLivedStorage' },
     }
+
     const told = await Promise.all(
       [here, inThread].map(async (either) => {
         const replica = await CopycatReplica.open(either)
         const states: string[] = []
         replica.server.onStateChange((state) => states.push(state))
         const map = await replica.create('/b', DistributedMap<string, number>)
+
         const puts = async (): Promise<void> => {
           for (;;) await map.set('a', 1)
         }
+
         await expect(puts()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+
         await replica.close()
         return { states, codes: (await replica.health()).problems.map(({ code }) => code) }
       }),
     )
+
     expect(told[0]).toEqual({ states: ['failed', 'closed'], codes: ['COPYCAT_STORAGE_FAILED'] })
     expect(told[1]).toEqual(told[0])
   })
@@ -162,7 +179,9 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     const replica = await openReplica()
     const states: string[] = []
     replica.server.onStateChange((state) => states.push(state))
+
     const misbehaving = await replica.create('/c', Misbehaving)
+
     await expect(misbehaving.exit()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'unknown' })
     expect(states).toContain('failed')
     expect(await replica.health()).toMatchObject({
@@ -180,15 +199,18 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       (await replica.health()).problems.find(({ code }) => code === 'COPYCAT_THREAD_STALLED')?.since
     const blocked = misbehaving.block()
     await expect.poll(stalledSince).toBeDefined()
+
     const first = await stalledSince()
     const asked = Date.now()
     expect(first).toBeLessThan(asked - 1_500)
+
     await blocked
     expect(await stalledSince()).toBe(undefined)
   })
 
   it('releases everything when Node.js refuses to start the thread', async () => {
     const before = handles()
+
     await expect(CopycatReplica.open({ ...options, threadOptions: { execArgv: ['--no-such-option'] } })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'threadOptions',
@@ -214,9 +236,11 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       storage: new Storage({ level: 'MEMORY' }),
       resources: [DistributedMap, new URL('./misbehaving.ts', import.meta.url)],
     })
+
     await replica.create('/own', Misbehaving)
     const map = await replica.create('/map', DistributedMap)
     await map.set('a', 1)
+
     expect(await replica.keys()).toEqual(['/map', '/own'])
     expect((await replica.health()).problems).toMatchObject([{ code: 'COPYCAT_NOT_DURABLE' }])
   })

@@ -54,6 +54,7 @@ function visible({ state, diary }: Server): unknown {
       ?.batchesAfter(0, Infinity)
       .map(({ index, previousIndex, events }) => [index, previousIndex, events.map(textOf)])
     const kept = [events?.acknowledged, events?.lostThrough, events?.count, events?.bytes]
+
     return {
       id,
       client,
@@ -96,6 +97,7 @@ type Step =
   | { readonly type: 'register' | 'end' | 'expire' | 'keepAlive'; readonly session: number }
 
 const session = fc.nat(5)
+
 const steps: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 6,
@@ -139,11 +141,13 @@ class History {
         replaces: 0,
         origin: { account: `client ${client[0]! % 2}`, name: 'web-1', address: '10.0.0.7:1' },
       })
+
       this.open.push(index)
       this.sequences.set(index, 0)
       return
     }
     if (this.open.length === 0) return
+
     const id = this.open[step.session % this.open.length]!
     if (step.type === 'end') this.close(id, { kind: 'unregister', session: id })
     else if (step.type === 'expire') this.close(id, { kind: 'expire', session: id, lastRenewal: index })
@@ -177,6 +181,7 @@ class History {
     const bytes = new Uint8Array(recordHeaderBytes + 8 + payload.length)
     const view = new DataView(bytes.buffer)
     const start = writeRecordHeader(view, 0, id, sequence, acknowledgedSequence)
+
     bytes.set(payload, start)
     finishRecord(view, 0, start + payload.length)
     this.append('commands', bytes.subarray(0, start + payload.length))
@@ -201,12 +206,15 @@ describe('ReplicatedState', () => {
         const { blocks } = new History(turns)
         const middle = Math.floor(blocks.length * part)
         const original = start()
+
         apply(original, blocks.slice(0, middle))
         const expected = visible(original)
         const copy = start()
+
         // The original goes on while the chunks are made: nothing of that may show in them.
         copy.state.install(whileApplying(original, blocks.slice(middle)))
         expect(visible(copy)).toEqual(expected)
+
         apply(copy, blocks.slice(middle))
         expect(visible(copy)).toEqual(visible(original))
       }),
@@ -219,9 +227,11 @@ describe('ReplicatedState', () => {
       fc.property(histories, (turns) => {
         const { blocks } = new History(turns)
         const whole = start()
+
         apply(whole, blocks)
         const cut = start()
         apply(cut, blocks.flatMap(singles))
+
         expect(visible(cut)).toEqual(visible(whole))
       }),
       { numRuns: runCount(200) },
@@ -233,6 +243,7 @@ describe('ReplicatedState', () => {
     const write: Step = { type: 'later', session: 0, page: 'a', delay: 40, acks: 1 }
     const { blocks } = new History([[{ type: 'register', session: 0 }], Array.from({ length: 3_200 }, () => write)])
     expect(blocks).toHaveLength(2)
+
     const whole = start(new StillContext())
     apply(whole, blocks)
     const cut = start()
@@ -245,13 +256,17 @@ describe('ReplicatedState', () => {
     const applyWrongHash = (format: number): Server => {
       const server = start()
       apply(server, blocks)
+
       const { index, hash } = server.state.hash()
       const body = encodeControlRecord({ kind: 'stateHash', format, hashes: [{ index, hash: (hash + 1) >>> 0 }] })
       apply(server, [{ ...blocks.at(-1)!, kind: 'control', firstIndex: index + 1, count: 1, body }])
       return server
     }
+
     expect(() => applyWrongHash(hashFormat)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
+
     const { hashes } = applyWrongHash(hashFormat + 1).state
+
     // Snapshots do not wait for a hash that this release can check, but as a leader it would log one.
     expect(hashes.covers(2)).toBe(true)
     expect(hashes.isDue).toBe(true)
@@ -262,14 +277,17 @@ describe('ReplicatedState', () => {
     const reportLater = (difference: number): Server => {
       const server = start()
       apply(server, blocks)
+
       const { index, hash } = server.state.hash()
       for (const [at, hashes] of [[], [{ index, hash: (hash + difference) >>> 0 }]].entries()) {
         expect(server.state.hashes.covers(index)).toBe(false)
         const body = encodeControlRecord({ kind: 'stateHash', format: hashFormat, hashes })
         apply(server, [{ ...blocks.at(-1)!, kind: 'control', firstIndex: index + 1 + at, count: 1, body }])
       }
+
       return server
     }
+
     expect(reportLater(0).state.hashes.covers(1)).toBe(true)
     expect(() => reportLater(1)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
   })
@@ -277,17 +295,20 @@ describe('ReplicatedState', () => {
   it('copies nothing for a snapshot that was aborted', () => {
     const server = start()
     const { blocks } = new History([[{ type: 'register', session: 0 }], [{ type: 'keepAlive', session: 0 }]])
+
     apply(server, blocks.slice(0, 1))
     const chunks = server.state.snapshot()
     const [session] = server.state.sessions.all()
     let copies = 0
     const { copy } = session!
+
     session!.copy = function () {
       copies += 1
       return copy.call(this)
     }
     chunks.return!()
     apply(server, blocks.slice(1))
+
     expect(copies).toBe(0)
   })
 
@@ -296,9 +317,11 @@ describe('ReplicatedState', () => {
     apply(original, new History([[{ type: 'register', session: 0 }]]).blocks)
     const [session] = original.state.sessions.all()
     for (let result = 0; result < 40; result++) session!.record(new Uint8Array(100_000).fill(result))
+
     const chunks = [...original.state.snapshot()]
     expect(chunks.length).toBeGreaterThan(4)
     expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(maxSnapshotChunkBytes)
+
     const copy = start()
     copy.state.install(chunks)
     expect(visible(copy)).toEqual(visible(original))
@@ -306,6 +329,7 @@ describe('ReplicatedState', () => {
 
   it('refuses chunks that are no snapshot, or one that is cut short', () => {
     const chunks = [...start().state.snapshot()]
+
     expect(() => start().state.install([])).toThrow(/ends in the middle of/)
     expect(() => start().state.install([Uint8Array.of(9)])).toThrow(/format 9/)
     expect(() => start().state.install([chunks[0]!.subarray(0, -1)])).toThrow()
@@ -315,9 +339,11 @@ describe('ReplicatedState', () => {
     const limits = { ...defaultLimits, maxSessions: 1 }
     const body = encodeConfiguration({ servers: [], settings: { leases: false, limits } })
     const server = start()
+
     apply(server, [{ kind: 'configuration', firstIndex: 1, count: 1, term: 1, time: 1, body, bodyCrc: 0 }])
     const restored = start()
     restored.state.install([...server.state.snapshot()])
+
     for (const { state } of [server, restored])
       expect([state.limits, state.sessions.accounts]).toMatchObject([limits, { limits }])
   })
@@ -329,6 +355,7 @@ function* whileApplying(server: Server, blocks: readonly Block[]): Generator<Uin
   const releaseEmptyRing = [...blocks]
   const first = releaseEmptyRing.splice(0, Math.ceil(releaseEmptyRing.length / 2))
   apply(server, first)
+
   for (const chunk of chunks) {
     yield chunk
     apply(server, releaseEmptyRing.splice(0, 1))
@@ -346,6 +373,7 @@ function singles(block: Block): readonly Block[] {
     blocks.push({ ...block, firstIndex: block.firstIndex + entry, count: 1, body: block.body.subarray(at, end) })
     at = end
   }
+
   return blocks
 }
 
@@ -359,13 +387,16 @@ describe('late timers', () => {
         nextDue: 0,
         advance: (_, index, withLate) => void fired.push([index, withLate]),
       })
+
       const state = new ReplicatedState(runtime, { ...options, context: new StillContext() })
       const next = (kind: Block['kind'], count: number, body: Uint8Array): number =>
         state.apply({ kind, firstIndex: state.lastApplied + 1, count, term: 1, time: 5, body, bodyCrc: 0 })
       for (const count of counts) next('session', count, joinBytes(new Array<Uint8Array>(count).fill(record)))
       next('tick', 1, new Uint8Array(0))
+
       return fired
     }
+
     expect(firedAt([3])).toEqual([
       [1, false],
       [4, true],
@@ -380,15 +411,18 @@ describe('applied bytes', () => {
     let now = 0
     const context = Object.assign(new StillContext(), { monotonic: () => (now += 15) })
     const { state } = start(context)
+
     const record = encodeSessionRecord({ kind: 'unregister', session: 99 })
     const body = joinBytes(new Array<Uint8Array>(10).fill(record))
     const block: Block = { kind: 'session', firstIndex: 1, count: 10, term: 1, time: 5, body, bodyCrc: 0 }
     const counted: number[] = []
+
     while (state.lastApplied < 10) {
       state.turn.begin()
       expect(state.apply(block) * record.length).toBe(state.appliedBytes)
       counted.push(state.appliedBytes)
     }
+
     expect(counted.length).toBeGreaterThan(1)
   })
 })

@@ -28,12 +28,15 @@ describe.each([
   it('of timers', () => {
     const { slow, lines } = start(gap)
     for (const millis of runs) slow.reportTimers(16, millis)
+
     expect(lines).toEqual(expected)
   })
 
   it('of one operation', () => {
     const { slow, lines } = start(gap)
+
     for (const millis of runs) slow.add({ ...command, millis })
+
     expect(lines).toEqual(expected)
     expect(slow.latest).toHaveLength(runs.length)
   })
@@ -42,6 +45,7 @@ describe.each([
 it('does not warn of different operations that were slow once each', () => {
   const { slow, lines } = start(10_000)
   for (const operation of ['setMeta', 'add', 'connect']) slow.add({ ...command, operation, millis: 157 })
+
   expect(lines).toEqual([])
 })
 
@@ -54,8 +58,10 @@ describe('CpuMeter', () => {
   ])('counts %s', (_, cpuAtEnd, used) => {
     const readings = [cpuAtEnd === undefined ? undefined : 0, cpuAtEnd]
     const meter = new CpuMeter({ cpuTime: () => readings.shift() })
+
     // The second stretch begins too soon for another reading.
     for (const now of [0, 4]) meter.begin(now)
+
     expect(meter.usedOf(304, 300)).toBe(used)
   })
 
@@ -64,9 +70,11 @@ describe('CpuMeter', () => {
     const context = new SystemContext()
     const meter = new CpuMeter(context)
     const begun = context.monotonic()
+
     meter.begin(begun)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
     const now = context.monotonic()
+
     expect(meter.usedOf(now, now - begun)).toBeLessThan(200)
   })
 })

@@ -11,6 +11,7 @@ const passed = new EventType<{ readonly count: number }>('passed')
 class Pass extends Command<number> {
   static readonly operation = 'pass'
 }
+
 class Count extends Query<number> {
   static readonly operation = 'count'
 }

@@ -29,9 +29,11 @@ function draftOf({ state, timeLimit }: DraftOrigin, work: (millis: number) => vo
   const add = (amount: number): string | CopycatError => {
     const sum = Number(decodeValue(balance())) + amount
     if (sum < 0) return new ApplicationError('overdrawn', { code: 'OVERDRAWN' })
+
     writes.set('balance', encodeValue(sum))
     return balance()
   }
+
   return {
     changes: { writes, events: [] },
     steps: 1,
@@ -40,6 +42,7 @@ function draftOf({ state, timeLimit }: DraftOrigin, work: (millis: number) => vo
     command({ name, input }) {
       if (name === 'add') return add(Number(input))
       if (name === 'bonus') return void writes.set(timerKey('bonus', ''), encodeTimer({ millis: Number(input) }))
+
       try {
         timeLimit.run('the command work', () => work(Number(input)))
         return add(1)
@@ -157,11 +160,13 @@ export class Member implements LeaderView {
   propose(bytes: Uint8Array, sequence: number = ++this.sequence): boolean {
     const admission = this.manager.admit(bytes, 0, bytes.length)
     if (typeof admission === 'object') throw admission
+
     if (admission === 'prepare') {
       const prepared = this.manager.preparer.prepare(bytes, 0, bytes.length, { session, sequence }, this)
       if (prepared === 'wait') return false
       this.keep(prepared)
     } else this.inFlight.push({ bytes })
+
     return true
   }
 
@@ -183,6 +188,7 @@ export class Member implements LeaderView {
   apply(bytes: Uint8Array): unknown {
     this.log.push(bytes)
     this.index += 1
+
     try {
       const result = this.manager.command(bytes, 0, bytes.length, this, session)
       return bytes[0] === ManagerTag.outcome ? decoded(result) : undefined

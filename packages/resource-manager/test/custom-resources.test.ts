@@ -33,16 +33,20 @@ describe('a resource without code for snapshots', () => {
     const client = new StateMachineClient(manager)
     const turnstile = await new ResourceClient(client, new Serializer()).create('/north', Turnstile)
     const counts: number[] = []
+
     await turnstile.onPass(({ count }) => counts.push(count))
     for (let pass = 0; pass < 3; pass++) await turnstile.pass()
     expect(counts).toEqual([1, 2, 3])
+
     const copy = new ResourceManager([Turnstile])
     copy.restoreSessions([client.session])
     const chunks = [...manager.snapshot()]
     copy.install(chunks)
     expect([...copy.snapshot()]).toEqual(chunks)
+
     await turnstile.pass()
     expect(copy.stateHash()).not.toBe(manager.stateHash())
+
     copy.install([...manager.snapshot()])
     expect(copy.stateHash()).toBe(manager.stateHash())
   })

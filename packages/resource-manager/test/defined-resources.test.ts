@@ -11,7 +11,9 @@ const add = (id: number, amount: number): Uint8Array => command(id, 'add', amoun
 describe('the outcomes of a defined resource', () => {
   it('build on those in flight, which queries do not see', () => {
     const { leader, a } = openBank()
+
     for (const amount of [5, -6, 2]) leader.propose(add(a, amount))
+
     expect(leader.balanceOf(a)).toBe(0)
     expect(leader.commit(1)).toEqual([5])
     expect(leader.run(add(a, 1))).toEqual(['OVERDRAWN', 7, 8])
@@ -20,10 +22,12 @@ describe('the outcomes of a defined resource', () => {
   it('are applied by a member without the definition, which passes the state on in its snapshots', () => {
     const { leader, a } = openBank()
     leader.run(add(a, 5), transaction({ [a]: 5 }, add(a, 1)))
+
     const follower = new Member(0)
     const next = new Member()
     for (const entry of leader.log) follower.apply(entry)
     expect(follower.manager.stateHash()).toBe(leader.manager.stateHash())
+
     next.manager.install(follower.manager.snapshot())
     expect(next.run(add(a, 1))).toEqual([7])
   })
@@ -34,8 +38,10 @@ describe('the outcomes of a defined resource', () => {
     ['a condition', (id: number, other: number) => transaction({ [id]: 0 }, add(other, 1))],
   ])('are void if %s ran on a state that has changed since', (_, late) => {
     const { leader, a, b } = openBank()
+
     leader.propose(add(a, 5))
     leader.manager.preparer.forget()
+
     expect(leader.run(late(a, b))).toEqual([5, 'void'])
     expect(leader.balanceOf(a)).toBe(5)
     expect(leader.balanceOf(b)).toBe(0)
@@ -44,6 +50,7 @@ describe('the outcomes of a defined resource', () => {
   it('cannot be sent by a client', () => {
     const { leader, a } = openBank()
     leader.run(add(a, 5))
+
     expect(() => leader.propose(leader.log.at(-1)!)).toThrow(UnknownOperationError)
   })
 
@@ -54,6 +61,7 @@ describe('the outcomes of a defined resource', () => {
     leader.proposeTimers()
     leader.proposeTimers()
     expect(leader.run(add(a, 1))).toEqual([undefined, 11])
+
     leader.proposeTimers()
     expect(leader.commit()).toEqual([])
     expect(leader.manager.preparer.hasDueTimers).toBe(false)
@@ -63,7 +71,9 @@ describe('the outcomes of a defined resource', () => {
 describe('a defined resource', () => {
   it('keeps its state when it is created again, and that creation is void if a deletion comes first', () => {
     const { leader, a } = openBank()
+
     leader.run(add(a, 5), creation('/a'))
+
     expect(leader.balanceOf(a)).toBe(5)
     expect(leader.run(deletion('/a'), creation('/a'), add(a, 1))).toEqual([undefined, 'void', 'COPYCAT_RESOURCE_DELETED'])
   })
@@ -71,10 +81,12 @@ describe('a defined resource', () => {
   it('is never served by an older definition, which refuses calls or leaves them to another member', () => {
     const { leader, a } = openBank(2)
     const old = new Member(1)
+
     for (const entry of leader.log) old.apply(entry)
     expect(old.manager.preparer.neededVersions().stored).toEqual(new Map([['account', 2]]))
     expect(() => old.balanceOf(a)).toThrow('needs version 2 or later')
     expect(() => old.propose(add(a, 1))).toThrow('needs version 2 or later')
+
     old.manager.attach({ publish() {}, defersHandlers: (_, own, needed) => own < needed })
     expect(() => old.balanceOf(a)).toThrow(DeferredQueryError)
     expect(old.propose(add(a, 1))).toBe(false)
@@ -82,6 +94,7 @@ describe('a defined resource', () => {
 
   it('serves no calls until its restore has written the version, and accepts no restore after that', () => {
     const leader = new Member()
+
     leader.run(Uint8Array.of(...creation('/a'), 1))
     const id = leader.index
     const restore = (key: string, value: number): Uint8Array =>
@@ -89,7 +102,9 @@ describe('a defined resource', () => {
         writeOperationHeader(out, ManagerTag.command, id)
         writeOperation(new Restore(new Map([[key, encodeValue(value)]])), out, new Serializer())
       })
+
     leader.run(restore('balance', 7))
+
     expect(() => leader.balanceOf(id)).toThrow('is being restored')
     expect(leader.run(restore(versionKey, 1), restore('balance', 8))).toEqual([undefined, 'COPYCAT_FORBIDDEN'])
     expect(leader.balanceOf(id)).toBe(7)
@@ -109,21 +124,25 @@ describe('a transaction on defined resources', () => {
   ])('%s, as the commands after it see', (_, expected, amount, balances) => {
     const { leader, a, b } = openBank()
     const transfer = transaction({ [a]: expected }, add(b, amount), add(a, -amount))
+
     expect(leader.run(add(a, 5), transfer, add(a, 0), add(b, 0)).slice(2)).toEqual(balances)
   })
 
   it('is rejected without a trace if its outcomes do not fit in an entry', () => {
     const { leader, a, b } = openBank()
     leader.maxEntrySize = 40
+
     expect(() => leader.propose(transaction({}, add(a, 5), add(b, 5)))).toThrow(TooLargeError)
     expect(leader.run(add(a, 1))).toEqual([1])
   })
 
   it('voids the outcomes after it if another resource refuses it, and no handler runs until those are applied', () => {
     const { leader, a, b, vault } = openBank()
+
     leader.propose(transaction({ [vault]: 9 }, add(a, 5)))
     leader.propose(add(a, 1))
     leader.commit(1)
+
     expect(leader.propose(add(b, 1))).toBe(false)
     expect(leader.commit()).toEqual(['void'])
     expect(leader.run(add(a, 1))).toEqual([1])
@@ -138,6 +157,7 @@ describe('a transaction on defined resources', () => {
     leader.time += millis
     leader.propose(transaction({ [vault]: 0 }, add(a, 5)))
     expect(leader.propose(add(a, 0))).toBe(isProposed)
+
     leader.commit()
     expect(leader.run(add(a, 1))).toEqual([6])
   })
@@ -149,6 +169,7 @@ describe('a slow handler', () => {
 
   it('fails with a warning if it takes longer than an election timeout', () => {
     const { leader, a } = openBank()
+
     expect(leader.run(work(a, 100), work(a, 101), work(a, 1))).toEqual([1, timedOut, 2])
     expect(leader.warnings).toEqual([expect.stringMatching(/'\/a'.*100 ms \(it took 101 ms\)/)])
   })
@@ -161,9 +182,11 @@ describe('a slow handler', () => {
   it('does not run again when its command is resent after an election', () => {
     const { leader, a } = openBank()
     const start = leader.time
+
     leader.propose(work(a, 200), 77)
     leader.manager.preparer.forget()
     leader.propose(work(a, 200), 77)
+
     expect(leader.commit()).toEqual([timedOut, timedOut])
     expect(leader.time - start).toBe(200)
   })
@@ -171,6 +194,7 @@ describe('a slow handler', () => {
   it('is held back only for that input if the same input was slow twice', () => {
     const { leader, a } = openBank()
     const start = leader.time
+
     expect(leader.run(work(a, 200), work(a, 200), work(a, 200), work(a, 1))).toEqual([timedOut, timedOut, timedOut, 1])
     expect(leader.time - start).toBe(401)
   })
@@ -180,6 +204,7 @@ describe('a slow handler', () => {
     leader.run(work(a, 150), work(a, 200))
     leader.time += 5_999
     expect(leader.run(work(b, 0), add(b, 1))).toEqual([timedOut, 1])
+
     leader.time += 1
     expect(leader.run(work(b, 0))).toEqual([2])
   })

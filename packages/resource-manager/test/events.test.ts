@@ -98,6 +98,7 @@ function cluster(Client: typeof StateMachineClient = StateMachineClient) {
     const client = new Client(machines)
     return { client, copycat: new ResourceClient(client, new Serializer()) }
   }
+
   return { machines, member }
 }
 
@@ -109,14 +110,17 @@ describe('events of a resource', () => {
     const speaker = await member().copycat.create('/talk', Talk)
     const hearer = await member().copycat.create('/talk', Talk)
     const heard: string[] = []
+
     await speaker.say('', 'before')
     const listener = await hearer.onSaid('', (words) => heard.push(words))
     await speaker.say('', 'one')
     await hearer.say('', 'two')
     expect(heard).toEqual(['one', 'two'])
+
     const saying = speaker.say('', 'three')
     listener.close()
     await saying
+
     await speaker.say('', 'four')
     await turn()
     expect(heard).toEqual(['one', 'two'])
@@ -128,12 +132,15 @@ describe('events of a resource', () => {
     const { copycat } = member()
     const talk = await copycat.create('/talk', Talk)
     const heard: string[] = []
+
     await talk.onSaid('', (words) => heard.push(`all ${words}`))
     const saying = talk.say('news', 'early')
     const subscribing = talk.onSaid('news', (words) => heard.push(words))
+
     await talk.say('news', 'one')
     await saying
     await subscribing
+
     expect(heard).toEqual(['all early', 'all one', 'one'])
   })
 
@@ -143,8 +150,10 @@ describe('events of a resource', () => {
     const talk = await copycat.create('/talk', Talk)
     let gone = 0
     const subscribing = talk.onSaid('', () => undefined, { onDelete: () => gone++ })
+
     await copycat.delete('/talk')
     await subscribing
+
     expect(gone).toBe(1)
   })
 
@@ -153,11 +162,13 @@ describe('events of a resource', () => {
     const { client, copycat } = member()
     const talk = await copycat.create('/talk', Talk)
     const told: string[] = []
+
     client.miss(true)
     const subscribing = talk.onSaid('', () => undefined, { onGap: () => told.push('gap'), onDelete: () => told.push('deleted') })
     client.miss(false)
     await member().copycat.delete('/talk')
     await subscribing
+
     expect(told).toEqual(['gap', 'deleted'])
   })
 
@@ -168,15 +179,18 @@ describe('events of a resource', () => {
     const same = await copycat.create('/talk', Talk)
     const other = await copycat.create('/other', Talk)
     const heard: string[] = []
+
     for (const [name, instance] of [
       ['a', talk],
       ['b', same],
       ['c', other],
     ] as const)
       await instance.onSaid('news', (words) => heard.push(`${name} ${words}`))
+
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
     expect(heard).toEqual(['a x', 'b x'])
+
     await copycat.delete('/talk')
     const again = await copycat.create('/talk', Talk)
     await again.onSaid('news', (words) => heard.push(`again ${words}`))
@@ -191,6 +205,7 @@ describe('events of a resource', () => {
     const talk = await copycat.create('/talk', Talk)
     const heard: string[] = []
     const listeners: Listener[] = []
+
     for (const topic of ['news', 'weather', ''])
       listeners.push(await talk.onSaid(topic, (words) => heard.push(`${topic}: ${words}`)))
     await talk.say('news', 'x')
@@ -198,6 +213,7 @@ describe('events of a resource', () => {
     await talk.say('', 'z')
     await talk.say('sports', 'w')
     expect(heard).toEqual(['news: x', ': x', 'weather: y', ': y', ': z', ': w'])
+
     heard.length = 0
     listeners[1]!.close()
     listeners[2]!.close()
@@ -211,7 +227,9 @@ describe('events of a resource', () => {
     const greedy = await member().copycat.create('/talk', Talk)
     const modest = await member().copycat.create('/talk', Talk)
     const listener = await greedy.onSaid('x'.repeat(7_999_000), () => undefined)
+
     await expect(greedy.onSaid('y'.repeat(901), () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+
     await modest.onSaid('y'.repeat(901), () => undefined)
     listener.close()
     await turn()
@@ -223,19 +241,23 @@ describe('events of a resource', () => {
     const manager = new ResourceManager([Talk], { serializer })
     const machines = new StateMachineCluster(manager)
     const talks: Talk[] = []
+
     for (const topics of [['news'], ['news', 'weather'], [''], ['', 'news']]) {
       const talk = await new ResourceClient(new StateMachineClient(machines), new Serializer()).create('/talk', Talk)
       for (const topic of topics) await talk.onSaid(topic, () => undefined)
       talks.push(talk)
     }
+
     const published: Uint8Array[] = []
     manager.attach({ publish: (_, event) => published.push(event) })
+
     const encode = vi.spyOn(serializer, 'encode')
     await talks[0]!.say('news', 'x')
     expect(encode.mock.calls.filter(([event]) => Array.isArray(event) && event[0] === 'said')).toEqual([
       [['said', 'x']],
       [['said', 'x', 'news']],
     ])
+
     const [one, several, another, more] = published
     expect(another).toBe(one)
     expect(more).toBe(several)
@@ -248,14 +270,17 @@ describe('events of a resource', () => {
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
     const heard: string[] = []
+
     const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => heard.push(words), { onGap: () => heard.push('gap') })
     hearing.client.end('expired')
     expect(await speaker.isHeard()).toBe(false)
+
     await speaker.say('', 'missed')
     hearing.client.recover()
     await turn()
     expect(await speaker.isHeard()).toBe(true)
+
     await speaker.say('', 'back')
     await turn()
     expect(heard).toEqual(['gap', 'back'])
@@ -265,6 +290,7 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
+
     const heard: string[] = []
     const hearer = await hearing.copycat.create('/talk', Talk)
     const listener = await hearer.onSaid('', (words) => heard.push(words), {
@@ -273,14 +299,17 @@ describe('events of a resource', () => {
         throw new Error('a listener that throws, on purpose')
       },
     })
+
     hearing.client.miss(true)
     await speaker.say('', 'missed')
     hearing.client.miss(false)
+
     await speaker.say('', 'after')
     await speaker.say('', 'more')
     await turn()
     expect(heard).toEqual(['gap', 'after', 'more'])
     expect(takeWarnings()).toEqual([expect.stringContaining('a listener that throws, on purpose')])
+
     listener.close()
     await turn()
     expect(await speaker.isHeard()).toBe(false)
@@ -291,14 +320,17 @@ describe('events of a resource', () => {
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
     const heard: string[] = []
+
     const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => heard.push(words))
     hearing.client.end('expired')
+
     hearing.client.failNext(new OverloadedError('on purpose'))
     hearing.client.recover()
     await turn()
     await speaker.say('', 'back')
     await turn()
+
     expect(heard).toEqual(['back'])
   })
 
@@ -308,11 +340,13 @@ describe('events of a resource', () => {
     const hearing = member()
     const hearer = await hearing.copycat.create('/talk', Talk)
     const listener = await hearer.onSaid('', () => undefined)
+
     hearing.client.end('expired')
     hearing.client.failNext(new OverloadedError('on purpose'))
     hearing.client.recover()
     listener.close()
     await turn()
+
     expect(await speaker.isHeard()).toBe(false)
   })
 
@@ -322,10 +356,12 @@ describe('events of a resource', () => {
     const here = await copycat.create('/talk', Talk)
     const there = await new ResourceClient(client, new Serializer()).create('/talk', Talk)
     const heard: string[] = []
+
     await here.onSaid('', (words) => heard.push(words))
     const listener = await there.onSaid('', () => undefined)
     listener.close()
     await here.say('', 'one')
+
     expect(heard).toEqual(['one'])
   })
 
@@ -335,20 +371,25 @@ describe('events of a resource', () => {
     const talk = await copycat.create('/talk', Talk)
     const heard: string[] = []
     const gone: string[] = []
+
     await talk.onSaid('', (words) => heard.push(words), { onDelete: () => gone.push('first') })
     await talk.onSaid('news', () => undefined, { onDelete: () => gone.push('second') })
+
     const closed = await talk.onSaid('', () => undefined, { onDelete: () => gone.push('closed') })
     closed.close()
     await talk.say('', 'last')
     await member().copycat.delete('/talk')
+
     const again = await copycat.create('/talk', Talk)
     await again.say('', 'of another')
     expect(heard).toEqual(['last'])
     expect(gone).toEqual(['first', 'second'])
+
     const { index } = machines
     client.end('expired')
     client.recover()
     await turn()
+
     // The only new entries are an expiry and a registration, so nothing was subscribed again.
     expect(machines.index - index).toBe(2)
     expect(gone).toHaveLength(2)
@@ -359,11 +400,13 @@ describe('events of a resource', () => {
     const { client, copycat } = member()
     const talk = await copycat.create('/talk', Talk)
     let gone = 0
+
     await talk.onSaid('', () => undefined, { onDelete: () => gone++ })
     client.end('expired')
     await member().copycat.delete('/talk')
     client.recover()
     await turn()
+
     expect(gone).toBe(1)
   })
 
@@ -371,8 +414,10 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const { client, copycat } = member()
     const talk = await copycat.create('/talk', Talk)
+
     client.end('expired')
     await expect(talk.onSaid('', () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+
     client.recover()
     await turn()
     expect(await talk.isHeard()).toBe(false)

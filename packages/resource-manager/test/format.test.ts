@@ -46,13 +46,16 @@ describe('the operations of the resource manager', () => {
     const cluster = new Recorder(new ResourceManager([Turnstile]))
     const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
     const gate = await copycat.create('/gate', Turnstile)
+
     await gate.onPass(() => undefined)
     await gate.pass()
+
     await copycat.exists('/gate')
     await copycat.get('/gate', Turnstile)
     await copycat.keys('/')
     await copycat.delete('/gate', { force: true })
     await copycat.delete('/gate')
+
     expectGolden(file, cluster.lines)
   })
 
@@ -60,11 +63,13 @@ describe('the operations of the resource manager', () => {
     const cluster = new Recorder(new ResourceManager([Turnstile]))
     const session = cluster.register(() => undefined)
     const golden = JSON.parse(readFileSync(file, 'utf8')) as string[]
+
     for (const line of golden) {
       const [kind, bytes] = line.split(' ')
       if (kind === 'command') cluster.command(unhex(bytes!), session)
       if (kind === 'query') cluster.query(unhex(bytes!), session)
     }
+
     expect(cluster.lines, goldenAdvice).toEqual(golden)
   })
 })

@@ -47,6 +47,7 @@ describe('testFormats', () => {
     const zero: FieldCodec<number> = { write: countField.write, read: (input) => countField.read(input) * 0 }
     const Misread = defineCommand('add', zero, zero)
     const samples: Formats = { ...formats, operations: { add: new Misread(5) }, results: { sum: [new Misread(5), 7] } }
+
     expect(await failures(samples)).toEqual(['of operations', 'of results'])
   })
 

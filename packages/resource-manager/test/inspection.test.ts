@@ -57,8 +57,10 @@ describe('without running an operation, the resource manager', () => {
 describe('CommandNames', () => {
   it('learns paths from the creations in a log', () => {
     const bank = openBank()
+
     bank.leader.run(command(bank.b, 'add'), deletion('/a'))
     const names = new CommandNames()
+
     expect(bank.leader.log.map((entry, at) => names.describe(entry, bank.a + at))).toEqual([
       'create /a as account',
       'create /b as account',
@@ -70,8 +72,10 @@ describe('CommandNames', () => {
 
   it('learns paths from a snapshot, and lists five commands of a transaction', () => {
     const names = new CommandNames()
+
     names.addSnapshot(manager.snapshot())
     const entry = transaction({}, ...[a, b, 99, a, b, a, b].map((id) => command(id, 'add')))
+
     expect(names.describe(entry, 10)).toBe('transaction: add /a, add /b, add (deleted resource 99), add /a, add /b, and 2 more')
   })
 

@@ -102,6 +102,7 @@ export class Journal {
       warn: nothing,
       error: (_: string, error: unknown) => output.push(text(error)),
     }
+
     const manager = new ResourceManager(this.types, { logger })
     manager.attach({ publish: (session, event) => output.push(`to ${session}: ${hex(event)}`) })
     return { manager, isSleepy, output }
@@ -125,6 +126,7 @@ export class Journal {
       manager.advance(this.time, this.index)
       output.push(`result: ${entry(manager)}`, `next timer: ${manager.nextDue}`, `hash: ${manager.stateHash()}`)
       output.push(`for people: ${JSON.stringify(manager.listResources({ prefix: '', after: '', limit: 5 }))}`)
+
       // A resource falls asleep when two snapshots find that it is not used.
       if (isSleepy) for (let times = 0; times < 2; times++) Array.from(manager.snapshot())
       const actual = output.join('\n')

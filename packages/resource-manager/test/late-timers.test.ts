@@ -11,6 +11,7 @@ function workOf(length: number, timersSet: number, tag: number = ManagerTag.comm
   const resources = { get: () => ({ executor }) } as unknown as ResourceTable
   const bytes = new Uint8Array(operationHeaderBytes + length).fill(tag, 0, 1)
   for (const set of [undefined, timersSet]) fireLateTimers(resources, { bytes, start: 0, end: bytes.length }, {} as Position, set)
+
   return granted
 }
 

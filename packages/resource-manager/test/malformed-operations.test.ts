@@ -17,6 +17,7 @@ function check(tooMany: (state: { left: number }) => void): void {
       })
     }
   }
+
   checkMalformedOperations({
     create: () => new Stock(),
     before: [new Take(1)],

@@ -23,6 +23,7 @@ const unhex = (digits: string): Uint8Array => new Uint8Array(Buffer.from(digits,
 
 const path = fc.integer({ min: 0, max: 7 })
 const session = fc.nat(9)
+
 const steps = fc.array(
   fc.oneof(
     { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('create', 'delete', 'read'), path }) },
@@ -73,13 +74,16 @@ describe('a snapshot of the resource manager', () => {
         const run = new Run()
         const { journal } = run
         journal.register()
+
         for (const step of history) {
           run.take(step)
           if (step.do !== 'snapshot') continue
+
           const { sessions, chunks } = journal.snapshot()
           const written = [...chunks]
           const copy = journal.restore(sessions, written)
           expect(Array.from(copy.manager.snapshot(), hex)).toEqual(written.map(hex))
+
           journal.join(copy)
         }
         for (let number = 0; number < 8; number++) journal.query(run.ids[number] ?? 1, new Read())
@@ -92,11 +96,13 @@ describe('a snapshot of the resource manager', () => {
       fc.property(steps, steps, (before, after) => {
         const run = new Run()
         const { journal } = run
+
         journal.register()
         for (const step of before) run.take(step)
         const expected = Array.from(journal.snapshot().chunks, hex)
         const { chunks } = journal.snapshot()
         for (const step of after) run.take(step)
+
         expect(Array.from(chunks, hex)).toEqual(expected)
       }),
     )
@@ -110,10 +116,12 @@ describe('a snapshot of the resource manager', () => {
         const stale = journal.member()
         const here = journal.register()
         for (const step of before) run.take(step)
+
         const early = journal.snapshot()
         journal.restore(early.sessions, early.chunks, stale)
         for (const step of after) run.take(step)
         if (journal.sessions.includes(here)) journal.end(here, 'expired')
+
         const late = journal.snapshot()
         journal.join(journal.restore(late.sessions, late.chunks, stale))
         for (const step of before) run.take(step)
@@ -126,11 +134,14 @@ describe('a snapshot of the resource manager', () => {
     const one = journal.create('/a', Notebook)
     const session = journal.register()
     const long = 'x'.repeat(3 * maxSnapshotChunkBytes)
+
     journal.command(one, new Write(long), session)
     for (let number = 0; number < 5000; number++) journal.create(`/many/${number}`, Tally)
     const { sessions, chunks } = journal.snapshot()
     const written = [...chunks]
+
     expect(Math.max(...written.map(({ length }) => length))).toBeLessThanOrEqual(maxSnapshotChunkBytes)
+
     const copy = journal.restore(sessions, written)
     journal.join(copy)
     journal.query(one, new Read())
@@ -142,11 +153,13 @@ describe('a snapshot of the resource manager', () => {
     const other = journal.create('/b', Tally)
     const ada = journal.register()
     const bob = journal.register()
+
     journal.command(one, new Write('a', 30), bob)
     journal.command(one, new Write('b'), ada)
     journal.command(other, new Write('c'), ada)
     const expected = Array.from(journal.snapshot().chunks, hex)
     expectGolden(new URL('golden/formats.json', import.meta.url), { snapshots: { 'two resources, one with a timer': expected } })
+
     const copy = journal.restore(journal.sessions, expected.map(unhex))
     expect(Array.from(copy.manager.snapshot(), hex)).toEqual(expected)
   })
@@ -154,31 +167,39 @@ describe('a snapshot of the resource manager', () => {
   it('has hashes of its resources, which a release with another hash format computes again', () => {
     const journal = new Journal(types)
     const session = journal.register()
+
     journal.command(journal.create('/loaded', Notebook), new Write('a', 30), session)
     journal.command(journal.create('/passivated', Tally), new Write('b'), session)
+
     const [chunk] = journal.snapshot().chunks
     const hashAfterInstall = (format: number): number => {
       const bytes = Buffer.from(chunk!).fill(format, 1, 2)
+
       // A hash follows the type, its version and its oldest revision.
       for (const type of ['notebook', 'tally']) bytes.writeUint32LE(0, bytes.indexOf(type) + type.length + 2)
       return journal.restore(journal.sessions, [bytes]).manager.stateHash()
     }
+
     expect(hashAfterInstall(hashFormat)).not.toBe(journal.first.stateHash())
     expect(hashAfterInstall(hashFormat + 1)).toBe(journal.first.stateHash())
   })
 
   it('stops a replica that does not know the type of a resource', () => {
     const journal = new Journal(types)
+
     journal.create('/a', Tally)
     const install = (): void => new ResourceManager([Notebook]).install(journal.snapshot().chunks)
+
     expect(install).toThrow(HaltError)
     expect(install).toThrow(/at '\/a' in a snapshot needs the type tally/)
   })
 
   it('is refused when it is cut short, corrupt or of a newer version', () => {
     const journal = new Journal(types)
+
     journal.create('/a', Notebook)
     const [whole] = journal.snapshot().chunks
+
     for (const chunks of [
       [],
       [whole!.subarray(0, -1)],
@@ -194,9 +215,11 @@ describe('a snapshot of the resource manager', () => {
     const one = journal.create('/a', Tally)
     const session = journal.register()
     const { chunks } = journal.snapshot()
+
     journal.command(one, new Write('a'), session)
     chunks.return?.()
     journal.command(one, new Write('a'), session)
+
     expect([...chunks]).toEqual([])
     expect([...journal.snapshot().chunks]).toHaveLength(1)
   })

@@ -70,8 +70,10 @@ class NotebookStateMachine extends StateMachine implements Snapshottable {
 
   private write({ operation: { line, delay }, session }: Commit<Write>): number {
     if (delay > 0) return this.executor!.schedule(delay, new Write(`${line} of ${session.id}`)).due
+
     const count = this.note(line)
     if (line === 'fail') throw new Error('a line that fails')
+
     return count
   }
 }
@@ -112,6 +114,7 @@ class DiaryStateMachine extends StateMachine {
         executor.schedule({ delay, interval: 3 * delay }, new Write(line))
         return delay
       }
+
       for (const id of this.state.last.keys()) executor.context.sessions.get(id)?.publish(line)
       if (session.isOpen) this.state.last.set(session.id, { line, index })
       if (line === 'fail') executor.cancelAll()

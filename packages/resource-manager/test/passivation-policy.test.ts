@@ -13,6 +13,7 @@ describe('PassivationPolicy', () => {
     const use = (resource: ManagedResource): void => {
       if (passivated.delete(resource)) schedule.recordLoad(resource)
     }
+
     return { schedule, passivated, use }
   }
 
@@ -22,16 +23,20 @@ describe('PassivationPolicy', () => {
   it('passivates a resource when 256 others were created or loaded after it', () => {
     const { schedule, passivated } = world()
     const all = resources(1000)
+
     for (const resource of all) schedule.recordLoad(resource)
+
     expect([...passivated]).toEqual(all.slice(0, 1000 - 256))
   })
 
   it('keeps all regularly used resources loaded, after each was passivated once', () => {
     const { schedule, passivated, use } = world()
     const all = resources(5000)
+
     for (const resource of all) schedule.recordLoad(resource)
     for (const resource of all) use(resource)
     expect(passivated.size).toBeLessThanOrEqual(256)
+
     for (const resource of all) use(resource)
     expect(passivated.size).toBe(0)
   })
@@ -39,8 +44,10 @@ describe('PassivationPolicy', () => {
   it('passivates all but the newest again when each of very many is used once', () => {
     const { schedule, passivated, use } = world()
     const all = resources(40_000)
+
     for (const resource of all) schedule.recordLoad(resource)
     for (const resource of all) use(resource)
+
     expect(passivated.size).toBe(40_000 - 256)
   })
 })

@@ -34,6 +34,7 @@ class Incomplete extends Resource {
 describe('createFixture', () => {
   it('gives each party a session of its own on one resource', async () => {
     const { parties } = await createFixture(Turnstile, 3)
+
     for (let count = 1; count <= 20; count++) expect(await parties[count % 3]!.resource.pass()).toBe(count)
     expect(new Set(parties.map(({ client }) => client.session)).size).toBe(3)
   })
@@ -41,6 +42,7 @@ describe('createFixture', () => {
   it('shows state that snapshots lose', async () => {
     const { resource } = (await createFixture(Incomplete)).parties[0]!
     for (let count = 1; count < 20; count++) await resource.next()
+
     expect(await resource.next()).toBeLessThan(20)
   })
 })

@@ -121,10 +121,12 @@ describe('ResourceManager', () => {
     const { copycat } = cluster()
     const first = await copycat.create('/a', Counter)
     expectTypeOf(first).toEqualTypeOf<Counter>()
+
     const second = await copycat.create('/a', Counter)
     expect(await first.add(1)).toBe(1)
     expect(await second.add(2)).toBe(3)
     expect(await first.value()).toBe(3)
+
     const found = await copycat.get('/a', Counter)
     expect(await found?.value()).toBe(3)
     expect(first.path).toBe('/a')
@@ -135,6 +137,7 @@ describe('ResourceManager', () => {
     expect(await copycat.exists('/a')).toBe(false)
     expect(await copycat.typeOf('/a')).toBe(undefined)
     expect(await copycat.get('/a', Counter)).toBe(undefined)
+
     await copycat.create('/a', Counter)
     expect(await copycat.exists('/a')).toBe(true)
     expect(await copycat.typeOf('/a')).toBe(Counter.type)
@@ -146,12 +149,15 @@ describe('ResourceManager', () => {
   it('keeps old instances unusable when the path of a deleted resource is created again', async () => {
     const { copycat } = cluster()
     const old = await copycat.create('/a', Counter)
+
     await old.add(5)
     await copycat.delete('/a')
+
     const error = await old.add(1).catch((reason: unknown) => reason)
     expect(error).toBeInstanceOf(ResourceDeletedError)
     expect(error).toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied', path: '/a' })
     expect((error as Error).message).toBe("the resource at '/a' was deleted")
+
     const fresh = await copycat.create('/a', Counter)
     expect(await fresh.value()).toBe(0)
     await expect(old.add(1)).rejects.toBeInstanceOf(ResourceDeletedError)
@@ -166,11 +172,14 @@ describe('ResourceManager', () => {
         (out) => out.writeBytes(Uint8Array.from(bytes)),
         (result) => result?.[0],
       )
+
     const path = [2, 47, 97]
     await copycat.create('/a', Counter)
     expect(await send(2, ...path)).toBe(1)
+
     await copycat.create('/a', Counter)
     expect(await send(2, ...path, 1)).toBe(1)
+
     await copycat.create('/a', Counter)
     for (const end of [[0], [2], [1, 1]])
       await expect(send(2, ...path, ...end)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
@@ -179,6 +188,7 @@ describe('ResourceManager', () => {
 
   it('names both types when the path holds another one', async () => {
     const { copycat } = cluster()
+
     await copycat.create('/a', Counter)
     for (const call of [copycat.create('/a', Other), copycat.get('/a', Other)]) {
       const error = await call.catch((reason: unknown) => reason)
@@ -191,7 +201,9 @@ describe('ResourceManager', () => {
       })
       expect((error as Error).message).toBe("the resource at '/a' is of type counter, not other")
     }
+
     const found = await copycat.get('/a', Counter)
+
     expect(await found?.value()).toBe(0)
   })
 
@@ -200,6 +212,7 @@ describe('ResourceManager', () => {
     await expect(copycat.create('/b', Other)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE', outcome: 'not-applied' })
     await expect(copycat.create('/b', Newer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
     expect(machines.index).toBe(1)
+
     manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter', { message: 'member 3 lacks it' }]]) })
     const bytes = createBytes('/b', 'counter')
     const refusal = manager.admit(bytes, 0, bytes.length)
@@ -220,7 +233,9 @@ describe('ResourceManager', () => {
 
   it('stops the server at a committed create of a type that it does not know', () => {
     const { manager } = cluster([Counter])
+
     const bytes = createBytes('/b', 'strange')
+
     expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(HaltError)
     expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(/entry 7 .*strange/)
   })
@@ -229,7 +244,9 @@ describe('ResourceManager', () => {
     const { copycat } = cluster()
     const bad = await copycat.create('/bad', Counter)
     const good = await copycat.create('/good', Counter)
+
     await good.add(1)
+
     await expect(bad.fail()).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',
       outcome: 'applied',
@@ -246,15 +263,18 @@ describe('ResourceManager', () => {
     const { copycat, machines } = cluster(undefined, { ...silentLogger, error: (_message, details) => errors.push(details) })
     const bad = await copycat.create('/bad', Counter)
     const good = await copycat.create('/good', Counter)
+
     await bad.addLater(13, 10)
     await good.addLater(4, 10)
     machines.advance(10)
     expect(await good.value()).toBe(4)
     expect(errors).toMatchObject([{ message: 'unlucky' }])
+
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
     const badHandle = await resources.get('/bad', Counter)
     await badHandle!.add(0)
+
     const goodHandle = await resources.get('/good', Counter)
     await goodHandle!.add(0)
     machines.endSession(user.session, 'expired')
@@ -269,14 +289,17 @@ describe('ResourceManager', () => {
     const deleted = await copycat.create('/deleted', Counter)
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
+
     const usedHandle = await resources.get('/used', Counter)
     await usedHandle!.add(1)
     const deletedHandle = await resources.get('/deleted', Counter)
     await deletedHandle!.add(1)
+
     const unusedHandle = await resources.get('/unused', Other)
     await unusedHandle!.value()
     await copycat.delete(deleted.path)
     machines.endSession(user.session, 'closed')
+
     expect(await used.value()).toBe(-user.session)
     expect(await unused.value()).toBe(0)
   })
@@ -285,13 +308,17 @@ describe('ResourceManager', () => {
     const { copycat, machines, manager } = cluster()
     const kept = await copycat.create('/kept', Counter)
     const deleted = await copycat.create('/deleted', Counter)
+
     await deleted.addLater(1, 5)
     await kept.addLater(2, 50)
     expect(manager.nextDue).toBe(machines.time + 5)
+
     await copycat.delete(deleted.path)
     expect(manager.nextDue).toBe(machines.time + 50)
+
     machines.advance(49)
     expect(await kept.value()).toBe(0)
+
     machines.advance(1)
     expect(await kept.value()).toBe(2)
     expect(manager.nextDue).toBe(Infinity)
@@ -300,8 +327,10 @@ describe('ResourceManager', () => {
   it('lists paths by prefix and in order, also over several pages', async () => {
     const { copycat } = cluster()
     const paths = Array.from({ length: 2100 }, (_, at) => `/many/${at}`)
+
     for (const path of ['/z', '/a', '/ab', '/a/b', ...paths]) await copycat.create(path, Counter)
     await copycat.delete('/z')
+
     expect(await copycat.keys('/a')).toEqual(['/a', '/a/b', '/ab'])
     expect(await copycat.keys('/many/')).toEqual(paths.sort())
     expect(await copycat.keys()).toHaveLength(2103)
@@ -320,11 +349,13 @@ describe('ResourceManager', () => {
         await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'path' })
       }
     }
+
     for (const prefix of ['/\ud800', null as never]) {
       await expect(copycat.keys(prefix)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'prefix' })
     }
     await expect(copycat.create('/a', class {} as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(machines.index).toBe(1)
+
     const longest = `/${'ä'.repeat(1023)}`
     await copycat.create(longest, Counter)
     expect(await copycat.keys()).toEqual([longest])
@@ -333,8 +364,10 @@ describe('ResourceManager', () => {
   it('answers malformed operations the same on every server, and admits none that it recognises', () => {
     const { manager } = cluster()
     const position = { index: 1, time: 0 }
+
     for (const bytes of [[], [0], [99], [1], [1, 2, 97, 98], [4, 1, 2], [2, 200, 1], [3, 1], [5], [7, 1]]) {
       const payload = Uint8Array.from(bytes)
+
       // No leader admits an unknown command. If one is in the log, the leader has had newer code.
       const isKnown = bytes.length === 0 || [1, 2, 4].includes(bytes[0]!)
       expect(() => manager.command(payload, 0, payload.length, position, 1)).toThrow(isKnown ? CopycatError : HaltError)
@@ -343,6 +376,7 @@ describe('ResourceManager', () => {
     for (const bytes of [[], [0], [99], [1], [1, 2, 97, 98], [5, 2, 47, 97], [8]]) {
       expect(manager.admit(Uint8Array.from(bytes), 0, bytes.length)).toBeInstanceOf(CopycatError)
     }
+
     const command = Uint8Array.from([4, 250, 255, 255, 255, 255, 255, 31, 0, 1, 97])
     expect(() => manager.command(command, 0, command.length, position, 1)).toThrow(ResourceDeletedError)
   })
@@ -351,9 +385,11 @@ describe('ResourceManager', () => {
     class Nameless extends Counter {
       static override readonly type = 'with space'
     }
+
     class Zero extends Counter {
       static readonly version = 1
     }
+
     for (const types of [[Nameless], [Zero], [Counter, Counter], [class {} as never], [undefined as never]]) {
       expect(() => new ResourceManager(types)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
     }
@@ -364,13 +400,16 @@ describe('ResourceManager', () => {
 describe('Resource', () => {
   it('rejects, and does not throw, when an operation has no name', async () => {
     class Anonymous extends Command {}
+
     class Careless extends Counter {
       anonymous(): Promise<void> {
         return this.submit(new Anonymous())
       }
     }
+
     const { copycat } = cluster()
     const counter = await copycat.create('/a', Careless)
+
     await expect(counter.anonymous()).rejects.toThrow("class Anonymous needs a static field 'operation'")
   })
 
@@ -408,12 +447,14 @@ describe('Resource', () => {
       },
       new Serializer(),
     )
+
     await copycat.create('/a', Counter)
     const counter = (await recording.get('/a', Counter))!
     const view = counter.withOptions({ timeout: 100, consistency: 'SERIALIZABLE' })
     await view.add(3)
     await view.value({ timeout: 5 })
     await view.withOptions({ timeout: 7 }).value()
+
     expect(await counter.value()).toBe(3)
     expect(seen).toEqual([
       undefined,
@@ -429,9 +470,11 @@ describe('Resource', () => {
       override readonly consistency = 'SERIALIZABLE'
       override readonly maxStaleness = 20
     }
+
     class Strict extends Value {
       override readonly consistency = 'LINEARIZABLE'
     }
+
     class Gauge extends Counter {
       fresh(options?: ReadOptions): Promise<number> {
         return this.submit(new Fresh(), options)
@@ -441,16 +484,21 @@ describe('Resource', () => {
         return this.submit(new Strict(), options)
       }
     }
+
     const { client, copycat } = cluster()
     const gauge = await copycat.create('/a', Gauge)
     const submitQuery = vi.spyOn(client, 'submitQuery')
     const demands = (): unknown => submitQuery.mock.lastCall?.at(2)
+
     await gauge.fresh()
     expect(demands()).toEqual({ consistency: 'SERIALIZABLE', maxStaleness: 20 })
+
     await gauge.withOptions({ consistency: 'LINEARIZABLE' }).fresh()
     expect(demands()).toEqual({ consistency: 'LINEARIZABLE' })
+
     await gauge.withOptions({ consistency: 'SERIALIZABLE' }).strict()
     expect(demands()).toEqual({ consistency: 'LINEARIZABLE' })
+
     await gauge.withOptions({ consistency: 'LINEARIZABLE' }).strict({ consistency: 'SERIALIZABLE' })
     expect(demands()).toEqual({ consistency: 'SERIALIZABLE' })
   })

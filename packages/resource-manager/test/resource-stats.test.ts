@@ -17,6 +17,7 @@ function measuredType(counts: (lines: number) => Record<string, number>): Resour
       return { counts: counts(this.state.lines) }
     }
   }
+
   return class extends Notebook {
     static override readonly type = 'lines'
     static readonly hasMetrics = true
@@ -32,10 +33,12 @@ describe('the stats of resources', () => {
     const type = measuredType((lines) => ({ lines }))
     const journal = new Journal([type, Tally])
     const session = journal.register()
+
     journal.create('/other', Tally)
     journal.create('/deleted', type)
     journal.command(journal.create('/kept', type), new Write('a'), session)
     journal.delete('/deleted')
+
     const expected = [{ type: 'lines', count: 1, resources: [{ path: '/kept', stats: { lines: 1 } }] }]
     expect(journal.first.measureResources()).toEqual(expected)
 
@@ -51,6 +54,7 @@ describe('the stats of resources', () => {
     const journal = new Journal([type], false)
     const session = journal.register()
     const [oldest] = Array.from({ length: 400 }, (_, number) => journal.create(`/${999 - number}`, type))
+
     const [first] = journal.first.measureResources()
     expect(first!.count).toBe(400)
     expect(first!.resources.map(({ path }) => path)).toEqual(Array.from({ length: 100 }, (_, number) => `/${999 - number}`))
@@ -67,9 +71,11 @@ describe('the stats of resources', () => {
       Object.fromEntries(Array.from({ length: 30 }, (_, number) => [`figure${number}`, 1 / number]))
     const type = measuredType(() => counts())
     const journal = new Journal([type], false)
+
     journal.create('/lines', type)
     const names = (): string[] => Object.keys(journal.first.measureResources()[0]!.resources[0]!.stats)
     expect(names()).toEqual(Array.from({ length: 16 }, (_, number) => `figure${number + 1}`))
+
     counts = () => {
       throw new Error('a mistake')
     }
@@ -83,10 +89,12 @@ it('a list of resources includes one whose summarize() throws, and the log names
     return { lines }
   })
   const journal = new Journal([type], false)
+
   journal.command(journal.create('/broken', type), new Write('a'), journal.register())
   journal.create('/sound', type)
   const warnings: string[] = []
   journal.first.attach({ publish: () => {}, warn: (message) => void warnings.push(message) })
+
   expect(journal.first.listResources({ prefix: '', after: '', limit: 5 })).toEqual([
     { path: '/broken', type: 'lines', counts: {} },
     { path: '/sound', type: 'lines', counts: { lines: 0 } },

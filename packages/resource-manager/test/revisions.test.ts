@@ -43,16 +43,20 @@ it('each resource keeps its own revision while passivated and in snapshots, and 
   const copycat = new ResourceClient(new StateMachineClient(cluster))
   const oldest = (): number | undefined => cluster.runtime.oldestRevision?.('ladder')
   const first = await copycat.create('/first', Ladder)
+
   cluster.restart(managerAt(2))
   const second = await copycat.create('/second', Ladder)
+
   cluster.restart(managerAt(3))
   expect(oldest()).toBe(1)
   expect(await first.touch()).toEqual([2, 3])
   expect(oldest()).toBe(2)
+
   cluster.restart(managerAt(3))
   expect(await first.touch()).toEqual([2, 3])
   expect(await second.touch()).toEqual([3])
   expect(oldest()).toBe(3)
+
   await Promise.all([copycat.delete('/first'), copycat.delete('/second')])
   expect(oldest()).toBeUndefined()
 })

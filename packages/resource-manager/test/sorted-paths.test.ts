@@ -17,13 +17,16 @@ describe('SortedPaths', () => {
         (added, removed, prefix, from, maxCount) => {
           const sortedPaths = new SortedPaths()
           const model = new Set<string>()
+
           for (const each of added) {
             sortedPaths.add(each)
             model.add(each)
           }
+
           for (const each of removed) if (model.delete(each)) sortedPaths.remove(each)
           const after = from ?? ''
           const expected = [...model].sort().filter((each) => each.startsWith(prefix) && each > after)
+
           expect(sortedPaths.list(prefix, after, maxCount)).toEqual(expected.slice(0, maxCount))
           expect(sortedPaths.list('', '', Infinity)).toEqual([...model].sort())
         },
@@ -33,7 +36,9 @@ describe('SortedPaths', () => {
 
   it('refuses to add a path twice, and to remove one that it does not have', () => {
     const sortedPaths = new SortedPaths()
+
     sortedPaths.add('/a')
+
     expect(() => sortedPaths.add('/a')).toThrow(InvariantError)
     expect(() => sortedPaths.remove('/b')).toThrow(InvariantError)
   })

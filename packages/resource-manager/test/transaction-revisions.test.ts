@@ -53,6 +53,7 @@ function managerOf(release: Release): ResourceManager {
       return Till.stateMachine(release)
     }
   }
+
   return new ResourceManager([Released])
 }
 
@@ -61,19 +62,23 @@ async function open(code: Release, active: Release) {
   manager.activate(managerOf(active).capabilities)
   const copycat = new ResourceClient(new StateMachineClient(manager))
   const till = await copycat.create('/till', Till)
+
   /** Runs the commands in one transaction. @returns the total before them. */
   const run = (...commands: Command[]): Promise<number> =>
     copycat.transaction((t) => {
       for (const command of commands) t.on(till).write(command)
       return t.on(till).read(new Total())
     })
+
   return { manager, till, run }
 }
 
 describe('During an update, a transaction', () => {
   it('is refused with the same words by old and new code, until all members have its checks', async () => {
     const members = [await open('plain', 'plain'), await open('checked', 'plain')]
+
     const [older, newer] = await Promise.all(members.map(({ run }) => run(new Pay()).catch(String)))
+
     expect(newer).toContain('cannot be used in a transaction')
     expect(older).toBe(newer)
   })
@@ -84,10 +89,12 @@ describe('During an update, a transaction', () => {
 
   it.each(['pay', 'total', 'pay+check', 'total+check'])('is refused by the leader while a member lacks %s', async (name) => {
     const { manager, run } = await open('checked', 'checked')
+
     manager.attach({
       publish: () => undefined,
       unavailableReasons: () => new Map([[`till ${name}`, { message: 'member 3 lacks it' }]]),
     })
+
     await expect(run(new Pay())).rejects.toMatchObject({ message: 'member 3 lacks it', outcome: 'not-applied' })
   })
 
@@ -95,6 +102,7 @@ describe('During an update, a transaction', () => {
     const { manager, run } = await open('cents', 'checked')
     await run(new Pay())
     await expect(run(new Pay(), new Refund())).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
+
     manager.activate(manager.capabilities)
     expect(await run(new Refund())).toBe(100)
     expect(await run()).toBe(99)
@@ -105,6 +113,7 @@ describe('The name under which members announce a check', () => {
   it('stops no member if a client sends it as a command', async () => {
     const { till } = await open('checked', 'checked')
     const call = till['~context'].submitCommand((out) => out.writeString('pay+check'), String)
+
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
   })
 })

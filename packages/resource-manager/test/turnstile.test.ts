@@ -9,7 +9,9 @@ import { StateMachineClient, StateMachineCluster } from '../src/testing/index.ts
 describe('the example of a custom resource', () => {
   it('takes less than 35 lines without casts, closing braces not counted', () => {
     const source = readFileSync(new URL('../examples/turnstile.ts', import.meta.url), 'utf8')
+
     const lines = source.split('\n').filter((line) => !/^[\s})]*$/.test(line) && !line.startsWith('//'))
+
     expect(lines.length).toBeLessThan(35)
     expect(source).not.toMatch(/\bas\s|\bany\b|<unknown>|@ts-/)
   })
@@ -21,13 +23,16 @@ describe('the example of a custom resource', () => {
     )
     const counts: number[] = []
     const listener = await there!.onPass(({ count }) => counts.push(count))
+
     for (let count = 1; count <= 3; count++) {
       expect(await here!.pass()).toBe(count)
       cluster.restart(new ResourceManager([Turnstile]))
     }
+
     listener.close()
     await here!.pass()
     cluster.restart(new ResourceManager([Turnstile]))
+
     expect(await there!.count()).toBe(4)
     expect(counts).toEqual([1, 2, 3])
   })
@@ -38,11 +43,13 @@ describe('the example of a custom resource', () => {
       [1, 2].map(() => new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/gate', Turnstile)),
     )
     expectTypeOf<ReturnType<Turnstile['pass']>>().resolves.toEqualTypeOf<number>()
+
     const counts: number[] = []
     const listener = await there!.onPass(({ count }) => counts.push(count))
     expect(await here!.pass()).toBe(1)
     expect(await here!.pass()).toBe(2)
     expect(await there!.count()).toBe(2)
+
     listener.close()
     await here!.pass()
     await there!.count()

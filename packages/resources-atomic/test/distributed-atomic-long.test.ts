@@ -17,6 +17,7 @@ describe('DistributedAtomicLong', () => {
       party: fc.nat(1),
       by: fc.oneof(fc.bigInt({ min: -3n, max: 3n }), fc.bigInt({ min: -most - 1n, max: most })),
     })
+
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const { parties } = await createFixture(DistributedAtomicLong)
@@ -29,6 +30,7 @@ describe('DistributedAtomicLong', () => {
             await expect(real).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION', outcome: 'applied' })
           }
         }
+
         for (const { kind, party, by } of steps) {
           const { resource } = parties[party]!
           if (kind === 'add') await moved(resource.increment(by), model + by, model + by)
@@ -39,6 +41,7 @@ describe('DistributedAtomicLong', () => {
               by,
               by,
             )
+
           if (kind === 'up') await moved(resource.increment(), model + 1n, model + 1n)
           if (kind === 'down') await moved(resource.increment(-1), model - 1n, model - 1n)
           if (kind === 'compareAndSet') {
@@ -61,7 +64,9 @@ describe('DistributedAtomicLong', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedAtomicLong)
+
     await one!.resource.set(2 ** 53 - 1)
+
     expect(await one!.resource.increment(1)).toBe(2n ** 53n)
     for (const value of [1.5, 2 ** 53, NaN, 2n ** 63n]) {
       await expect(one!.resource.set(value)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'value' })

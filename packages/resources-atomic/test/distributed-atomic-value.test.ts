@@ -8,9 +8,11 @@ describe('DistributedAtomicValue', () => {
 
   it('loses no update when many run at once', async () => {
     const { parties } = await createFixture(DistributedAtomicValue<number>, 3)
+
     await Promise.all(
       parties.flatMap(({ resource }) => Array.from({ length: 10 }, () => resource.update((value) => (value ?? 0) + 1))),
     )
+
     expect(await parties[0]!.resource.get()).toBe(30)
   })
 
@@ -18,6 +20,7 @@ describe('DistributedAtomicValue', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedAtomicValue<number>)
+
     await expect(one!.resource.update(() => Promise.reject(new Error('no')))).rejects.toThrow('no')
     expect(await one!.resource.getVersioned()).toBe(undefined)
   })
@@ -27,12 +30,15 @@ describe('DistributedAtomicValue', () => {
       cluster,
       parties: [one, other],
     } = await createFixture(DistributedAtomicValue<string>)
+
     await one!.resource.withOptions({ ttl: 10 }).set('short')
     cluster.advance(10)
     expect(await one!.resource.get()).toBe(undefined)
+
     await one!.resource.withOptions({ ttl: 10 }).set('for good', { ttl: Infinity, persistence: 'PERSISTENT' })
     cluster.advance(1000)
     one!.client.end('expired')
+
     expect(await other!.resource.withOptions({ consistency: 'SERIALIZABLE' }).get()).toBe('for good')
     await expect(other!.resource.set('x', { ttl: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'ttl' })
     await expect(other!.resource.set('x', { persistence: 'SOMETIMES' as never })).rejects.toMatchObject({
@@ -50,10 +56,12 @@ describe('an update of a value', () => {
   it('keeps its time to live', async () => {
     const { cluster, parties } = await createFixture(DistributedAtomicValue<number>)
     const value = parties[0]!.resource
+
     await value.set(1, { ttl: 100 })
     cluster.advance(99)
     expect(await value.update((count) => count! + 1)).toBe(2)
     expect(await value.get()).toBe(2)
+
     cluster.advance(1)
     expect(await value.get()).toBeUndefined()
   })
@@ -63,7 +71,9 @@ it('updates of one client that conflict take turns', async () => {
   const { cluster, parties } = await createFixture(DistributedAtomicValue<number>)
   const { resource } = parties[0]!
   const { index } = cluster
+
   await Promise.all(Array.from({ length: 200 }, () => resource.update((value = 0) => value + 1)))
+
   expect(cluster.index - index).toBeLessThan(400)
   expect(await resource.get()).toBe(200)
 })

@@ -16,8 +16,10 @@ describe('DistributedIdGenerator', () => {
       parties: [one, other],
     } = await createFixture(DistributedIdGenerator)
     const first = await one!.resource.nextId()
+
     await other!.copycat.delete('/it')
     const again = await new ResourceClient(other!.client, new Serializer()).create('/it', DistributedIdGenerator)
+
     expect(await again.nextId()).toBe(first + 3)
     await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied' })
   })
@@ -26,10 +28,12 @@ describe('DistributedIdGenerator', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedIdGenerator)
+
     await one!.resource.nextId()
     one!.client.miss(true)
     await other!.copycat.delete('/it')
     one!.client.miss(false)
+
     await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
@@ -37,8 +41,10 @@ describe('DistributedIdGenerator', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedIdGenerator)
+
     one!.client.failNext(new AbortedError('on purpose', { outcome: 'unknown' }))
     const [first, second] = await Promise.allSettled([one!.resource.nextId(), one!.resource.nextId()])
+
     expect(first).toMatchObject({ status: 'rejected', reason: { code: 'COPYCAT_ABORTED' } })
     expect(second.status).toBe('fulfilled')
   })
@@ -48,15 +54,18 @@ describe('DistributedIdGenerator', () => {
       parties: [one],
     } = await createFixture(DistributedIdGenerator)
     const { client, resource } = one!
+
     // This client gets no answers.
     client.submitCommand = (_write, _decode, options?: CallOptions) =>
       new Promise((_, reject) => {
         options?.signal?.addEventListener('abort', () => reject(new AbortedError('given up', { outcome: 'unknown' })))
       })
     const controller = new AbortController()
+
     void resource.nextId()
     const impatient = resource.nextId({ signal: controller.signal })
     controller.abort()
+
     await expect(impatient).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 
@@ -67,6 +76,7 @@ describe('DistributedIdGenerator', () => {
     } = await createFixture(DistributedIdGenerator)
     const before = cluster.index
     const ids = await Promise.all(Array.from({ length: 250 }, () => one!.resource.nextId()))
+
     expect(ids).toEqual(Array.from({ length: 250 }, (_, at) => before + at + 1))
     expect(cluster.index - before).toBe(3)
     await expect(one!.resource.nextId({ blockSize: 1_025 })).rejects.toThrow('from 1 to 1024')
@@ -74,9 +84,11 @@ describe('DistributedIdGenerator', () => {
       code: 'COPYCAT_CONFIGURATION',
       option: 'blockSize',
     })
+
     one!.client.end('expired')
     await Promise.all(Array.from({ length: 50 }, () => one!.resource.nextId()))
     await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+
     one!.client.recover()
     expect(await one!.resource.nextId()).toBe(before + 301)
   })

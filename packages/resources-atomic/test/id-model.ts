@@ -20,16 +20,20 @@ export async function givesNoIdTwice(
     fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
       const { parties } = await createFixture(DistributedIdGenerator, 3)
       const seen: number[][] = [[], [], []]
+
       for (const { party, count, blockSize, ends } of steps) {
         const { resource, client } = parties[party]!
         if (ends) {
           client.end('expired')
           client.recover()
         }
+
         const ids = await Promise.all(Array.from({ length: count }, () => resource.nextId({ blockSize })))
         seen[party]!.push(...ids)
       }
+
       const all = seen.flat()
+
       expect(new Set(all).size).toBe(all.length)
       for (const ids of seen) expect(ids).toEqual([...ids].sort((a, b) => a - b))
     }),

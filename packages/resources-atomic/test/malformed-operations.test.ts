@@ -50,6 +50,7 @@ describe('Malformed operations of other software', () => {
 
   it.each([0, 1_025, huge - 200, huge])('cannot take %d ids at once, so that there are always some left', (count) => {
     const session = new StateMachineTester(DistributedIdGenerator.stateMachine()).register()
+
     expect(() => session.submit(new TakeBlock(count))).toThrow('a block must have 1 to 1024 ids')
     expect(session.submit(new TakeBlock(1))).toBe(3)
   })

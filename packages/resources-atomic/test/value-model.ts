@@ -28,6 +28,7 @@ class Model {
     const before = this.value
     this.set(value, party, options)
     if (before === undefined) return
+
     this.value = {
       ...this.value!,
       ...(options.ttl === undefined && { due: before.due }),
@@ -60,6 +61,7 @@ interface Step {
 }
 
 const small = fc.option(fc.nat(2), { nil: undefined })
+
 const step: fc.Arbitrary<Step> = fc.record({
   kind: fc.constantFrom('get', 'set', 'getAndSet', 'compareAndSet', 'setIfVersion', 'update', 'advance', 'end'),
   party: fc.nat(1),
@@ -97,6 +99,7 @@ async function run(
     case 'setIfVersion': {
       const before = await resource.getVersioned()
       expect(before?.value).toBe(model.present)
+
       const other = parties[1 - party]!.resource
       if (expected !== undefined) {
         await other.set(expected)
@@ -105,6 +108,7 @@ async function run(
         model.set(before?.value, 1 - party, {})
       }
       expect(await resource.setIfVersion(before?.version ?? 0, value, options)).toBe(expected === undefined)
+
       if (expected === undefined) model.set(value, party, options)
       return
     }
@@ -130,10 +134,12 @@ export async function behavesAsAVariable(
       const real = await createFixture(DistributedAtomicValue<Stored>, 3)
       const model = new Model()
       const changes: ValueChange<Stored>[] = []
+
       await real.parties[2]!.resource.onChange((change) => changes.push(change))
       for (const one of steps) await run(one, model, real)
       await settled()
       expect(changes.map(({ type, value, previous }) => ({ type, value, previous }))).toEqual(model.changes)
+
       const versions = changes.map(({ version }) => version)
       expect(versions).toEqual([...versions].sort((a, b) => a - b))
       expect(await real.parties[0]!.resource.get()).toBe(model.present)

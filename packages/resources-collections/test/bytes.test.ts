@@ -13,7 +13,9 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
   ])('are equal as %s', async (_, one, other) => {
     const { parties } = await createFixture(DistributedMap<unknown, unknown>, 1)
     const { resource: map } = parties[0]!
+
     await map.set(one, one)
+
     expect(await map.has(other)).toBe(true)
     expect(await map.compareAndSet(other, other, other)).toBe(true)
     expect(await map.compareAndSet(other, other, 1)).toBe(true)
@@ -25,6 +27,7 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     expect(await set.add(array)).toBe(true)
     expect(await set.add(buffer)).toBe(false)
     expect(await set.has(buffer)).toBe(true)
+
     const { resource: multiMap } = (await createFixture(DistributedMultiMap<Uint8Array, Uint8Array>, 1)).parties[0]!
     expect(await multiMap.add(array, buffer)).toBe(true)
     expect(await multiMap.add(buffer, array)).toBe(false)
@@ -32,11 +35,13 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
 
   it('are read as a Buffer that shares no memory', async () => {
     const { resource: map } = (await createFixture(DistributedMap<Uint8Array, Uint8Array>, 1)).parties[0]!
+
     await map.set(array, array)
     const { resource: queue } = (await createFixture(DistributedQueue<Uint8Array>, 1)).parties[0]!
     await queue.add(array)
     const read = [await map.get(buffer), await queue.take()]
     for await (const entry of map) read.push(...entry)
+
     for (const value of read) {
       expect(value).toStrictEqual(buffer)
       expect(value!.buffer.byteLength).toBe(2)

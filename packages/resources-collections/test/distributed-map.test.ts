@@ -26,11 +26,13 @@ describe('DistributedMap', () => {
   it('has the type that create and get infer', async () => {
     const copycat = resources()
     const map = await copycat.create('/users', DistributedMap<string, { name: string }>)
+
     expectTypeOf(map).toEqualTypeOf<DistributedMap<string, { name: string }>>()
     expectTypeOf(map.get('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
     expectTypeOf(map.getAndDelete('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
     expectTypeOf(map.compareAndDelete('ada', { name: '' })).resolves.toEqualTypeOf<boolean>()
     expectTypeOf(map.withOptions({ timeout: 100 })).toEqualTypeOf<DistributedMap<string, { name: string }>>()
+
     // @ts-expect-error: a key is a string
     await map.get(7)
     const found = await copycat.get('/users', DistributedMap<string, { name: string }>)
@@ -40,8 +42,10 @@ describe('DistributedMap', () => {
 
   it('distinguishes a stored undefined or null from a missing value', async () => {
     const map = await newMap<string, unknown>()
+
     await map.set('undefined', undefined)
     await map.set('null', null)
+
     expect(await map.has('undefined')).toBe(true)
     expect(await map.size()).toBe(2)
     expect(await map.getAll(['undefined', 'absent', 'null'])).toEqual(
@@ -59,8 +63,10 @@ describe('DistributedMap', () => {
     await map.set({ a: 1, b: 2 }, 'first')
     expect(await map.get({ a: 1, b: 2 })).toBe('first')
     expect(await map.get({ b: 2, a: 1 })).toBe(undefined)
+
     await map.set(1, 'number')
     expect(await map.get(1n)).toBe(undefined)
+
     await map.set('list', [1, new Date(5)])
     expect(await map.compareAndSet('list', [1, new Date(5)], [])).toBe(true)
     expect(await map.get('list')).toEqual([])
@@ -70,6 +76,7 @@ describe('DistributedMap', () => {
     const map = await newMap<string, unknown>()
     const put = map.set('key', () => {})
     await expect(put).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+
     // The result for a key without a value.
     const version = (await map.getVersioned('key'))?.version as number
     for (const call of [map.setIfVersion('key', version, 1), map.deleteIfVersion('key', version)]) {
@@ -88,16 +95,20 @@ describe('DistributedMap', () => {
         ['c', 3],
       ]),
     )
+
     expect(await collect(map)).toEqual([
       ['b', 2],
       ['a', 1],
       ['c', 3],
     ])
+
     await map.setAll([])
     expect(await map.size()).toBe(3)
+
     const many = Array.from({ length: 10_001 }, (_, at) => [String(at), at] as const)
     await expect(map.setAll(many)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', outcome: 'not-applied' })
     expect(await map.size()).toBe(3)
+
     await map.setAll(many.slice(1))
     expect(await map.size()).toBe(10_003)
   })
@@ -139,8 +150,10 @@ describe('DistributedMap', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(write, { maxLength: 60 }), fc.integer({ min: 1, max: 7 }), async (writes, pageSize) => {
         const map = await newMap<number, string>()
+
         for (let key = 0; key < 20; key++) await map.set(key, 'before')
         const touched = new Set(writes.filter(({ kind }) => kind !== 'set').map(({ key }) => key))
+
         const seen: number[] = []
         for await (const [key] of map.entries({ pageSize })) {
           seen.push(key)
@@ -150,6 +163,7 @@ describe('DistributedMap', () => {
             if (kind !== 'delete') await map.set(written, 'meanwhile')
           }
         }
+
         expect(new Set(seen).size).toBe(seen.length)
         for (let key = 0; key < 20; key++) if (!touched.has(key)) expect(seen).toContain(key)
       }),
@@ -159,6 +173,7 @@ describe('DistributedMap', () => {
 
   it('ends an iteration although another client adds keys faster than it reads', async () => {
     const map = await newMap<number, number>()
+
     await map.set(0, 0)
     let next = 1
     let seen = 0
@@ -170,13 +185,16 @@ describe('DistributedMap', () => {
       ])
       seen += 1
     }
+
     expect(seen).toBe(1)
   })
 
   it('ends a page early if entries are large', async () => {
     const map = await newMap<number, string>()
     const large = 'x'.repeat(200_000)
+
     for (let key = 0; key < 5; key++) await map.set(key, large)
+
     expect(await collect(map.keys())).toEqual([0, 1, 2, 3, 4])
     expect((await collect(map.values())).every((value) => value === large)).toBe(true)
   })
@@ -184,6 +202,7 @@ describe('DistributedMap', () => {
   it('yields nothing for an empty map', async () => {
     const map = await newMap<number, number>()
     expect(await collect(map)).toEqual([])
+
     await map.set(1, 1)
     await map.clear()
     expect(await collect(map.entries({ pageSize: 1 }))).toEqual([])
@@ -273,6 +292,7 @@ class ReplaceValueStep extends KeyValueStep {
 
   async run(model: Model, real: Real): Promise<void> {
     const matches = isSame(this.present(model), this.expected)
+
     expect(await real.compareAndSet(this.key, this.expected, this.value)).toBe(matches)
     if (matches) this.set(model, this.value)
   }
@@ -288,6 +308,7 @@ class RemoveStep extends KeyStep {
 class RemoveValueStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     const matches = this.has(model) && isSame(this.present(model), this.value)
+
     expect(await real.compareAndDelete(this.key, this.value)).toBe(matches)
     if (matches) model.delete(identity(this.key))
   }
@@ -320,8 +341,10 @@ class ClearStep extends Step {
 it('deleteAll removes several keys in one entry, and counts those that existed', async () => {
   const { cluster, parties } = await createFixture(DistributedMap<unknown, number>)
   const map = parties[0]!.resource
+
   await map.setAll([1, '1', { id: 1 }].map((key) => [key, 0]))
   const { index } = cluster
+
   expect(await map.deleteAll([1, { id: 1 }, 1, 'missing'])).toBe(2)
   expect(cluster.index - index).toBe(1)
   expect(await map.size()).toBe(1)

@@ -22,10 +22,12 @@ describe('DistributedMultiMap', () => {
   it('refuses to replace values that are too large for an answer, and keeps them', () => {
     const session = new StateMachineTester(new MultiMapStateMachine()).register()
     const pairs = ['1', '2', '3'].map((value) => `\x01a${value.repeat(6 * 1024 * 1024)}`)
+
     for (const pair of pairs) session.submit(new operations.SetIfAbsent({ key: pair, value: '', retention: permanent }))
     const replace = (): unknown => session.submit(new ReplaceAllOf({ key: '\x01a', pairs: ['\x01ab'], retention: permanent }))
     expect(replace).toThrow(expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE', outcome: 'not-applied' }))
     expect(session.submit(new operations.Size())).toBe(3)
+
     session.submit(new operations.Delete(pairs[0]!))
     expect(replace()).toHaveLength(2)
     expect(session.submit(new operations.Size())).toBe(1)
@@ -48,15 +50,18 @@ describe('DistributedMultiMap', () => {
         const textOf = ({ type, key, value }: Pick<MultiMapChange<string, number>, 'type' | 'key' | 'value'>): string =>
           `${type} ${key} ${value}`
         const watching = parties[2]!.resource
+
         await watching.onChange((change) => told!.push(textOf(change)))
         await watching.onChange('a', (change) => toldOfA!.push(textOf(change)))
         let now = 0
+
         const drop = (type: 'delete' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
           const gone = pairs.filter(goes)
           pairs = pairs.filter((pair) => !gone.includes(pair))
           for (const pair of gone) expected!.push(textOf({ type, ...pair }))
           return gone
         }
+
         const put = (key: string, value: number, party: number, options: WriteOptions): void => {
           pairs.push({
             key,
@@ -66,10 +71,12 @@ describe('DistributedMultiMap', () => {
           })
           expected!.push(textOf({ type: 'set', key, value }))
         }
+
         for (const { kind, party, key, value, options, milliseconds } of steps) {
           const { resource: map, client } = parties[party]!
           const of = pairs.filter((pair) => pair.key === key)
           const present = of.find((pair) => pair.value === value)
+
           if (kind === 'set') {
             expect(await map.add(key, value, options)).toBe(present === undefined)
             if (present === undefined) put(key, value, party, options)
@@ -82,6 +89,7 @@ describe('DistributedMultiMap', () => {
           } else if (kind === 'replaceValues') {
             expect(await map.replaceValues(key, [value, 7])).toEqual(of.map((pair) => pair.value))
             drop('delete', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
+
             for (const each of [value, 7]) {
               const kept = of.find((pair) => pair.value === each)
               if (kept === undefined) put(key, each, party, {})
@@ -99,9 +107,11 @@ describe('DistributedMultiMap', () => {
             client.recover()
             drop('expire', ({ owner }) => owner === party)
           }
+
           const entries: [string, number][] = []
           for await (const entry of map.entries({ pageSize: 3 })) entries.push(entry)
           expect(entries).toEqual(pairs.map((pair) => [pair.key, pair.value]))
+
           const valuesOfKey = pairs.filter((pair) => pair.key === key).map((pair) => pair.value)
           expect(await map.get(key)).toEqual(valuesOfKey)
           expect(await map.count(key)).toBe(valuesOfKey.length)
@@ -110,11 +120,14 @@ describe('DistributedMultiMap', () => {
           expect(await map.size()).toBe(pairs.length)
           expect(await map.isEmpty()).toBe(pairs.length === 0)
         }
+
         await settled()
         expect(told).toEqual(expected)
         expect(toldOfA).toEqual(expected!.filter((text) => text.split(' ')[1] === 'a'))
+
         const keys: string[] = []
         const values: number[] = []
+
         for await (const key of watching.keys({ pageSize: 2 })) keys.push(key)
         for await (const value of watching.values()) values.push(value)
         expect(keys).toEqual([...new Set(pairs.map(({ key }) => key))])

@@ -17,7 +17,9 @@ describe('DistributedQueue', () => {
 
   it('takes an item that is undefined', async () => {
     const { resource: queue } = (await createFixture(DistributedQueue<undefined>, 1)).parties[0]!
+
     await queue.add(undefined)
+
     expect(await queue.take()).toBeUndefined()
     expect(await queue.size()).toBe(0)
   })
@@ -27,10 +29,12 @@ describe('DistributedQueue', () => {
       parties: [one, other],
     } = await createFixture(DistributedQueue<string>)
     const leaving = new AbortController()
+
     await other!.resource.add('a')
     const first = one!.resource.take({ signal: leaving.signal })
     const second = other!.resource.take()
     leaving.abort()
+
     await expect(first).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied' })
     expect(await second).toBe('a')
   })
@@ -40,11 +44,13 @@ describe('DistributedQueue', () => {
       parties: [dead, other],
     } = await createFixture(HangingQueue)
     await dead!.resource.hang()
+
     const taken: number[] = []
     void other!.resource.take().then((item) => taken.push(item))
     await other!.resource.add(7)
     await settled()
     expect(taken).toEqual([])
+
     dead!.client.end('expired')
     await settled()
     expect(taken).toEqual([7])
@@ -57,10 +63,12 @@ describe('DistributedQueue', () => {
     const first = one!.resource.take()
     const second = other!.resource.take()
     await settled()
+
     one!.client.failNext(new OverloadedError('on purpose'))
     const refused = expect(first).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
     await other!.resource.add('a')
     await refused
+
     expect(await second).toBe('a')
   })
 
@@ -70,14 +78,17 @@ describe('DistributedQueue', () => {
       parties: [one, other],
     } = await createFixture(DistributedQueue<string>)
     let error: unknown
+
     one!.resource.take({ timeout: 100 }).catch((reason: unknown) => (error = reason))
     await settled()
     cluster.advance(60)
     expect(await Promise.all([other!.resource.add('a'), other!.resource.poll()])).toEqual([undefined, 'a'])
+
     await settled()
     cluster.advance(39)
     await settled()
     expect(error).toBe(undefined)
+
     cluster.advance(1)
     await settled()
     expect(error).toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
@@ -89,9 +100,11 @@ describe('DistributedQueue', () => {
     } = await createFixture(DistributedQueue<string>)
     const failed = expect(one!.resource.take()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
     await settled()
+
     one!.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
     await other!.resource.add('a')
     await failed
+
     expect(await other!.resource.size()).toBe(0)
   })
 
@@ -101,24 +114,29 @@ describe('DistributedQueue', () => {
     } = await createFixture(DistributedQueue<string>)
     const taken = one!.resource.take()
     await settled()
+
     one!.client.drain()
     for (const call of [taken, one!.resource.take()])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+
     await other!.resource.add('a')
     expect(await other!.resource.take()).toBe('a')
   })
 
   it('can be emptied while the disks are nearly full, but lets no client wait for an item', async () => {
     let isFull = false
+
     class Manager extends ResourceManager {
       override admit(...[bytes, start, end]: Parameters<ResourceManager['admit']>): ReturnType<ResourceManager['admit']> {
         return isFull && this.growthOf(bytes, start, end).length > 0 ? new QuotaError('full') : super.admit(bytes, start, end)
       }
     }
+
     const copycat = new ResourceClient(new StateMachineClient(new Manager([DistributedQueue])), new Serializer())
     const queue = await copycat.create('/it', DistributedQueue<string>)
     await queue.add('a')
     isFull = true
+
     await expect(queue.add('b')).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     expect(await queue.take()).toBe('a')
     await expect(queue.take()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
@@ -151,17 +169,20 @@ describe('the state machine of a queue', () => {
       parties: [one],
     } = await createFixture(DistributedQueue<number>)
     const limits: unknown[] = []
+
     const submit = one!.client.submitCommand.bind(one!.client)
     one!.client.submitCommand = (write, decode, options?: OperationOptions) => {
       limits.push(options)
       return submit(write, decode)
     }
     const { signal } = new AbortController()
+
     for (const options of [{}, { signal, timeout: 300 }])
       void one!.resource
         .withOptions({ timeout: 200 })
         .take(options)
         .catch(() => undefined)
+
     expect(limits).toEqual([{ timeout: Infinity }, { signal, timeout: 300 }])
   })
 })

@@ -32,20 +32,25 @@ describe('DistributedSet', () => {
         const watching = parties[2]!.resource
         const told = { added: 0, removed: new Array<string | undefined>() }
         const expected = { added: 0, removed: new Array<string | undefined>() }
+
         await watching.onAdd(() => {
           told.added += 1
         })
         await watching.onRemove((value) => told.removed.push(value))
+
         let now = 0
         const drop = (value: string | undefined): void => {
           model.delete(value)
           expected.removed.push(value)
         }
+
         for (const { kind, party, value, options, milliseconds } of steps) {
           const { resource: set, client } = parties[party]!
           if (kind === 'add') {
             expect(await set.add(value, options)).toBe(!model.has(value))
+
             if (model.has(value)) continue
+
             expected.added += 1
             model.set(value, {
               due: now + (options.ttl ?? Infinity),
@@ -66,6 +71,7 @@ describe('DistributedSet', () => {
             client.recover()
             for (const [each, { owner }] of [...model]) if (owner === party) drop(each)
           }
+
           const values: (string | undefined)[] = []
           for await (const each of set.values({ pageSize: 2 })) values.push(each)
           expect(values).toEqual([...model.keys()])
@@ -74,6 +80,7 @@ describe('DistributedSet', () => {
           expect(await set.has(value)).toBe(model.has(value))
         }
         await settled()
+
         expect(told).toEqual(expected)
       }),
       { numRuns },
@@ -84,6 +91,7 @@ describe('DistributedSet', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedSet<unknown>)
+
     await expect(one!.resource.add(() => 0)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     await expect(one!.resource.has(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })

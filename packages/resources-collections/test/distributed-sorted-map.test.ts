@@ -50,6 +50,7 @@ const unit = fc.oneof(fc.constantFrom('a', '/'), fc.constantFrom('a/', 'b', '\0'
 const keys = fc.string({ unit, minLength: 1, maxLength: 3 })
 const texts = fc.string({ unit, maxLength: 2 })
 const ranges = fc.record({ prefix: texts, from: texts, to: texts }, { requiredKeys: [] })
+
 const steps = fc.record({
   kind: fc.constantFrom('set', 'set', 'set', 'read', 'read', 'removeAll', 'clear', 'watch', 'gap'),
   some: fc.array(keys, { maxLength: 6 }),
@@ -70,6 +71,7 @@ describe('DistributedSortedMap', () => {
       const watcher = parties[1]!
       const model = new Model()
       const finalChecks: (() => Promise<void>)[] = []
+
       for (const [at, { kind, some, range, paging }] of script.entries()) {
         if (kind === 'set' || kind === 'gap') {
           if (kind === 'gap') watcher.client.miss(true)
@@ -89,7 +91,9 @@ describe('DistributedSortedMap', () => {
         } else finalChecks.push(await follow(watcher.resource, model, range.prefix ?? ''))
         await settled()
       }
+
       expect(await listed(map)).toEqual(model.entries)
+
       watcher.client.drain()
       for (const check of finalChecks) await check()
     })
@@ -100,8 +104,10 @@ describe('DistributedSortedMap', () => {
     const { cluster, parties } = await createFixture(DistributedSortedMap<number>)
     const map = parties[0]!.resource
     const many = Array.from({ length: 2_500 }, (_, at) => `logs/${at}`).sort()
+
     await map.setAll(['logs', ...many, 'logs0'].map((key) => [key, 0]))
     expect(await listed(map.keys({ prefix: 'logs/', reverse: true, pageSize: 1e6 }))).toEqual(many.toReversed())
+
     const { index } = cluster
     await map.clear({ prefix: 'logs/' })
     expect(cluster.index - index).toBe(3)
@@ -115,9 +121,11 @@ describe('DistributedSortedMap', () => {
       const { client, resource: map } = parties[0]!
       const next = map.watch({ prefix }).next()
       await settled()
+
       let events = 0
       client.onEvent(() => void (events += 1))
       for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.set(key, 1)
+
       expect(events).toBe(1)
       expect((await next).value).toMatchObject({ key: `${prefix}1/2` })
     },
@@ -135,8 +143,10 @@ async function follow(map: DistributedSortedMap<number>, model: Model, prefix: s
   const start = model.changes.length
   const watching = listed(map.watch({ prefix, initial: true }))
   const copy = await map.local({ prefix })
+
   return async () => {
     const seen = (await watching).map((change) => (change.type === 'gap' ? 'gap' : [change.type, change.key, change.value]))
+
     expect(seen).toEqual([...initial, ...model.changes.slice(start).filter(([, key]) => key.startsWith(prefix))])
     expect([...copy]).toEqual(model.within({ prefix }))
   }

@@ -9,6 +9,7 @@ it('a command that is allowed over quota stores nothing about its session, even 
       return this.submitDecoded(new Unsubscribe(1), () => undefined, undefined)
     }
   }
+
   const { cluster, parties } = await createFixture(OpenMap, 50)
   const memoryBytes = (): number => {
     const count = cluster.runtime.countMemory!(false)
@@ -16,6 +17,7 @@ it('a command that is allowed over quota stores nothing about its session, even 
     while (step.done !== true) step = count.next()
     return step.value
   }
+
   await parties[0]!.resource.set('key', 1)
   const before = memoryBytes()
   let most = before
@@ -24,5 +26,6 @@ it('a command that is allowed over quota stores nothing about its session, even 
     await new ResourceClient(client).transaction((tx) => tx.on(resource).delete('other'))
     most = Math.max(most, memoryBytes())
   }
+
   expect(most).toBe(before)
 })

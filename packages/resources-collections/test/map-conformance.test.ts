@@ -16,6 +16,7 @@ testStateMachine({
     const value = random.pick(['1', '2'])
     const other = random.pick(['1', '2'])
     const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
+
     return random.pick([
       new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a']) }),
       new Unsubscribe(random.integer(2)),

@@ -18,6 +18,7 @@ describe.each([
     const { cluster, parties } = await createFixture(type)
     const { index } = cluster
     const sums = await Promise.all(Array.from({ length: 200 }, (_, at) => parties[at % 2]!.resource.increment('n')))
+
     expect(sums).toEqual(Array.from({ length: 200 }, (_, at) => at + 1))
     expect(cluster.index - index).toBe(200)
     expect(await parties[0]!.resource.increment('n', -201)).toBe(-1)
@@ -27,6 +28,7 @@ describe.each([
   it('reads and writes integers of every size as the serializer does', async () => {
     const map = (await createFixture(type)).parties[0]!.resource
     const edges = [0, 2 ** 5, 2 ** 7, 2 ** 8, 2 ** 15, 2 ** 16, 2 ** 31, 2 ** 32, max - 1].flatMap((edge) => [edge, -edge])
+
     for (const edge of edges) {
       await map.set('n', edge - 1)
       for (const sum of [edge + 0, edge + 1]) {
@@ -34,6 +36,7 @@ describe.each([
         expect(await map.compareAndSet('n', sum, sum)).toBe(true)
       }
     }
+
     expect(await map.increment('low', min)).toEqual(min)
     expect(await map.increment('low', max)).toBe(0)
   })
@@ -42,8 +45,10 @@ describe.each([
     'refuses the value %o, and leaves it as it is',
     async (value) => {
       const map = (await createFixture(type)).parties[0]!.resource
+
       await map.set('n', value)
       const before = await map.getVersioned('n')
+
       await expect(map.increment('n', -1)).rejects.toMatchObject(refusal)
       expect(await map.getVersioned('n')).toEqual(before)
     },
@@ -51,7 +56,9 @@ describe.each([
 
   it('refuses a sum or an amount that is not a safe integer', async () => {
     const map = (await createFixture(type)).parties[0]!.resource
+
     await map.setAll(Object.entries({ max, min }))
+
     await expect(map.increment('max')).rejects.toMatchObject(refusal)
     await expect(map.increment('min', -1)).rejects.toMatchObject(refusal)
     for (const by of [0.5, NaN, max + 1, 1n, '1', null, { ttl: 5 }])
@@ -64,12 +71,14 @@ describe.each([
   it('applies a time to live only when it creates the key', async () => {
     const { cluster, parties } = await createFixture(type)
     const map = parties[0]!.resource
+
     await map.set('lasting', 1)
     await map.increment('lasting', 1, { ttl: 100 })
     await map.withOptions({ ttl: 100 }).increment('window')
     cluster.advance(99)
     expect(await map.increment('window', 1, { ttl: 100 })).toBe(2)
     expect(await map.increment('window')).toBe(3)
+
     cluster.advance(1)
     expect(await map.increment('window')).toBe(1)
     expect(await map.get('lasting')).toBe(2)
@@ -77,30 +86,36 @@ describe.each([
 
   it('keeps the owner of a key', async () => {
     const [owner, other] = (await createFixture(type)).parties
+
     await owner!.resource.increment('n', 1, { persistence: 'EPHEMERAL' })
     await other!.resource.increment('n')
     owner!.client.end('expired')
+
     expect(await other!.resource.has('n')).toBe(false)
   })
 
   it('is seen by listeners, local copies and transactions', async () => {
     const [one, other] = (await createFixture(type)).parties
     const changes: unknown[] = []
+
     await other!.resource.onChange('n', (change) => void changes.push([change.type, change.previous, change.value]))
     const copy = await other!.resource.local()
     await one!.resource.increment('n', 5)
+
     const seen: unknown[] = []
     await other!.copycat.transaction(async (t) => {
       if (seen.push(await t.on(other!.resource).get('n')) === 1) await one!.resource.increment('n', 2)
       t.on(other!.resource).set('other', 1)
     })
     await settled()
+
     expect(changes).toEqual([
       ['set', undefined, 5],
       ['update', 5, 7],
     ])
     expect(copy.get('n')).toBe(7)
     expect(seen).toEqual([5, 7])
+
     await copy.close()
   })
 })
@@ -109,7 +124,9 @@ it.each(['cc05', 'cd0005', 'ce00000005', 'd005', 'd10005', 'd200000005', 'ca40a0
   'increment accepts %s, which another MessagePack encoder may write for 5',
   (hex) => {
     const session = new StateMachineTester(DistributedMap.stateMachine()).register()
+
     session.submit(new SetValue({ key: 'n', value: Buffer.from(hex, 'hex'), retention: permanent }))
+
     expect(session.submit(new Increment({ key: 'n', by: 1, retention: permanent }))).toBe(6)
     expect(opaqueText(session.submit(new Get('n'))!)).toBe('\x06')
   },

@@ -39,6 +39,7 @@ class Model {
     const before = this.entries.get(key)
     this.put(key, value, party, options)
     if (before === undefined) return
+
     this.entries.set(key, {
       ...this.entries.get(key)!,
       ...(options.ttl === undefined && { due: before.due, order: before.order }),
@@ -49,6 +50,7 @@ class Model {
   remove(key: string, type: 'delete' | 'expire'): void {
     const entry = this.entries.get(key)
     if (entry === undefined) return
+
     this.entries.delete(key)
     this.changes.push({ type, key, value: undefined, previous: entry.value })
   }
@@ -123,6 +125,7 @@ async function run(
   const { resource: map, client } = parties[party]!
   const other = parties[1 - party]!.resource
   const present = model.entries.get(key)?.value
+
   switch (kind) {
     case 'set':
       expect(await map.set(key, value, options)).toBe(undefined)
@@ -146,6 +149,7 @@ async function run(
         model.put(key, present ?? 0, 1 - party, {})
       }
       expect(await map.setIfVersion(key, before?.version ?? 0, value, options)).toBe(!isBetween)
+
       return isBetween ? undefined : model.put(key, value, party, options)
     }
     case 'update': {
@@ -198,15 +202,18 @@ export async function behavesAsAMap(
       const model = new Model()
       const all: Change[] = []
       const ofA: Change[] = []
+
       await listening.onChange((change) => all.push(change))
       await listening.onChange('a', (change) => ofA.push(change))
       const watch = new Reader(listening, { from: 0 })
       await settled()
+
       for (const one of steps) await run(one, model, real)
       await watch.stop()
       expect(all.map(plain)).toEqual(model.changes)
       expect(ofA.map(plain)).toEqual(model.changes.filter(({ key }) => key === 'a'))
       expect(watch.items).toEqual(all)
+
       const entries: [string, number][] = []
       for await (const entry of map) entries.push(entry)
       expect(new Map(entries)).toEqual(new Map([...model.entries].map(([key, { value }]) => [key, value])))

@@ -21,6 +21,7 @@ function bytesOf(operation: Operation<unknown>): Uint8Array {
 const text = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes).toString('latin1'))
 const list = fc.array(text, { maxLength: 10 })
 const retention = fc.record({ ttl: fc.nat(), isEphemeral: fc.boolean() })
+
 const operation: fc.Arbitrary<Operation<unknown>> = fc.oneof(
   fc
     .tuple(text, text, retention, fc.maxSafeNat())
@@ -62,8 +63,10 @@ describe('operations of a map', () => {
         const type = operationTypeOf(written)
         const bytes = bytesOf(written)
         const shifted = new Uint8Array(bytes.length + shift + 3).fill(0xff)
+
         shifted.set(bytes, shift)
         const read = type.codec!.read(shifted, shift + 1 + type.operation.length, shift + bytes.length)
+
         expect(read).toEqual(written)
         expect(read).toBeInstanceOf(written.constructor)
       }),
@@ -89,7 +92,9 @@ describe('operations of a map', () => {
 
   it('refuse to collect more values than fit into an answer', () => {
     const session = new StateMachineTester(new MapStateMachine()).register()
+
     session.submit(new operations.SetValue({ key: 'a', value: 'x'.repeat(1024 * 1024), retention: permanent }))
+
     expect(session.submit(new operations.GetAll(['a', 'b']))).toEqual([])
     expect(() => session.submit(new operations.GetAll(Array<string>(16).fill('a')))).toThrow(
       expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE' }),
@@ -102,6 +107,7 @@ describe('operations of a map', () => {
         const type = operationTypeOf(written)
         const bytes = bytesOf(written)
         const fields = 1 + type.operation.length
+
         bytes.set(noise.subarray(0, Math.max(0, bytes.length - fields - at)), Math.min(bytes.length, fields + at))
         const outcomes = [0, 1].map(() => {
           const executor = new StateMachineExecutor(new MapStateMachine())
@@ -113,6 +119,7 @@ describe('operations of a map', () => {
             return error.message
           }
         })
+
         expect(outcomes[0]).toBe(outcomes[1])
       }),
       { examples: [[new operations.SetValue({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]] },

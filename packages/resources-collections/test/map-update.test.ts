@@ -12,6 +12,7 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
+
     await map.set('there', 1)
     const controller = new AbortController()
     const timed = [
@@ -19,10 +20,12 @@ describe('DistributedMap, computed', () => {
       map.withOptions({ timeout: 100 }).computeIfAbsent('a', () => never),
       map.updateIfPresent('there', () => never, { timeout: 100 }),
     ]
+
     const aborted = map.update('a', () => never, { signal: controller.signal })
     await settled()
     cluster.advance(100)
     controller.abort(new Error('enough'))
+
     for (const call of timed)
       await expect(call).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',
@@ -38,11 +41,13 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
+
     expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(undefined)
     expect(await map.computeIfAbsent('a', () => 5)).toBe(5)
     expect(await map.computeIfAbsent('a', () => 6)).toBe(5)
     expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(6)
     expect(await map.computeIfAbsent('b', () => undefined)).toBe(undefined)
+
     await map.delete('a')
     expect(await map.isEmpty()).toBe(true)
   })
@@ -52,20 +57,25 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number | null | undefined>)
     const map = one!.resource
+
     await map.set('a', undefined)
     expect(await map.updateIfPresent('a', () => 1)).toBe(1)
+
     const quicker = async (): Promise<number> => {
       await map.set('b', null)
       return 1
     }
+
     expect(await map.computeIfAbsent('b', quicker)).toBe(null)
   })
 
   it('loses no update when many run at once', async () => {
     const { parties } = await createFixture(DistributedMap<string, number>, 3)
+
     await Promise.all(
       parties.flatMap(({ resource }) => Array.from({ length: 8 }, () => resource.update('a', (value = 0) => value + 1))),
     )
+
     expect(await parties[0]!.resource.get('a')).toBe(24)
   })
 })
@@ -79,23 +89,28 @@ describe('calls of compute that conflict', () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const map = parties[0]!.resource
     let attempts = 0
+
     const first = map.update('a', async (value = 0) => {
       if (++attempts === 2) return retry(map, value)
       if (attempts === 1) await map.set('a', 10)
       return value + 1
     })
     await settled()
+
     expect(attempts).toBe(2)
+
     return { cluster, map, first, client: parties[0]!.client }
   }
 
   it.each(['update', 'updateIfPresent'] as const)('take turns in %s, across the instances of a client', async (method) => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const { copycat, resource } = parties[0]!
+
     await resource.set('a', 0)
     const again = await copycat.create('/it', DistributedMap<string, number>)
     const { index } = cluster
     await Promise.all(Array.from({ length: 200 }, (_, at) => (at < 100 ? again : resource).withOptions({})[method]('a', add)))
+
     expect(cluster.index - index).toBeLessThan(400)
     expect(await resource.get('a')).toBe(200)
     expect(resource['~context'].events.turns['queues'].size).toBe(0)
@@ -108,9 +123,12 @@ describe('calls of compute that conflict', () => {
       map.update('a', add, { timeout: 100 }),
       map.update('a', add, { signal: controller.signal }),
     ])
+
     expect(await map.update('b', add)).toBe(1)
+
     cluster.advance(100)
     controller.abort()
+
     const message = expect.stringContaining('earlier updates of the same value') as unknown
     expect(await calls).toMatchObject([
       { reason: { code: 'COPYCAT_TIMEOUT', outcome: 'not-applied', message } },
@@ -123,7 +141,9 @@ describe('calls of compute that conflict', () => {
     let fail!: (error: Error) => void
     const { map, first } = await withTurn(() => new Promise((_, reject) => (fail = reject)))
     const next = map.update('a', add)
+
     fail(new Error('a typo'))
+
     await expect(first).rejects.toThrow('a typo')
     expect(await next).toBe(11)
   })
@@ -132,8 +152,10 @@ describe('calls of compute that conflict', () => {
     const { cluster, map } = await withTurn(() => never)
     const next = map.update('a', add)
     cluster.advance(999)
+
     await settled()
     expect(await map.get('a')).toBe(10)
+
     cluster.advance(1)
     expect(await next).toBe(11)
   })
@@ -146,17 +168,20 @@ describe('calls of compute that conflict', () => {
       await new Promise<void>((resolve) => cluster.after(300, resolve))
       return add(value)
     })
+
     const lose = async (): Promise<void> => {
       await settled()
       await other.increment('a')
       cluster.advance(300)
       await settled()
     }
+
     await lose()
     let isDone = false
     void map.update('a', add).then(() => (isDone = true))
     for (let round = 0; round < 4; round++) await lose()
     expect(isDone).toBe(true)
+
     cluster.advance(300)
     expect(await slow).toBe(7)
   })
@@ -164,13 +189,16 @@ describe('calls of compute that conflict', () => {
   it('do not deadlock if a callback computes the same key', async () => {
     const { cluster, first } = await withTurn(async (map) => map.update('a', add))
     cluster.advance(1_000)
+
     expect(await first).toBe(12)
   })
 
   it('stop waiting for each other when the client loses contact, so that each fails in its own time', async () => {
     const { client, map } = await withTurn(() => never)
     const next = map.update('a', add)
+
     client.end('expired')
+
     await expect(next).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 })
@@ -179,17 +207,21 @@ describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) 
   it('keeps its time to live, unless the call or a default sets one', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const map = parties[0]!.resource
+
     await map.setAll(Object.entries({ kept: 1, set: 1, default: 1, endless: 1 }), { ttl: 100 })
     cluster.advance(60)
+
     await map[method]('kept', () => 2)
     await map[method]('set', () => 2, { ttl: 100 })
     await map.withOptions({ ttl: 100 })[method]('default', () => 2)
     await map[method]('endless', () => 2, { ttl: Infinity })
     cluster.advance(39)
     expect(await map.get('kept')).toBe(2)
+
     cluster.advance(1)
     expect(await map.get('kept')).toBeUndefined()
     expect(await map.size()).toBe(3)
+
     cluster.advance(60)
     expect(await map.get('endless')).toBe(2)
     expect(await map.size()).toBe(1)
@@ -199,11 +231,13 @@ describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) 
     const {
       parties: [owner, other],
     } = await createFixture(DistributedMap<string, number>)
+
     await owner!.resource.set('a', 1, { persistence: 'EPHEMERAL' })
     await other!.resource[method]('a', () => 2)
     other!.client.end('closed')
     other!.client.recover()
     expect(await other!.resource.get('a')).toBe(2)
+
     owner!.client.end('closed')
     expect(await other!.resource.get('a')).toBeUndefined()
   })

@@ -16,14 +16,17 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const heard: number[] = []
     let gone = 0
+
     await one!.resource.onChange(({ value }) => heard.push(value!), { onDelete: () => gone++ })
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
+
     await other!.resource.set('a', 1)
     await other!.resource.set('a', 2)
     await other!.copycat.delete('/it')
     await settled()
+
     expect(heard).toEqual([1, 2])
     expect(gone).toBe(1)
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
@@ -43,14 +46,17 @@ describe('DistributedMap, watched', () => {
       const watch = one!.resource.watch()
       const first = watch.next()
       await settled()
+
       await other!.resource.set('key', 0)
       await first
       for (let value = 1; value <= count; value++) await other!.resource.set('key', value)
       await other!.copycat.delete('/it')
+
       const items: unknown[] = []
       const end = (async () => {
         for await (const item of watch) items.push(item.type === 'gap' ? 'gap' : item.value)
       })()
+
       await expect(end).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
       expect(items.length).toBeGreaterThan(isAll ? 2 : 1_000)
       expect(items.filter((item) => item !== 'gap')).toEqual(
@@ -66,8 +72,10 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = one!.resource.watch()
     const first = watch.next()
+
     void other!.resource.set('a', 1)
     void other!.copycat.delete('/it')
+
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
     await expect(watch.next()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
@@ -76,10 +84,12 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
+
     await one!.resource.onChange(() => undefined)
     await one!.resource.set('a', 1)
     await one!.resource.set('b', 2)
     const watch = one!.resource.watch({ from: 0 })
+
     expect([await watch.next(), await watch.next()]).toMatchObject([{ value: { key: 'a' } }, { value: { key: 'b' } }])
   })
 
@@ -89,7 +99,9 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const next = one!.resource.watch().next()
     await settled()
+
     await other!.copycat.delete('/it')
+
     await expect(next).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
@@ -99,11 +111,13 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = one!.resource.watch()
     const first = watch.next()
+
     await one!.resource.set('a', 1)
     await other!.resource.set('a', 2)
     await settled()
     await other!.resource.set('a', 3)
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
+
     one!.client.end('expired')
     one!.client.recover()
     for (const value of [2, 3]) expect(await watch.next()).toMatchObject({ value: { key: 'a', value } })
@@ -114,10 +128,12 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     const watch = one!.resource.watch()
+
     one!.client.miss(true)
     const first = watch.next()
     await other!.resource.set('a', 1)
     one!.client.miss(false)
+
     expect(await first).toEqual({ done: false, value: { type: 'gap' } })
   })
 
@@ -127,20 +143,24 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
     const writer = other!.resource
+
     await map.setAll([
       ['a', 1],
       ['b', 2],
     ])
+
     const watch = new Reader(map, { initial: true })
     await writer.set('b', 3)
     await writer.delete('a')
     await settled()
+
     await writer.set('c', 4)
     await watch.stop()
     const state = new Map<string, number>()
     for (const { type, key, value } of watch.changes)
       if (type === 'set' || type === 'update') state.set(key, value!)
       else state.delete(key)
+
     expect(state).toEqual(
       new Map([
         ['b', 3],
@@ -148,6 +168,7 @@ describe('DistributedMap, watched', () => {
       ]),
     )
     expect(watch.items.every(({ type }) => type !== 'gap')).toBe(true)
+
     const seen = watch.changes.map(({ key, version }) => `${key} ${version}`)
     expect(new Set(seen).size).toBe(seen.length)
   })
@@ -160,6 +181,7 @@ describe('DistributedMap, watched', () => {
     const writer = other!.resource
     const first = new Reader(map)
     await settled()
+
     await writer.set('a', 1)
     await first.stop()
     await writer.setAll([
@@ -167,10 +189,12 @@ describe('DistributedMap, watched', () => {
       ['b', 2],
     ])
     await writer.delete('a')
+
     const second = new Reader(map, { from: first.last })
     await writer.set('c', 3)
     await second.stop()
     expect(second.items.map((item) => item.type)).toEqual(['update', 'set', 'delete', 'set'])
+
     const third = new Reader(map, { from: first.last, key: 'a' })
     await third.stop()
     expect(third.items.map((item) => item.type)).toEqual(['update', 'delete'])
@@ -181,12 +205,15 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
+
     const writer = other!.resource
     const all = new Reader(map)
     const ofB = new Reader(map, { key: 'b' })
     const heard: Change[] = []
+
     await map.onChange((change) => heard.push(change))
     await settled()
+
     await writer.set('a', 1)
     await writer.setAll([
       ['a', 2],
@@ -194,12 +221,15 @@ describe('DistributedMap, watched', () => {
       ['c', 2],
       ['b', 3],
     ])
+
     await writer.clear()
     await all.stop()
     await ofB.stop()
+
     expect(all.changes.map(({ ordinal }) => ordinal)).toEqual([1, 1, 2, 3, 4, 1, 2, 3])
     expect(ofB.changes.map(({ ordinal }) => ordinal)).toEqual([1, 2, 1])
     expect(heard).toEqual(all.changes)
+
     for (const [{ changes }, options] of [
       [all, {}],
       [ofB, { key: 'b' }],
@@ -218,9 +248,11 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     await other!.resource.set('a', 1)
+
     const state = new Reader(one!.resource, { initial: true })
     await state.stop()
     expect(state.items).toMatchObject([{ type: 'set', key: 'a', ordinal: 0 }])
+
     const again = new Reader(one!.resource, { initial: true, from: state.changes[0]! })
     await again.stop()
     expect(again.items).toMatchObject([{ type: 'gap' }, { type: 'set', key: 'a' }])
@@ -232,14 +264,18 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = new Reader(one!.resource)
     await settled()
+
     await other!.resource.set('a', 1)
     await settled()
+
     one!.client.end('expired', true)
     await other!.resource.set('b', 2)
     one!.client.recover()
     await settled()
+
     await other!.resource.set('c', 3)
     await watch.stop()
+
     expect(watch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['a', 'b', 'c'])
   })
 
@@ -250,13 +286,16 @@ describe('DistributedMap, watched', () => {
     const plainWatch = new Reader(one!.resource)
     const stateWatch = new Reader(one!.resource, { initial: true })
     await settled()
+
     one!.client.end('expired', true)
     for (let at = 0; at < 2200; at++) await other!.resource.set('a', at)
     one!.client.recover()
     await settled()
+
     await other!.resource.set('b', 1)
     await plainWatch.stop()
     await stateWatch.stop()
+
     expect(plainWatch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['gap', 'b'])
     expect(stateWatch.items.map((item) => (item.type === 'gap' ? 'gap' : `${item.key} ${item.value}`))).toEqual([
       'gap',
@@ -270,13 +309,16 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     await other!.resource.set('a', 1)
+
     const expired = new SessionExpiredError('the session has ended', { outcome: 'unknown' })
     for (let failed = 0; failed < 4; failed++) {
       const watch = new Reader(one!.resource, { initial: true })
+
       // Another request fails each time: the subscription, the search for the start, and reading the state.
       for (let at = 0; at < failed; at++) await Promise.resolve()
       one!.client.failNext(expired)
       await settled()
+
       await other!.resource.set('b', failed)
       await watch.stop()
       expect(watch.items.at(-1)).toMatchObject({ key: 'b', value: failed })
@@ -290,10 +332,12 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
+
     await other!.resource.set('a', 1)
     await first
     const second = watch.next()
     one!.client.end(end)
+
     await expect(second).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 
@@ -304,11 +348,14 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
+
     await other!.resource.set('a', 1)
     expect((await first).value).toMatchObject({ key: 'a', value: 1 })
+
     const second = watch.next()
     one!.client.miss(true)
     await other!.resource.set('b', 2)
+
     one!.client.miss(false)
     await other!.resource.set('c', 3)
     expect((await second).value).toMatchObject({ key: 'b', value: 2 })
@@ -319,12 +366,14 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
+
     await one!.resource.set('a', 1)
     const types: string[] = []
     for await (const change of other!.resource.watch({ from: 0, initial: true })) {
       types.push(change.type)
       if (types.length === 2) break
     }
+
     expect(types).toEqual(['gap', 'set'])
   })
 
@@ -333,8 +382,10 @@ describe('DistributedMap, watched', () => {
     const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
     const former = await copycat.create('/it', DistributedMap<string, number>)
     await former.set('a', 1)
+
     const { version } = (await former.getVersioned('a'))!
     await copycat.delete('/it')
+
     const map = await copycat.create('/it', DistributedMap<string, number>)
     for (const from of [version, { version, ordinal: 1 }, { version, ordinal: 0 }]) {
       const watch = map.watch({ from })
@@ -348,8 +399,10 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     const { client, resource } = one!
+
     await resource.onChange(() => undefined)
     await resource.set('a', 0)
+
     const submit = client.submitQuery.bind(client)
     let write = (): unknown => other!.resource.set('a', 1)
     client.submitQuery = async (query, decode) => {
@@ -359,9 +412,11 @@ describe('DistributedMap, watched', () => {
       await settled()
       return decode(answer)
     }
+
     const watch = resource.watch({ from: 0 })
     const values = [await watch.next(), await watch.next()].map(({ value }) => (value as Change).value)
     await watch.return()
+
     expect(values).toEqual([0, 1])
   })
 
@@ -372,13 +427,16 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
+
     for (let at = 0; at < 1500; at++) await other!.resource.set('a', at)
     const seen: number[] = []
     for (let next = await first; next.done !== true; next = await watch.next()) {
       if (next.value.type !== 'gap') seen.push(next.value.value!)
       if (seen.at(-1) === 1499) break
     }
+
     await watch.return()
+
     expect(seen).toEqual(Array.from({ length: 1500 }, (_, at) => at))
   })
 
@@ -389,9 +447,11 @@ describe('DistributedMap, watched', () => {
     const controller = new AbortController()
     const next = one!.resource.watch({ signal: controller.signal }).next()
     await settled()
+
     const reason = new Error('stop')
     controller.abort(reason)
     const aborted = { code: 'COPYCAT_ABORTED', cause: reason }
+
     await expect(next).rejects.toMatchObject(aborted)
     await expect(one!.resource.watch({ signal: controller.signal }).next()).rejects.toMatchObject(aborted)
   })
@@ -413,6 +473,7 @@ describe('DistributedMap, watched', () => {
 
     const changes = late!.resource.watch({ initial: true })
     expect(await changes.next()).toMatchObject({ value: { key: 'a' } })
+
     late!.client.drain()
     expect(await changes.next()).toEqual({ done: true, value: undefined })
     expect(await late!.resource.watch().next()).toEqual({ done: true, value: undefined })
@@ -422,7 +483,9 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
+
     one!.client.failNext(new ClosedError('the client was closed'))
+
     await expect(one!.resource.watch().next()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 })

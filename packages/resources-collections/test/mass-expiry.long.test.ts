@@ -11,10 +11,12 @@ const batchSize = 500
 it('a million keys that expire together never block the event loop for 100 ms', async () => {
   const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
   const map = await new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/map', DistributedMap)
+
   for (let from = 0; from < entries; from += batchSize) {
     const batch = Array.from({ length: batchSize }, (_, at) => [`key ${from + at}`, 'x'.repeat(100)] as const)
     await map.setAll(batch, { ttl: 60_000 })
   }
+
   cluster.time += 60_000
   let longest = 0
   while (cluster.runtime.nextDue <= cluster.time) {
@@ -22,7 +24,9 @@ it('a million keys that expire together never block the event loop for 100 ms', 
     cluster.runtime.advance(cluster.time, ++cluster.index)
     longest = Math.max(longest, performance.now() - start)
   }
+
   console.log(`longest pause of the event loop: ${Math.round(longest)} ms`)
+
   expect(await map.size()).toBe(0)
   expect(longest).toBeLessThan(100)
 }, 600_000)

@@ -24,6 +24,7 @@ describe('a value that is missing by mistake', () => {
     await map.setAll(Object.entries({ 'ada/1': 1, 'bob/1': 2 }))
     await expect(map.clear(range)).rejects.toMatchObject(refused)
     expect(await map.size()).toBe(2)
+
     await map.clear({ timeout: undefined as never })
     expect(await map.size()).toBe(0)
   })
@@ -42,7 +43,9 @@ describe('a value that is missing by mistake', () => {
     'is not taken for an empty list, so replaceValues(key, %o) removes nothing',
     async (values) => {
       const map = (await createFixture(DistributedMultiMap<string, number>)).parties[0]!.resource
+
       await map.add('a', 1)
+
       await expect(map.replaceValues('a', values as never)).rejects.toMatchObject(refused)
       expect(await map.get('a')).toEqual([1])
     },

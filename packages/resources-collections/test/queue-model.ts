@@ -37,6 +37,7 @@ const step = fc.record({
   party: fc.nat(2),
   which: fc.nat(3),
 })
+
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
 /** Compares random histories of a {@link DistributedQueue} with a list. @throws when they differ. */
@@ -46,15 +47,19 @@ export async function behavesAsAList(
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 35 }), async (steps) => {
       const { parties } = await createFixture(HangingQueue, 4)
+
       // It never waits, and its session never ends.
       const producer = parties[3]!.resource
       const takers: Taker[] = []
+
       /** The waiters in the order of their calls. A number is the party of one that hangs. */
       let line: (Taker | number)[] = []
+
       /** The parties of hanging waiters that were notified. Each keeps one item from `take`. */
       let notified: number[] = []
       let items: number[] = []
       let offered = 0
+
       const run = async ({ kind, party, which }: Step): Promise<void> => {
         const { resource: queue, client } = parties[party]!
         const waiting = takers.filter(({ expected }) => expected === 'waiting')
@@ -84,14 +89,17 @@ export async function behavesAsAList(
           notified = notified.filter((waiter) => waiter !== party)
         }
       }
+
       for (const one of steps) {
         await run(one)
         line = line.filter((waiter) => typeof waiter === 'number' || waiter.expected === 'waiting')
+
         while (line.length > 0 && items.length > notified.length) {
           const next = line.shift()!
           if (typeof next === 'number') notified.push(next)
           else next.expected = items.shift()!
         }
+
         await settled()
         expect(takers.map(({ actual }) => actual)).toEqual(takers.map(({ expected }) => expected))
         expect(await producer.size()).toBe(items.length)

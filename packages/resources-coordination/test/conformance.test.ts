@@ -151,6 +151,7 @@ describe('a request that is repeated', () => {
   it('is the same request: its holder gets the same grant, and waits for nothing (Z3)', () => {
     const session = new StateMachineTester(new PermitStateMachine(2)).register()
     const first = session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
+
     expect(session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))).toBe(first)
     expect(session.submit(new Holders(''))).toHaveLength(1)
   })

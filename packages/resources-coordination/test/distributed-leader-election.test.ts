@@ -21,18 +21,23 @@ describe('DistributedLeaderElection', () => {
   it('elects candidates in the order in which they came, each with a higher epoch (Z5)', async () => {
     const { parties } = await createFixture(DistributedLeaderElection, 3)
     const won: (readonly [party: number, epoch: number])[] = []
+
     for (const [at, { resource }] of parties.entries()) await resource.onElection((epoch) => won.push([at, epoch]))
     for (let round = 0; round < 7; round++) {
       await settled()
       expect(won).toHaveLength(round + 1)
+
       const [party, epoch] = won.at(-1)!
       expect(party).toBe(round % 3)
       expect(await parties[1]!.resource.isLeader(epoch)).toBe(true)
       expect(await parties[1]!.resource.leader()).toEqual({ epoch, session: parties[party]!.client.session, data: undefined })
+
       await parties[party]!.resource.resign()
       expect(await parties[1]!.resource.isLeader(epoch)).toBe(false)
     }
+
     const epochs = won.map(([, epoch]) => epoch)
+
     expect(epochs).toEqual([...new Set(epochs)].sort((a, b) => a - b))
   })
 
@@ -41,21 +46,27 @@ describe('DistributedLeaderElection', () => {
     const [one, other, third] = parties.map(({ resource }) => resource)
     const told: unknown[] = []
     const listener = await third!.onChange((leader) => told.push(leader))
+
     const leadership = await one!.campaign({ data: { host: 'a' } })
     const first = { epoch: leadership.epoch, session: parties[0]!.client.session, data: { host: 'a' } }
     expect(await third!.leader()).toEqual(first)
+
     const epochs: number[] = []
     await other!.onElection((epoch) => epochs.push(epoch), { data: { host: 'b' } })
     await leadership.resign()
     await settled()
+
     const second = { epoch: epochs[0], session: parties[1]!.client.session, data: { host: 'b' } }
     expect(await third!.leader()).toEqual(second)
+
     parties[1]!.client.end('expired')
     await settled()
     expect(told).toEqual([first, second, undefined])
+
     await third!.campaign()
     await settled()
     expect(told.at(-1)).toMatchObject({ session: parties[2]!.client.session, data: undefined })
+
     listener.close()
     expect(await third!.leader()).toMatchObject({ data: undefined })
   })
@@ -63,10 +74,12 @@ describe('DistributedLeaderElection', () => {
   it('ends the listeners of a deleted election', async () => {
     const { parties } = await createFixture(DistributedLeaderElection, 2)
     const told: string[] = []
+
     await parties[0]!.resource.onChange(() => told.push('changed'), { onDelete: () => told.push('deleted') })
     await parties[0]!.resource.campaign()
     await parties[1]!.copycat.delete('/it', { force: true })
     await settled()
+
     expect(told).toEqual(['changed', 'deleted'])
   })
 
@@ -79,20 +92,25 @@ describe('DistributedLeaderElection', () => {
       new Promise((end) => {
         jobs.push({ signal, end })
       })
+
     await one!.resource.onElection(job)
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([false])
+
     one!.client.suspend()
     await settled()
+
     one!.client.end('expired')
     one!.client.recover()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true])
     expect(await other!.resource.leader()).toBeUndefined()
+
     jobs[0]!.end()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, false])
     expect(await other!.resource.leader()).toMatchObject({ session: one!.client.session })
+
     await one!.resource.resign()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, true])
@@ -103,6 +121,7 @@ describe('DistributedLeaderElection', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
+
     let end = (): void => undefined
     const candidacy = await one!.resource.onElection(
       () =>
@@ -111,9 +130,11 @@ describe('DistributedLeaderElection', () => {
         }),
     )
     await settled()
+
     candidacy.close()
     end()
     await settled()
+
     expect(await other!.resource.leader()).toBeUndefined()
   })
 
@@ -124,11 +145,13 @@ describe('DistributedLeaderElection', () => {
     const won: string[] = []
     const first = await one!.resource.onElection(() => won.push('first'))
     const second = await one!.resource.onElection(() => won.push('second'))
+
     await other!.resource.onElection(() => won.push('third'))
     second.close()
     await settled()
     first.close()
     await settled()
+
     expect(won).toEqual(['first', 'third'])
     await expect(one!.resource.resign()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
   })
@@ -139,13 +162,16 @@ describe('DistributedLeaderElection', () => {
     } = await createFixture(DistributedLeaderElection)
     const told: string[] = []
     one!.resource.onLoss((epoch) => told.push(`lost ${epoch > 0}`))
+
     await one!.resource.onElection(() => told.push('one'))
     await settled()
     await other!.resource.onElection(() => told.push('other'))
     one!.client.suspend()
     expect(told).toEqual(['one', 'lost true'])
+
     await settled()
     expect(told).toEqual(['one', 'lost true', 'other'])
+
     await other!.resource.resign()
     await settled()
     expect(told).toEqual(['one', 'lost true', 'other', 'one'])
@@ -156,16 +182,19 @@ describe('DistributedLeaderElection', () => {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
     const told: string[] = []
+
     await one!.resource.onElection(() => told.push('one'))
     await other!.resource.onElection(() => told.push('other'))
     await settled()
     one!.client.end('expired')
     await settled()
+
     one!.client.recover()
     await settled()
     other!.client.end('closed')
     await settled()
     expect(told).toEqual(['one', 'other', 'one'])
+
     const leader = await one!.resource.leader()
     expect(leader?.session).toBe(one!.client.session)
   })
@@ -175,13 +204,16 @@ describe('DistributedLeaderElection', () => {
       parties: [one],
     } = await createFixture(DistributedLeaderElection)
     let won = 0
+
     await one!.resource.onElection(() => won++)
     await settled()
     one!.client.end('expired')
     await settled()
+
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.recover()
     await settled()
+
     expect(won).toBe(2)
   })
 
@@ -191,15 +223,18 @@ describe('DistributedLeaderElection', () => {
       parties: [one],
     } = await createFixture(DistributedLeaderElection)
     let won = 0
+
     await one!.resource.onElection(() => won++)
     await settled()
     one!.client.end('expired')
     await settled()
+
     one!.client.failNext(new QuotaError('on purpose'))
     one!.client.recover()
     await settled()
     cluster.advance(1_000)
     await settled()
+
     expect(won).toBe(2)
   })
 
@@ -209,12 +244,15 @@ describe('DistributedLeaderElection', () => {
     } = await createFixture(DistributedLeaderElection)
     const candidacy = await one!.resource.onElection(() => undefined)
     await settled()
+
     one!.client.end('expired')
     await settled()
+
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.recover()
     candidacy.close()
     await settled()
+
     expect(await other!.resource.leader()).toBeUndefined()
   })
 
@@ -223,18 +261,22 @@ describe('DistributedLeaderElection', () => {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
     const told: string[] = []
+
     await one!.resource.onElection(() => told.push('one'))
     await settled()
+
     await other!.resource.onElection(() => told.push('other'))
     one!.client.miss(true)
     one!.client.miss(false)
     other!.client.miss(true)
     other!.client.miss(false)
     await settled()
+
     await one!.resource.resign()
     await settled()
     await other!.resource.resign()
     await settled()
+
     expect(told).toEqual(['one', 'other', 'one'])
   })
 
@@ -245,18 +287,23 @@ describe('DistributedLeaderElection', () => {
     const told: string[] = []
     const stand = (party: typeof one, name: string): Promise<Listener> =>
       party!.resource.onElection(() => told.push(`${name} won`), { onDelete: () => told.push(`${name} ended`) })
+
     await stand(one, 'leader')
     await stand(other, 'waiting')
     await stand(third, 'missing')
+
     const withdrawn = await stand(other, 'withdrawn')
     withdrawn.close()
     await settled()
+
     third!.client.miss(true)
     await other!.copycat.delete('/it', { force: true })
     await settled()
     expect([...told].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
+
     third!.client.miss(false)
     await settled()
+
     for (const { client } of [one!, other!, third!]) client.miss(false)
     await settled()
     expect(told.slice(3)).toEqual(['missing ended'])
@@ -268,11 +315,13 @@ describe('DistributedLeaderElection', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
+
     await one!.resource.onElection(() => undefined)
     await settled()
     drain(one!.client)
     await one!.resource.resign()
     await settled()
+
     expect(await other!.resource.leader()).toBeUndefined()
   })
 
@@ -281,15 +330,18 @@ describe('DistributedLeaderElection', () => {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
     const controller = new AbortController()
+
     {
       await using leadership = await one!.resource.campaign()
       expect(await other!.resource.isLeader(leadership.epoch)).toBe(true)
+
       const waiting = other!.resource.campaign({ signal: controller.signal })
       controller.abort()
       await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     }
     await settled()
     expect(await other!.resource.leader()).toBe(undefined)
+
     const leadership = await other!.resource.campaign()
     other!.client.end('expired')
     expect(() => leadership.epoch).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
@@ -312,6 +364,7 @@ describe('DistributedLeaderElection', () => {
       const other = parties[1]!
       const { election: one, errors } = await withLog(client)
       let runs = 0
+
       await one.onElection(() => {
         runs += 1
         return fail()
@@ -319,11 +372,13 @@ describe('DistributedLeaderElection', () => {
       await settled()
       expect(runs).toBe(1)
       expect(errors).toEqual([new Error('on purpose')])
+
       const leadership = await other.resource.campaign()
       cluster.advance(999)
       await leadership.resign()
       await settled()
       expect(runs).toBe(1)
+
       cluster.advance(1)
       await settled()
       expect(runs).toBe(2)
@@ -339,9 +394,11 @@ describe('DistributedLeaderElection', () => {
       throw new Error('on purpose')
     })
     await settled()
+
     candidacy.close()
     cluster.advance(2_000)
     await settled()
+
     expect(runs).toBe(1)
   })
 
@@ -351,6 +408,7 @@ describe('DistributedLeaderElection', () => {
     } = await createFixture(DistributedLeaderElection)
     const { election, errors } = await withLog(one!.client)
     let finish = (): void => undefined
+
     await election.onElection(async (_epoch, signal) => {
       await delay(60_000, undefined, { signal }).catch((error: Error) => {
         expect(one!.client.hasWork).toBe(true)
@@ -359,12 +417,15 @@ describe('DistributedLeaderElection', () => {
         })
       })
     })
+
     const waiting = one!.resource.campaign()
     await settled()
+
     one!.client.drain()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     expect((await other!.resource.campaign()).signal.aborted).toBe(false)
     expect(one!.client.hasWork).toBe(true)
+
     finish()
     await settled()
     expect(one!.client.hasWork).toBe(false)
@@ -381,6 +442,7 @@ describe('DistributedLeaderElection', () => {
       parties: [one],
     } = await createFixture(DistributedLeaderElection)
     const { election, errors } = await withLog(one!.client)
+
     await election.onElection(async (_epoch, signal) => {
       await new Promise((resolve) => signal.addEventListener('abort', resolve))
       await end(signal)
@@ -388,6 +450,7 @@ describe('DistributedLeaderElection', () => {
     await settled()
     await election.resign()
     await settled()
+
     expect(errors).toHaveLength(logged)
   })
 
@@ -397,6 +460,7 @@ describe('DistributedLeaderElection', () => {
     } = await createFixture(DistributedLeaderElection)
     const other = await new ResourceClient(one!.client, new Serializer()).create('/other', DistributedLeaderElection)
     const told: string[] = []
+
     await Promise.all([
       one!.resource.onElection(() => {
         if (told.length === 0) one!.client.suspend()
@@ -405,6 +469,7 @@ describe('DistributedLeaderElection', () => {
       other.onElection(() => told.push('other')),
     ])
     await settled()
+
     expect(told).toContain('other')
   })
 })

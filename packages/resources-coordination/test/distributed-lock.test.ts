@@ -11,17 +11,21 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const order: string[] = []
+
     await Promise.all(
       ['a', 'b', 'c'].map(async (task) => {
         const handle = await one!.resource.lock()
+
         // Reading the signal must not change who owns the handle.
         expect(handle.signal.aborted).toBe(false)
+
         order.push(task)
         await settled()
         order.push(task)
         await one!.resource.unlock()
       }),
     )
+
     expect(order.join('')).toBe('aabbcc')
     expect(await other!.resource.isLocked()).toBe(false)
   })
@@ -33,13 +37,16 @@ describe('DistributedLock', () => {
         parties: [one, other],
       } = await createFixture(DistributedLock)
       const first = one!.resource.lock()
+
       if (when === 'after') await first
       const waiting = one!.resource.lock()
       await settled()
       one!.client.suspend()
+
       const next = await waiting
       await expect(one!.resource.unlock()).rejects.toMatchObject(notHeld)
       expect(next.signal.aborted).toBe(false)
+
       await one!.resource.unlock()
       expect(await other!.resource.isLocked()).toBe(false)
     },
@@ -50,12 +57,14 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
+
     const next = other!.resource.lock()
     await settled()
     for (const { resource } of [one!, other!]) {
       expect(await resource.holders()).toEqual([{ token: handle.token, session: one!.client.session }])
       expect(await resource.waiting()).toBe(1)
     }
+
     await handle.release()
     const nextHold = await next
     await nextHold.release()
@@ -67,11 +76,13 @@ describe('DistributedLock', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLock)
+
     for (let turn = 0; turn < 2; turn++) {
       await expect(one!.resource.lock({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
       await one!.resource.lock()
       await one!.resource.unlock()
     }
+
     expect(await other!.resource.isLocked()).toBe(false)
   })
 
@@ -82,8 +93,10 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const next = other!.resource.lock()
     await settled()
+
     drain(one!.client)
     await handle.release()
+
     expect((await next).signal.aborted).toBe(false)
     await expect(one!.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })

@@ -16,6 +16,7 @@ async function open(options: Partial<RateLimitOptions> = {}) {
     cluster.advance(milliseconds)
     await settled()
   }
+
   return { cluster, one: one!, other: other!, pass, ...parties[0]! }
 }
 
@@ -32,6 +33,7 @@ describe('DistributedRateLimiter', () => {
   it('counts each key of each limit over all instances, and says when to try again', async () => {
     const { one, other, resource, pass } = await open({ max: 3 })
     expect(await one.take('ada', { cost: 2 })).toEqual({ allowed: true, remaining: 1, retryAfter: 0, isUnreachable: false })
+
     await pass(4_000)
     expect(await other.take('ada', { cost: 2 })).toEqual({
       allowed: false,
@@ -42,8 +44,10 @@ describe('DistributedRateLimiter', () => {
     expect(await other.take('ada')).toMatchObject({ allowed: true, remaining: 0 })
     expect(await other.take('bob')).toMatchObject({ allowed: true, remaining: 2 })
     expect(await resource.of('login', { max: 3, duration: 10_000 }).take('ada')).toMatchObject({ allowed: true, remaining: 2 })
+
     await pass(6_099)
     expect(await other.take('ada', { cost: 2 })).toMatchObject({ allowed: false, retryAfter: 1 })
+
     await pass(1)
     expect(await other.take('ada', { cost: 2 })).toMatchObject({ allowed: true, remaining: 0 })
   })
@@ -55,6 +59,7 @@ describe('DistributedRateLimiter', () => {
       await work()
       return cluster.index - index
     }
+
     expect(await entriesOf(async () => expect(await allowedOf(one, 10_000)).toBe(10_000))).toBe(14)
     expect(await allowedOf(one, 90_001)).toBe(90_000)
     expect(await entriesOf(() => allowedOf(one, 1_000))).toBe(0)
@@ -69,15 +74,18 @@ describe('DistributedRateLimiter', () => {
     const { cluster, one } = await open()
     const { index } = cluster
     const results = await Promise.all(Array.from({ length: 150 }, () => one.take('ada')))
+
     expect(results.map(({ allowed }) => allowed)).toEqual(Array.from({ length: 150 }, (_, call) => call < 100))
     expect(cluster.index - index).toBe(3)
   })
 
   it.each(['ends', 'drains'])('gives unused tokens to a refused instance when their block or client %s', async (how) => {
     const { one, other, client, pass } = await open()
+
     // Blocks of 1, 2, 4 and 8 tokens, and one of a tenth of the rest.
     expect(await allowedOf(one, 16)).toBe(16)
     expect(await allowedOf(other, 100)).toBe(100 - 15 - 8)
+
     if (how === 'drains') client.drain()
     await pass(how === 'drains' ? 0 : 1_000)
     expect(await allowedOf(other, 100)).toBe(7)
@@ -89,9 +97,11 @@ describe('DistributedRateLimiter', () => {
     await allowedOf(other, 100)
     await other.reset('ada')
     expect(await allowedOf(other, 101)).toBe(100)
+
     await pass(1_000)
     expect(await allowedOf(one, 1)).toBe(0)
     expect(await allowedOf(other, 1)).toBe(0)
+
     await one.reset('ada')
     expect(await allowedOf(other, 1)).toBe(1)
   })
@@ -100,6 +110,7 @@ describe('DistributedRateLimiter', () => {
     const { cluster, client, one } = await open({ duration: 1_000 })
     const submit = client.submitCommand.bind(client)
     client.submitCommand = (write, decode) => submit(write, decode).finally(() => (cluster.time += 15))
+
     expect(await one.take('ada')).toMatchObject({ allowed: true, remaining: 99, isUnreachable: false })
   })
 
@@ -110,17 +121,22 @@ describe('DistributedRateLimiter', () => {
   ] as const)('follows onUnreachable: %s, and waits only once for a silent cluster', async (onUnreachable, result, warning) => {
     const { client, one, pass } = await open({ onUnreachable })
     const unreachable = { ...result, isUnreachable: true }
+
     client.failNext(new OverloadedError('on purpose'))
     expect(await one.take('eve')).toEqual(unreachable)
+
     client.end('expired', true)
     const first = one.take('ada')
     await pass(500)
     await pass(500)
+
     const second = one.take('bob')
     expect(await Promise.race([second, settled()]), 'it lets the event loop turn').toBe(undefined)
+
     await pass(0)
     expect(await first).toEqual(unreachable)
     expect(await second).toEqual(unreachable)
+
     client.recover()
     await settled()
     expect(await one.take('ada')).toMatchObject({ remaining: 99, isUnreachable: false })
@@ -133,12 +149,16 @@ describe('DistributedRateLimiter', () => {
       client.failNext(new OverloadedError('on purpose'))
       return one.take('ada', { cost })
     }
+
     expect(await takeInOutage(2)).toEqual({ allowed: true, remaining: 1, retryAfter: 0, isUnreachable: true })
+
     await pass(4_000)
     expect(await one.take('bob')).toMatchObject({ isUnreachable: false })
     expect(await takeInOutage(2)).toEqual({ allowed: false, remaining: 1, retryAfter: 6_000, isUnreachable: true })
+
     await pass(6_000)
     expect(await takeInOutage(3)).toMatchObject({ allowed: true, remaining: 0 })
+
     await one.reset('ada')
     expect(await takeInOutage(1)).toMatchObject({ allowed: true, remaining: 2 })
     expect(takeWarnings()).toHaveLength(2)
@@ -150,7 +170,9 @@ describe('DistributedRateLimiter', () => {
   ])('counts at most %d keys of %d characters by itself, and evicts the oldest', (keys, length) => {
     const counter = new LocalCounter({ max: 1, duration: 1_000 })
     const isAllowed = (key: number): boolean => counter.take(String(key).padEnd(length), 1, 0).allowed
+
     for (let key = 0; key < keys; key++) isAllowed(key)
+
     expect(isAllowed(0)).toBe(false)
     expect(isAllowed(keys)).toBe(true)
     expect(isAllowed(0.02 * keys)).toBe(false)
@@ -160,6 +182,7 @@ describe('DistributedRateLimiter', () => {
   it('counts fewer keys by itself if each has many calls', { tags: 'heavy' }, () => {
     const counter = new LocalCounter({ max: 20, duration: 1_000 })
     for (let key = 0; key < 9_000; key++) for (let call = 0; call < 20; call++) counter.take(String(key), 1, call)
+
     expect(['8999', '0'].map((key) => counter.take(key, 1, 20).allowed)).toEqual([false, true])
   })
 
@@ -187,27 +210,33 @@ describe('DistributedRateLimiter', () => {
   it('lets "once a day" mean 24 hours and a second', async () => {
     const { one, pass } = await open({ max: 1, duration: 86_400_000 })
     await pass(12_345)
+
     await one.take('ada')
+
     expect(await one.take('ada')).toMatchObject({ allowed: false, retryAfter: 86_401_000 })
   })
 
   it('never gives tokens back twice after an unknown outcome', async () => {
     const { client, one, other, pass } = await open()
+
     await allowedOf(one, 16)
     client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
     await pass(1_000)
     await pass(1_000)
+
     expect(await allowedOf(other, 100)).toBe(84)
   })
 
   it('spends nothing for a call that was cancelled', async () => {
     const { client, one, pass } = await open({ max: 1 })
     client.end('expired', true)
+
     const controller = new AbortController()
     const calls = Promise.allSettled([one.take('ada', { timeout: 50 }), one.take('ada', { signal: controller.signal })])
     controller.abort()
     await pass(50)
     expect(await calls).toMatchObject([{ reason: { code: 'COPYCAT_TIMEOUT' } }, { reason: { code: 'COPYCAT_ABORTED' } }])
+
     client.recover()
     await settled()
     expect(await one.take('ada')).toMatchObject({ allowed: true })
@@ -215,24 +244,30 @@ describe('DistributedRateLimiter', () => {
 
   it('rejects calls when its client is lost, because nothing would ever count them again', async () => {
     const { client, one } = await open()
+
     await allowedOf(one, 16)
     client.end('expired')
+
     await expect(one.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 
   it('stops spending when the resource is deleted', async () => {
     const { other, copycat } = await open()
+
     await allowedOf(other, 16)
     await copycat.delete('/it')
     await settled()
+
     await expect(other.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
   it('refuses rules, keys and costs that make no sense', async () => {
     const { one, resource } = await open()
     const rule = { max: 1, duration: 1_000 }
+
     for (const wrong of [{ max: 0 }, { duration: 99 }, { duration: undefined }, { onUnreachable: 'wait' }, { window: 1 }])
       expect(() => resource.of('api', { ...rule, ...wrong } as never)).toThrow(Object.keys(wrong)[0])
+
     const calls = [one.take(7 as never), one.take('x'.repeat(1_025)), one.take('\ud800'), one.take('ada', { cost: 101 })]
     for (const call of [...calls, one.take('ada', { cost: 0 }), one.reset('ada', { timeOut: 1 } as never)])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })

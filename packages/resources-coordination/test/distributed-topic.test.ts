@@ -22,6 +22,7 @@ describe('DistributedTopic', () => {
           readonly expected: number[]
         }[] = []
         const open = new Set<(typeof listening)[number]>()
+
         for (const [message, { kind, party, which }] of steps.entries()) {
           const { resource, client } = parties[party]!
           if (kind === 'publish') {
@@ -42,6 +43,7 @@ describe('DistributedTopic', () => {
           }
           await settled()
         }
+
         for (const { heard, expected } of listening) expect(heard).toEqual(expected)
       }),
       { numRuns },
@@ -53,8 +55,10 @@ describe('DistributedTopic', () => {
       parties: [one],
     } = await createFixture(DistributedTopic<{ n: number }>)
     const heard: number[] = []
+
     await one!.resource.onMessage(({ n }) => heard.push(n))
     await Promise.all(Array.from({ length: 100 }, (_, n) => one!.resource.publish({ n })))
+
     expect(heard).toEqual(Array.from({ length: 100 }, (_, n) => n))
     await expect(one!.resource.publish((() => 0) as never)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })

@@ -32,6 +32,7 @@ class Model {
   stand(party: number, isLasting: boolean): Candidate {
     const candidate = { party, isLasting, isTold: false }
     this.candidates.push(candidate)
+
     // The answer contains the result, and answers are never lost.
     if (this.leader === candidate) this.win(candidate)
     return candidate
@@ -50,6 +51,7 @@ class Model {
   suspend(party: number): void {
     const { leader } = this
     if (leader?.party !== party || !leader.isTold) return
+
     this.told.push(`${party} lost`)
     if (leader.isLasting) this.resign(leader)
     else this.withdraw(leader)
@@ -129,6 +131,7 @@ const step = fc.record({
   which: fc.nat(5),
   flag: fc.boolean(),
 })
+
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
 async function run(
@@ -141,6 +144,7 @@ async function run(
     case 'stand':
       // Only one for each session: the order in which several of them are registered again is not defined.
       if (model.lasting(party) !== undefined) return
+
       model.stand(party, true)
       real.listeners.set(party, await resource.onElection((epoch) => real.won(party, epoch), { data: party }))
       return
@@ -149,6 +153,7 @@ async function run(
     case 'close': {
       const candidate = model.lasting(party)
       if (candidate === undefined) return
+
       real.listeners.get(party)!.close()
       return model.withdraw(candidate)
     }
@@ -157,12 +162,14 @@ async function run(
       if (leader?.isLasting !== true || leader.party !== party || !leader.isTold) {
         return expect(resource.resign()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
       }
+
       await resource.resign()
       return model.resign(leader)
     }
     case 'resignTerm': {
       const { leader } = model
       if (leader === undefined || leader.isLasting || !leader.isTold) return
+
       await real.terms.get(leader)!.resign()
       return model.withdraw(leader)
     }
@@ -170,6 +177,7 @@ async function run(
       const waiting = model.candidates.filter(({ isLasting, isTold }) => !isLasting && !isTold)
       const candidate = waiting[which % Math.max(1, waiting.length)]
       if (candidate === undefined) return
+
       real.controllers.get(candidate)!.abort()
       return model.withdraw(candidate)
     }
@@ -195,10 +203,12 @@ export async function electsAsAListDoes(
       const { parties } = await createFixture(DistributedLeaderElection, 3)
       const model = new Model()
       const real = new Real(parties)
+
       for (const one of steps) {
         await run(one, model, real, parties[one.party]!)
         await settled()
         expect(real.told).toEqual(model.told)
+
         const leader = await parties[0]!.resource.leader()
         expect(leader?.session).toBe(model.leader === undefined ? undefined : parties[model.leader.party]!.client.session)
         expect(leader?.data).toBe(model.leader?.party)
@@ -206,6 +216,7 @@ export async function electsAsAListDoes(
           expect(signal.aborted, 'a term is over when it is not the first').toBe(candidate !== model.leader)
         if (model.leader?.isTold === true) expect(await parties[1]!.resource.isLeader(real.epochs.at(-1)!)).toBe(true)
       }
+
       expect(real.epochs).toEqual([...new Set(real.epochs)].sort((a, b) => a - b))
     }),
     parameters,

@@ -21,6 +21,7 @@ describe('DistributedCountDownLatch', () => {
         const { parties } = await createFixture(DistributedCountDownLatch)
         const waiters: { readonly party: number; readonly controller: AbortController; actual: Outcome; expected: Outcome }[] = []
         let count = 0
+
         for (const { kind, party, which } of steps) {
           const { resource, client } = parties[party]!
           const waiting = waiters.filter(({ expected }) => expected === 'waiting')
@@ -38,6 +39,7 @@ describe('DistributedCountDownLatch', () => {
               actual: 'waiting',
               expected: count === 0 ? 'through' : 'waiting',
             }
+
             waiters.push(one)
             resource.await({ signal: one.controller.signal }).then(
               () => {
@@ -56,6 +58,7 @@ describe('DistributedCountDownLatch', () => {
             client.recover()
             for (const one of waiting) if (one.party === party) one.expected = 'failed'
           }
+
           await settled()
           expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
           expect(await resource.getCount()).toBe(count)
@@ -69,12 +72,15 @@ describe('DistributedCountDownLatch', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedCountDownLatch)
+
     await one!.resource.trySetCount(1)
     const waiting = one!.resource.await()
     await settled()
+
     one!.client.miss(true)
     await other!.resource.countDown()
     one!.client.miss(false)
+
     await expect(waiting).resolves.toBe(undefined)
   })
 })
@@ -86,12 +92,15 @@ describe('DistributedBarrier', () => {
         parties: [one, other],
       } = await createFixture(DistributedBarrier)
       await one!.resource.initialize(2)
+
       const first = one!.resource.await()
       await settled()
       one!.client.miss(false)
+
       // The last party arrives while the first one checks its request.
       for (let hop = 0; hop < hops; hop++) await Promise.resolve()
       expect(await Promise.all([first, other!.resource.await()])).toEqual([1, 1])
+
       await settled()
       expect(await other!.resource.waiting()).toBe(0)
     }
@@ -102,10 +111,12 @@ describe('DistributedBarrier', () => {
       parties: [one, other],
     } = await createFixture(DistributedBarrier)
     await one!.resource.initialize(2)
+
     const waiting = one!.resource.await()
     await settled()
     one!.client.miss(true)
     expect(await other!.resource.await()).toBe(1)
+
     await other!.copycat.delete('/it')
     one!.client.miss(false)
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
@@ -120,7 +131,9 @@ describe('DistributedBarrier', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const { parties } = await createFixture(DistributedBarrier, 3)
+
         expect(await parties[0]!.resource.initialize(3)).toBe(3)
+
         const waiters: { readonly party: number; readonly controller: AbortController; actual: Outcome; expected: Outcome }[] = []
         for (const { kind, party, which } of steps) {
           const { resource, client } = parties[party]!
@@ -132,6 +145,7 @@ describe('DistributedBarrier', () => {
               actual: 'waiting',
               expected: 'waiting',
             }
+
             waiters.push(one)
             resource.await({ signal: one.controller.signal }).then(
               () => {
@@ -148,9 +162,11 @@ describe('DistributedBarrier', () => {
               client.end('expired')
               client.recover()
             }
+
             for (const one of leaving) if (kind === 'abort') one.controller.abort()
             if (leaving.length > 0) for (const one of waiting) one.expected = leaving.includes(one) ? 'failed' : 'broken'
           }
+
           await settled()
           expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
           expect(await resource.waiting()).toBe(waiters.filter(({ expected }) => expected === 'waiting').length)
@@ -164,6 +180,7 @@ describe('DistributedBarrier', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedBarrier)
+
     await expect(one!.resource.await()).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
     expect(await one!.resource.parties()).toBe(0)
     expect(await one!.resource.initialize(2)).toBe(2)
@@ -179,9 +196,11 @@ describe('DistributedBarrier', () => {
     } = await createFixture(DistributedBarrier)
     await one!.resource.initialize(2)
     await one!.resource.setParties(3)
+
     const passing = Promise.all([one!.resource.await(), other!.resource.await()])
     await settled()
     expect(await one!.resource.waiting()).toBe(2)
+
     await one!.resource.setParties(2)
     expect(await one!.resource.waiting()).toBe(0)
     expect(await passing).toEqual([1, 1])
@@ -196,8 +215,10 @@ describe('DistributedGroup', () => {
         const { parties } = await createFixture(DistributedGroup<string>, 3)
         const told: string[] = []
         const watching = parties[2]!.resource
+
         await watching.onJoin(({ metadata }) => told.push(`+${metadata}`))
         await watching.onLeave(({ metadata }) => told.push(`-${metadata}`))
+
         let members: { readonly party: number; readonly name: string; readonly leave: () => Promise<void> }[] = []
         const expected: string[] = []
         for (const [at, { kind, party, which }] of steps.entries()) {
@@ -209,6 +230,7 @@ describe('DistributedGroup', () => {
           } else if (kind === 'leave') {
             const member = members[which]
             if (member === undefined) continue
+
             await member.leave()
             members = members.filter((one) => one !== member)
             expected.push(`-${member.name}`)
@@ -216,16 +238,19 @@ describe('DistributedGroup', () => {
             client.end('expired')
             client.recover()
             await settled()
+
             const own = members.filter((one) => one.party === party)
             for (const { name } of own) expected.push(`-${name}`)
             for (const { name } of own) expected.push(`+${name}`)
             members = [...members.filter((one) => one.party !== party), ...own]
           }
+
           const present = await watching.members()
           expect(present.map(({ metadata }) => metadata)).toEqual(members.map(({ name }) => name))
           expect(present.map(({ session }) => session)).toEqual(members.map((one) => parties[one.party]!.client.session))
           expect((await watching.oldest())?.metadata).toBe(members[0]?.name)
         }
+
         expect(told).toEqual(expected)
       }),
       { numRuns },
@@ -238,11 +263,13 @@ describe('DistributedGroup', () => {
     } = await createFixture(DistributedGroup<string>)
     const told: string[] = []
     const membership = await one!.resource.join('here')
+
     await one!.resource.onLeave(({ metadata }) => told.push(metadata), { onGap: () => told.push('gap') })
     one!.client.miss(true)
     one!.client.miss(false)
     await settled()
     expect(await other!.resource.members()).toHaveLength(1)
+
     await membership.leave()
     await settled()
     expect(told).toEqual(['gap', 'here'])
@@ -254,14 +281,17 @@ describe('DistributedGroup', () => {
     } = await createFixture(DistributedGroup<string>)
     one!.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
     await expect(one!.resource.join('ghost')).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
     await settled()
     expect(await other!.resource.members()).toEqual([])
+
     const membership = await one!.resource.join('one')
     one!.client.end('expired')
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.recover()
     await settled()
     expect(await other!.resource.members()).toEqual([{ id: membership.id, session: one!.client.session, metadata: 'one' }])
+
     one!.client.end('expired')
     await membership.leave()
   })
@@ -271,12 +301,14 @@ describe('DistributedGroup', () => {
       cluster,
       parties: [one, other],
     } = await createFixture(DistributedGroup<string>)
+
     await one!.resource.join('one')
     one!.client.end('expired')
     one!.client.failNext(new QuotaError('on purpose'))
     one!.client.recover()
     await settled()
     expect(await other!.resource.members()).toEqual([])
+
     cluster.advance(1_000)
     await settled()
     expect(await other!.resource.members()).toHaveLength(1)
@@ -287,11 +319,13 @@ describe('DistributedGroup', () => {
       parties: [one, other],
     } = await createFixture(DistributedGroup<string>)
     const membership = await one!.resource.join('one')
+
     one!.client.end('expired')
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.recover()
     await membership.leave()
     await settled()
+
     expect(await other!.resource.members()).toEqual([])
   })
 
@@ -302,16 +336,19 @@ describe('DistributedGroup', () => {
     const told: string[] = []
     const join = (party: typeof one, name: string): Promise<GroupMembership> =>
       party!.resource.join(name, { onDelete: () => told.push(name) })
+
     await join(one, 'one')
     await join(other, 'other')
     await other!.resource.onJoin(() => undefined, { onDelete: () => told.push('listener') })
     await join(third, 'missing')
+
     const leaver = await join(one, 'left')
     await leaver.leave()
     third!.client.miss(true)
     await other!.copycat.delete('/it')
     await settled()
     expect([...told].sort()).toEqual(['listener', 'one', 'other'])
+
     for (const { client } of [one!, other!, third!]) client.miss(false)
     await settled()
     expect(told.slice(3)).toEqual(['missing'])
@@ -323,6 +360,7 @@ describe('DistributedGroup', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedGroup<string>)
+
     {
       await using membership = await one!.resource.join('here')
       expect((await other!.resource.oldest())?.id).toBe(membership.id)

@@ -17,14 +17,17 @@ function footprintOf(fixture: ResourceFixture<DistributedLock>): { snapshot: num
 
 async function expectNothingLeft(use: (fixture: ResourceFixture<DistributedLock>) => Promise<void>): Promise<void> {
   const fixture = await createFixture(DistributedLock)
+
   for (const { resource } of fixture.parties) {
     const firstHold = await resource.forKey('first').lock()
     await firstHold.release()
   }
+
   const before = footprintOf(fixture)
   await use(fixture)
   await settled()
   const after = footprintOf(fixture)
+
   // Counters, such as the sequence number of timers, may have grown by a few bytes.
   expect(after.snapshot).toBeLessThan(before.snapshot + 16)
   expect(after.memory).toBeLessThan(before.memory + 2_000)
@@ -37,21 +40,26 @@ describe('the lock of a key', () => {
     const [one, other] = (await createFixture(DistributedLock)).parties
     const keys = ['a', 'b', '', '\ud800', '\ud801', 'é'.repeat(20_000)]
     const handles = [await one!.resource.lock()]
+
     for (const key of keys) handles.push((await one!.resource.forKey(key).tryLock())!)
     for (const key of keys) expect(await other!.resource.forKey(key).tryLock()).toBeUndefined()
+
     const a = other!.resource.forKey('a')
     const b = other!.resource.forKey('b')
     const next = a.lock()
+
     await handles[0]!.release()
     await handles[2]!.release()
     expect(await a.isLocked()).toBe(true)
     expect(await b.isLocked()).toBe(false)
     expect(await other!.resource.isLocked()).toBe(false)
+
     expect(await a.waiting()).toBe(1)
     expect(await b.waiting()).toBe(0)
     expect(await other!.resource.waiting()).toBe(0)
     expect(await a.holders()).toEqual([{ token: handles[1]!.token, session: one!.client.session }])
     expect(await b.holders()).toEqual([])
+
     await handles[1]!.release()
     await next
     await a.unlock()
@@ -61,6 +69,7 @@ describe('the lock of a key', () => {
   it('has rising tokens although the key is forgotten in between', async () => {
     const { resource } = (await createFixture(DistributedLock)).parties[0]!
     const first = await resource.forKey('a').withLock(({ token }) => token)
+
     expect(await resource.forKey('a').withLock(({ token }) => token)).toBeGreaterThan(first)
   })
 
@@ -69,6 +78,7 @@ describe('the lock of a key', () => {
     await resource.forKey('a').withOptions({ timeout: 100 }).lock()
     expect(await resource.forKey('a').isLocked()).toBe(true)
     expect(await resource.isLocked()).toBe(false)
+
     const aborted = resource.withOptions({ signal: AbortSignal.abort() })
     await expect(aborted.forKey('b').lock()).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
@@ -81,8 +91,10 @@ describe('the lock of a key', () => {
   it('guards a transaction, keeps the resource from being deleted, and is lost if that is forced', async () => {
     const [one, other] = (await createFixture(DistributedLock)).parties
     const handle = await one!.resource.forKey('a').lock()
+
     await one!.copycat.transaction((t) => t.require(handle))
     await expect(other!.copycat.delete('/it')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD' })
+
     await other!.copycat.delete('/it', { force: true })
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
@@ -112,6 +124,7 @@ describe('locks by key leave nothing behind', () => {
         ])
       })
       await settled()
+
       controller.abort()
       cluster.advance(50)
       await waits
@@ -121,6 +134,7 @@ describe('locks by key leave nothing behind', () => {
   it('after a session expired with more keys than one step releases, each of which goes to its next waiter', () =>
     expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
       const count = 1_500
+
       await times(count, (at) => one!.resource.forKey(`${at}`).lock())
       const lost = times(count, (at) =>
         one!.resource
@@ -128,13 +142,17 @@ describe('locks by key leave nothing behind', () => {
           .lock()
           .catch(() => undefined),
       )
+
       let granted = 0
       const next = times(count, (at) => other!.resource.forKey(`${at}`).withLock(() => (granted += 1)))
       await settled()
+
       one!.client.end('expired')
       one!.client.recover()
       await settled()
+
       expect(granted).toBeLessThan(count)
+
       for (let slice = 0; slice < 100; slice++) cluster.advance(1)
       await Promise.all([lost, next])
     }))

@@ -128,9 +128,11 @@ describe('Malformed operations of other software', () => {
     const holder = tester.register()
     const waiting = tester.register()
     const hostile = tester.register()
+
     holder.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
     const token = (waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))! - 0) / 2
     expect(() => hostile.submit(new WaitOver(token))).toThrow('clients cannot send')
+
     holder.submit(new Release(1))
     expect(waiting.events).toMatchObject([['waitEnded', { request: 1, token }]])
   })
@@ -138,6 +140,7 @@ describe('Malformed operations of other software', () => {
 
 it('A count down below 0 stays at 0', () => {
   const session = new StateMachineTester(DistributedCountDownLatch.stateMachine()).register()
+
   expect(session.submit(new CountDown())).toBe(0)
   expect(session.submit(new GetCount())).toBe(0)
 })

@@ -120,6 +120,7 @@ const lock: Kind<DistributedLock> = {
   ask: (resource, _permits, wait, signal) =>
     wait === Infinity ? resource.lock({ signal }) : resource.tryLock({ timeout: wait, signal }),
 }
+
 /** Each request comes with one for another key, which must make no difference. */
 export const keyedLock: Kind<DistributedLock> = {
   ...lock,
@@ -131,6 +132,7 @@ export const keyedLock: Kind<DistributedLock> = {
     return lock.ask(resource.forKey('key'), ...rest)
   },
 }
+
 export const readWriteLock: Kind<DistributedReadWriteLock> = {
   type: DistributedReadWriteLock,
   permits: 100,
@@ -140,6 +142,7 @@ export const readWriteLock: Kind<DistributedReadWriteLock> = {
     return wait === Infinity ? resource.writeLock({ signal }) : resource.tryWriteLock({ timeout: wait, signal })
   },
 }
+
 export const semaphore: Kind<DistributedSemaphore> = {
   type: DistributedSemaphore,
   permits: 3,
@@ -158,6 +161,7 @@ const step = fc.record({
   which: fc.nat(5),
   milliseconds: fc.nat(60),
 })
+
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
 async function run<R extends PermitResource>(
@@ -178,12 +182,14 @@ async function run<R extends PermitResource>(
       const held = model.held(one.party)
       const asked = held[one.which % Math.max(1, held.length)]
       if (asked === undefined) return
+
       await requests[model.asked.indexOf(asked)]!.handle!.release()
       return model.giveUp(asked, 'over')
     }
     case 'abort': {
       const asked = model.waiting[one.which % Math.max(1, model.waiting.length)]
       if (asked === undefined) return
+
       requests[model.asked.indexOf(asked)]!.controller.abort()
       return model.giveUp(asked, 'aborted')
     }
@@ -212,19 +218,23 @@ export async function behavesAsAList<R extends PermitResource>(
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
       const world = await createFixture(kind.type, 3)
+
       await kind.begin?.(world.parties[0]!.resource)
       const model = new Model(kind.permits)
       const requests: Request[] = []
       const tokens: number[] = []
+
       for (const one of steps) {
         await run(kind, one, model, requests, world)
         await settled()
         expect(requests.map(({ state }) => state)).toEqual(model.asked.map(({ state }) => state))
+
         for (const { state, handle } of requests) {
           if (state === 'held' && !tokens.includes(handle!.token)) tokens.push(handle!.token)
           if (state === 'over') expect(() => handle!.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
         }
       }
+
       expect(tokens).toEqual([...tokens].sort((a, b) => a - b))
     }),
     parameters,

@@ -28,6 +28,7 @@ function holdCommands(client: StateMachineClient): () => void {
     await arrived
     return submit(write, decode)
   }
+
   return () => arrive()
 }
 
@@ -38,6 +39,7 @@ describe('DistributedLock', () => {
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
     expect(await one!.resource.tryLock()).toBe(undefined)
+
     const second = one!.resource.lock()
     await handle.release()
     await handle.release()
@@ -51,7 +53,9 @@ describe('DistributedLock', () => {
     const beside = await new ResourceClient(one!.client, new Serializer()).create('/it', DistributedLock)
     const handle = await one!.resource.lock()
     const { token } = handle
+
     expect(await beside.tryLock()).toBe(undefined)
+
     const next = beside.lock()
     await settled()
     await handle.release()
@@ -64,9 +68,11 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     await expect(one!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
+
     await one!.resource.lock()
     expect(await other!.resource.isLocked()).toBe(true)
     await expect(other!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
+
     await one!.resource.unlock()
     await expect(one!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
     expect(await other!.resource.isLocked()).toBe(false)
@@ -76,6 +82,7 @@ describe('DistributedLock', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLock)
+
     {
       await using handle = await one!.resource.lock()
       expect(handle.token).toBeGreaterThan(0)
@@ -89,10 +96,13 @@ describe('DistributedLock', () => {
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
     const next = other!.resource.lock()
+
     one!.client.suspend()
+
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     expect(() => handle.token).toThrow('may have been lost')
     expect((await next).token).toBeGreaterThan(0)
+
     await handle.release()
   })
 
@@ -101,14 +111,17 @@ describe('DistributedLock', () => {
       parties: [one],
     } = await createFixture(DistributedLock)
     let isValid = true
+
     Object.defineProperty(one!.client, 'lease', {
       value: { signal: new AbortController().signal, isValid: () => isValid, hold: () => ({ close() {} }) },
     })
+
     const handle = await one!.resource.lock()
     isValid = false
     expect(() => handle.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
     expect(handle.signal.aborted).toBe(true)
     await expect(one!.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
+
     isValid = true
     expect(await one!.resource.tryLock()).toBeDefined()
   })
@@ -121,9 +134,11 @@ describe('DistributedLock', () => {
     const controller = new AbortController()
     const waiting = other!.resource.lock({ signal: controller.signal })
     await settled()
+
     const releasing = handle.release()
     controller.abort(new Error('enough'))
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'unknown' })
+
     await releasing
     await settled()
     expect(await one!.resource.isLocked()).toBe(false)
@@ -139,19 +154,24 @@ describe('DistributedLock', () => {
     } = await createFixture(DistributedLock)
     const overloaded = new OverloadedError('on purpose')
     const handle = await one!.resource.lock()
+
     one!.client.failNext(overloaded)
     await handle.release()
+
     const lapsed = await one!.resource.lock()
     one!.client.failNext(overloaded)
     one!.client.suspend()
     await settled()
     expect(lapsed.signal.aborted).toBe(true)
+
     const held = await other!.resource.lock()
+
     // This signal applies to all calls of the client. It must not prevent the client from ending its request.
     const controller = new AbortController()
     const waiting = one!.resource.withOptions({ signal: controller.signal }).lock()
     controller.abort()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+
     await held.release()
     await settled()
     expect(await other!.resource.isLocked()).toBe(false)
@@ -164,21 +184,26 @@ describe('DistributedLock', () => {
     const handle = await other!.resource.lock()
     const waiting = one!.resource.lock()
     await settled()
+
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.suspend()
     await settled()
+
     await handle.release()
     const nextPermit = await waiting
     await nextPermit.release()
+
     const again = await other!.resource.lock()
     const failing = one!.resource.lock()
     await settled()
     one!.client.miss(true)
     one!.client.miss(false)
+
     // The check of the request gets an answer, but the repeated request fails.
     await Promise.resolve()
     one!.client.failNext(new TimeoutError('on purpose', { outcome: 'not-applied' }))
     await expect(failing).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
     await settled()
     await again.release()
     expect(await other!.resource.isLocked()).toBe(false)
@@ -191,12 +216,15 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const arrive = holdCommands(other!.client)
     const waiting = other!.resource.lock()
+
     other!.client.miss(false)
     other!.client.suspend()
     await settled()
+
     arrive()
     await settled()
     await handle.release()
+
     expect((await waiting).token).toBeGreaterThan(0)
   })
 
@@ -208,11 +236,13 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const waiting = other!.resource.tryLock({ timeout: 100 })
     await settled()
+
     const arrive = holdCommands(other!.client)
     other!.client.miss(false)
     await settled()
     cluster.advance(100)
     expect(await waiting).toBe(undefined)
+
     arrive()
     await settled()
     await handle.release()
@@ -227,19 +257,24 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const first = other!.resource.lock()
     const second = other!.resource.lock()
+
     other!.client.suspend()
     await settled()
     other!.client.suspend()
     await settled()
     await handle.release()
+
     const firstPermit = await first
     await firstPermit.release()
     const secondPermit = await second
     await secondPermit.release()
+
     const again = await one!.resource.lock()
     const third = other!.resource.lock()
     other!.client.end('expired')
+
     await expect(third).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+
     await again.release()
   })
 
@@ -250,12 +285,15 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const waiting = other!.resource.lock()
     await settled()
+
     other!.client.miss(true)
     other!.client.miss(false)
     await settled()
+
     other!.client.miss(true)
     await handle.release()
     other!.client.miss(false)
+
     expect((await waiting).token).toBeGreaterThan(0)
   })
 
@@ -264,6 +302,7 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
+
     const waiting = other!.resource.lock()
     await settled()
     await expect(other!.copycat.delete('/it')).rejects.toMatchObject({
@@ -272,10 +311,13 @@ describe('DistributedLock', () => {
       path: '/it',
     })
     expect(handle.signal.aborted).toBe(false)
+
     await other!.copycat.delete('/it', { force: true })
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', path: '/it' })
+
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST', message: "'/it' was deleted" })
+
     await handle.release()
   })
 
@@ -284,10 +326,12 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
+
     one!.client.miss(true)
     one!.client.miss(false)
     await settled()
     expect(handle.signal.aborted).toBe(false)
+
     one!.client.miss(true)
     await other!.copycat.delete('/it', { force: true })
     one!.client.miss(false)
@@ -301,13 +345,16 @@ describe('DistributedLock', () => {
     } = await createFixture(DistributedLock)
     const copycat = new ResourceClient(other!.client, new Serializer())
     const handle = await one!.resource.lock()
+
     const refused = copycat.delete('/it', { force: false })
     await expect(refused).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD', path: '/it' })
     await expect(refused).rejects.toThrow(
       "the resource at '/it' is held by a client, so it can only be deleted with { force: true }",
     )
+
     await handle.release()
     expect(await copycat.delete('/it')).toBe(true)
+
     await copycat.create('/it', DistributedLock)
     const lock = await copycat.get('/it', DistributedLock)
     await lock!.lock()
@@ -320,6 +367,7 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
+
     const order: number[] = []
     const waiters = Array.from({ length: 3_000 }, async (_, at) => {
       const own = await other!.resource.lock()
@@ -327,8 +375,10 @@ describe('DistributedLock', () => {
       if (at < 2_999) await own.release()
     })
     await settled()
+
     await handle.release()
     await Promise.all(waiters)
+
     expect(order).toEqual(Array.from({ length: 3_000 }, (_, at) => at))
   })
 
@@ -336,6 +386,7 @@ describe('DistributedLock', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedLock)
+
     expect(await one!.resource.isLocked({ consistency: 'LINEARIZABLE_LEASE' })).toBe(false)
     await expect(one!.resource.isLocked({ consistency: 'SERIALIZABLE' as never })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
@@ -355,6 +406,7 @@ describe('DistributedSemaphore', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedSemaphore)
+
     expect(await one!.resource.addPermits(0)).toBe(0)
     expect(await one!.resource.initialize(3)).toBe(3)
   })
@@ -363,10 +415,12 @@ describe('DistributedSemaphore', () => {
     const {
       parties: [one],
     } = await createFixture(DistributedSemaphore)
+
     await Promise.all([one!.resource.initialize(3), one!.resource.initialize(3)])
     expect(takeWarnings()).toEqual([])
     expect(await one!.resource.initialize(10)).toBe(3)
     expect(takeWarnings()).toEqual([expect.stringMatching(/has 3 permits.*setPermits\(10\)/)])
+
     await one!.resource.setPermits(0)
     expect(await one!.resource.initialize(10)).toBe(0)
     expect(takeWarnings()).toEqual([expect.stringContaining('has 0 permits')])
@@ -377,14 +431,17 @@ describe('DistributedSemaphore', () => {
       parties: [one, other],
     } = await createFixture(DistributedSemaphore)
     const waiting = one!.resource.acquire(2)
+
     expect(await other!.resource.initialize(1)).toBe(1)
     expect(await other!.resource.initialize(9)).toBe(1)
     expect(takeWarnings()).toHaveLength(1)
     expect(await other!.resource.addPermits(2)).toBe(3)
+
     const handle = await waiting
     expect(await other!.resource.availablePermits()).toBe(1)
     expect(await other!.resource.addPermits(-2)).toBe(1)
     expect(await other!.resource.availablePermits()).toBe(0)
+
     await handle.release()
     expect(await other!.resource.availablePermits()).toBe(1)
     await expect(other!.resource.addPermits(-2)).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
@@ -395,27 +452,32 @@ describe('DistributedSemaphore', () => {
 describe('withLock', () => {
   it('holds the lock until the function has finished, and resolves with its result', async () => {
     const [one, other] = (await createFixture(DistributedLock)).parties
+
     const result = await one!.resource.withLock(async ({ signal }) => {
       await settled()
       return [await other!.resource.tryLock(), signal.aborted]
     })
+
     expect(result).toEqual([undefined, false])
     expect(await one!.resource.isLocked()).toBe(false)
   })
 
   it('releases the lock when the function throws', async () => {
     const { resource } = (await createFixture(DistributedLock)).parties[0]!
+
     await expect(resource.withLock(() => Promise.reject(new RangeError('no stock')))).rejects.toThrow('no stock')
     expect(await resource.isLocked()).toBe(false)
   })
 
   it('does not call the function without the lock', async () => {
     const { resource } = (await createFixture(DistributedLock)).parties[0]!
+
     await resource.lock()
     const controller = new AbortController()
     const waiting = resource.withLock(() => expect.unreachable(), { signal: controller.signal })
     await settled()
     controller.abort()
+
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 })

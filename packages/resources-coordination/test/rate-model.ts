@@ -36,12 +36,14 @@ export async function staysWithinLimit(): Promise<void> {
       const { cluster, parties } = await createFixture(DistributedRateLimiter, 3)
       const options = { max, duration, onUnreachable: 'deny' } as const
       const limits = parties.map(({ resource }) => resource.of('api', options))
+
       const spent: { readonly time: number; readonly cost: number }[] = []
       const take = async (party: number, cost: number): Promise<boolean> => {
         const { allowed } = await limits[party]!.take('ada', { cost })
         if (allowed) spent.push({ time: cluster.time, cost })
         return allowed
       }
+
       for (const { kind, party, cost, calls, milliseconds } of steps) {
         const { client } = parties[party]!
         if (kind === 'take') for (let call = 0; call < calls; call++) await take(party, cost)
@@ -68,6 +70,7 @@ export async function staysWithinLimit(): Promise<void> {
         const inWindow = spent.filter(({ time }) => time >= begin && time < begin + duration)
         expect(inWindow.reduce((sum, { cost }) => sum + cost, 0)).toBeLessThanOrEqual(max)
       }
+
       cluster.advance(5 * duration)
       await settled()
       expect(await take(0, max)).toBe(true)

@@ -20,20 +20,25 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
   const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
   const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
   const heard: string[] = []
+
   await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push('gap') })
+
   const pass = async (seconds: number): Promise<void> => {
     for (let step = 0; step < 10 * seconds; step++) await nextTurn(client.cluster.advance(100))
   }
+
   const submit = client.submitCommand.bind(client)
   let renewals = 0
   const spy = vi.spyOn(client, 'submitCommand').mockImplementation((write, decode) => {
     if (++renewals < 100) fail(client)
     return submit(write, decode)
   })
+
   client.miss(false)
   await pass(10)
   expect(renewals).toBeLessThan(12)
   expect(heard).toEqual(['gap'])
+
   spy.mockRestore()
   await pass(6)
   await topic.publish('again')
@@ -43,6 +48,7 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
 it('subscriptions that back off are not renewed all at once, so that their confirmations do not cause the next gap', async () => {
   const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
   const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
+
   for (let count = 0; count < 3; count++) await topic.onMessage(() => {})
   let now = 0
   const renewedAt: number[] = []
@@ -50,8 +56,10 @@ it('subscriptions that back off are not renewed all at once, so that their confi
     renewedAt.push(now)
     return Promise.reject(new QuotaError('no room'))
   })
+
   client.miss(false)
   for (; now < 1_000; now += 10) await nextTurn(client.cluster.advance(10))
   const afterBackoff = renewedAt.filter((time) => time > 0).slice(0, 3)
+
   expect(new Set(afterBackoff).size).toBe(3)
 })

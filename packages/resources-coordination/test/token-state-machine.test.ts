@@ -13,10 +13,12 @@ function open() {
   const tester = new StateMachineTester(machine)
   const session = tester.register()
   const take = (changes: Partial<TokenRequest> = {}) => session.submit(new TakeTokens({ ...request, ...changes }))
+
   /** Takes one token each for so many keys. */
   const fill = (keys: number, prefix: string, changes: Partial<TokenRequest> = {}): void => {
     for (let key = 0; key < keys; key++) take({ ...changes, key: `${prefix}${key}` })
   }
+
   /** Whether the limiter knows the key. The request is refused then, which does not move the key. */
   const knows = (key: string, name: string = 'api'): boolean => 'retryAfter' in take({ name, key, max: 1 })
   return { machine, tester, session, take, fill, knows, keys: () => machine.summarize().counts['keys'] }
@@ -32,6 +34,7 @@ describe('the state machine of a rate limiter', () => {
       const key = random.pick(['a', 'b'])
       const duration = random.pick([100, 1_000])
       const take = new TakeTokens({ ...request, name, key, max: 20, duration, needed: 1 + random.integer(9) })
+
       return random.pick([
         take,
         take,
@@ -47,9 +50,11 @@ describe('the state machine of a rate limiter', () => {
     const { tester, take, keys } = open()
     take()
     tester.advance(500)
+
     take()
     tester.advance(1_099)
     expect(keys()).toBe(1)
+
     tester.advance(1_000)
     expect(keys()).toBe(0)
   })
@@ -57,9 +62,11 @@ describe('the state machine of a rate limiter', () => {
   it('removes many keys in slices, and then takes no more memory than at first', () => {
     const { machine, tester, fill, keys } = open()
     const bytes = memoryOf(Reflect.get(machine, 'table'))
+
     fill(2_500, 'key ')
     tester.advance(1_100)
     expect(keys()).toBe(1_500)
+
     for (let slice = 0; slice < 2; slice++) tester.advance(1)
     expect(keys()).toBe(0)
     expect(memoryOf(Reflect.get(machine, 'table'))).toEqual(bytes)
@@ -67,16 +74,19 @@ describe('the state machine of a rate limiter', () => {
 
   it('removes keys on time after the window of their limit was shortened', () => {
     const { tester, take, fill, keys } = open()
+
     take({ duration: 86_400_000 })
     take()
     fill(10, 'key ')
     tester.advance(1_100)
+
     expect(keys()).toBe(1)
   })
 
   it('keeps an account small, and loses no token, whatever times clients ask for', () => {
     const { take } = open()
     for (let call = 0; call < 1_000; call++) take({ life: 10 * call })
+
     expect(take()).toMatchObject({ remaining: 0, retryAfter: 1_000 + 10 * 600 })
   })
 })
@@ -89,10 +99,12 @@ describe('a rate limiter that is over quota', () => {
   ])('does not grow by %s, and evicts no more than it must (Z32)', (_, changes) => {
     const { machine, tester, take, fill } = open()
     const bytes = (): number => memoryOf(Reflect.get(machine, 'table'))
+
     fill(3_000, 'key ')
     const before = bytes()
     tester.isOverQuota = true
     for (let call = 0; call < 300; call++) take(changes(call))
+
     expect(bytes()).toBeLessThanOrEqual(before)
     expect(bytes()).toBeGreaterThan(before - 1_000)
   })
@@ -101,10 +113,12 @@ describe('a rate limiter that is over quota', () => {
     const { tester, take, fill, knows } = open()
     take({ key: 'ada' })
     fill(1_500, 'old ', { max: 1 })
+
     take({ key: 'ada' })
     tester.isOverQuota = true
     fill(1_490, 'new ', { max: 1 })
     expect(knows('ada')).toBe(true)
+
     fill(20, 'end ', { max: 1 })
     expect(knows('ada')).toBe(false)
   })
@@ -113,10 +127,12 @@ describe('a rate limiter that is over quota', () => {
     const { tester, fill, knows, keys } = open()
     fill(1_100, 'key ', { name: 'sms' })
     fill(1_500, 'key ')
+
     tester.isOverQuota = true
     fill(300, 'key ', { name: 'web' })
     expect(knows('key 0', 'sms')).toBe(true)
     expect(knows('key 0')).toBe(false)
+
     fill(700, 'new ', { name: 'web' })
     expect(keys()).toBe(3_000)
   })
@@ -129,23 +145,29 @@ describe('a rate limiter that is over quota', () => {
     expect(machine.problems()).toMatchObject([
       { code: 'COPYCAT_RATE_KEYS_EVICTED', message: expect.stringContaining(': 1 keys so far') as string },
     ])
+
     for (let key = 100; key < 200; key++) session.submit(new ResetKey({ name: 'api', key: `old ${key}` }))
     fill(100, 'new ')
     expect(keys()).toBe(1_500)
+
     tester.isOverQuota = false
     expect(machine.problems()).toEqual([])
+
     fill(100, 'end ')
     expect(keys()).toBe(1_600)
   })
 
   it('evicts the same keys after a snapshot', () => {
     const { tester, fill } = open()
+
     fill(1_100, 'old ')
     tester.isOverQuota = true
     fill(10, 'new ')
+
     const copy = new StateMachineTester(new TokenStateMachine(), { snapshot: tester.snapshot() })
     copy.isOverQuota = true
     for (const each of [tester, copy]) each.register().submit(new TakeTokens({ ...request, key: 'k'.repeat(1_000) }))
+
     expect([...copy.snapshot().chunks]).toEqual([...tester.snapshot().chunks])
   })
 })
@@ -155,9 +177,11 @@ it.each(['k', 'k'.repeat(1_000), '€'.repeat(1_000)])(
   (text) => {
     const table = new AccountTable()
     const limit = limitId('api', 60_000)
+
     table.addLimit(limit)
     for (let key = 0; key < 1_100; key++)
       table.set(`${key}${text}`, { since: key, slots: [[2 ** 40, 1]], refused: [1], position: table.nextPosition(limit) })
+
     expect(table.memoryBytes() / memoryOf(table.parts)).toSatisfy((ratio: number) => ratio >= 1 && ratio < 1.25)
   },
 )

@@ -25,6 +25,7 @@ describe('the dates of a calendar', () => {
     const calendar = calendarOf(cron, timeZone)
     let date = Date.parse(`${from}Z`) - 1
     const dates = expected.split(' ').map(() => new Date((date = firstOccurrence(calendar, date + 1))).toISOString().slice(5, 19))
+
     expect(dates.join(' ')).toBe(expected)
   })
 
@@ -38,7 +39,9 @@ describe('the dates of a calendar', () => {
     const clock = new Intl.DateTimeFormat('en-GB', { timeZone, timeStyle: 'medium' })
     const shown = new Set<string>()
     let date = Date.UTC(2024, 5)
+
     for (let day = 0; day < 3_653; day++) shown.add(clock.format((date = firstOccurrence(calendar, date + 1))))
+
     expect(isValidCalendar(calendar)).toBe(true)
     expect([...shown]).toEqual(['12:15:00'])
     expect(new Date(date).toISOString().slice(0, 7)).toBe('2034-06')
@@ -51,7 +54,9 @@ describe('the dates of a calendar', () => {
       fc.property(fc.constantFrom(...calendars), from, fc.nat(1_000_000_000), (calendar, start, jump) => {
         const first = firstOccurrence(calendar, start)
         let last = first
+
         while (firstOccurrence(calendar, last + 1) <= first + jump) last = firstOccurrence(calendar, last + 1)
+
         expect(lastOccurrence(calendar, first, first + jump)).toBe(last)
       }),
     )
@@ -68,6 +73,7 @@ it.each([
   const calendar = calendarOf(cron)
   let date = Date.UTC(2028, 0)
   const found = [1, 2, 3].map(() => new Date((date = firstOccurrence(calendar, date + 1))).toISOString().slice(0, 16))
+
   expect(isValidCalendar(calendar)).toBe(true)
   expect(found.join(' ')).toEqual(expected)
 })

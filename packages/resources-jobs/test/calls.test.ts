@@ -16,6 +16,7 @@ describe('by key', () => {
     const { id } = await queue.add('job', { key: 'k', name: 'mail', traceContext: 'trace' })
     const result = queue.result({ key: 'k' })
     expect(await queue.get({ key: 'k' })).toMatchObject({ id, name: 'mail', traceContext: 'trace' })
+
     const manual = await hand()
     await manual.runs[0]!.succeed('done')
     expect(await result).toBe('done')
@@ -27,11 +28,13 @@ describe('by key', () => {
   it.each(['waiting', 'completed', 'removed'])('cancel frees the key of a %s job whatever keyTtl says', async (state) => {
     const { queue, hand } = await openShop()
     const { id } = await queue.add('first', { key: 'k', keyTtl: day })
+
     if (state !== 'waiting') {
       const manual = await hand()
       await manual.runs[0]!.succeed()
     }
     if (state === 'removed') await queue.remove(id)
+
     expect(await queue.cancel({ key: 'k' })).toBe(state === 'waiting')
     expect(await queue.add('second', { key: 'k' })).toMatchObject({ isNew: true })
   })
@@ -39,11 +42,13 @@ describe('by key', () => {
   it('a new job with the key of a cancelled one waits until the old attempt has ended (Z41)', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { runs, started } = await hand(5)
+
     await queue.cancel((await queue.add('first', { key: 'k', keyTtl: day })).id)
     await queue.add('second', { key: 'k' })
     await copycat.transaction((t) => [t.on(queue).cancel({ key: 'k' }), t.on(queue).add('third', { key: 'k' })])
     await shop.pass(1_000)
     expect(started()).toEqual(['first'])
+
     await runs[0]!.fail()
     expect(started()).toEqual(['first', 'third'])
     expect(await queue.add('fourth', { key: 'k' })).toMatchObject({ isNew: false })
@@ -54,8 +59,10 @@ describe("onDuplicate: 'replace'", () => {
   it('gives a job that has never started the new data and options, and sends it to the end of the line', async () => {
     const { queue, hand } = await openShop()
     const { id } = await queue.add('old', { key: 'k', group: 'g', priority: -1 })
+
     await queue.add('other')
     expect(await queue.add('new', replace)).toEqual({ id, isNew: false })
+
     const { runs, started } = await hand(5)
     expect(started()).toEqual(['other', 'new'])
     expect(runs[1]!.job).toMatchObject({ id, group: undefined, priority: 0 })
@@ -64,8 +71,10 @@ describe("onDuplicate: 'replace'", () => {
   it('debounces with delay', async () => {
     const { shop, queue, hand } = await openShop()
     const { started } = await hand()
+
     for (const data of 'abc') await queue.add(data, { ...replace, delay: 1_000 }).then(() => shop.pass(999))
     expect(started()).toEqual([])
+
     await shop.pass(1)
     expect(started()).toEqual(['c'])
   })
@@ -78,9 +87,11 @@ describe("onDuplicate: 'replace'", () => {
     const { runs, started } = await hand(5)
     const { id } = await queue.add('old', { key: 'k', keyTtl: day })
     const added = [await queue.add('newer', replace), await queue.add('newest', replace)]
+
     expect(added.map(({ isNew }) => isNew)).toEqual([true, false])
     expect(started()).toEqual(['old'])
     expect(runs[0]!.job.signal.aborted).toBe(false)
+
     await runs[0]![end]()
     expect([(await queue.get(id))!.state, started(), await queue.get({ key: 'k' })]).toMatchObject([
       state,
@@ -94,11 +105,13 @@ describe("onDuplicate: 'replace'", () => {
     const { runs, started } = await hand()
     const { id } = await queue.add('a', { key: 'k' })
     await settled()
+
     await runs[0]!.fail()
     await queue.add('b', { ...replace, keyTtl: day })
     await settled()
     await runs[1]!.succeed()
     await queue.add('c', replace)
+
     expect((await queue.get(id))!.state).toBe('cancelled')
     expect(started()).toEqual(['a', 'b', 'c'])
   })
@@ -109,10 +122,12 @@ describe('runAt and delay', () => {
     const { shop, queue, hand } = await openShop()
     const { started } = await hand(5)
     const { cluster } = shop
+
     await queue.add('runAt', { runAt: new Date(cluster.timeOfDay + day) })
     await queue.add('delay', { delay: day + 1 })
     await queue.add('later', { runAt: cluster.timeOfDay + 2 * day })
     expect(cluster.runtime.nextDelayDue).toBe(Infinity)
+
     cluster.setTimeOfDay(cluster.timeOfDay + day + 1)
     await settled()
     expect(started()).toEqual(['runAt', 'delay'])
@@ -120,11 +135,13 @@ describe('runAt and delay', () => {
 
   it('mean now if they are in the past', async () => {
     const { queue } = await openShop()
+
     await queue.addBulk([
       { data: 'a', delay: -3 },
       { data: 'b', runAt: 5 },
       { data: 'c', runAt: new Date(-1) },
     ])
+
     expect(await queue.counts()).toMatchObject({ waiting: 3 })
   })
 })
@@ -133,9 +150,11 @@ describe('clean and retryAll', () => {
   it('clean cancels or removes by state, name, group and age, and returns how many', async () => {
     const { shop, queue } = await openShop()
     const job = (name: string, group: string) => ({ data: 'job', name, group, delay: day })
+
     await queue.addBulk(Array.from({ length: 600 }, (_, n) => job(n % 2 === 0 ? 'reminder' : 'mail', n < 300 ? 'a' : 'b')))
     await shop.pass(minute)
     await queue.addBulk([job('reminder', 'b')])
+
     expect(await queue.clean({ state: 'delayed', name: 'reminder', group: 'b', age: minute })).toBe(150)
     expect(await queue.clean({ state: 'delayed', name: 'reminder' })).toBe(151)
     expect(await queue.clean({ state: 'cancelled' })).toBe(301)
@@ -145,8 +164,10 @@ describe('clean and retryAll', () => {
 
   it('clean leaves a job alone that has changed since it was listed', async () => {
     const { queue, hand } = await openShop()
+
     await queue.pause()
     await queue.add('job', { key: 'k' })
+
     const { runs } = await hand()
     const client = queue['~context'].client
     const submit = client.submitCommand.bind(client)
@@ -155,6 +176,7 @@ describe('clean and retryAll', () => {
       await queue.resume()
       return submit(...call)
     }
+
     expect(await queue.clean({ state: 'waiting' })).toBe(0)
     expect(runs[0]!.job.signal.aborted).toBe(false)
   })
@@ -172,10 +194,12 @@ describe('clean and retryAll', () => {
   it('retryAll retries each job once, although they fail again at once', async () => {
     const { queue } = await openShop()
     let runs = 0
+
     await queue.work(() => Promise.reject(new UnrecoverableError(String(++runs))), { concurrency: 100 })
     await queue.addBulk(Array.from({ length: 300 }, (_, n) => ({ data: 'job', name: n === 0 ? 'other' : 'mail' })))
     await settled()
     expect(await queue.retryAll({ name: 'mail' })).toBe(299)
+
     await settled()
     expect(runs).toBe(599)
   })
@@ -189,6 +213,7 @@ describe('retention', () => {
     await shop.pass(30 * day - 1)
     expect((await queue.counts()).failed).toBe(1)
     expect(shop.cluster.runtime.nextDelayDue).toBe(Infinity)
+
     await shop.pass(1_000)
     expect((await queue.counts()).failed).toBe(0)
     expect(shop.cluster.runtime.nextDue).toBe(Infinity)
@@ -200,21 +225,26 @@ describe('retention', () => {
     [{ age: 2 * minute }, [3, 3, 0]],
   ])('%j leaves completed jobs for at least a minute', async (completed, expected) => {
     const { shop, queue } = await openShop()
+
     await queue.configure({ retention: { completed } })
     await queue.work(() => {})
     await queue.addBulk([...'abc'].map((data) => ({ data })))
+
     const counts = []
     for (const step of [minute - 1, 1_000, minute + 1_000])
       counts.push(await shop.pass(step).then(async () => (await queue.counts()).completed))
+
     expect(counts).toEqual(expected)
   })
 
   it('keeps at most 10,000 completed jobs during that minute', { tags: 'heavy', timeout: 60_000 }, async () => {
     const { queue } = await openShop()
+
     await queue.configure({ retention: { completed: { count: 0 } } })
     await queue.work(() => {}, { concurrency: 100 })
     for (let n = 0; n < 11; n++) await queue.addBulk(Array.from({ length: 920 }, () => ({ data: 'job' })))
     await settled()
+
     expect(await queue.counts()).toMatchObject({ waiting: 0, completed: 10_000 })
   })
 })
@@ -225,6 +255,7 @@ describe('rate limits', () => {
     const steps = fc.array(fc.nat(2_500), { minLength: 5, maxLength: 15 })
     const property = fc.asyncProperty(limits, fc.boolean(), steps, async (limit, isOfGroup, passing) => {
       const { shop, queue } = await openShop()
+
       await queue.configure(isOfGroup ? { groupRateLimit: limit } : { rateLimit: limit })
       const starts: number[] = []
       await queue.work(({ id }) => (starts.push(shop.cluster.time) > 0 && id % 2 === 0 ? 0 : Promise.reject(new Error())), {
@@ -232,8 +263,10 @@ describe('rate limits', () => {
       })
       await queue.addBulk(Array.from({ length: 80 }, () => ({ data: 'job', group: 'g', attempts: 2, backoff: { delay: 0 } })))
       for (const step of passing) await shop.pass(step)
+
       const before = starts.length
       await shop.pass(Math.ceil(1.01 * limit.duration))
+
       expect(starts.length - before).toBe(limit.max)
       expect(starts.filter((at, n) => n >= limit.max && at - starts[n - limit.max]! <= limit.duration)).toEqual([])
     })
@@ -243,11 +276,13 @@ describe('rate limits', () => {
   it('of one group do not hold up others, forget the group after the window, and can be removed', async () => {
     const { shop, queue } = await openShop()
     await queue.configure({ groupRateLimit: { max: 2, duration: minute } })
+
     const started: string[] = []
     await queue.work(({ data }) => void started.push(data))
     await queue.addBulk([...'aaaab'].map((data) => ({ data, group: data })))
     await shop.pass(1_000)
     expect(started.join('')).toBe('aab')
+
     await queue.configure({ groupRateLimit: null })
     await shop.pass(minute)
     expect(started.join('')).toBe('aabaa')
@@ -268,15 +303,18 @@ describe('snooze', () => {
   it('uses no attempt, even if the handler catches it, and sends the job to the end of the line', async () => {
     const { shop, queue, hand, warnings } = await openShop()
     const { runs, started } = await hand()
+
     const [first] = await queue.addBulk([{ data: 'a', atMostOnce: true }, { data: 'b' }, { data: 'c' }])
     await settled()
     expect(() => runs[0]!.job.snooze(40_000)).toThrow('snoozed')
+
     await runs[0]!.succeed()
     expect(await queue.get(first!.id)).toMatchObject({
       state: 'delayed',
       attemptsMade: 0,
       dueAt: shop.cluster.timeOfDay + 40_000,
     })
+
     await shop.pass(40_000)
     for (const n of [1, 2]) await runs[n]!.succeed()
     expect(started().join('')).toBe('abca')
@@ -290,6 +328,7 @@ describe('orderedGroups', () => {
     const { shop, queue, hand } = await openShop()
     await queue.configure({ orderedGroups: true, groupConcurrency: 5 })
     const { runs, started } = await hand(5)
+
     await queue.addBulk([
       { data: 'a', group: 'g' },
       { data: 'b', group: 'g' },
@@ -299,9 +338,11 @@ describe('orderedGroups', () => {
       { data: 'c', group: 'g', priority: -1 },
       { data: 'd', group: 'g', priority: -2, delay: day },
     ])
+
     await runs[0]!.fail()
     await shop.pass(1_000)
     expect(() => runs[2]!.job.snooze(5_000)).toThrow()
+
     await runs[2]!.fail()
     await shop.pass(5_000)
     for (const n of [3, 4]) await runs[n]!.succeed()
@@ -310,12 +351,15 @@ describe('orderedGroups', () => {
 
   it('free the group when the job is cancelled during its backoff', async () => {
     const { queue, hand } = await openShop()
+
     await queue.configure({ orderedGroups: true })
     const { runs, started } = await hand(5)
     const [first] = await queue.addBulk([...'ab'].map((data) => ({ data, group: 'g' })))
     await settled()
+
     await runs[0]!.fail()
     await queue.cancel(first!.id)
+
     expect(started()).toEqual(['a', 'b'])
   })
 })
@@ -323,21 +367,26 @@ describe('orderedGroups', () => {
 it('a transaction retries and removes jobs', async () => {
   const { copycat, queue, hand } = await openShop()
   const [one, other] = await queue.addBulk([...'ab'].map((data) => ({ data, attempts: 1 })))
+
   for (const run of [...(await hand(2)).runs]) await run.fail()
   await copycat.transaction((t) => [t.on(queue).retry(one!.id), t.on(queue).remove(other!.id)])
+
   expect(await queue.counts()).toMatchObject({ active: 1, failed: 0 })
 })
 
 it('a queue that is over quota keeps steps, but no stacks or results, and no completed job beyond its retention', async () => {
   const { shop, queue, hand } = await openShop()
   await queue.configure({ retention: { completed: { count: 1 } } })
+
   const added = await queue.addBulk([...'abc'].map((data) => ({ data })))
   const { runs } = await hand(3)
   const awaited = queue.result(added[2]!.id)
   shop.cluster.isOverQuota = true
   expect(await runs[0]!.job.step('charge', () => 7)).toBe(7)
+
   await runs[0]!.fail(new RangeError('a long story'))
   for (const n of [1, 2]) await runs[n]!.succeed('result')
+
   const [failed, dropped, kept] = await Promise.all(added.map(({ id }) => queue.get(id)))
   expect(failed!.steps).toEqual([{ name: 'charge', value: 7 }])
   expect(failed!.error).toEqual({ name: 'RangeError', message: '' })

@@ -19,11 +19,13 @@ testStateMachine({
     const id = Math.max(1, index - 1 - random.integer(4))
     const attempt = { id, token: id + random.pick([0, 0, 0, 1]) }
     const name = { origin: 1, number: random.integer(3) }
+
     const key = random.pick(['k', 'l'])
     const options = { group: random.pick(['', 'a']), priority: random.integer(3) - 1, attemptTimeout: random.pick([0, 100]) }
     const delay = random.pick([0, 0, 0, 100])
     const job = input({ ...options, atMostOnce: random.chance(0.1) }, { delay })
     const limit = random.pick([noRateLimit, { max: 2, duration: 150 }])
+
     return random.pick([
       new jobs.Add([job]),
       new jobs.Add([job, job]),

@@ -7,19 +7,23 @@ import { openShop } from './shop.ts'
 describe('a job', () => {
   it('drops data of more than 512 bytes when it completes', async () => {
     const { queue } = await openShop()
+
     await queue.work(() => {})
     const { id } = await queue.add('x'.repeat(513))
     await queue.result(id)
+
     expect(await queue.get(id)).toMatchObject({ state: 'completed', data: undefined })
   })
 
   it('runs once, gives its result, and costs two log entries', async () => {
     const { shop, queue } = await openShop()
+
     const consumer = await shop.party()
     await consumer.queue.work(({ data }) => data.toUpperCase())
     const { index } = shop.cluster
     const { id, isNew } = await queue.add('mail')
     await settled()
+
     expect(isNew).toBe(true)
     expect(shop.cluster.index - index).toBe(2)
     expect(await queue.result(id)).toBe('MAIL')
@@ -35,10 +39,12 @@ describe('a job', () => {
   it('starts by priority, and then in the order of adding', async () => {
     const { queue } = await openShop()
     const priorities = [2 ** 31 - 1, 0, -(2 ** 31), 0, -(2 ** 31), 33, 32]
+
     await queue.addBulk(priorities.map((priority, n) => ({ data: String(n), priority })))
     const started: string[] = []
     await queue.work(({ data }) => void started.push(data))
     await settled()
+
     expect(started).toEqual([...'2413650'])
   })
 
@@ -46,8 +52,10 @@ describe('a job', () => {
     const { shop, queue, hand } = await openShop()
     const { started } = await hand(5)
     const { id } = await queue.add('late', { delay: 5_000 })
+
     await queue.add('soon', { delay: 1_000 })
     expect(await queue.get(id)).toMatchObject({ state: 'delayed', dueAt: shop.cluster.timeOfDay + 5_000 })
+
     const seen = []
     for (const step of [999, 1, 3_999, 1]) seen.push(await shop.pass(step).then(() => started().join()))
     expect(seen).toEqual(['', 'soon', 'soon', 'soon,late'])
@@ -56,13 +64,16 @@ describe('a job', () => {
   it('has 15 attempts in 1.5 to 3.2 hours, and then waits among the failed ones', async () => {
     const { shop, queue } = await openShop()
     const began = shop.cluster.timeOfDay
+
     await queue.work(({ attempt }) => Promise.reject(new Error(`attempt ${attempt}`, { cause: new TypeError('no server') })))
     const { id } = await queue.add('mail')
     const result = queue.result(id).catch((error: unknown) => error)
+
     for (let pause = 1; pause < 15; pause++) {
       await settled()
       await shop.pass((await queue.get(id))!.dueAt! - shop.cluster.timeOfDay)
     }
+
     const error = { name: 'Error', message: 'attempt 15', cause: { name: 'TypeError', message: 'no server' } }
     expect(await result).toBeInstanceOf(JobFailedError)
     expect(await result).toMatchObject({
@@ -72,6 +83,7 @@ describe('a job', () => {
       reason: 'Error: attempt 15',
       cause: error,
     })
+
     const { jobs } = await queue.list('failed')
     expect(jobs).toMatchObject([{ id, data: 'mail', attemptsMade: 15, error, since: shop.cluster.timeOfDay, addedAt: began }])
     expect((shop.cluster.timeOfDay - began) / 3_600_000).toSatisfy((hours: number) => hours > 1.5 && hours < 3.2)
@@ -80,14 +92,17 @@ describe('a job', () => {
   it('fails at once by a UnrecoverableError, and can be tried again or removed', async () => {
     const { queue, hand } = await openShop()
     const { runs } = await hand(2)
+
     const [one, other] = (await queue.addBulk([{ data: 'a' }, { data: 'b' }])).map(({ id }) => id) as [number, number]
     await settled()
     expect(await queue.retry(one)).toBe(false)
     expect(await queue.remove(one)).toBe(false)
+
     for (const run of [...runs]) await run.fail(new UnrecoverableError('no such address'))
     expect(await queue.retry(one)).toBe(true)
     expect(await queue.remove(other)).toBe(true)
     expect(await queue.remove(other)).toBe(false)
+
     await settled()
     expect(runs[2]!.job).toMatchObject({ id: one, data: 'a', attempt: 1 })
     await expect(queue.result(other)).rejects.toBeInstanceOf(JobNotFoundError)
@@ -96,17 +111,21 @@ describe('a job', () => {
   it('is the only one with its key, until keyTtl after its end', async () => {
     const { shop, queue, hand } = await openShop()
     const options = { key: 'welcome', keyTtl: 1_000 }
+
     const { id } = await queue.add('first', options)
     await shop.pass(5_000)
     expect(await queue.add('second', options)).toEqual({ id, isNew: false })
+
     const { runs } = await hand()
     await runs[0]!.fail(new UnrecoverableError())
     await shop.pass(999)
     expect(await queue.retry(id)).toBe(true)
+
     await shop.pass(5_000)
     await runs[1]!.fail(new UnrecoverableError())
     await shop.pass(999)
     expect(await queue.add('third', options)).toEqual({ id, isNew: false })
+
     await shop.pass(1)
     expect(await queue.add('fourth', options)).toMatchObject({ isNew: true })
     expect(await queue.retry(id)).toBe(false)
@@ -117,10 +136,12 @@ describe('a job', () => {
     const { runs } = await hand()
     const { id } = await queue.add('slow')
     await settled()
+
     const { index } = shop.cluster
     for (let sent = 1; sent <= 10; sent++) runs[0]!.job.updateProgress({ sent })
     await settled()
     expect(shop.cluster.index).toBe(index)
+
     await shop.pass(1_000)
     expect(shop.cluster.index - index).toBe(2)
     expect((await queue.get(id))!.progress).toEqual({ sent: 10 })
@@ -129,11 +150,13 @@ describe('a job', () => {
 
   it('that a worker cannot decode fails like any other, and operators still see it', async () => {
     const { shop } = await openShop()
+
     class Letter {}
     const knowing = await shop.party(new Serializer().register(Letter, 1000))
     const { id } = await knowing.queue.add(new Letter() as string, { attempts: 1 })
     const ignorant = await shop.party()
     const { runs } = await ignorant.hand()
+
     expect(runs).toEqual([])
     expect(await ignorant.queue.get(id)).toMatchObject({ state: 'failed', data: undefined, decodeFailure: { key: id } })
   })
@@ -162,7 +185,9 @@ describe('a job', () => {
   ])('with the options %j is refused, with all that are added with it', async (options) => {
     const { queue } = await openShop()
     const adding = queue.addBulk([{ data: 'good' }, { data: 'bad', ...options }])
+
     const message = expect.stringMatching(Object.keys(options).join('|')) as unknown
+
     await expect(adding).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', message })
     expect(await queue.counts()).toMatchObject({ waiting: 0 })
   })
@@ -171,10 +196,12 @@ describe('a job', () => {
 describe('attemptTimeout and cancel', () => {
   it('a waiting job that is cancelled never runs, and frees a slot in its group', async () => {
     const { queue, hand } = await openShop()
+
     await queue.configure({ groupConcurrency: 1 })
     const added = await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data, group: 'g' })))
     added.push(await queue.add('later', { delay: 5 }), await queue.add('plain'))
     const result = queue.result(added[0]!.id).catch((error: unknown) => error)
+
     for (const n of [0, 2, 3, 4]) expect(await queue.cancel(added[n]!.id)).toBe(true)
     expect(await queue.cancel(added[0]!.id)).toBe(false)
     expect(await result).toMatchObject({ code: 'COPYCAT_JOB_FAILED', state: 'cancelled' })
@@ -187,10 +214,12 @@ describe('attemptTimeout and cancel', () => {
     await queue.configure({ groupConcurrency: 1 })
     const { id } = await queue.add('a', { group: 'g' })
     await queue.add('b', { group: 'g' })
+
     const { runs, started } = await hand(2)
     await queue.cancel(id)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(started()).toEqual(['a'])
+
     await runs[0]!.succeed()
     expect((await queue.get(id))!.state).toBe('cancelled')
     expect(started()).toEqual(['a', 'b'])
@@ -199,11 +228,14 @@ describe('attemptTimeout and cancel', () => {
   it('an attempt has failed after its timeout, even if its handler then returns', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs } = await hand()
+
     const { id } = await queue.add('slow', { attemptTimeout: 100 })
     await shop.pass(99)
     expect(runs[0]!.job.signal.aborted).toBe(false)
+
     await shop.pass(1)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
     await runs[0]!.succeed()
     expect(await queue.get(id)).toMatchObject({ state: 'retrying', attemptsMade: 1, error: { name: 'TimeoutError' } })
   })
@@ -215,13 +247,16 @@ describe('a queue', () => {
     await queue.pause()
     await queue.configure({ globalConcurrency: 3 })
     await queue.addBulk(['a', 'b', 'c', 'd', 'e'].map((data) => ({ data })))
+
     const one = await hand(5)
     const consumer = await shop.party()
     const other = await consumer.hand(5)
     await shop.pass(700)
     expect(await queue.counts()).toMatchObject({ waiting: 5, workers: 2, isPaused: true, oldestWaitingAge: 700 })
+
     await queue.resume()
     await settled()
+
     expect(one.started()).toEqual(['a', 'c'])
     expect(other.started()).toEqual(['b'])
     expect(await queue.settings()).toEqual({
@@ -236,11 +271,14 @@ describe('a queue', () => {
 
   it('shows who runs a job since when, and lists jobs in pages', async () => {
     const { shop, client, queue, hand } = await openShop()
+
     await queue.addBulk(Array.from({ length: 7 }, (_, n) => ({ data: String(n) })))
     await shop.pass(50)
     await hand(2)
     const running = { session: client.session, since: shop.cluster.timeOfDay }
+
     expect(await queue.list('active')).toMatchObject({ jobs: [running, running], next: undefined })
+
     for (const reverse of [false, true]) {
       const seen = []
       for await (const { data } of queue.jobs('waiting', { limit: 2, reverse })) seen.push(data)
@@ -251,11 +289,13 @@ describe('a queue', () => {
   it('keeps only the last jobs that have ended, and still notifies those who wait', async () => {
     const { shop, queue } = await openShop()
     await queue.configure({ retention: { completed: { count: 0 }, failed: { count: 2 } } })
+
     const added = await queue.addBulk(['good', 'bad 1', 'bad 2', 'bad 3'].map((data) => ({ data, attempts: 1 })))
     const result = queue.result(added[0]!.id)
     await queue.work(({ data }) => (data === 'good' ? 7 : Promise.reject(new Error(data))))
     await settled()
     expect(await result).toBe(7)
+
     await shop.pass(61_000)
     await expect(queue.result(added[0]!.id)).rejects.toMatchObject({ code: 'COPYCAT_JOB_NOT_FOUND' })
     expect((await queue.list('failed')).jobs.map(({ data }) => data)).toEqual(['bad 2', 'bad 3'])
@@ -267,7 +307,9 @@ describe('a queue', () => {
     const { worker, runs } = await hand()
     const result = queue.result((await queue.add('a')).id).catch((error: unknown) => error)
     await settled()
+
     await copycat.delete('/jobs')
+
     expect(await result).toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect(worker.isOpen).toBe(false)
     expect(runs[0]!.job.signal.aborted).toBe(true)
@@ -278,38 +320,47 @@ describe('a queue', () => {
 describe('groups', () => {
   it('the only job of a small group does not wait for the backlog of a large one', async () => {
     const { queue } = await openShop()
+
     await queue.configure({ groupConcurrency: 3 })
     await queue.addBulk(Array.from({ length: 1_000 }, () => ({ data: 'large', group: 'large' })))
     await queue.add('small', { group: 'small' })
+
     const started: string[] = []
     await queue.work(({ data }) => void started.push(data))
     await settled()
+
     expect(started.indexOf('small')).toBe(3)
     expect(started).toHaveLength(1_001)
   })
 
   it('an urgent job replaces a ready one of its group, and does not wait for unrelated jobs', async () => {
     const { queue, hand } = await openShop()
+
     await queue.configure({ groupConcurrency: 1 })
     await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'unrelated' })))
     await queue.add('ordinary', { group: 'g' })
     await queue.add('urgent', { group: 'g', priority: -1 })
     const { started } = await hand(200)
+
     expect(started()[0]).toBe('urgent')
     expect(started()).not.toContain('ordinary')
   })
 
   it('a job that has waited for its key does not overtake an earlier job of its group', async () => {
     const { queue, hand } = await openShop()
+
     await queue.configure({ groupConcurrency: 2 })
     const { runs, started } = await hand()
     await queue.add('old', { key: 'k' })
+
     const ahead = await queue.addBulk([1, 2].map(() => ({ data: 'cancelled', group: 'g' })))
     await queue.add('first', { group: 'g' })
     await queue.add('second', { group: 'g', key: 'k', onDuplicate: 'replace' })
+
     // Only now does the group have room for 'first', which is queued after all jobs that were added so far.
     for (const { id } of ahead) await queue.cancel(id)
     for (const at of [0, 1]) await runs[at]!.succeed()
+
     expect(started()).toEqual(['old', 'first', 'second'])
   })
 
@@ -317,12 +368,15 @@ describe('groups', () => {
     const { shop, queue, hand } = await openShop()
     for (const from of [0, 900]) await queue.addBulk(Array.from({ length: 900 }, (_, n) => ({ data: `${from + n}`, group: 'g' })))
     await queue.configure({ groupConcurrency: 2 })
+
     const { started } = await hand(1_000)
     await shop.pass(10)
     expect(started()).toEqual(['0', '1'])
+
     await queue.configure({ groupConcurrency: 900 })
     await settled()
     expect(started().length).toBeLessThanOrEqual(502)
+
     await shop.pass(10)
     expect(started()).toEqual(Array.from({ length: 900 }, (_, n) => `${n}`))
   })
@@ -332,14 +386,17 @@ describe('a worker', () => {
   it.each(['closes', 'drains'])('that %s takes no more jobs, and waits for its handlers', async (how) => {
     const { client, queue, hand } = await openShop()
     const { worker, runs } = await hand()
+
     await queue.addBulk([{ data: 'a' }, { data: 'b' }])
     await settled()
+
     if (how === 'drains') client.drain()
     else void worker.close()
     await settled()
     expect(worker.isOpen).toBe(false)
     expect(client.hasWork).toBe(true)
     expect(runs[0]!.job.signal.aborted).toBe(false)
+
     await runs[0]!.succeed()
     expect(client.hasWork).toBe(false)
     expect(runs).toHaveLength(1)
@@ -351,10 +408,12 @@ describe('a worker', () => {
     const { worker, runs } = await hand()
     const { id } = await queue.add('a', { attempts: 1 })
     await settled()
+
     const closing = worker.close({ timeout: 100 })
     await shop.pass(100)
     await closing
     await runs[0]!.fail(runs[0]!.job.signal.reason)
+
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', attemptsMade: 0 })
   })
 })

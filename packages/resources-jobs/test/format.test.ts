@@ -12,10 +12,12 @@ import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 const attempt = { id: 300, token: 301 }
 const workerName = { origin: 1, number: 2 }
 const step = { name: 'sé', value: 'v\xff', next: 'n' }
+
 const full = input(
   { name: 'n', key: 'ké', keyTtl: 5, group: 'g', priority: -2, attemptTimeout: 7, atMostOnce: true, traceContext: 't' },
   { delay: 6, runAt: 8, replaces: true, steps: [step] },
 )
+
 const rateLimit = { max: 5, duration: 1_000 }
 
 const operations = {
@@ -51,11 +53,13 @@ const operations = {
 }
 
 const spec = { ...full.spec, schedule: 's', scheduledAt: 9 }
+
 const job: JobRecord = {
   ...attempt,
   ...{ spec, addedAt: 1, state: 'active', position: 2, since: 3, place: 4, attempts: 5, interruptions: 6, worker: 7 },
   ...{ stop: 'cancel', keepsGroup: true, due: 8, stepBytes: 9, error: 'e', output: 'o' },
 }
+
 const stored = { job, steps: [step], session: 10 }
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
 const byState = { waiting: 1, delayed: 2, retrying: 11, active: 3, completed: 4, failed: 5, cancelled: 6 }
@@ -82,9 +86,11 @@ const aQueue: FilledMachine = {
     one.submit(new jobs.Configure({ groupConcurrency: 2, rateLimit, groupRateLimit: rateLimit }))
     const [first] = one.submit(new jobs.Add([input({ key: 'k', keyTtl: 50 })]))
     const [next] = one.submit(new jobs.Add(Array.from({ length: 3 }, () => input({ group: 'g', attemptTimeout: 70 }))))
+
     one.submit(new jobs.Add([input({ priority: -1 }, { delay: 90, steps: [step] })]))
     other.submit(startWorker(1))
     other.submit(new workers.FinishWithResult(report({ id: first!.id, token: tester.index, result: 'r' })))
+
     one.submit(new jobs.AwaitEnd({ request: 1, id: next!.id }))
     one.submit(new SetSchedule(schedule('s')))
     one.submit(new jobs.Configure({ isPaused: true }))

@@ -30,19 +30,25 @@ describe('interrupted jobs', () => {
   it('fail after ten crashes, which use no attempt, and can be retried (Z25)', async () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('poison', { attempts: 1 })
+
     for (let n = 0; n < 9; n++) await crash(shop)
     expect(await queue.get(id)).toMatchObject({ state: 'retrying', attemptsMade: 0, interruptions: 9 })
+
     await crash(shop)
     expect(await queue.get(id)).toMatchObject({ state: 'failed', interruptions: 10, error: { name: 'StalledError' } })
+
     await queue.retry(id)
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
   })
 
   it('wait a random time from the second interruption on, whose bound doubles up to an hour (Z25)', async () => {
     const { shop, queue } = await openShop()
+
     await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
     await crash(shop, 100)
+
     expect(await queue.counts()).toMatchObject({ waiting: 100 })
+
     for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
       await crash(shop, 100)
       const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
@@ -53,24 +59,30 @@ describe('interrupted jobs', () => {
 
   it('run side by side again after two outages (Z25)', async () => {
     const { shop, queue, hand } = await openShop()
+
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'job' })))
     for (let n = 0; n < 2; n++) await crash(shop, 20)
     const { runs } = await hand(20)
     await shop.pass(30_000)
+
     expect(runs).toHaveLength(20)
   })
 
   it('count a crash only against the one that started last, in whichever order they are reported (Z25)', async () => {
     const { shop, client, queue, hand } = await openShop()
+
     await queue.addBulk([...'abc'].map((data) => ({ data, maxInterruptions: 2 })))
     await crash(shop, 3)
+
     const { runs } = await hand(4)
     await queue.add('never interrupted')
     await queue.pause()
     client.end('expired', true)
     await shop.pass(0.75 * lockDuration)
+
     client.recover()
     for (const run of [...runs].reverse()) await run.fail()
+
     expect((await queue.list('failed')).jobs).toMatchObject([{ data: 'c' }])
   })
 
@@ -81,37 +93,46 @@ describe('interrupted jobs', () => {
   ])('start counting anew when one %s', async (_, progress) => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('job', { maxInterruptions: 2, backoff: { delay: 0 } })
+
     await crash(shop)
     await crash(shop, 1, (runs) => progress(runs[0]!))
+
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 1 })
   })
 
   it('do not include one that an operator has requeued, even if its worker has crashed', async () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('job', { maxInterruptions: 1 })
+
     await crash(shop, 1, () => queue.requeue(id))
+
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
   })
 
   it('never fail by drains, let other jobs pass, and are reported from the tenth time on (Z22)', async () => {
     const { shop, queue, hand } = await openShop()
     const { id } = await queue.add('poison', { name: 'import', maxInterruptions: 1 })
+
     for (let n = 0; n < 9; n++) await drain(shop)
     expect(problemsOf(shop)).toEqual([])
+
     await drain(shop)
     await queue.add('harmless')
     expect((await hand()).started()).toEqual(['harmless'])
     expect(problemsOf(shop)).toEqual([expect.stringMatching(`job ${id} .import. has been interrupted 10 times.*into steps`)])
+
     await queue.cancel(id)
     expect(problemsOf(shop)).toEqual([])
   })
 
   it('keep their delay when their schedule skips an occurrence', async () => {
     const { shop, queue } = await openShop()
+
     await queue.schedule('often', { every: 1_000 }, 'poison')
     for (let n = 0; n < 9; n++) await drain(shop)
     const [{ id, dueAt }] = (await queue.list('retrying')).jobs as [JobInfo<string, unknown>]
     await shop.pass(dueAt! - shop.cluster.timeOfDay - 1)
+
     expect(await queue.get(id)).toMatchObject({ state: 'retrying' })
   })
 })
@@ -123,13 +144,16 @@ describe('a disconnected worker', () => {
     const setConnected = (isConnected: boolean): void =>
       cluster.runtime.connectionChanged!(client.sessionId, isConnected, { index: ++cluster.index, time: cluster.time })
     const { runs, started } = await hand(5)
+
     await queue.add('before')
     setConnected(false)
     await shop.pass(60_000)
+
     await queue.add('during')
     await settled()
     expect(started()).toEqual(['before'])
     expect(runs[0]!.job.signal.aborted).toBe(false)
+
     setConnected(true)
     await queue.counts()
     await settled()

@@ -24,20 +24,24 @@ describe('The values of a job', () => {
     const consumer = await shop.party()
     const { runs } = await consumer.hand(4)
     const { id } = await queue.add(sent)
+
     await queue.addBulk([{ data: sent }])
     await copycat.transaction((t) => t.on(queue).add(sent))
     await queue.schedule('each second', { every: 1_000 }, sent)
     await settled()
+
     runs[0]!.job.updateProgress(sent)
     await shop.pass(1_000)
     expect(runs.map(({ job }) => job.data)).toStrictEqual([arrived, arrived, arrived, arrived])
     expect((await queue.get(id))?.progress).toStrictEqual(arrived)
+
     await runs[0]!.succeed(sent)
     expect(await queue.result(id)).toStrictEqual(arrived)
   })
 
   it('are rejected if their contents would be lost', async () => {
     const { queue } = await openShop()
+
     await expect(queue.add(new WeakMap() as never)).rejects.toThrow('WeakMap has no enumerable fields and no toJSON')
     await expect(queue.addBulk({ data: 'one' } as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(await queue.counts()).toMatchObject({ waiting: 0 })

@@ -28,18 +28,22 @@ function runRandomCalls(seed: number): void {
   const tester = new StateMachineTester(new JobQueueStateMachine())
   const session = tester.register()
   const processes = [tester.register(), tester.register()]
+
   const list = (state: JobState): JobRecord[] =>
     session.submit(new jobs.ListJobs({ ...page(state), limit: 1_000 })).jobs.map(({ job }) => job)
   const anyJob = (state: JobState): Pick<JobRecord, 'id' | 'token'> => random.pick([...list(state), { id: 0, token: 0 }])
   const anyId = (): number => anyJob(random.pick(['waiting', 'delayed', 'retrying', 'active', 'failed'])).id
   const orderedGroups = random.chance(0.5)
+
   session.submit(new jobs.Configure({ orderedGroups }))
+
   const add = (): unknown => {
     const key = random.pick(['', 'k', 'l'])
     const options = { key, keyTtl: key === '' ? 0 : random.pick([0, 99]), group: random.pick(['', 'a', 'b']), maxAttempts: 4 }
     const job = input({ ...options, priority: random.integer(3), attemptTimeout: random.pick([0, 0, 150]) })
     return session.submit(new jobs.Add([{ ...job, delay: random.pick([0, 0, 60]), replaces: random.chance(0.7) }]))
   }
+
   const finish = (): unknown =>
     session.submit(new Finish(report({ ...anyJob('active'), outcome: random.pick(outcomes), delay: 30 })))
   const limit = () => random.pick([noRateLimit, { max: 1 + random.integer(3), duration: 100 }])
@@ -57,10 +61,12 @@ function runRandomCalls(seed: number): void {
     () => {
       const stage = random.pick(['draining', 'interrupted', 'closed'] as const)
       if (random.chance(0.5)) return session.submit(new StopWorker({ origin: 1, number: random.integer(3), stage }))
+
       tester.expire(processes.shift()!)
       return processes.push(tester.register())
     },
   ]
+
   for (let call = 0; call < 300; call++) {
     random.pick(calls)()
     const active = list('active')
@@ -76,13 +82,17 @@ function runRandomCalls(seed: number): void {
   session.submit(new jobs.Configure({ ...defaultSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
   for (const process of processes) tester.expire(process)
   session.submit(startWorker(9, 9))
+
   for (let round = 0; round < 200; round++) {
     for (const job of list('active')) session.submit(new Finish(report({ id: job.id, token: job.token })))
     tester.advance(500)
   }
+
   session.submit(new StopWorker({ origin: 1, number: 9, stage: 'closed' }))
+
   // An empty table has no chunk.
   const chunksOf = (machine: JobQueueStateMachine): number => [...machine.snapshot()].length
+
   expect(chunksOf(tester.machine), `seed ${seed}`).toEqual(chunksOf(new JobQueueStateMachine()))
   expect(tester.scheduled, `seed ${seed}`).toEqual([])
 }

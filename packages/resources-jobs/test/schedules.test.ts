@@ -16,9 +16,11 @@ async function scheduled(timing: Schedule) {
     shop.cluster.setTimeOfDay(Date.parse(`2030-01-07T${time}Z`))
     await shop.pass(0)
   }
+
   const minutes = async (count: number): Promise<void> => {
     for (let step = 0; step < 2 * count; step++) await shop.pass(minute / 2)
   }
+
   await setClock('12:00:30')
   await queue.schedule('report', timing, 'data')
   const dates: string[] = []
@@ -32,10 +34,12 @@ describe('a schedule', () => {
     async (timing) => {
       const { shop, minutes, ran } = await scheduled(timing)
       const { queue } = await shop.party()
+
       await minutes(1)
       const { index } = shop.cluster
       await queue.schedule('report', timing, 'data')
       expect(shop.cluster.index).toBe(index)
+
       await minutes(2)
       expect(ran()).toBe('12:01 12:02 12:03')
     },
@@ -44,16 +48,19 @@ describe('a schedule', () => {
   it('is replaced by another call, repeats no date then, and can be removed', async () => {
     const { shop, queue, minutes, ran } = await scheduled({ every: minute })
     await shop.pass(90_000 - minute)
+
     await queue.schedule('report', { cron: '1,3,4 * * * *' }, 'other', { priority: -1 })
     await minutes(2)
     const [{ last, ...info }] = (await queue.schedules()) as [Awaited<ReturnType<typeof queue.schedules>>[0]]
     const timing = { cron: '1,3,4 * * * *', timeZone: 'UTC', overlap: false, missed: 'last' }
+
     expect(info).toEqual({ name: 'report', schedule: timing, data: 'other', next: Date.parse('2030-01-07T12:04Z'), skipped: 0 })
     expect(await queue.get(last!.id)).toMatchObject({
       priority: -1,
       schedule: { name: 'report', scheduledAt: last!.scheduledAt },
     })
     expect([await queue.unschedule('report'), await queue.unschedule('report')]).toEqual([true, false])
+
     await minutes(2)
     expect(ran()).toBe('12:01 12:03')
     expect(shop.cluster.runtime.nextDue).toBe(Infinity)
@@ -64,16 +71,20 @@ describe('a schedule', () => {
     [true, 3, 0],
   ])('with overlap %s adds %i jobs for three dates while none ends, and skips %i', async (overlap, waiting, skipped) => {
     const { queue, worker, minutes } = await scheduled({ every: minute, overlap })
+
     await worker.close()
     await minutes(3)
+
     expect(await queue.counts()).toMatchObject({ waiting })
     expect(await queue.schedules()).toMatchObject([{ skipped }])
   })
 
   it('logs old and new when it is replaced', async () => {
     const { queue, warnings } = await scheduled({ every: minute })
+
     await queue.schedule('report', { every: minute }, 'data')
     await queue.schedule('report', { cron: '0 3 * * *' }, 'other')
+
     expect(warnings).toEqual([
       expect.stringMatching(/'report' of '\/jobs' was replaced: it was .*60000.* now .*0 3 \* \* \*.*different data/),
     ])
@@ -85,15 +96,18 @@ describe('a schedule', () => {
   ])('that skips an occurrence during %s of its job has %i runs in three minutes', async (kind, count) => {
     const { shop, queue } = await openShop()
     let runs = 0
+
     await queue.schedule('report', { every: minute }, 'data', { backoff: { delay: 60 * minute } })
     await queue.work((job) => (++runs > 0 && kind === 'a snooze' ? job.snooze(60 * minute) : Promise.reject(new Error())))
     for (let step = 0; step < 3; step++) await shop.pass(minute)
+
     expect([runs, await queue.schedules()]).toMatchObject([count, [{ skipped: 2 }]])
   })
 
   it('that skips an occurrence ends the backoff of an earlier job that was retried', async () => {
     const { shop, queue } = await openShop()
     const ids: number[] = []
+
     await queue.schedule('report', { every: minute }, 'data', { attempts: 2, backoff: { delay: 60 * minute } })
     await queue.work(({ id }) => {
       ids.push(id)
@@ -101,14 +115,17 @@ describe('a schedule', () => {
     })
     for (let step = 0; step < 3; step++) await shop.pass(minute)
     expect(await queue.retry(ids[0]!)).toBe(true)
+
     for (let step = 0; step < 2; step++) await shop.pass(minute)
     expect(ids.map((id) => id === ids[0])).toEqual([true, true, false, true, true, false])
   })
 
   it('that may overlap stops at 1,000 jobs that have not ended', async () => {
     const { shop, queue, worker } = await scheduled({ every: 1_000, overlap: true })
+
     await worker.close()
     for (let step = 0; step < 20; step++) await shop.pass(50_500)
+
     expect(await queue.counts()).toMatchObject({ waiting: 1_000 })
     expect(await queue.schedules()).toMatchObject([{ skipped: 10 }])
   })
@@ -121,35 +138,43 @@ describe('a schedule', () => {
     ['5 * * * *', 'none', '12:05:20', '12:05'],
   ] as const)('%s with missed: %s, after a jump to %s, runs "%s"', async (cron, missed, time, dates) => {
     const { setClock, minutes, ran } = await scheduled({ cron, missed })
+
     await setClock(time)
     await minutes(1)
+
     expect(ran()).toBe(dates)
   })
 
   it('runs no date again when the clock steps back by a few seconds', async () => {
     const { shop, setClock, minutes, ran } = await scheduled({ every: minute })
     await shop.pass(31_000)
+
     await setClock('12:00:55')
     await minutes(2)
+
     expect(ran()).toBe('12:01 12:02')
   })
 
   it('does not take its last date for missed when a clock that was behind is corrected', async () => {
     const { setClock, minutes, ran } = await scheduled({ cron: '1 * * * *' })
+
     await minutes(2)
     await setClock('11:30:00')
     await setClock('12:03:00')
     await minutes(2)
+
     expect(ran()).toBe('12:01')
   })
 
   it('goes on when a clock that was ahead is corrected, and runs the dates again that ran early', async () => {
     const { setClock, minutes, ran } = await scheduled({ every: minute })
+
     await minutes(1)
     await setClock('12:06:30')
     await minutes(1)
     await setClock('12:02:30')
     await minutes(6)
+
     expect(ran()).toBe('12:01 12:06 12:07 12:03 12:04 12:05 12:06 12:07 12:08')
   })
 
@@ -158,12 +183,15 @@ describe('a schedule', () => {
     const property = fc.asyncProperty(jumps, async (wrong) => {
       const { shop, setClock, minutes, ran } = await scheduled({ every: minute })
       const rightTime = Date.parse('2030-01-07T13:00:30Z')
+
       for (const { hours, seconds, lasts } of wrong) {
         shop.cluster.setTimeOfDay(rightTime + 60 * minute * hours + 1_000 * seconds)
         await shop.pass(lasts)
       }
+
       await setClock('13:00:30')
       await minutes(3)
+
       expect(ran()).toMatch(/13:01 13:02 13:03$/)
     })
     await fc.assert(property, { numRuns: runCount(20) })
@@ -173,10 +201,12 @@ describe('a schedule', () => {
     const { shop, queue } = await openShop()
     const { cluster } = shop
     const rightTime = cluster.timeOfDay
+
     cluster.setTimeOfDay(rightTime + 60 * minute)
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     cluster.setTimeOfDay(rightTime)
     await shop.pass(minute)
+
     expect((await queue.counts()).waiting).toBe(500)
     expect(cluster.runtime.nextDelayDue).toBe(Infinity)
   })
@@ -185,15 +215,19 @@ describe('a schedule', () => {
     const { copycat, queue } = await openShop()
     const queues = [queue, await copycat.create('/other', DistributedJobQueue<string>)]
     const zones = Intl.supportedValuesOf('timeZone').slice(0, 10)
+
     const { DateTimeFormat } = Intl
     const formats = vi.spyOn(Intl, 'DateTimeFormat').mockImplementation(function (locale, options) {
       return new DateTimeFormat(locale, options)
     })
     onTestFinished(() => formats.mockRestore())
+
     const calls = Array.from({ length: 200 }, (_, user) =>
       queues[user < 100 ? 0 : 1]!.schedule(`digest ${user}`, { cron: '0 8 * * *', timeZone: zones[user % 10] }, 'digest'),
     )
+
     await Promise.all(calls)
+
     expect(formats.mock.calls).toHaveLength(10)
     expect(await queue.schedules()).toHaveLength(100)
   })
@@ -204,18 +238,23 @@ describe('a schedule', () => {
     const controller = new AbortController()
     const calls = Array.from({ length: 100 }, (_, user) => queue.schedule(`digest ${user}`, { every: minute }, 'digest'))
     const aborted = queue.schedule('last', { every: minute }, 'digest', { signal: controller.signal })
+
     expect(queries).toHaveBeenCalledTimes(32)
+
     controller.abort()
     await expect(aborted).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(queries.mock.calls.length).toBeLessThan(100)
+
     await Promise.all(calls)
     expect(await queue.schedules()).toHaveLength(100)
   })
 
   it('runs among hundreds that are due together, and all are listed', async () => {
     const { shop, queue } = await openShop()
+
     for (let n = 0; n < 250; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     await shop.pass(minute)
+
     expect((await queue.counts()).waiting).toBe(250)
     expect(await queue.schedules()).toHaveLength(250)
   })
@@ -226,6 +265,7 @@ describe('a schedule', () => {
     const { cluster } = shop
     cluster.runtime.advance((cluster.time += minute / 2), ++cluster.index)
     expect((await queue.counts()).waiting).toBeLessThanOrEqual(400)
+
     await shop.pass(0)
     expect((await queue.counts()).waiting).toBe(500)
   })

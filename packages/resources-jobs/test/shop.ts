@@ -42,6 +42,7 @@ export class Shop {
       void warnings.push(details instanceof Error ? `${message}: ${details.stack}` : message)
     const copycat = new ResourceClient(client, serializer, { ...silentLogger, warn })
     const queue = await copycat.create('/jobs', DistributedJobQueue<string>)
+
     return {
       client,
       copycat,

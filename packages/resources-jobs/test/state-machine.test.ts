@@ -10,11 +10,13 @@ describe('the state machine of a job queue', () => {
   it('promotes at most 500 delayed jobs in one step', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const session = tester.register()
+
     session.submit(new jobs.Add(Array.from({ length: 700 }, () => input({}, { delay: 10 }))))
     const waiting = [10, 1].map((step) => {
       tester.advance(step)
       return session.submit(new jobs.CountJobs()).waiting
     })
+
     expect(waiting).toEqual([500, 700])
     expect(tester.scheduled).toEqual([])
   })
@@ -24,11 +26,13 @@ describe('the state machine of a job queue', () => {
     const worker = tester.register()
     const early = tester.register()
     const late = tester.register()
+
     worker.submit(startWorker(1))
     const { id } = worker.submit(new jobs.Add([input()]))[0]!
     for (let request = 1; request <= 1_500; request++) early.submit(new jobs.AwaitEnd({ request, id }))
     worker.submit(new Finish(report({ id, token: id, outcome: 'unrecoverable' })))
     expect(early.events.length).toBeLessThanOrEqual(500)
+
     worker.submit(new jobs.Retry(byId(id)))
     late.submit(new jobs.AwaitEnd({ request: 1, id }))
     tester.advance(10)
@@ -39,15 +43,18 @@ describe('the state machine of a job queue', () => {
   it('refuses the 65th worker of a session', () => {
     const session = new StateMachineTester(new JobQueueStateMachine()).register()
     for (let worker = 1; worker <= 64; worker++) session.submit(startWorker(worker))
+
     expect(() => session.submit(startWorker(65))).toThrow('at most 64 workers')
   })
 
   it('is installed from a snapshot in slices', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const session = tester.register()
+
     for (let n = 0; n < 3; n++)
       session.submit(new jobs.Add(Array.from({ length: 1_000 }, () => input({ data: 'd'.repeat(200) }))))
     const { machine } = new StateMachineTester(new JobQueueStateMachine())
+
     expect([...machine.installInSlices(tester.machine.snapshot())].length).toBeGreaterThan(10)
     expect(machine.summarize().counts).toMatchObject({ waiting: 3_000 })
   })
@@ -55,13 +62,16 @@ describe('the state machine of a job queue', () => {
   it('can be written into another one: settings, schedules, and all jobs that have not ended, with their steps (Z29)', () => {
     const old = new StateMachineTester(new JobQueueStateMachine())
     const session = old.register()
+
     session.submit(new jobs.Configure({ groupConcurrency: 3 }))
     session.submit(new SetSchedule(schedule('report')))
     session.submit(startWorker(1))
+
     const names = ['active', 'waiting', 'cancelled', 'delayed']
     const inputs = names.map((data) => input({ data, atMostOnce: true }, { delay: data === 'delayed' ? 500 : 0 }))
     const added = session.submit(new jobs.Add(inputs))
     const { id } = added[0]!
+
     session.submit(new SaveSteps({ id, token: id, steps: [{ name: 'charge', value: 'v', next: '' }] }))
     session.submit(new jobs.Cancel(byId(added[2]!.id)))
     const { due } = session.submit(new jobs.GetJob(byId(added[3]!.id)))!.job
@@ -69,10 +79,12 @@ describe('the state machine of a job queue', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const other = tester.register()
     tester.advance(200)
+
     for (const command of old.machine.recreate()) other.submit(command)
     const restored = (['waiting', 'delayed'] as const)
       .flatMap((state) => other.submit(new jobs.ListJobs(page(state))).jobs)
       .map(({ job, steps }) => `${job.spec.data} ${job.due} ${steps.length}`)
+
     expect(restored).toEqual(['active 0 1', 'waiting 0 0', `delayed ${due} 0`])
     expect(other.submit(new jobs.ReadSettings()).groupConcurrency).toBe(3)
     expect(other.submit(new ListSchedules(''))).toMatchObject([{ spec: schedule('report') }])

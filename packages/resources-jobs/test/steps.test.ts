@@ -19,6 +19,7 @@ describe('steps', () => {
   it('run once across failures, snoozes, snapshots and retry, and go when the job completes (Z44)', async () => {
     const { shop, queue } = await openShop()
     const calls: string[] = []
+
     await queue.work(async ({ step, snooze }) => {
       const charged = await step('charge', () => (calls.push('charge'), { at: new Date(5) }))
       await step('nothing', () => void calls.push('nothing'))
@@ -28,9 +29,11 @@ describe('steps', () => {
       })
       return charged
     })
+
     const { id } = await queue.add('order')
     await shop.pass(1_000)
     expect(await queue.get(id)).toMatchObject({ state: 'failed', steps: [{ name: 'charge' }, { name: 'nothing' }] })
+
     await queue.retry(id)
     expect(await queue.result(id)).toEqual({ at: new Date(5) })
     expect(calls.join()).toBe('charge,nothing,ship,ship,ship')
@@ -42,9 +45,11 @@ describe('steps', () => {
     const { runs } = await hand()
     const { id } = await queue.add('job')
     await settled()
+
     const { job } = runs[0]!
     await job.step('a', () => queue.requeue(id))
     await expect(job.step('b', expect.unreachable)).rejects.toBe(job.signal.reason)
+
     await runs[0]!.fail()
     expect(await runs[1]!.job.step('a', expect.unreachable)).toBe(true)
     await expect(runs[1]!.job.step('a', expect.unreachable)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
@@ -67,6 +72,7 @@ describe('a step that is still running when another one fails', () => {
     await shop.pass(day)
     expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1 })
     expect(charges[0]!.signal.aborted).toBe(false)
+
     charges[0]!.finish('ch_1')
     expect(await queue.result(id)).toEqual(['ch_1', 'sent'])
     expect(charges).toHaveLength(1)
@@ -77,11 +83,13 @@ describe('a step that is still running when another one fails', () => {
     async (cause) => {
       const options = { attempts: 1, attemptTimeout: cause === 'attemptTimeout' ? 100 : Infinity }
       const { shop, queue, worker, id, job, charges } = await withSlowCharge(options)
+
       if (cause === 'cancel') await queue.cancel(id)
       if (cause === 'close') void worker.close({ timeout: 100 })
       await shop.pass(100)
       expect(charges[0]!.signal.aborted).toBe(true)
       expect((await job()).state).toBe('active')
+
       await shop.pass(30_000)
       expect((await job()).state).toBe({ attemptTimeout: 'failed', cancel: 'cancelled', close: 'waiting' }[cause])
     },
@@ -101,17 +109,21 @@ describe('a handler that catches the errors of its steps', () => {
         const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
         for (const to of [1, 2, 3]) await job.step(`mail ${to}`, () => send(to)).catch(ignore)
         if (ending.startsWith('throws') && sent.length < 3) throw new UnrecoverableError()
+
         if (ending.startsWith('completes')) await copycat.transaction((t) => t.on(queue).complete(job))
         if (ending === 'sleeps' && sent.length < 3) job.snooze(day)
       }
+
       const worker = await queue.work(handler)
       const { id } = await queue.add('newsletter', { attempts: 1 })
       await settled()
+
       void worker.close({ timeout: 100 })
       await shop.pass(50)
       finishSecond()
       await settled()
       expect(await queue.get(id)).toMatchObject({ state: 'waiting' })
+
       await queue.work(handler)
       await queue.result(id)
       expect(sent).toEqual([1, 2, 3])
@@ -124,11 +136,13 @@ describe('a handler that catches the errors of its steps', () => {
     const handler: JobHandler<string, unknown> = ({ step }) =>
       Promise.allSettled([step('a', wait).then(() => step('refused', ignore)), step('b', wait)])
     const { shop, queue, worker, job } = await withJob(handler)
+
     void worker.close({ timeout: 100 })
     await shop.pass(50)
     for (const open of gates.splice(0)) await (open(), settled())
     await queue.work(handler)
     await settled()
+
     expect(gates).toHaveLength(0)
     expect((await job())?.state).toBe('completed')
   })
@@ -138,10 +152,12 @@ describe('a handler that catches the errors of its steps', () => {
     const { shop, worker, job } = await withJob(({ step }) =>
       step('save', () => new Promise((_, reject) => (fail = reject))).catch(ignore),
     )
+
     void worker.close({ timeout: 100 })
     await shop.pass(50)
     fail(new Error('the pool is closed'))
     await settled()
+
     expect(await job()).toMatchObject({ state: 'waiting' })
   })
 
@@ -153,6 +169,7 @@ describe('a handler that catches the errors of its steps', () => {
   ])('fails if it %s', async (_, handler, message) => {
     const { shop, queue, id } = await withJob(handler, { attempts: 1 })
     await shop.pass(0)
+
     await expect(queue.result(id)).rejects.toThrow(message)
   })
 
@@ -169,7 +186,9 @@ describe('the limits of steps', () => {
       for (let n = 0; n < 1_000; n++) await step(String(n), () => (runs++, 'x'.repeat(1_000)))
       if (attempt < 3) throw new Error('the database is busy')
     })
+
     await queue.result(id)
+
     expect(runs).toBe(1_000)
   })
 
@@ -183,6 +202,7 @@ describe('the limits of steps', () => {
     const { queue, id, warnings } = await withJob(async ({ step }) => {
       for (let n = 0; n < count; n++) await step(String(n), () => (runs++, value)).catch(() => undefined)
     })
+
     await expect(queue.result(id)).rejects.toThrow(message)
     expect(runs).toEqual(expectedRuns)
     expect(warnings).toEqual([expect.stringMatching(message)])
@@ -194,6 +214,7 @@ describe('a step that a quota rejects', () => {
     const opened = await openShop()
     const run = (await opened.queue.add('job').then(() => opened.hand())).runs[0]!
     for (let n = 0; n < 3; n++) opened.client.failNext(new QuotaError('the disks are full'))
+
     const returned: unknown[] = []
     void run.job.step('charge', () => 7).then((value) => returned.push(value))
     for (let n = 0; n < 2; n++) await opened.shop.pass(1_000)
@@ -204,6 +225,7 @@ describe('a step that a quota rejects', () => {
     const { shop, queue, run, returned, warnings } = await withRejectedStep()
     expect(returned).toEqual([])
     expect(warnings).toEqual([expect.stringMatching(/step 'charge' .* is waiting: the disks are full/)])
+
     await shop.pass(1_000)
     expect((await queue.get(run.job.id))!.steps).toEqual([{ name: 'charge', value: 7 }])
     expect(returned).toEqual([7])
@@ -211,10 +233,12 @@ describe('a step that a quota rejects', () => {
 
   it('stops waiting when the job is cancelled', async () => {
     const { shop, client, queue, run } = await withRejectedStep()
+
     await queue.cancel(run.job.id)
     await run.fail()
     client.failNext(new QuotaError('the disks are still full'))
     await shop.pass(1_000)
+
     expect(await queue.get(run.job.id)).toMatchObject({ state: 'cancelled' })
   })
 })
@@ -231,8 +255,10 @@ describe('sleep', () => {
       { attempts: 1 },
     )
     await shop.pass(day - 1)
+
     expect((await job()).state).toBe('delayed')
     expect(sent).toEqual(['welcome'])
+
     await shop.pass(1)
     expect((await job()).state).toBe('completed')
     expect(sent).toEqual(['welcome', 'tips'])
@@ -244,6 +270,7 @@ describe('sleep', () => {
     const crashing = await shop.party()
     const until = shop.cluster.timeOfDay + day
     await expect((await crashing.hand()).runs[0]!.job.sleep('a day', day)).rejects.toThrow('snoozed')
+
     crashing.client.end('expired')
     await shop.pass(day / 2)
     await queue.work(({ sleep }) => sleep('a day', day))
@@ -271,6 +298,7 @@ describe('a pattern that cannot be replayed', () => {
     const { queue, id, job } = await withJob(handler)
 
     await expect(queue.result(id)).rejects.toThrow(message)
+
     const { attemptsMade, steps } = await job()
     expect(attemptsMade).toBe(1)
     expect(steps.map(({ name }) => name)).not.toContain('outer')

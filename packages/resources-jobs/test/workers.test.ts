@@ -27,8 +27,10 @@ describe('a worker that is stopped', () => {
     const closing = first.worker.close({ timeout })
     await shop.pass(signalAt - 1)
     expect(run.job.signal.aborted).toBe(false)
+
     await shop.pass(1)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_CLOSED' })
+
     await copycat.transaction((t) => [t.require(run.job), t.on(queue).add('checkpoint', { delay: 60_000 })])
     await run.fail(run.job.signal.reason)
     await closing
@@ -42,6 +44,7 @@ describe('a worker that is stopped', () => {
     await shop.pass(0)
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
+
     await shop.pass(1)
     expect(second.started()).toEqual(['job'])
     expect(await job()).toMatchObject({ attemptsMade: 1, interruptions: 1 })
@@ -49,10 +52,12 @@ describe('a worker that is stopped', () => {
 
   it('causes no stall if its session ends before the handler that it has stopped (Z22)', async () => {
     const { shop, client, first, job } = await withActiveJob()
+
     void first.worker.close()
     await settled()
     client.end('expired')
     await shop.pass(lockDuration)
+
     expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1, interruptions: 1 })
     expect(shop.cluster.warnings).toEqual([])
   })
@@ -62,8 +67,10 @@ describe('the lock of a worker', () => {
   it('needs no renewal (Z23)', async () => {
     const { shop, run } = await withActiveJob()
     await settled()
+
     const before = shop.cluster.index
     await shop.pass(10 * lockDuration)
+
     // Passing the time takes one index.
     expect(run.job.signal.aborted).toBe(false)
     expect(shop.cluster.index).toBe(before + 1)
@@ -72,10 +79,12 @@ describe('the lock of a worker', () => {
   it('does not end between the parts of a transaction (Z23)', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { worker, runs } = await hand(1_000)
+
     await queue.addBulk(Array.from({ length: 1_000 }, () => ({ data: 'deaf' })))
     await shop.pass(1)
     void worker.close({ timeout: 0 })
     await shop.pass(0)
+
     // The timer cannot end so many attempts in one step. So the lock is over, and some of its jobs are still active.
     await shop.pass(lockDuration)
     const { id } = (await queue.list('active', { limit: 1 })).jobs[0]!
@@ -83,6 +92,7 @@ describe('the lock of a worker', () => {
       t.on(queue).add('effect')
       t.on(queue).complete(runs.find(({ job }) => job.id === id)!.job)
     })
+
     expect(await queue.get(id)).toMatchObject({ state: 'completed' })
   })
 })
@@ -92,9 +102,11 @@ describe('a worker whose session ends', () => {
     const { shop, client, second, run, id, job } = await withActiveJob({ name: 'mail' })
     client.end(end)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_CLOSED' })
+
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
     expect(await job()).toMatchObject({ state: 'active', session: undefined })
+
     await shop.pass(1)
     expect(second.started()).toEqual(['job'])
     expect(await job()).toMatchObject({ attemptsMade: 1, interruptions: 1 })
@@ -103,10 +115,12 @@ describe('a worker whose session ends', () => {
 
   it('keeps its jobs when the time of day jumps ahead (Z23)', async () => {
     const { shop, client, queue, job } = await withActiveJob()
+
     await queue.add('due after the jump', { delay: 60_000 })
     client.end('expired')
     shop.cluster.setTimeOfDay(shop.cluster.timeOfDay + 3_600_000)
     await shop.pass(1)
+
     expect(await job()).toMatchObject({ state: 'active', interruptions: 0 })
   })
 
@@ -114,11 +128,13 @@ describe('a worker whose session ends', () => {
     const { shop, client, second, run, job } = await withActiveJob()
     client.end('expired', true)
     await shop.pass(20_000)
+
     client.recover()
     await shop.pass(10 * lockDuration)
     expect(run.job.signal.aborted).toBe(false)
     expect(second.started()).toEqual([])
     expect((await job())!.session).toEqual(client.session)
+
     await run.succeed('done')
     expect(await job()).toMatchObject({ state: 'completed', result: 'done', attemptsMade: 1 })
   })
@@ -128,14 +144,17 @@ describe('a worker whose session ends', () => {
     const { runs, started } = await hand(2)
     const { id } = await queue.add('cancelled')
     await settled()
+
     client.miss(true)
     await queue.add('missed')
     client.end('expired', true)
+
     const operator = await shop.party()
     await operator.queue.cancel(id)
     client.recover()
     client.miss(false)
     await settled()
+
     expect(started()).toEqual(['cancelled', 'missed'])
     expect(runs.map(({ job }) => job.signal.aborted)).toEqual([true, false])
   })
@@ -145,8 +164,10 @@ describe('a worker whose session ends', () => {
     client.end('expired', true)
     await shop.pass(0.75 * lockDuration - 1)
     expect(run.job.signal.aborted).toBe(false)
+
     await shop.pass(1)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
+
     client.recover()
     await run.fail(run.job.signal.reason)
     expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1, interruptions: 1 })
@@ -155,10 +176,12 @@ describe('a worker whose session ends', () => {
   it('fires the signal although it has a new session, as long as its claim fails (Z26)', async () => {
     const { shop, client, run } = await withActiveJob()
     vi.spyOn(client, 'backoff').mockReturnValue(new Promise(() => {}))
+
     client.end('expired', true)
     client.failNext(expired('not-applied'))
     client.recover()
     await shop.pass(0.75 * lockDuration)
+
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
 
@@ -166,10 +189,12 @@ describe('a worker whose session ends', () => {
     const { client, first, run, job } = await withActiveJob()
     client.end('expired', true)
     await run.succeed()
+
     const closed = vi.fn()
     const closing = first.worker.close().then(closed)
     await settled()
     expect(closed).not.toHaveBeenCalled()
+
     client.recover()
     await closing
     expect(await job()).toMatchObject({ state: 'completed' })
@@ -177,17 +202,20 @@ describe('a worker whose session ends', () => {
 
   it('closes after 3/4 of lockDuration if the cluster stays away', async () => {
     const { shop, client, first, run } = await withActiveJob()
+
     client.end('expired', true)
     const closed = vi.fn()
     void first.worker.close().then(closed)
     await run.succeed()
     await shop.pass(0.75 * lockDuration)
+
     expect(closed).toHaveBeenCalled()
   })
 
   it('begins no job that it was given before, and that has started elsewhere since (Z23)', async () => {
     const { shop, client, queue } = await openShop()
     const started: unknown[] = []
+
     // The first handler stands for one that blocks its process until the session has ended.
     await queue.work(
       ({ data }) => {
@@ -195,12 +223,15 @@ describe('a worker whose session ends', () => {
       },
       { concurrency: 2 },
     )
+
     const other = await shop.party()
     await other.queue.addBulk([{ data: 'blocks' }, { data: 'next' }])
+
     const second = await other.hand(2)
     await shop.pass(lockDuration)
     client.recover()
     await settled()
+
     expect(second.started()).toEqual(['blocks', 'next'])
     expect(started).toEqual(['blocks'])
   })
@@ -209,11 +240,13 @@ describe('a worker whose session ends', () => {
     const { shop, client, queue, first, run, job } = await withActiveJob()
     client.end('expired', true)
     await shop.pass(lockDuration)
+
     client.recover()
     await queue.add('new')
     await settled()
     expect(first.started()).toEqual(['job', 'new'])
     expect((await queue.counts()).abandoned).toBe(1)
+
     await run.succeed()
     expect((await job())!.state).toBe('active')
     expect((await queue.counts()).abandoned).toBe(0)
@@ -225,9 +258,11 @@ describe('a worker whose session ends', () => {
     const { runs } = await hand(1, { onCompleted: (_, result) => results.push(result) })
     const { id } = await queue.add('job')
     await settled()
+
     client.failNext(expired(outcome))
     await runs[0]!.job.step('charge', () => 7)
     expect((await queue.get(id))!.steps).toEqual([{ name: 'charge', value: 7 }])
+
     client.failNext(expired(outcome))
     await runs[0]!.succeed('done')
     expect(await queue.result(id)).toBe('done')
@@ -244,6 +279,7 @@ describe('a transaction whose session ends', () => {
   async function transact(outcome: 'unknown' | 'not-applied', completes: boolean) {
     const { client, copycat, queue, run } = await withActiveJob()
     client.failNext(expired(outcome))
+
     const error = await copycat
       .transaction((t) => {
         t.on(queue).add('next', { delay: 1_000 })
@@ -268,11 +304,13 @@ describe('a transaction whose session ends', () => {
   it('takes effect once even if the second run would not complete the job (Z27)', async () => {
     const { client, copycat, queue, run } = await withActiveJob()
     let runs = 0
+
     client.failNext(expired('unknown'))
     const call = copycat.transaction((t) => {
       t.on(queue).add('next', { delay: 1_000 })
       if (runs++ === 0) t.on(queue).complete(run.job)
     })
+
     await expect(call).rejects.toMatchObject({ outcome: 'unknown' })
     expect((await queue.counts()).delayed).toBe(1)
   })
@@ -285,13 +323,16 @@ describe('a handler that hangs', () => {
     const { runs } = await hand(1, { lockDuration: 6_000, onFailed: (_, error, details) => failures.push(error, details) })
     const { id } = await queue.add('deaf', { attemptTimeout: 100, backoff: { delay: 0 } })
     await shop.pass(100)
+
     await shop.pass(5_999)
     expect(runs).toHaveLength(1)
+
     await shop.pass(1)
     expect(runs[1]!.job).toMatchObject({ id, attempt: 2 })
     expect(await queue.counts()).toMatchObject({ abandoned: 1 })
     expect(failures).toMatchObject([{ code: 'COPYCAT_TIMEOUT' }, { willRetry: true }])
     for (const lines of [warnings, shop.cluster.warnings]) expect(lines.join()).toMatch(`job ${id} `)
+
     await runs[0]!.succeed()
     expect(await queue.counts()).toMatchObject({ abandoned: 0, active: 1, completed: 0 })
   })
@@ -299,16 +340,20 @@ describe('a handler that hangs', () => {
   it('has its whole lockDuration although the timer of its timeout fires late (Z24)', async () => {
     const { shop, second } = await withActiveJob({ attemptTimeout: 100, backoff: { delay: 0 } })
     await shop.pass(2 * lockDuration)
+
     await shop.pass(lockDuration - 1)
+
     expect(second.started()).toEqual([])
   })
 
   it('keeps its place if the worker has 100 others (Z24)', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs } = await hand(51)
+
     await queue.addBulk(Array.from({ length: 200 }, () => ({ data: 'deaf', attemptTimeout: 100, attempts: 1 })))
     for (let round = 0; round < 6; round++) for (const step of [100, lockDuration]) await shop.pass(step)
     expect(await queue.counts()).toMatchObject({ abandoned: 151, failed: 151, active: 0, waiting: 49 })
+
     await runs[0]!.succeed()
     expect(runs).toHaveLength(152)
     expect((await queue.counts()).active).toBe(1)
@@ -317,10 +362,12 @@ describe('a handler that hangs', () => {
   it('after its transaction is abandoned too', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { runs, started } = await hand()
+
     await queue.addBulk([{ data: 'hangs' }, { data: 'next' }])
     await settled()
     await copycat.transaction((t) => t.on(queue).complete(runs[0]!.job))
     await shop.pass(lockDuration)
+
     expect(started()).toEqual(['hangs', 'next'])
   })
 })
@@ -329,12 +376,14 @@ describe('requeue', () => {
   it('stops the attempt, and returns the job to its place when the handler has ended (Z28)', async () => {
     const { copycat, queue, hand } = await openShop()
     const { runs, started } = await hand()
+
     const [first, second] = await queue.addBulk([{ data: 'a', attempts: 1 }, { data: 'b' }])
     await settled()
     expect(await queue.requeue(second!.id)).toBe(false)
     expect(await queue.requeue(first!.id)).toBe(true)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(started()).toEqual(['a'])
+
     await runs[0]!.fail()
     await copycat.transaction((t) => t.on(queue).requeue(first!.id))
     await runs[1]!.succeed()
@@ -356,6 +405,7 @@ describe('atMostOnce', () => {
     await ends[name]!(scene)
     expect(await scene.job()).toMatchObject({ state: 'failed', error: { name } })
     expect(scene.second.started()).toEqual([])
+
     const operator = await scene.shop.party()
     await operator.queue.retry(scene.id)
     expect(await scene.job()).toMatchObject({ state: 'active' })
@@ -364,6 +414,7 @@ describe('atMostOnce', () => {
   it('starts the job again after a snooze (Z29)', async () => {
     const { shop, run, job } = await withActiveJob({ atMostOnce: true })
     expect(() => run.job.snooze(1_000)).toThrow('snoozed')
+
     await run.fail()
     await shop.pass(1_000)
     expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1 })
@@ -371,10 +422,12 @@ describe('atMostOnce', () => {
 
   it('does not run the job again when its worker closes after the report was rejected (Z29)', async () => {
     const { shop, client, first, second, run, job } = await withActiveJob({ atMostOnce: true })
+
     client.failNext(new ForbiddenError('not now'))
     await run.succeed()
     await first.worker.close()
     await shop.pass(lockDuration)
+
     expect(await job()).toMatchObject({ state: 'failed', error: { name: 'StoppedError' } })
     expect(second.started()).toEqual([])
   })
@@ -382,9 +435,11 @@ describe('atMostOnce', () => {
   it('returns a job that may run only once if its handler has not begun (Z29)', async () => {
     const { client, queue, hand } = await openShop()
     const { worker } = await hand()
+
     client.miss(true)
     const { id } = await queue.add('job', { atMostOnce: true })
     await worker.close()
+
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', attemptsMade: 0 })
   })
 })
@@ -393,17 +448,20 @@ describe('a failed attempt', () => {
   it('is retried ahead of later jobs (Z40)', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs, started } = await hand()
+
     await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data })))
     await settled()
     await runs[0]!.fail()
     await shop.pass(1_000)
     await runs[1]!.succeed()
+
     expect(started()).toEqual(['a', 'b', 'a'])
   })
 
   it('makes the job retrying, which health reports with the last error from the third failure on', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs } = await hand()
+
     await queue.add('later', { delay: 86_400_000 })
     const { id } = await queue.add('mail', { name: 'welcome' })
     const seen = []
@@ -412,18 +470,22 @@ describe('a failed attempt', () => {
       await runs.at(-1)!.fail(new TypeError(`no customer ${attempt}\nsecond line`))
       seen.push(problemsOf(shop).length)
     }
+
     expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 1 })
     expect(seen).toEqual([0, 0, 1, 1])
+
     await shop.pass(10_000)
     expect(problemsOf(shop)).toEqual([
       expect.stringMatching(`job ${id} .welcome. has failed 4 times, most recently with TypeError: no customer 4$`),
     ])
+
     await runs.at(-1)!.succeed()
     expect(problemsOf(shop)).toEqual([])
   })
 
   it("keeps the handler's frames in its stack, and none of ours", async () => {
     const { queue } = await openShop()
+
     await queue.work(({ step }) =>
       step('render', function renderGreeting() {
         const error = new Error('at /node_modules/@copycat/ is no frame')
@@ -432,8 +494,10 @@ describe('a failed attempt', () => {
         throw error
       }),
     )
+
     const { id } = await queue.add('job')
     await settled()
+
     expect((await queue.get(id))!.error!.stack!.split('\n')).toEqual([
       'Error: at /node_modules/@copycat/ is no frame',
       expect.stringMatching(/renderGreeting.*workers\.test\.ts/),
@@ -444,13 +508,16 @@ describe('a failed attempt', () => {
 
   it('is logged with queue, name, id, attempt and stack, at a bounded rate', async () => {
     const { shop, queue, warnings } = await openShop()
+
     await queue.work(function renderGreeting() {
       throw new TypeError('no customer')
     })
+
     const [first] = await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'mail', name: 'welcome', attempts: 1 })))
     await shop.pass(1_000)
     await queue.add('one more')
     await settled()
+
     expect(warnings[0]).toMatch(
       new RegExp(`^job ${first!.id} \\(welcome\\) in '/jobs' failed \\(attempt 1 of 1.*\n.*renderGreeting`),
     )
@@ -476,12 +543,15 @@ describe('a failed attempt', () => {
     ['a getter that throws', () => Object.defineProperty({}, 'message', { get: expect.unreachable }), { name: 'Error' }],
   ])('keeps %s as plain data of at most 4 KiB', async (_, make, error) => {
     const { queue } = await openShop()
+
     await queue.work(() => {
       throw make()
     })
+
     const { id } = await queue.add('job')
     await settled()
     const job = await queue.get(id)
+
     expect(job).toMatchObject({ state: 'retrying', error })
     expect(JSON.stringify(job!.error).length).toBeLessThan(4_200)
   })
@@ -495,16 +565,20 @@ describe('onCompleted and onFailed', () => {
       calls.push([data, ...more.map((one) => (one instanceof Error ? one.name : JSON.stringify(one)))].join(' '))
       throw new Error('a mistake')
     }
+
     const { runs } = await hand(5, { onCompleted: note, onFailed: note })
     const added = await queue.addBulk([...'abcde'].map((data) => ({ data })))
     await settled()
+
     await runs[0]!.succeed(1)
     await runs[1]!.fail()
     await runs[2]!.fail(new UnrecoverableError())
+
     await copycat.transaction((t) => t.on(queue).complete(runs[3]!.job, 4))
     await runs[3]!.succeed(5)
     await queue.cancel(added[4]!.id)
     await runs[4]!.succeed()
+
     expect(calls).toEqual(['a 1', 'b Error {"willRetry":true}', 'c UnrecoverableError {"willRetry":false}', 'd 4'])
     expect(warnings.filter((line) => line.includes('a mistake'))).toHaveLength(4)
   })
@@ -516,6 +590,7 @@ it("a client's second worker of a queue logs a warning, unless the first one is 
   await manual.worker.close()
   await hand()
   expect(warnings).toEqual([])
+
   const queue = await copycat.create('/jobs', DistributedJobQueue)
   await queue.work(() => {})
   expect(warnings).toEqual([expect.stringContaining("already has a worker for '/jobs'")])

@@ -18,6 +18,7 @@ describe('a value of another program', () => {
     new URL(`data:text/plain,${'a'.repeat(100_000)}`),
   ])('can be read with the default options if it could be written: %#', (value) => {
     const [copy] = new Serializer().readObject<object[]>(serializer.encode([value]))
+
     expect(copy).toBeInstanceOf(value.constructor)
     expect(copy).toEqual(value)
   })

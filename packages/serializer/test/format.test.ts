@@ -98,10 +98,12 @@ const values: Readonly<Record<string, unknown>> = {
 }
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
+
 const encodeAll = (): Record<string, string> => {
   const serializer = create()
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hex(serializer.encode(value))]))
 }
+
 const golden = readGolden(new URL('golden/values.json', import.meta.url), encodeAll)
 
 describe('the format', () => {
@@ -121,7 +123,9 @@ describe('the format', () => {
     const serializer = new Serializer({ keepReferences: true }).register(Point, 1000)
     const point = new Point()
     const loop: unknown[] = []
+
     loop.push(loop)
+
     expect([[point, 1], loop, [point, { a: point }]].map((value) => hex(serializer.encode(value)))).toEqual([
       '92d4430095cd03e8a17801a1790201',
       '91d4430092cc8000',
@@ -135,6 +139,7 @@ describe('the format', () => {
     fc.assert(
       fc.property(plainValue, (value) => {
         const bytes = serializer.encode(value)
+
         expect(hex(bytes)).toBe(hex(msgpackr.pack(value)))
         expect(serializer.readObject(msgpackr.pack(value))).toStrictEqual(value)
         expect(serializer.readObject(new Packr({ useRecords: false }).pack(value))).toStrictEqual(value)

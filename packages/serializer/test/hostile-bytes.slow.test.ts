@@ -62,6 +62,7 @@ describe('reading hostile bytes', () => {
           const place = at % (bytes.length + 1)
           bytes.splice(place, how === 'insert' ? 0 : 1, ...(how === 'delete' ? [] : [byte]))
         }
+
         survives(Uint8Array.from(bytes))
       }),
       { numRuns: 6000 },
@@ -75,6 +76,7 @@ describe('reading hostile bytes', () => {
         for (let end = 0; end < Math.min(bytes.length, 60); end++) {
           if (!refuses(bytes.subarray(0, end))) throw new Error(`${end} of ${bytes.length} bytes were a value`)
         }
+
         for (const extra of [0, 0x80, 0xc9]) {
           if (!refuses(Uint8Array.from([...bytes, extra]))) throw new Error(`a value with ${extra} after it was one`)
         }
@@ -141,6 +143,7 @@ describe('reading hostile bytes', () => {
     const bytes = serializer.encode(value instanceof Uint8Array ? [...value] : value)
     expect(() => serializer.readOperation(bytes, 0, bytes.length)).toThrow(message)
     expect(new Serializer().readObject(bytes)).toBeDefined()
+
     const date = serializer.encode([new Date(1), new Set([1])])
     expect(serializer.readOperation(date, 0, date.length)).toEqual([new Date(1), new Set([1])])
   })
@@ -155,12 +158,14 @@ describe('reading hostile bytes', () => {
       expect(() => serializer.readObject(bytes)).toThrow(/have the same hash/)
     }
     expect(() => serializer.encode(new Set(keys))).toThrow(/have the same hash/)
+
     const ordinary = [...keys.keys(), ...keys.map((_, i) => i + 0.5), ...keys.map((_, i) => BigInt(i) ** 3n), 'text']
     expect(serializer.copy(new Set(ordinary)).size).toBe(ordinary.length)
   })
 
   it('does not change any prototype', () => {
     const polluting = [0xa9, '__proto__', 0x81, 0xa1, 'p', 1]
+
     for (const bytes of [bytesOf(0x81, ...polluting), bytesOf(...mark, 0x93, 0xcc, 131, ...polluting)]) {
       const value = serializer.readObject<object>(bytes)
       expect(Object.keys(value)).toHaveLength(1)
@@ -168,7 +173,9 @@ describe('reading hostile bytes', () => {
       expect('p' in value).toBe(false)
       expect('p' in {}).toBe(false)
     }
+
     const instance = serializer.readObject<Point>(bytesOf(...mark, 0x93, 1, ...polluting))
+
     expect(Object.getPrototypeOf(instance)).toEqual(Point.prototype)
     expect('p' in instance).toBe(false)
   })

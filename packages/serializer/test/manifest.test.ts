@@ -7,6 +7,7 @@ import { Serializer } from '../src/index.ts'
 import { ManifestTypeResolver } from '../src/manifest/index.ts'
 
 const root = mkdtempSync(path.join(tmpdir(), 'copycat-manifest-'))
+
 afterAll(() => rmSync(root, { recursive: true, force: true }))
 
 function write(file: string, content: string | object): void {
@@ -27,14 +28,17 @@ write('app/package.json', {
   optionalDependencies: { units: '1' },
   copycat: { types: ['./own.js'] },
 })
+
 write('app/own.js', decorated('Own', 1))
 write('app/src/deep/main.js', '')
+
 write('app/node_modules/shapes/package.json', {
   type: 'module',
   name: 'shapes',
   dependencies: { colors: '1' },
   copycat: { types: ['./types.js'] },
 })
+
 write(
   'app/node_modules/shapes/types.js',
   `${decorated('Circle', 2)}class Square {}
@@ -42,6 +46,7 @@ export const squares = { resolve: (serializer) => serializer.register(Square, 3)
 export const make = () => new Square()
 `,
 )
+
 write('store/colors/package.json', { type: 'module', name: 'colors', copycat: { types: ['./a.js', './b.js'] } })
 write('store/colors/a.js', decorated('Red', 4))
 write('store/colors/b.js', decorated('Blue', 5))
@@ -50,12 +55,14 @@ symlinkSync(path.join(root, 'store/colors'), path.join(root, 'app/node_modules/s
 write('bare/package.json', { dependencies: { missing: '1' } })
 write('app/node_modules/plain/package.json', { name: 'plain', dependencies: { hidden: '1' } })
 write('app/node_modules/hidden/package.json', { name: 'hidden', copycat: { types: ['./missing.js'] } })
+
 write('app/node_modules/units/package.json', {
   type: 'module',
   name: 'units',
   dependencies: { app: '1' },
   copycat: { types: ['./units.js'] },
 })
+
 write('app/node_modules/units/units.js', decorated('Meter', 6))
 
 async function failure(manifest: string | object, files: Readonly<Record<string, string>> = {}): Promise<unknown> {
@@ -63,6 +70,7 @@ async function failure(manifest: string | object, files: Readonly<Record<string,
   const folder = `broken/${crypto.randomUUID()}`
   write(`${folder}/package.json`, manifest)
   for (const [name, text] of Object.entries(files)) write(`${folder}/${name}`, text)
+
   return ManifestTypeResolver.load(path.join(root, folder)).then(
     () => undefined,
     (error: unknown) => error,
@@ -75,6 +83,7 @@ describe('ManifestTypeResolver', () => {
     const resolver = await ManifestTypeResolver.load(pathToFileURL(module))
     expect(resolver.packages).toEqual(['app', 'colors', 'shapes', 'units'])
     expect((await ManifestTypeResolver.load(pathToFileURL(module).href)).packages).toEqual(resolver.packages)
+
     const serializer = new Serializer().resolve(resolver)
     const instance = (id: number): unknown => serializer.readObject(Uint8Array.of(0xd4, 0x43, 0, 0x91, id))
     expect([1, 2, 3, 4, 5, 6].map((id) => (instance(id) as object).constructor.name)).toEqual([
@@ -85,6 +94,7 @@ describe('ManifestTypeResolver', () => {
       'Blue',
       'Meter',
     ])
+
     const shapes = (await import(pathToFileURL(path.join(root, 'app/node_modules/shapes/types.js')).href)) as {
       make: () => object
     }
@@ -96,11 +106,13 @@ describe('ManifestTypeResolver', () => {
     write('twice/types.js', `${decorated('Point', 7)}export default Point\n`)
     write('twice/again.js', "export { Point } from './types.js'\n")
     const serializer = new Serializer().resolve(await ManifestTypeResolver.load(path.join(root, 'twice')))
+
     expect(serializer.readObject<object>(Uint8Array.of(0xd4, 0x43, 0, 0x91, 7)).constructor.name).toBe('Point')
   })
 
   it('reports the package with an invalid manifest or module', async () => {
     const type = { type: 'module', name: 'faulty' }
+
     expect(await failure('{')).toMatchObject({
       code: 'COPYCAT_REGISTRATION',
       message: expect.stringContaining('is not valid JSON'),
@@ -109,6 +121,7 @@ describe('ManifestTypeResolver', () => {
     expect(await failure({ ...type, copycat: { types: './a.js' } })).toMatchObject({
       message: expect.stringContaining('copycat.types in the package.json of faulty must be a list'),
     })
+
     for (const entry of ['../outside.js', 'fs', './../up.js', '/etc/passwd']) {
       expect(await failure({ ...type, copycat: { types: [entry] } })).toMatchObject({
         message: expect.stringContaining('is not a module of this package'),
@@ -118,6 +131,7 @@ describe('ManifestTypeResolver', () => {
       message: 'module ./a.js of package faulty cannot be loaded',
       cause: expect.any(Error),
     })
+
     expect(
       await failure(
         { ...type, copycat: { types: ['./a.js'] } },

@@ -77,7 +77,9 @@ describe('nested values', () => {
   it.each(Object.entries(containers))('have the same limit for reading and writing: %s', (_name, contain) => {
     const serializer = create(100)
     let value: unknown = 1
+
     for (let depth = 1; depth <= 99; depth++) value = contain(value)
+
     for (const whole of [value, [value]]) expect(isDeepStrictEqual(serializer.copy(whole), whole)).toBe(true)
     expect(() => serializer.encode([[value]])).toThrow(/deeper than 100/)
   })
@@ -86,22 +88,27 @@ describe('nested values', () => {
     const chain = fc.array(fc.constantFrom(...Object.values(containers), afterOthers), { minLength: 6, maxLength: 12 })
     const leaf = fc.oneof(anyValue, fc.constantFrom('\ud800', 2n ** 70n, { '\ud800': 1 }))
     let written = 0
+
     fc.assert(
       fc.property(chain, leaf, fc.boolean(), (kinds, innermost, keepReferences) => {
         const serializer = create(10, keepReferences)
         const value = kinds.reduce((inner, contain) => contain(inner), innermost)
         let bytes: Uint8Array
+
         try {
           bytes = serializer.encode(value)
         } catch (error) {
           expect(error).toBeInstanceOf(SerializationError)
           return
         }
+
         written++
+
         expect(isDeepStrictEqual(serializer.readObject(bytes), value)).toBe(true)
       }),
       { numRuns: 2000 },
     )
+
     expect(written).toBeGreaterThan(200)
   })
 })

@@ -34,7 +34,9 @@ describe('a class that is written by its fields', () => {
   it('may leave out its private fields on purpose', () => {
     const Cached = classOf('class A { text = "a"; #calls = 0; call() { return ++this.#calls } }')
     const serializer = new Serializer().register(Cached, { fields: ['text'], factory: () => new Cached() })
+
     const copy = serializer.copy(Object.assign(new Cached(), { text: 'b' })) as { text: string; call(): number }
+
     expect(copy.text).toBe('b')
     expect(copy.call()).toBe(1)
   })

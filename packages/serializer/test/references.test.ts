@@ -78,15 +78,18 @@ describe('a serializer that keeps references', () => {
     const node = new Node('a')
     node.next = new Map([['back', node]])
     const array: unknown[] = [node]
+
     array.push(array, { array })
     const set = new Set<unknown>([array])
     set.add(set)
     const error = new Error('e', { cause: set })
     set.add(error)
+
     const copy = serializer.copy(error)
     const [first, second, third] = copy.cause as Set<unknown>
     expect(second).toEqual(copy.cause)
     expect(third).toEqual(copy)
+
     const copied = first as [Node, unknown, { array: unknown }]
     expect(copied[1]).toEqual(first)
     expect(copied[2].array).toEqual(first)
@@ -98,14 +101,17 @@ describe('a serializer that keeps references', () => {
     const link = new Link()
     link.to = [shared, link, new Box(shared)]
     link.note = { again: new Box([link, new Box(shared)]) }
+
     const copy = create().copy({ before: shared, link, after: shared })
     expect(copy.after).toBe(copy.before)
+
     const [inner, self, boxed] = copy.link.to as [object, Link, Box]
     expect([inner, self, boxed.content].map((one, i) => one === [copy.before, copy.link, copy.before][i])).toEqual([
       true,
       true,
       true,
     ])
+
     const [back, last] = (copy.link.note as { again: Box }).again.content as [Link, Box]
     expect(back).toBe(copy.link)
     expect(last.content).toBe(copy.before)
@@ -115,6 +121,7 @@ describe('a serializer that keeps references', () => {
     const content: unknown[] = []
     content.push(new Box(content))
     expect(create().copy(content)).toHaveLength(1)
+
     const inner: { me?: Box } = {}
     inner.me = new Box(inner)
     expect(() => create().copy(inner.me)).toThrow(/Box contains itself: add writeObject/)
@@ -125,6 +132,7 @@ describe('a serializer that keeps references', () => {
       fc.property(anyValue, (value) => {
         const plain = new Serializer()
         expect(isDeepStrictEqual(plain.readObject(create().encode(value)), value)).toBe(true)
+
         // A copy without references has no shared objects.
         const copy = plain.copy(value)
         expect(create().encode(copy)).toEqual(plain.encode(copy))
@@ -137,6 +145,7 @@ describe('a serializer that keeps references', () => {
     class Envelope {
       content: unknown
     }
+
     const serializer = create().register(
       Envelope,
       {
@@ -150,12 +159,14 @@ describe('a serializer that keeps references', () => {
       },
       9,
     )
+
     const shared = { s: 1 }
     const copy = serializer.copy([shared, Object.assign(new Envelope(), { content: shared }), shared]) as [
       object,
       { content: [object, object] },
       object,
     ]
+
     expect(copy[2]).toBe(copy[0])
     expect(copy[1].content[0]).toBe(copy[1].content[1])
     expect(copy[1].content[0]).not.toBe(copy[0])
@@ -165,6 +176,7 @@ describe('a serializer that keeps references', () => {
     class Stored {
       bytes: unknown
     }
+
     const serializer = create().register(
       Stored,
       {
@@ -175,12 +187,14 @@ describe('a serializer that keeps references', () => {
       9,
     )
     const { bytes } = serializer.copy(new Stored())
+
     expect(serializer.readObject<unknown[]>(bytes as Uint8Array)).toHaveLength(20_000)
   })
 
   it('refuses references to no object, to a later one, or to an unfinished one', () => {
     const serializer = new Serializer()
     const reference = (number: number): number[] => [0xd4, 0x43, 0, 0x92, 0xcc, 128, number]
+
     expect(serializer.readObject(Uint8Array.of(0x92, 0x90, ...reference(1)))).toEqual([[], []])
     for (const bytes of [
       reference(0),
@@ -198,7 +212,9 @@ describe('a serializer that keeps references', () => {
   it('remembers nothing of earlier values, also after a failure', () => {
     const serializer = create()
     const object = { a: 1 }
+
     serializer.encode([object, object])
+
     expect(() => serializer.encode([object, () => 1])).toThrow(SerializationError)
     expect(serializer.copy([object])).toEqual([object])
     expect(serializer.encode(object)[0]).toBe(0x81)
@@ -208,6 +224,7 @@ describe('a serializer that keeps references', () => {
     class Careful {
       content: unknown
     }
+
     const serializer = create().register(
       Careful,
       {
@@ -219,18 +236,22 @@ describe('a serializer that keeps references', () => {
       },
       9,
     )
+
     const shared = { s: 1 }
     const careful = Object.assign(new Careful(), { content: shared })
     for (const value of [careful, [shared, careful], [shared, shared, careful], [shared, shared, careful, careful, shared]]) {
       expect(serializer.copy<unknown>(value)).toStrictEqual(value)
     }
+
     const tiny = Array.from({ length: 20_000 }, () => ({}))
     expect(serializer.copy([shared, shared, tiny, careful])[2]).toHaveLength(20_000)
   })
 
   it('reads values with very many small shared parts', () => {
     const value: object[] = Array.from({ length: 20_000 }, (_, i) => (i % 2 === 0 ? {} : []))
+
     const copy = create().copy([value, value, ...value])
+
     expect(copy[0]).toBe(copy[1])
     expect((copy[1] as object[])[7]).toBe(copy[9])
   })
@@ -241,6 +262,7 @@ describe('a serializer that does not keep references', () => {
     const object = { a: 1 }
     const copy = new Serializer().copy([object, object])
     expect(copy[0]).not.toBe(copy[1])
+
     let doubled: unknown = 'some text that is a little long'
     for (let i = 0; i < 60; i++) doubled = [doubled, doubled]
     expect(() => new Serializer({ maxSize: 1 << 20 }).encode(doubled)).toThrow(/larger than the maxSize of 1048576 bytes/)

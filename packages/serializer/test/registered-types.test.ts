@@ -80,7 +80,9 @@ describe('a registered class', () => {
       .register(Secret, 301)
       .register(Point, 302)
     const value = new Map([['k', new Box([new Temperature(36.6), new Box(Secret.of('x'))])]])
+
     const copy = serializer.copy(value)
+
     expect(copy).toStrictEqual(value)
     expect((copy.get('k')!.content[1] as Box<Secret>).content.text).toBe('x')
   })
@@ -88,9 +90,11 @@ describe('a registered class', () => {
   it('counts levels of nesting also within serializers', () => {
     const serializer = new Serializer({ maxDepth: 20 }).register(Box, box, 1)
     const endless = { content: undefined as unknown }
+
     Object.setPrototypeOf(endless, Box.prototype)
     endless.content = endless
     expect(() => serializer.encode(endless)).toThrow(SerializationError)
+
     let bytes: number[] = [1]
     for (let i = 0; i < 30; i++) bytes = [0xd4, 0x43, 0, 0x93, 1, 0, 0xc8, bytes.length >> 8, bytes.length & 0xff, 0x52, ...bytes]
     expect(() => serializer.readObject(Uint8Array.from(bytes))).toThrow(/deeper than 20/)
@@ -98,8 +102,10 @@ describe('a registered class', () => {
 
   it('is never written as another type if it is not registered', () => {
     const serializer = new Serializer().register(Point)
+
     class Point3 extends Point {}
     class Registry extends Map {}
+
     for (const value of [
       new Temperature(1),
       new Point3(1, 2),
@@ -116,6 +122,7 @@ describe('a registered class', () => {
 
   it('causes an error with its id or name if the reader does not know it', () => {
     const point = new Point(1, 2)
+
     expect(() => new Serializer().readObject(new Serializer().register(Point, 4711).encode(point))).toThrow(/id 4711/)
     expect(() => new Serializer().readObject(new Serializer().register(Point).encode([point]))).toThrow(/"Point"/)
   })
@@ -123,6 +130,7 @@ describe('a registered class', () => {
   it('has setters that bytes can never call', () => {
     const serializer = new Serializer().register(Point, 1)
     const bytes = new Serializer().register(Temperature, 1).encode(Object.assign(new Temperature(1), { sum: 5 }))
+
     expect(Object.keys(serializer.readObject<Point>(bytes))).toEqual(['degrees', 'sum'])
   })
 
@@ -154,6 +162,7 @@ describe('register', () => {
   it('refuses a class, an id or a name that is already registered', () => {
     const serializer = new Serializer().register(Point, 1).register(Temperature)
     const other = { Temperature: class Temperature {} }.Temperature
+
     expect(() => serializer.register(Point, 2)).toThrow(RegistrationError)
     expect(() => serializer.register(Secret, 1)).toThrow(/id 1 of Secret already belongs to Point/)
     expect(() => serializer.register(other)).toThrow(/already has the name Temperature/)
@@ -166,12 +175,14 @@ describe('register', () => {
 
   it('refuses built-in classes, classes without name and id, and other values', () => {
     const serializer = new Serializer()
+
     for (const type of [Map, Date, Object, Array, Uint8Array, Buffer, TypeError, URL]) {
       expect(() => serializer.register(type, 1)).toThrow(RegistrationError)
     }
     expect(() => serializer.register((() => class {})())).toThrow(/without a name/)
     expect(() => serializer.register((() => 1) as never)).toThrow(RegistrationError)
     expect(() => serializer.register({} as never)).toThrow(RegistrationError)
+
     for (const second of ['name', null, true])
       expect(() => serializer.register(Point, second as never)).toThrow(/with an id, a TypeSerializer or options/)
     expect(() =>
@@ -185,6 +196,7 @@ describe('register', () => {
 
   it('affects only one serializer', () => {
     new Serializer().register(Point, 1)
+
     expect(() => new Serializer().encode(new Point(1, 2))).toThrow(SerializationError)
     expect(new Serializer().register(Temperature, 1).copy(new Temperature(1))).toEqual(new Temperature(1))
   })

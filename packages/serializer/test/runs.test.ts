@@ -4,11 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { SerializationError, Serializer } from '../src/index.ts'
 
 const serializer = new Serializer()
+
 const shortText = fc.oneof(
   fc.string({ maxLength: 14 }),
   fc.string({ unit: 'binary', maxLength: 6 }),
   fc.constantFrom('ä', 'x'.repeat(12), 'x'.repeat(13)),
 )
+
 const element = fc.oneof(
   { weight: 5, arbitrary: shortText },
   { weight: 5, arbitrary: fc.double() },
@@ -39,6 +41,7 @@ describe('consecutive values of one kind in an array', () => {
   it('need time in proportion to their bytes if each must be read separately', () => {
     const array = Array.from({ length: 200_000 }, (_, i) => (i % 4 === 3 ? 'ä' : 'a'))
     const start = performance.now()
+
     expect(serializer.readObject(serializer.writeObject(array))).toHaveLength(200_000)
     // If each value checked thousands of bytes, this would take half a minute.
     expect(performance.now() - start).toBeLessThan(5_000)

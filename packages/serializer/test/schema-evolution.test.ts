@@ -51,12 +51,14 @@ describe('a class with additional fields', () => {
         this.fields = fields
       }
     }
+
     const version = (count: number): TypeSerializer<User> => ({
       write: (user, output, serializer) =>
         user.fields.slice(0, count).forEach((field) => void serializer.writeObject(field, output)),
       read: (input, serializer) => new User(Array.from({ length: count }, () => serializer.readObject(input))),
     })
     const [older, newer] = [1, 3].map((count) => new Serializer().register(User, version(count), 1)) as [Serializer, Serializer]
+
     expect(older.readObject(newer.encode(new User(['a', new Map(), 3])))).toEqual(new User(['a']))
     expect(newer.readObject(older.encode(new User(['a', 2, 3])))).toEqual(new User(['a', undefined, undefined]))
   })
@@ -65,9 +67,11 @@ describe('a class with additional fields', () => {
     class User {
       [key: string]: unknown
     }
+
     const newer = new Serializer().register(User, 1)
     const older = new Serializer().register(User, { id: 1, fields: ['name', 'nick'] })
     const bytes = newer.encode(Object.assign(new User(), { name: 'Ada', email: { deep: [1] } }))
+
     expect(older.readObject(bytes)).toStrictEqual(Object.assign(new User(), { name: 'Ada', nick: undefined }))
     expect(newer.readObject(bytes)).toStrictEqual(Object.assign(new User(), { name: 'Ada', email: { deep: [1] } }))
     expect(newer.readObject(older.encode(Object.assign(new User(), { name: 'Ada', secret: 1 })))).toStrictEqual(

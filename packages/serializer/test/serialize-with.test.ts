@@ -22,6 +22,7 @@ class Point {
 describe('serializeWith', () => {
   it('works as a standard decorator and as an older one', { tags: 'heavy' }, () => {
     const expected = 'd4430093cd03e8a17801 true'
+
     expect(run({})).toEqual(expected)
     expect(run({ TSX_TSCONFIG_PATH: path('older-decorators.json') })).toEqual(expected)
   })
@@ -34,6 +35,7 @@ describe('serializeWith', () => {
         read: (input) => Object.assign(new Point(), { x: input.readUint8() }),
       },
     })(Point)
+
     expect([...new Serializer().register(Point).encode(new Point())].slice(4)).toEqual([0xcd, 3, 0xe8, 0, 0xd4, 0x52, 1])
     expect([...new Serializer().register(Point, 5).encode(new Point())].slice(4)).toEqual([5, 0, 0xd4, 0x52, 1])
     expect(new Serializer().register(Point).copy([new Point()])).toStrictEqual([new Point()])
@@ -43,6 +45,7 @@ describe('serializeWith', () => {
     class Sub extends Point {}
     expect(() => new Serializer().encode(new Point())).toThrow(/is not registered/)
     expect(Buffer.from(new Serializer().register(Sub).encode(new Sub())).includes('Sub')).toBe(true)
+
     serializeWith({ id: 200 })(Sub)
     expect(() => new Serializer().register(Sub)).toThrow(RegistrationError)
   })

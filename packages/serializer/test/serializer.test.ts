@@ -33,7 +33,9 @@ describe('Serializer', () => {
     fc.assert(
       fc.property(anyValue, anyValue, (value, other) => {
         const bytes = new Uint8Array(serializer.encode(value))
+
         serializer.encode(other)
+
         expect(isDeepStrictEqual(new Uint8Array(serializer.encode(value)), bytes)).toBe(true)
         expect(isDeepStrictEqual(new Uint8Array(new Serializer().encode(serializer.readObject(bytes))), bytes)).toBe(true)
       }),
@@ -48,6 +50,7 @@ describe('Serializer', () => {
       fc.property(fc.array(fc.tuple(anyValue, fc.boolean()), { maxLength: 20 }), (values) => {
         const given: Uint8Array[] = []
         const expected: unknown[] = []
+
         output.clear()
         for (const [value, goesToOutput] of values) {
           if (goesToOutput) {
@@ -57,12 +60,14 @@ describe('Serializer', () => {
             expected.push(value)
           }
         }
+
         expect(
           isDeepStrictEqual(
             given.map((bytes) => serializer.readObject(bytes)),
             expected,
           ),
         ).toBe(true)
+
         output.flip()
         for (const [value, wentToOutput] of values)
           if (wentToOutput) expect(isDeepStrictEqual(serializer.readObject(output), value)).toBe(true)
@@ -85,10 +90,12 @@ describe('Serializer', () => {
       -(2n ** 63n) - 1n,
       2n ** 5000n,
     ]
+
     for (const power of [5, 7, 8, 15, 16, 31, 32, 33, 52, 53]) {
       for (const offset of [-1, 0, 1])
         values.push(2 ** power + offset, -(2 ** power) + offset, BigInt(2 ** power) + BigInt(offset))
     }
+
     for (const length of [
       0, 1, 10, 11, 15, 16, 31, 32, 63, 64, 85, 86, 127, 128, 255, 256, 4095, 4096, 21_845, 65_535, 65_536, 100_000,
     ]) {
@@ -100,6 +107,7 @@ describe('Serializer', () => {
         Array.from({ length }, (_, i) => i),
       )
     }
+
     for (const value of values) expect(isDeepStrictEqual(serializer.copy(value), value)).toBe(true)
   })
 
@@ -112,15 +120,19 @@ describe('Serializer', () => {
       new DataView(new ArrayBuffer(3)),
       new Uint8ClampedArray(1),
     ])
+
     expect(copy.map((value) => value.constructor)).toEqual([Buffer, Buffer, ArrayBuffer, DataView, Uint8ClampedArray])
     expect(serializer.copy(new Date(NaN)).getTime()).toBe(NaN)
+
     const error = Object.assign(new RangeError('too far', { cause: new Map([[1, 2]]) }), { code: 'E_FAR' })
     const read = serializer.copy(error)
+
     expect(read).toBeInstanceOf(RangeError)
     expect(read.message).toBe('too far')
     expect(read.code).toBe('E_FAR')
     expect(read.cause).toEqual(new Map([[1, 2]]))
     expect(Object.keys(read)).toEqual(['code'])
+
     const aggregate = serializer.copy(new AggregateError([new Error('a'), 7], 'both'))
     expect(aggregate.constructor).toEqual(AggregateError)
     expect(aggregate.message).toBe('both')
@@ -130,6 +142,7 @@ describe('Serializer', () => {
 
   it('converts the message of an error to a string', () => {
     const serializer = new Serializer()
+
     for (const [message, text] of [
       [5, '5'],
       [null, 'null'],
@@ -146,6 +159,7 @@ describe('Serializer', () => {
 
   it('writes the same bytes for every NaN', () => {
     const serializer = new Serializer()
+
     // The compiler does not know these values in advance. On x64, such a NaN has a sign bit.
     const [minusOne, infinity] = JSON.parse('[-1, 1e999]') as [number, number]
     const wraps: ((value: number) => unknown)[] = [
@@ -156,6 +170,7 @@ describe('Serializer', () => {
       (value) => new Map([[value, value]]),
       (value) => new Set([value]),
     ]
+
     for (const wrap of wraps) {
       const expected = new Uint8Array(serializer.encode(wrap(NaN)))
       for (const computed of [Math.sqrt(minusOne), infinity - infinity, infinity * 0, -NaN])
@@ -175,6 +190,7 @@ describe('Serializer', () => {
   ])('writes %s of another realm as that of its own', (code) => {
     const serializer = new Serializer()
     const [foreign, own] = [runInNewContext(code), runInThisContext(code)] as unknown[]
+
     expect(serializer.copy(foreign)).toStrictEqual(serializer.copy(own))
     expect(serializer.readObject(serializer.encodeLenient({ foreign }))).toStrictEqual({ foreign: serializer.copy(own) })
   })
@@ -187,6 +203,7 @@ describe('Serializer', () => {
       expect(new Uint8Array(serializer.encode(foreign))).toEqual(new Uint8Array(serializer.encode(own)))
       expect(serializer.copy(foreign)).toStrictEqual(own)
     }
+
     for (const code of [
       'new (class Point {})',
       'new (class Point extends Array {})',
@@ -206,6 +223,7 @@ describe('Serializer', () => {
     const serializer = new Serializer()
     const value = JSON.parse('{"__proto__":{"polluted":true},"constructor":1,"toJSON":2,"hasOwnProperty":3}') as object
     const copy = serializer.copy(value)
+
     expect(Object.keys(copy)).toEqual(['__proto__', 'constructor', 'toJSON', 'hasOwnProperty'])
     expect(Object.getPrototypeOf(copy)).toBe(Object.prototype)
     expect('polluted' in {}).toBe(false)
@@ -228,6 +246,7 @@ describe('Serializer', () => {
     ],
   ])('refuses %s, at any depth', (_name, value) => {
     const serializer = new Serializer()
+
     for (const whole of [value, [value], { a: { b: value } }, new Map([[1, value]]), new Map([[value, 1]]), new Set([value])]) {
       expect(() => serializer.encode(whole)).toThrow(SerializationError)
     }
@@ -237,6 +256,7 @@ describe('Serializer', () => {
   it('accepts nesting up to the limit and refuses more, for writing and reading', () => {
     const shallow = new Serializer({ maxDepth: 10 })
     const deep = new Serializer()
+
     expect(shallow.copy(nested(10))).toEqual(nested(10))
     expect(() => shallow.encode(nested(11))).toThrow(/deeper than 10/)
     expect(() => shallow.readObject(deep.encode(nested(11)))).toThrow(/deeper than 10/)
@@ -247,17 +267,21 @@ describe('Serializer', () => {
 
   it('reads a value within a larger buffer, and does not keep the buffer', () => {
     const serializer = new Serializer()
+
     fc.assert(
       fc.property(anyValue, fc.nat({ max: 20 }), (value, at) => {
         const bytes = serializer.encode(value)
         const block = new Uint8Array(at + bytes.length + 9).fill(0xc1)
+
         block.set(bytes, at)
         const read = serializer.readObject(block, at, at + bytes.length)
         block.fill(0)
+
         expect(isDeepStrictEqual(read, value)).toBe(true)
       }),
       { numRuns: 300 },
     )
+
     expect(() => serializer.readObject(new Uint8Array(3), 2, 1)).toThrow(SerializationError)
     expect(() => serializer.readObject(new Uint8Array(3), 0, 4)).toThrow(SerializationError)
     expect(() => serializer.readObject(new Uint8Array(3), 3)).toThrow(SerializationError)
@@ -266,8 +290,10 @@ describe('Serializer', () => {
   it('writes consecutive values to an output, and reads them one by one', () => {
     const serializer = new Serializer()
     const values = [1, 'two', [3], new Map([[4, 'four']]), Array.from({ length: 20_000 }, () => ({}))]
+
     const buffer = HeapBuffer.allocate(4)
     for (const value of values) expect(serializer.writeObject(value, buffer)).toBe(buffer)
+
     buffer.flip()
     for (const value of values) expect(isDeepStrictEqual(serializer.readObject(buffer), value)).toBe(true)
     expect(buffer.remaining).toBe(0)
@@ -279,6 +305,7 @@ describe('Serializer', () => {
     const output = HeapBuffer.allocate(4, 4)
     expect(() => serializer.writeObject('longer than that', output)).toThrow(BufferOverflowError)
     expect(() => serializer.writeObject(() => 1, output)).toThrow(SerializationError)
+
     const input = HeapBuffer.wrap(Uint8Array.of(0x92, 1))
     expect(() => serializer.readObject(input)).toThrow(SerializationError)
     expect(() => serializer.readObject(HeapBuffer.allocate(8))).toThrow(/call flip/)
@@ -290,14 +317,18 @@ describe('Serializer', () => {
     const serializer = new Serializer()
     const values = Array.from({ length: 3000 }, (_, i) => (i % 2 === 0 ? [i, 'x'.repeat(i % 50)] : `${i}`))
     const results = values.map((value) => serializer.encode(value))
+
     serializer.encode('y'.repeat(40_000))
+
     expect(results.map((bytes) => serializer.readObject(bytes))).toEqual(values)
   })
 
   it('returns small results from shared memory again after a large one', () => {
     const serializer = new Serializer()
+
     serializer.encode(['y'.repeat(20_000)])
     const [, second, third] = [1, 2, 3].map((i) => serializer.encode([i]))
+
     expect(second!.buffer).toBe(third!.buffer)
   })
 })

@@ -42,7 +42,9 @@ describe('a registered class', () => {
   it('is created by its factory', () => {
     const made: Money[] = []
     const serializer = new Serializer().register(Money, { id: 1, factory: () => made[made.push(new Money(0n)) - 1]! })
+
     const copy = serializer.copy([new Money(5n)])
+
     expect(copy).toEqual([new Money(5n)])
     expect(copy[0]).toBe(made[0])
   })
@@ -57,15 +59,18 @@ describe('a registered class', () => {
       })
       serializer.register(type, factory)
     }
+
     expect(serializer.copy([new Money(1n), new Cents(2n)])).toStrictEqual([new Money(1n), new Cents(2n)])
   })
 
   it('is written with a given name', () => {
     const serializer = new Serializer().register(Money, { name: 'shop.Money' })
     expect(Buffer.from(serializer.encode(new Money(1n))).includes('shop.Money')).toBe(true)
+
     class Renamed {
       declare amount: bigint
     }
+
     expect(new Serializer().register(Renamed, { name: 'shop.Money' }).readObject(serializer.encode(new Money(7n)))).toEqual(
       Object.assign(new Renamed(), { amount: 7n }),
     )
@@ -79,8 +84,10 @@ describe('a registered class', () => {
         this.order = order
       }
     }
+
     const serializer = new Serializer().register(OrderError, 1)
     const copy = serializer.copy(new OrderError(7, new OrderError(8)))
+
     expect(copy.message).toBe('order 7')
     expect(copy.order).toBe(7)
     expect((copy.cause as OrderError).order).toBe(8)
@@ -99,6 +106,7 @@ describe('a registered class', () => {
     ] as Type[]) {
       expect(() => serializer.register(type, 1)).toThrow(/whose contents are not in its fields/)
     }
+
     const typeSerializer = { write: () => undefined, read: () => new Money(1n) }
     expect(() => serializer.register(Money, { serializer: typeSerializer, factory: () => new Money(1n) })).toThrow(
       RegistrationError,
@@ -120,19 +128,23 @@ describe('a class with a pool', () => {
   it('is read into an object of the pool, which returns there after its release', () => {
     const serializer = new Serializer().register(Frame, 1)
     const bytes = serializer.encode(Object.assign(new Frame(Frame.pool), { content: [1] }))
+
     const first = serializer.readObject<Frame>(bytes)
     expect(first.content).toEqual([1])
     expect(first.references).toBe(1)
     expect(first.acquire().references).toBe(2)
+
     expect(first.release()).toBe(false)
     expect(first.release()).toBe(true)
     expect(Frame.pool.idle).toBe(1)
     expect(() => first.release()).toThrow()
     expect(() => first.acquire()).toThrow()
+
     const second = serializer.readObject<Frame>(bytes)
     expect(second).toBe(first)
     expect(second.references).toBe(1)
     expect(Frame.pool.idle).toBe(0)
+
     second.close()
     second.close()
     expect(Frame.pool.idle).toBe(1)
@@ -146,9 +158,11 @@ describe('a class with a pool', () => {
       .register(Money, 2)
       .encode([frame, frame, frame, new Money(1n)])
     const idle = Frame.pool.idle
+
     expect(() => serializer.readObject(bytes)).toThrow(/id 2 is not registered/)
     expect(idle).toBe(1)
     expect(Frame.pool.idle).toBe(3)
+
     for (let count = 0; count < 300; count++) new Frame(Frame.pool).release()
     expect(Frame.pool.idle).toBe(256)
   })
@@ -156,8 +170,10 @@ describe('a class with a pool', () => {
   it('keeps no fields of an earlier use', () => {
     const serializer = new Serializer().register(Row, { id: 1, pool: Row.pool })
     const rowOf = (fields: object): Row => Object.assign(new Row(Row.pool), fields)
+
     serializer.copy(rowOf({ a: 1, b: 2 })).release()
     const second = serializer.copy(rowOf({ a: 3 }))
+
     expect({ ...second }).toEqual({ a: 3, b: undefined })
   })
 })
@@ -175,10 +191,12 @@ describe('a resolver', () => {
     const bare = new Serializer({ resolvers: [] })
     const plain = [null, undefined, true, -0, 'ä', '\ud800', 2n ** 64n, Buffer.of(1), new Date(1), { a: [], __proto__: null }]
     expect(bare.copy(plain)).toEqual(plain)
+
     const primitives = [new Float32Array(1), new ArrayBuffer(1)]
     const classes = [new Map(), new Set(), new Error('e'), /x/, new URL('a:b')]
     const whole = new Serializer().resolve(new PrimitiveTypeResolver(), new BuiltinTypeResolver())
     expect(whole.copy([...primitives, ...classes])).toStrictEqual([...primitives, ...classes])
+
     for (const [values, own, other] of [
       [primitives, new PrimitiveTypeResolver(), new BuiltinTypeResolver()],
       [classes, new BuiltinTypeResolver(), new PrimitiveTypeResolver()],

@@ -23,20 +23,24 @@ describe('Socket.IO on three servers', () => {
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 3, resources: [DistributedTopic] })
+
     for (const at of [first, second, third]) {
       const copycat = await cluster.client()
       const topic = await copycat.create('/socket.io', DistributedTopic)
       const http = createServer().listen(0, '127.0.0.1')
       await once(http, 'listening')
+
       const server = new Server(http, { adapter: await request.run('starter', createAdapter, topic) })
       https.push(http)
       servers.push(server)
+
       const client = connect(`http://127.0.0.1:${(http.address() as AddressInfo).port}`, { transports: ['websocket'] })
       client.onAny((...event) => received[at]!.push(event))
       client.on('question', (answer: (value: number) => void) => answer(at))
       clients.push(client)
       await once(client as never, 'connect')
     }
+
     for (const server of servers) await vi.waitFor(async () => expect(await adapterOf(server).serverCount()).toBe(3), 10_000)
   })
 
@@ -51,6 +55,7 @@ describe('Socket.IO on three servers', () => {
 
   const adapterOf = (server: Server) => server.of('/').adapter
   const idOf = (at: number): string => clients[at]!.id!
+
   /** What the clients have received when everything has arrived that this server has sent. */
   async function eventsFrom(server: Server): Promise<unknown[][][]> {
     const ends = Promise.all(clients.map((client) => once(client as never, 'end')))
@@ -65,27 +70,33 @@ describe('Socket.IO on three servers', () => {
         return '3 €'
       }
     }
+
     servers[first]!.emit('hello', 1, { data: Buffer.from('bytes'), price: new Price() })
     const event = ['hello', 1, { data: Buffer.from('bytes'), price: '3 €' }]
+
     expect(await eventsFrom(servers[first]!)).toEqual([[event], [event], [event]])
   })
 
   it('calls the listeners of another server in an empty async context', async () => {
     const seen = new Promise((resolve) => servers[second]!.on('news', () => resolve(request.getStore())))
     request.run('sender', () => servers[first]!.serverSideEmit('news'))
+
     expect(await seen).toBeUndefined()
   })
 
   it('broadcasts what a message was when it was sent', async () => {
     const message = { n: 1 }
+
     servers[first]!.emit('hello', message)
     message.n = 2
+
     expect((await eventsFrom(servers[first]!))[second]).toEqual([['hello', { n: 1 }]])
   })
 
   it('joins, leaves and addresses rooms on all servers', async () => {
     servers[first]!.in([idOf(first), idOf(second)]).socketsJoin('room')
     await expect.poll(async () => (await servers[third]!.in('room').fetchSockets()).length).toBe(2)
+
     servers[third]!.to('room').emit('to the room')
     servers[third]!.to('room').except(idOf(first)).emit('to the second')
     servers[third]!.local.emit('to the third')
@@ -94,6 +105,7 @@ describe('Socket.IO on three servers', () => {
       [['to the room'], ['to the second']],
       [['to the third']],
     ])
+
     servers[second]!.socketsLeave('room')
     await expect.poll(async () => servers[first]!.in('room').fetchSockets()).toEqual([])
   })
@@ -101,6 +113,7 @@ describe('Socket.IO on three servers', () => {
   it('fetches the sockets of all servers, with their data', async () => {
     for (const [at, server] of servers.entries()) for (const socket of server.of('/').sockets.values()) socket.data = { at }
     const sockets = await servers[second]!.fetchSockets()
+
     expect(new Map(sockets.map(({ id, data }) => [id, data as unknown]))).toEqual(
       new Map(clients.map(({ id }, at) => [id, { at }])),
     )
@@ -115,21 +128,26 @@ describe('Socket.IO on three servers', () => {
     servers[second]!.on('news', (...news: unknown[]) => heard.push(news))
     servers[first]!.serverSideEmit('news', 'text', 1)
     await expect.poll(() => heard).toEqual([['text', 1]])
+
     for (const at of [second, third]) servers[at]!.on('who', (answer: (at: number) => void) => answer(at))
     expect(new Set((await servers[first]!.serverSideEmitWithAck('who')) as number[])).toEqual(new Set([1, 2]))
   })
 
   it('delivers 10 000 broadcasts of one turn to all clients, in order', { tags: 'heavy' }, async () => {
     const numbers = Array.from({ length: 10_000 }, (_, at) => at)
+
     for (const number of numbers) servers[first]!.emit('number', number)
     const events = numbers.map((number) => ['number', number])
+
     expect(await eventsFrom(servers[first]!)).toEqual([events, events, events])
   })
 
   it('disconnects clients of other servers', async () => {
     const gone = once(clients[third] as never, 'disconnect')
+
     servers[first]!.in(idOf(third)).disconnectSockets()
     await gone
+
     expect(clients.map(({ connected }) => connected)).toEqual([true, true, false])
   })
 })

@@ -13,6 +13,7 @@ describe('the exact encoding', () => {
     ['a Buffer', Buffer.of(1)],
   ])('keeps all that a handler can observe of %s', (_, value) => {
     const copy = restored(value)
+
     expect(Object.getPrototypeOf(copy)).toBe(Object.getPrototypeOf(value))
     expect(Object.getOwnPropertyDescriptors(copy)).toEqual(Object.getOwnPropertyDescriptors(value))
     expect(Object.isExtensible(copy)).toBe(Object.isExtensible(value))
@@ -21,6 +22,7 @@ describe('the exact encoding', () => {
   it('restores an object that is held twice as one object', () => {
     const order = {}
     const { first, byId } = restored({ first: order, byId: new Map([[1, order]]) })
+
     expect(byId.get(1)).toBe(first)
   })
 

@@ -11,8 +11,10 @@ function filled(size: number): VersionedMap<string> {
 it('a map drops its old entries first, and pauses after each chunk', () => {
   const chunks = [...new SnapshotParts(filled(5_000)).snapshot()]
   const map = new VersionedMap<string>()
+
   map.set('old', 'entry')
   const sizes = Array.from(new SnapshotParts(map).installInSlices(chunks), () => (map.has('old') ? -1 : map.size))
+
   expect(chunks.length).toBeGreaterThan(5)
   expect(sizes).toHaveLength(chunks.length)
   expect(sizes[0]).toBeGreaterThan(0)
@@ -29,8 +31,10 @@ it('a subclass that overrides only install is installed by that method', () => {
       this.installs += 1
     }
   }
+
   const map = new CountedMap()
   runToEnd(installationOf(map, filled(3).snapshot()))
+
   expect(map.installs).toBe(1)
   expect(map.size).toBe(3)
 })
@@ -38,6 +42,7 @@ it('a subclass that overrides only install is installed by that method', () => {
 it('forEachInSlices visits every item, and pauses after each 256', () => {
   let visited = 0
   const installation = forEachInSlices(Array.from({ length: 600 }), () => void (visited += 1))
+
   expect(Array.from(installation, () => visited)).toEqual([256, 512])
   expect(visited).toBe(600)
 })

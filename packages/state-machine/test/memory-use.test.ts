@@ -25,13 +25,16 @@ describe('memoryOf', () => {
   it('counts shared and circular objects once', () => {
     const shared = { large }
     const circle: unknown[] = [shared, shared]
+
     circle.push(circle)
+
     expect(memoryOf(circle)).toBeLessThan(101_000)
   })
 
   it('follows a long chain in many steps, without a deep stack', () => {
     let chain: object = {}
     for (let links = 0; links < 50_000; links++) chain = { chain }
+
     expect([...countMemory([chain])].length).toBeGreaterThan(100)
   })
 })
@@ -44,8 +47,10 @@ describe('the memory of a VersionedMap', () => {
         const changed = new VersionedMap<unknown>()
         const installed = new VersionedMap<unknown>()
         const empty = changed.memoryBytes()
+
         for (const [key, value] of changes) void (value === null ? changed.delete(key) : changed.set(key, value))
         installed.install(changed.snapshot())
+
         expect(changed.memoryBytes()).toBe(installed.memoryBytes())
         expect(changed.memoryBytes() > empty).toBe(changed.size > 0)
       }),

@@ -21,17 +21,21 @@ describe('SnapshotParts', () => {
   it('capture all parts at once, and install each part from its own chunks', () => {
     const state = new State()
     state.numbers = Array.from({ length: 1000 }, (_, at) => at)
+
     for (let at = 0; at < 20_000; at++) state.map.set(`key ${at}`, at)
     state.words.set('a', 'before')
     const snapshot = state.parts.snapshot()
     const chunks = [snapshot.next().value as Uint8Array]
+
     state.numbers = []
     state.map.set('key 1', -1)
     state.words.set('a', 'after')
     chunks.push(...snapshot)
+
     const other = new State()
     other.words.set('b', 'gone')
     other.parts.install(chunks)
+
     expect(other.numbers).toHaveLength(1000)
     expect(other.map.size).toBe(20_000)
     expect(other.map.get('key 1')).toBe(1)
@@ -41,7 +45,9 @@ describe('SnapshotParts', () => {
   it('install an empty snapshot, and refuse chunks of an unknown part', () => {
     const state = new State()
     state.numbers = [1]
+
     state.parts.install([...new State().parts.snapshot()])
+
     expect(state.numbers).toEqual([])
     expect(() => state.parts.install([Uint8Array.of(3, 0)])).toThrow(RangeError)
     expect(() => state.parts.install([Uint8Array.of(2), Uint8Array.of(0)])).toThrow(RangeError)
@@ -49,9 +55,11 @@ describe('SnapshotParts', () => {
 
   it('release every part when the iteration ends early', () => {
     const state = new State()
+
     state.map.set('a', 1)
     const snapshot = state.parts.snapshot()
     snapshot.return?.()
+
     expect(snapshot.next().done).toBe(true)
   })
 })

@@ -21,8 +21,10 @@ describe('CommitLog', () => {
     await using log = await CommitLog.open({ level: 'MEMORY' })
     const bytes = Uint8Array.of(1, 2)
     const appended = Promise.all([log.append(bytes), log.append(new Uint8Array(0))])
+
     bytes.fill(9)
     expect(await appended).toEqual([1, 2])
+
     ;(await log.get(1))!.fill(9)
     const entries = await Promise.all(range(0, 3).map((index) => log.get(index)))
     expect(entries).toEqual([undefined, Uint8Array.of(1, 2), new Uint8Array(0), undefined])
@@ -40,14 +42,18 @@ describe('CommitLog', () => {
   ])('keeps the effect of %s through a power cut', async (_, change, expected) => {
     const fileSystem = new MemoryFileSystem()
     const log = await open(fileSystem)
+
     await append(log, range(1, 40))
     await change(log)
     expect(await numbersIn(log)).toEqual(expected)
+
     fileSystem.powerCut()
+
     // The old log may still be deleting segments, which a process that has lost its power could not do.
     for (const method of ['unlink', 'rename'] as const) vi.spyOn(fileSystem, method).mockRejectedValue(new Error('no power'))
     await log.close().catch(() => undefined)
     vi.restoreAllMocks()
+
     await using again = await open(fileSystem)
     expect(await numbersIn(again)).toEqual(expected)
   })
@@ -57,10 +63,13 @@ describe('CommitLog', () => {
     const segments = async (): Promise<number> =>
       (await fileSystem.list(`${directory}/log`)).filter((name) => name.endsWith('.seg')).length
     const log = await open(fileSystem)
+
     await append(log, range(1, 40))
     expect(await segments()).toBeGreaterThan(4)
+
     await Promise.all([log.compact(40), log.close()])
     expect(await segments()).toBe(1)
+
     await using again = await open(fileSystem)
     expect(again.firstIndex).toBe(41)
     expect(await again.get(40)).toBeUndefined()
@@ -73,6 +82,7 @@ describe('CommitLog', () => {
     const compacted = log.compact(2)
     for (const call of [() => log.truncate(2), () => log.compact(4), () => log.get(1.5), () => log.append('text' as never)])
       await expect(call()).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+
     await Promise.all([compacted, log.close()])
     await expect(append(log, [4])).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
@@ -80,8 +90,10 @@ describe('CommitLog', () => {
   it('does not open the directory of a server', async () => {
     const fileSystem = new MemoryFileSystem()
     const server = { memberId: 1, context: new SystemContext(), logger: silentLogger }
+
     const member = await new Storage({ directory, fileSystem }).open(server)
     await member.close()
+
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_MISMATCH' })
   })
 })

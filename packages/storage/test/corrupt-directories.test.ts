@@ -5,5 +5,6 @@ import { added, corruptDirectories, type Outcome } from './corrupt-directory.ts'
 it('each of 400 corrupt directories is repaired, refused or cut at the tail (D1, D2, D16, S2, S3)', async () => {
   let tally: Record<Outcome, number> = { repaired: 0, cut: 0, refused: 0 }
   for (let seed = 1; seed <= 40; seed++) tally = added(tally, await corruptDirectories(seed, 10))
+
   for (const count of Object.values(tally)) expect(count).toBeGreaterThan(0)
 }, 60_000)

@@ -26,6 +26,7 @@ export async function corruptDirectories(seed: number, count: number): Promise<R
   const random = randomOf(seed)
   const recorded = new RecordedMember(new MemoryFileSystem())
   await randomLife(recorded, random)
+
   const before = await filesOf(recorded.fileSystem)
   const tally = { repaired: 0, cut: 0, refused: 0 }
   for (let at = 0; at < count; at++) {
@@ -34,12 +35,14 @@ export async function corruptDirectories(seed: number, count: number): Promise<R
     const disk = recorded.fileSystem.copy()
     for (const path of before.keys()) if (!files.has(path)) await disk.unlink(path)
     for (const [path, bytes] of files) disk.overwrite(path, bytes)
+
     try {
       tally[await open(disk, before, recorded)] += 1
     } catch (error) {
       throw new Error(`seed ${seed}, directory ${at}: ${damages.join(', ')}`, { cause: error })
     }
   }
+
   return tally
 }
 
@@ -51,12 +54,14 @@ export function added(a: Readonly<Record<Outcome, number>>, b: Readonly<Record<O
 async function randomLife(member: RecordedMember, random: Random): Promise<void> {
   await member.open()
   await member.vote(1 + random.integer(5))
+
   let term = 1
   for (let step = 10 + random.integer(40); step > 0; step--) {
     const { log } = member
     const { snapshots } = member.member
     const afterSnapshot = log.lastIndex - member.snapshotIndex
     const action = random.integer(20)
+
     if (action < 11) {
       term = Math.max(log.lastTerm, term + (random.integer(4) === 0 ? 1 : 0))
       const maxLength = random.integer(5) === 0 ? 3_000 : 300
@@ -84,6 +89,7 @@ async function randomLife(member: RecordedMember, random: Random): Promise<void>
       await member.open()
     }
   }
+
   await member.sync()
   if (random.integer(4) === 0) member.fileSystem.powerCut(random)
   await member.close().catch(() => undefined)
@@ -97,6 +103,7 @@ async function filesOf(disk: MemoryFileSystem): Promise<Files> {
       files.set(path, disk.contentOf(path)!.slice())
     }
   }
+
   return files
 }
 
@@ -106,10 +113,12 @@ function damage(files: Files, random: Random): string {
   const any = (): string => paths[random.integer(paths.length)]!
   const path = any()
   const bytes = new Uint8Array(files.get(path)!)
+
   // Most of a segment is empty, so places at the start are more frequent.
   const at = random.integer(Math.max(1, random.integer(2) === 0 ? bytes.length : Math.min(bytes.length, 1_500)))
   const length = Math.min(bytes.length - at, 1 + random.integer(random.integer(2) === 0 ? 16 : 1_500))
   const other = any()
+
   const place = `${length} bytes of ${path} at ${at}`
   const kinds: readonly (() => string)[] = [
     () => {
@@ -169,15 +178,20 @@ async function open(disk: MemoryFileSystem, before: Files, recorded: RecordedMem
     for (const [path, bytes] of files) {
       if (/\.(seg|snap)$/.test(path)) expect(Buffer.compare(disk.contentOf(path)!, bytes), `${path} has changed`).toBe(0)
     }
+
     return 'refused'
   }
+
   const { member, log } = opened
   try {
     if (!(await hasState(opened))) return 'refused'
+
     const { durableIndex } = recorded.expectation
     expect(member.hardState).toEqual(recorded.hardState)
+
     await checkEntries(log, recorded.expectation)
     expect(log.lastIndex).toBeGreaterThanOrEqual(Math.min(durableIndex, markOf(files, before, recorded.owner)))
+
     return log.lastIndex < durableIndex ? 'cut' : 'repaired'
   } finally {
     await member.close()
@@ -204,6 +218,7 @@ function checkRefusal(error: unknown): void {
     return
   }
   if (!(error instanceof StorageCorruptionError)) throw error
+
   expect(error.file).toMatch(/^data\//)
   expect(error.offset).toBeGreaterThanOrEqual(0)
 }
@@ -215,14 +230,17 @@ function markOf(files: Files, before: Files, owner: LogOwner): LogIndex {
     const now = files.get(path)
     const name = parseSegmentFileName(path.slice('data/log/'.length))
     if (now === undefined || name === undefined) continue
+
     const seed = segmentSeed(owner, name, checksum)
     for (let at = segmentHeaderBytes; ;) {
       const header = decodeBlockHeader(bytes, at, seed, checksum)
       if (header === undefined) break
+
       const end = at + blockHeaderBytes
       if (Buffer.compare(bytes.subarray(at, end), now.subarray(at, end)) === 0) mark = Math.max(mark, header.syncedIndex)
       at = end + header.bodyBytes
     }
   }
+
   return mark
 }

@@ -13,15 +13,18 @@ async function crashWhileOpening(disk: MemoryFileSystem, expectation: Expectatio
   disk.faults.before = (change) => {
     if (change !== 'read') copies.push(disk.copy())
   }
+
   const { member } = await openMember(disk)
   delete disk.faults.before
   await member.close()
+
   for (const [at, copy] of copies.entries()) {
     copy.powerCut(at % 3 === 0 ? undefined : randomOf(seed + at))
     const again = await openMember(copy)
     await checkFound(copy, again, expectation)
     await again.member.close()
   }
+
   return copies.length
 }
 
@@ -42,16 +45,19 @@ describe(`each of ${total} crash points`, () => {
 
   it('leaves a legal state when the power is cut once more while the member opens', async () => {
     let crashes = 0
+
     for (const [at, { disk, expectation }] of [...points.values()].flat().entries()) {
       const left = disk.copy()
       left.powerCut(randomOf(at + 1))
       crashes += await crashWhileOpening(left, expectation, at * 100)
     }
+
     expect(crashes).toBeGreaterThan(10 * total)
   }, 600_000)
 
   it('leaves a legal state when names are not synced yet, and the power is cut while the next process opens (D6)', async () => {
     const unsynced = [...points.values()].flat().filter(({ next }) => next === 'syncDirectory')
+
     expect(unsynced.length).toBeGreaterThan(30)
     for (const [at, { disk, expectation }] of unsynced.entries())
       for (let seed = 0; seed < 8; seed++) await crashWhileOpening(disk.copy(), expectation, (at * 8 + seed) * 100)

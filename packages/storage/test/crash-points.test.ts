@@ -39,8 +39,10 @@ describe('the end of the process before each write, sync, rename and removal', (
       const first = await openMember(disk)
       const left = disk.copy()
       left.powerCut()
+
       const second = await openMember(left)
       expect(found(second), `crash point ${at}`).toEqual(found(first))
+
       for (const { member } of [first, second]) await member.close()
     }
   })

@@ -43,6 +43,7 @@ export const script: Script = [
       member.append(2, [30, 800])
       await member.sync()
       member.truncate(14)
+
       member.append(2, [30, 800])
       member.truncate(15)
       member.append(3, [900, 900])
@@ -55,13 +56,17 @@ export const script: Script = [
     'compact',
     async (member) => {
       member.log.compact(12)
+
       expect(member.log.start.index).toBeGreaterThan(0)
+
       for (let at = 0; at < 12; at++) {
         member.append(3, [600, 600])
         await member.sync()
       }
+
       await member.snapshot(30)
       member.log.compact(30)
+
       // Appended and truncated while the files of compacted segments leave the log.
       member.append(3, [2_000])
       member.truncate(member.log.lastIndex)
@@ -85,6 +90,7 @@ export const script: Script = [
     async (member) => {
       for (let at = 0; at < 8; at++) member.append(5, [1_500])
       await member.sync()
+
       // The log has an entry of another term there.
       await member.install({ index: 104, term: 6 })
       member.truncate(105)
@@ -99,6 +105,7 @@ export const script: Script = [
       let release = (): void => {}
       const slowDisk = new Promise<void>((resolve) => (release = resolve))
       member.log.wait(() => slowDisk)
+
       try {
         await member.install({ index: 200, term: 7 })
         await member.install({ index: 300, term: 7 })
@@ -106,6 +113,7 @@ export const script: Script = [
       } finally {
         release()
       }
+
       member.append(7, [1_000])
       await member.sync()
     },
@@ -120,16 +128,19 @@ export async function crashPoints(): Promise<ReadonlyMap<string, readonly CrashP
   const points = new Map<string, CrashPoint[]>()
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
+
   let current: CrashPoint[] = []
   const add = (next?: string): void => void current.push({ disk: disk.copy(), expectation: member.expectation, next })
   disk.faults.before = (change) => {
     if (change !== 'read') add(change)
   }
+
   for (const [operation, run] of script) {
     current = []
     points.set(operation, current)
     await run(member)
     add()
   }
+
   return points
 }

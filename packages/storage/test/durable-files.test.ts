@@ -15,6 +15,7 @@ describe('publishFile', () => {
     async (path) => {
       const disk = new MemoryFileSystem()
       await publish(disk, path, 'old')
+
       const crashPoints: MemoryFileSystem[] = []
       disk.faults.before = () => void crashPoints.push(disk.copy())
       await publish(disk, path, 'new')
@@ -34,10 +35,12 @@ describe('publishFile', () => {
 
   it.each(['write', 'sync', 'rename'])('keeps the old file and leaves no other if the %s fails', async (failing) => {
     const disk = new MemoryFileSystem()
+
     await publish(disk, 'a/backup', 'old')
     disk.faults.before = (operation) => {
       if (operation === failing) throw new Error('EIO')
     }
+
     await expect(publish(disk, 'a/backup', 'new')).rejects.toThrow('EIO')
     expect(await disk.list('a')).toEqual(['backup'])
     expect(textOf(disk, 'a/backup')).toBe('old')
@@ -57,19 +60,24 @@ describe('the directory of a member', () => {
     ['finds unsynced', true],
   ])('a member keeps its vote in folders that it %s (D6)', async (_, wereMade) => {
     const disk = new MemoryFileSystem()
+
     if (wereMade) await disk.makeDirectory('/var/lib/data')
     const { member } = await openMember(disk, '/var/lib/data')
     const vote = { currentTerm: 3, votedFor: 'a1' }
     await new Promise((stored) => member.storeHardState(vote, stored))
+
     const left = disk.copy()
     left.powerCut()
     const again = await openMember(left, '/var/lib/data')
+
     expect(again.member.hardState).toEqual(vote)
+
     for (const each of [member, again.member]) await each.close()
   })
 
   it('may be below a folder that the process may not read', async () => {
     const { member } = await openMember(failingSync('/srv', 'EACCES'), '/srv/shop/data')
+
     expect(member.location).toBe('/srv/shop/data')
     await member.close()
   })

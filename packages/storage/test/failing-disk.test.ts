@@ -31,16 +31,19 @@ it.each(['EIO: i/o error', 'ENOSPC: no space left on device'])(
         const faults: MemoryFileSystemFaults = {}
         const fileSystem = new MemoryFileSystem(faults)
         if (!isNew) await open(fileSystem)
+
         const cause = new Error(message)
         let steps = 0
         faults.before = () => {
           if (++steps === step) throw cause
         }
+
         const error = await open(fileSystem).then(
           () => undefined,
           (reason: unknown) => reason,
         )
         isOver = steps < step
+
         // The spare file is optional: the log opens without it.
         if (error === undefined) continue
         expect(error).toMatchObject({
@@ -68,10 +71,12 @@ it.each(['write', 'sync'] as const)('reports a %s that fails even if no caller w
     context: new ImpatientContext(),
     logger: silentLogger,
   })
+
   await member.storeBootstrap({
     clusterId: '0123456789abcdef0123456789abcdef',
     members: [{ id: 1, incarnation: member.identity.incarnation }],
   })
+
   const cause = new Error('EIO: i/o error')
   const failure = await new Promise<Error>((resolve, reject) => {
     member
@@ -88,6 +93,8 @@ it.each(['write', 'sync'] as const)('reports a %s that fails even if no caller w
       })
       .catch(reject)
   })
+
   expect(failure).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED', outcome: 'unknown', cause })
+
   await member.close().catch(() => undefined)
 })

@@ -37,11 +37,13 @@ describe.each([1, 2, 3])('from operation %i on', (first) => {
       const hasHappened = beforeOperation(disk, step, () => {
         throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' })
       })
+
       try {
         for (const [, run] of script) await run(member)
       } catch (error) {
         expect(CopycatError.is(error) && error.code, `operation ${step}`).toBe('COPYCAT_STORAGE_FAILED')
       }
+
       const left = disk.copy()
       await member.member?.close().catch(() => undefined)
       await checkReopened(left, member.expectation)
@@ -64,14 +66,17 @@ describe.each([1, 2, 3])('from operation %i on', (first) => {
           }, fullMillis)
         })
       })
+
       for (const [operation, run] of script) {
         await run(member).catch(async (error: Error) => {
           expect(operation, `operation ${step}`).toEqual(operation)
           expect((error.cause as { code?: string } | undefined)?.code, `operation ${step}`).toBe('ENOSPC')
+
           await full
           await run(member)
         })
       }
+
       await member.close()
       await checkReopened(disk.copy(), { ...member.expectation, wasFull: hasHappened() })
       return hasHappened()

@@ -54,6 +54,7 @@ async function fullMember(faults: MemoryFileSystemFaults): Promise<Member & { re
     log.append(blockOf(index))
     await synced(log)
   }
+
   faults.capacity = fileSystem.usedBytes
   while (log.lastIndex < 50) log.append(blockOf(log.lastIndex + 1))
   await refused(member)
@@ -65,32 +66,41 @@ describe('a full disk (D9)', () => {
     const faults: MemoryFileSystemFaults = {}
     const { member, log } = await fullMember(faults)
     const before = log.syncedIndex
+
     expect(before).toBeGreaterThanOrEqual(20)
     expect(before).toBeLessThan(50)
     expect((await log.read(1, 10_000)).length).toBeGreaterThan(0)
+
     delete faults.capacity
     await synced(log)
     expect(log.syncedIndex).toBe(50)
     expect(member.pressure).toBe('none')
+
     await member.close()
   })
 
   it('ends when a snapshot, which may use the reserve, has freed the log', async () => {
     const { member, log } = await fullMember({})
+
     await snapshotAt(member, log.syncedIndex)
     log.compact(log.syncedIndex)
     await synced(log)
+
     expect(log.syncedIndex).toBe(50)
+
     await member.close()
   })
 
   it('comes late enough for a snapshot of everything that the log has taken while there was enough space', async () => {
     const { member, log } = await open(new MemoryFileSystem({ capacity: 300_000 }))
+
     while (member.pressure === 'none') {
       log.append(blockOf(log.lastIndex + 1))
       await synced(log)
     }
+
     expect(log.lastIndex).toBeGreaterThan(50)
+
     await snapshotAt(member, log.lastIndex, log.bytesFrom(1))
     log.compact(log.lastIndex)
     await member.close()
@@ -98,21 +108,26 @@ describe('a full disk (D9)', () => {
 
   it('does not stop a truncation that keeps little of a segment, because it may use the reserve', async () => {
     const { member, fileSystem } = await fullMember({})
+
     await member.close()
     const again = await open(fileSystem)
     const segments = [...(await fileSystem.list('data/log'))].filter((name) => name.endsWith('.seg')).sort()
     const fromIndex = Number(segments.at(-1)!.slice(0, 20)) + 1
+
     again.log.truncate(fromIndex)
     again.log.append(blockOf(fromIndex, 2))
     await synced(again.log)
+
     expect(again.log.term(fromIndex - 1)).toBe(1)
     expect(again.log.term(fromIndex)).toBe(2)
+
     await again.member.close()
   })
 
   it('does not stop votes', async () => {
     const { member, log } = await fullMember({})
     const vote = { currentTerm: 9, votedFor: '0123456789abcdef' }
+
     await new Promise<void>((resolve) => {
       log.wait(
         () =>
@@ -125,16 +140,21 @@ describe('a full disk (D9)', () => {
           }),
       )
     })
+
     expect(member.hardState).toEqual(vote)
+
     await member.close()
   })
 
   it('ends with the process: a member that closes does not wait for space', async () => {
     const { member, log, fileSystem } = await fullMember({})
     const { syncedIndex } = log
+
     await member.close()
     const again = await open(fileSystem)
+
     expect(again.log.lastIndex).toBeGreaterThanOrEqual(syncedIndex)
+
     await again.member.close()
   })
 })

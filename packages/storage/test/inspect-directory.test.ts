@@ -25,11 +25,13 @@ async function runMember(): Promise<Running> {
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
   const member = await new Storage({ directory, maxSegmentSize: 4_096 }).open(owner)
   await member.storeBootstrap({ clusterId, members: [{ id: 7, incarnation: member.identity.incarnation }] })
+
   const log = await member.openLog()
   await new Promise((resolve) => {
     member.storeHardState({ currentTerm: 3, votedFor: 'a1' }, resolve)
   })
   for (let index = 1; index <= 20; index++) await append(log, index)
+
   const writer = await member.snapshots.create({ index: 5, term: 3 })
   writer.append(new Uint8Array(1_000))
   await writer.publish()
@@ -57,21 +59,25 @@ async function corruptEntry(directory: string, index: LogIndex): Promise<{ reado
   for (const [file, content] of await filesOf(`${directory}/log`)) {
     const at = content.indexOf(entry)
     if (at === -1) continue
+
     const handle = await open(file, 'r+')
     await handle.write(new Uint8Array([255]), 0, 1, at + 100)
     await handle.close()
     return { file, offset: at - 64 }
   }
+
   throw new Error(`no file has entry ${index}`)
 }
 
 describe('inspectDirectory', () => {
   it('reads what a member has stored, and leaves no trace', async () => {
     const { directory, member } = await runMember()
+
     await member.close()
     const before = await filesOf(directory)
     const indexes: LogIndex[] = []
     const report = await inspectDirectory(directory, { context, onBlock: ({ firstIndex }) => indexes.push(firstIndex) })
+
     expect(report).toMatchObject({
       pid: undefined,
       identity: { memberId: 7, bootstrap: { clusterId } },
@@ -90,11 +96,13 @@ describe('inspectDirectory', () => {
     const writing = (async () => {
       for (let index = 21; !isRead; index++) await append(log, index)
     })()
+
     for (let run = 0; run < 5; run++) {
       const report = await inspectDirectory(directory, { context })
       expect(report).toMatchObject({ pid: process.pid, corruption: [] })
       expect(report.log.last.index).toBeGreaterThanOrEqual(20)
     }
+
     isRead = true
     await writing
     await member.close()
@@ -103,8 +111,10 @@ describe('inspectDirectory', () => {
   it('names the file and the place of every corruption', async () => {
     const { directory, member } = await runMember()
     const [snapshot] = member.snapshots.stored
+
     await member.close()
     const { file, offset } = await corruptEntry(directory, 9)
+
     for (const [path, at] of [
       [`${directory}/meta`, 4_100],
       [snapshot!.path, 600],
@@ -113,7 +123,9 @@ describe('inspectDirectory', () => {
       await handle.write(new Uint8Array([255]), 0, 1, at)
       await handle.close()
     }
+
     const report = await inspectDirectory(directory, { context })
+
     expect(report.corruption.map((each) => [each.file, each.offset, each.index])).toEqual([
       [`${directory}/meta`, 4_096, 0],
       [snapshot!.path, 72, 0],
@@ -129,11 +141,13 @@ describe('inspectDirectory', () => {
   it('opens a complete member without changing its files', async () => {
     const { directory, member } = await runMember()
     await member.close()
+
     const before = await filesOf(directory)
     const copy = await new Storage({ directory, fileSystem: new ReadOnlyFileSystem() }).open(owner)
     const log = await copy.openLog()
     await append(log, 21)
     expect((await log.read(20, 2_000)).map(({ firstIndex }) => firstIndex)).toEqual([20, 21])
+
     await copy.close()
     expect(await filesOf(directory)).toEqual(before)
   })

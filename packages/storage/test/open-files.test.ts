@@ -19,6 +19,7 @@ function failingDisk(step: number, failing: 'reads' | 'writes', memory: MemoryFi
   const use = (kind: 'reads' | 'writes' = 'writes'): void => {
     if (kind === failing && ++steps >= step) throw new Error('the disk fails')
   }
+
   const counted = (file: File): File => ({
     write: (bytes, at) => {
       use()
@@ -44,6 +45,7 @@ function failingDisk(step: number, failing: 'reads' | 'writes', memory: MemoryFi
       await file.close()
     },
   })
+
   const fileSystem: FileSystem = {
     open: async (path, options) => {
       const file = await memory.open(path, options)
@@ -68,6 +70,7 @@ async function live(log: Log): Promise<void> {
     log.append({ kind: 'commands', firstIndex, count: 1, term, time: 1, body, bodyCrc: context.checksum(body) })
     await new Promise<void>((resolve, reject) => log.sync((error) => (error === undefined ? resolve() : reject(error))))
   }
+
   for (let index = 1; index <= 7; index++) await append(index, 1)
   log.truncate(4)
   for (let index = 4; index <= 6; index++) await append(index, 2)
@@ -78,6 +81,7 @@ async function run(fileSystem: FileSystem): Promise<void> {
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096 })
   const member = await storage.open({ memberId: 1, context, logger: silentLogger }).catch(() => undefined)
   if (member === undefined) return
+
   const { incarnation } = member.identity
   await member
     .storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
@@ -93,6 +97,7 @@ it('with a full disk, no file stays open after the directory is closed (D9)', as
     await run(disk.fileSystem)
     expect(step).toEqual(step)
     expect(disk.open()).toBe(0)
+
     if (!disk.hasFailed()) break
   }
 })
@@ -100,11 +105,13 @@ it('with a full disk, no file stays open after the directory is closed (D9)', as
 it('leaves no file open when a read fails while a member opens', async () => {
   const memory = new MemoryFileSystem()
   await run(memory)
+
   for (let step = 1; ; step++) {
     const disk = failingDisk(step, 'reads', memory)
     await run(disk.fileSystem)
     expect(step).toEqual(step)
     expect(disk.open()).toBe(0)
+
     if (!disk.hasFailed()) break
   }
 })

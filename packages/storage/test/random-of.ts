@@ -9,6 +9,7 @@ export function randomOf(seed: number): Random {
     state ^= state << 5
     return (state >>> 0) % below
   }
+
   return {
     integer,
     float: () => integer(1 << 30) / (1 << 30),

@@ -123,6 +123,7 @@ export class RecordedMember {
     const { log } = this
     const firstIndex = log.lastIndex + 1
     const { entries } = this.versions.at(-1)!
+
     const added = lengths.map((length) => {
       this.texts += 1
       return { term, text: `${this.texts}/`.padEnd(length, 'x') }
@@ -164,6 +165,7 @@ export class RecordedMember {
     await discardedOnFailure(receiver, () => {
       for (let offset = 0; offset < file.length; offset += 700) receiver.append(offset, file.subarray(offset, offset + 700))
     })
+
     // From the moment when the snapshot has its name, recovery puts it in the place of a log that does not fit.
     this.versions.push({ start: position, entries: [] })
     this.durableIndex = Math.min(this.durableIndex, position.index)
@@ -186,10 +188,12 @@ async function discardedOnFailure(snapshot: { discard(): Promise<void> }, write:
 /** Opens a directory after a crash, checks what is in it, and uses it. */
 export async function checkReopened(fileSystem: MemoryFileSystem, expectation: Expectation): Promise<void> {
   const { member, log } = await openMember(fileSystem)
+
   await checkFound(fileSystem, { member, log }, expectation)
   const { start, lastIndex } = log
   const before = await entriesOf(log)
   const term = log.lastTerm + 1
+
   // The first two are removed again, so that the files change in every way.
   log.append(
     blockOf(
@@ -197,15 +201,19 @@ export async function checkReopened(fileSystem: MemoryFileSystem, expectation: E
       [0, 1, 2].map((at) => ({ term, text: `lost ${at}`.padEnd(900, 'y') })),
     ),
   )
+
   await synced(log)
   log.truncate(lastIndex + 2)
+
   const added = [0, 1, 2, 3].map((at) => ({ term: term + 1, text: `kept ${at}`.padEnd(900, 'z') }))
   log.append(blockOf(lastIndex + 2, added))
   await synced(log)
   await member.close()
   const again = await openMember(fileSystem)
+
   expect(again.log.start).toEqual(start)
   expect(await entriesOf(again.log)).toEqual([...before, { term, text: 'lost 0'.padEnd(900, 'y') }, ...added])
+
   await again.member.close()
 }
 
@@ -226,11 +234,14 @@ async function checkQuarantine(
   expect(member.snapshots.stored).toEqual([])
   expect(log.start.index).toBe(0)
   expect(log.lastIndex).toBe(0)
+
   // A full disk takes them away, or the member could not return.
   if (expectation.wasFull === true && !(await fileSystem.list('data/quarantine')).includes('identity')) return
+
   const former = await openMember(fileSystem, 'data/quarantine')
   expect(former.member.identity.incarnation).toBe(expectation.incarnation)
   expect(former.member.hardState).toEqual(expectation.hardState)
+
   await checkContents(former.member, former.log, expectation)
   await former.member.close()
 }
@@ -239,9 +250,11 @@ async function checkQuarantine(
 export async function checkContents(member: MemberStorage, log: Log, expectation: Expectation): Promise<void> {
   const { stored } = member.snapshots
   const newest = stored[0]?.index ?? 0
+
   expect(newest).toBeGreaterThanOrEqual(expectation.snapshotIndex)
   expect(log.start.index).toBeLessThanOrEqual(newest)
   expect(log.lastIndex).toBeGreaterThanOrEqual(Math.max(newest, expectation.durableIndex))
+
   for (const snapshot of stored) await checkState(snapshot)
   await checkEntries(log, expectation)
 }
@@ -250,6 +263,7 @@ export async function checkContents(member: MemberStorage, log: Log, expectation
 export async function checkState(snapshot: StoredSnapshot): Promise<void> {
   const chunks: Uint8Array[] = []
   for await (const chunk of snapshot.chunks()) chunks.push(chunk)
+
   expect(Buffer.concat(chunks).equals(Buffer.concat(stateAt(snapshot)))).toBe(true)
 }
 
@@ -262,6 +276,7 @@ export async function checkEntries(log: Log, { versions }: Pick<Expectation, 've
       const entry = entries[log.start.index + 1 + at]
       return entry?.term === term && entry.text === text
     })
+
   expect(versions.some(isSame), `entries ${log.start.index + 1} to ${log.lastIndex}`).toBe(true)
 }
 
@@ -284,6 +299,7 @@ async function makeSnapshot(position: LogPosition): Promise<Uint8Array> {
   const { member } = await openMember(new MemoryFileSystem())
   const writer = await member.snapshots.create(position)
   for (const chunk of stateAt(position)) writer.append(chunk)
+
   const snapshot = await writer.publish()
   const bytes = await snapshot.read(0, snapshot.size)
   await member.close()
@@ -302,6 +318,7 @@ async function entriesOf(log: Log): Promise<Entry[]> {
       }
     }
   }
+
   return entries
 }
 

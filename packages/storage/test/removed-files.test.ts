@@ -14,6 +14,7 @@ it.each(['removed', 'cut'])('a log stops when another program has %s one of its 
     logger: silentLogger,
   })
   const { incarnation } = member.identity
+
   await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
   let log: Log | undefined
   const failure = await new Promise<StorageFailedError>((resolve, reject) => {
@@ -31,8 +32,10 @@ it.each(['removed', 'cut'])('a log stops when another program has %s one of its 
       .catch(reject)
   })
   expect((failure.cause as Error).message).toMatch(/removed or truncated data\/log\/0+1-1\.seg/)
+
   const body = new Uint8Array(8)
   log!.append({ kind: 'noop', firstIndex: 1, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
   expect(await new Promise((resolve) => log!.sync(resolve))).toBe(failure)
+
   await member.close()
 })

@@ -15,11 +15,13 @@ async function writeDirectory(): Promise<string> {
   onTestFinished(() => rm(directory, { recursive: true }))
   const storage = await new Storage({ directory, maxSegmentSize: 4_096 }).open(member)
   await storage.storeBootstrap({ clusterId: 'c'.repeat(32), members: [{ id: 1, incarnation: storage.identity.incarnation }] })
+
   const log = await storage.openLog()
   const body = new Uint8Array(3_000).fill(1)
   for (const firstIndex of [1, 2, 3, 4, 5])
     log.append({ kind: 'commands', firstIndex, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
   await new Promise((resolve) => log.sync(resolve))
+
   const writer = await storage.snapshots.create({ index: 2, term: 1 })
   writer.append(body)
   await writer.publish()
@@ -31,6 +33,7 @@ const flip = (folder: string, number: number, offset: number) => async (director
   const path = join(directory, folder, (await readdir(join(directory, folder))).sort()[number - 1]!)
   await writeFile(path, (await readFile(path)).fill(0xee, offset, offset + 1))
 }
+
 const remove = (name: string) => (directory: string) => rm(join(directory, name), { recursive: true })
 
 describe('salvageDirectory', () => {
@@ -43,11 +46,14 @@ describe('salvageDirectory', () => {
     ['a missing identity', remove('identity'), 5, /holds no data/],
   ])('opens a directory with %s', async (_, damage, lastIndex, repair) => {
     const directory = await writeDirectory()
+
     await damage(directory)
     const { fileSystem, repairs } = await salvageDirectory(directory, context)
     const storage = await new Storage({ directory, fileSystem }).open(member)
+
     expect((await storage.openLog()).lastIndex).toEqual(lastIndex)
     expect(repairs).toEqual([expect.stringMatching(repair)])
+
     await storage.close()
   })
 })

@@ -10,6 +10,7 @@ import { TestCluster } from '../src/index.ts'
 afterEach(() => {
   vi.useRealTimers()
   mock.timers.reset()
+
   // Before version 23, Node.js warns that its fake timers are experimental.
   expect(takeWarnings().filter((warning) => !warning.includes('MockTimers'))).toEqual([])
 })
@@ -21,6 +22,7 @@ it.each([
 ])('clusters and replicas go on under fake timers like those of %s', async (_name, fake) => {
   await using earlier = await TestCluster.open({ size: 1, resources: [DistributedMap] })
   fake()
+
   await using later = await TestCluster.open({ size: 1, resources: [DistributedMap] })
   await using replica = await CopycatReplica.open({
     logger: {},
@@ -31,6 +33,7 @@ it.each([
     resources: [DistributedMap],
   })
   await earlier.advance(1_000)
+
   for (const copycat of [await earlier.client(), await later.client(), replica]) {
     const map = await copycat.create('/map', DistributedMap<string, number>)
     await map.set('a', 1)

@@ -10,9 +10,11 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
     const start = cluster.now()
+
     const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1)
     const same = await cluster.replica(2).create('/map', DistributedMap<string, number>)
+
     expect(await same.get('a')).toBe(1)
     expect(cluster.now()).toBe(start)
     expect(cluster.members).toEqual([1, 2, 3])
@@ -22,9 +24,11 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
     expect(await client.health()).toEqual({ isLive: true, isReady: true, canWrite: true, problems: [] })
+
     const before = cluster.now()
     for (const id of cluster.members) await cluster.kill(id)
     await cluster.advance(5_000)
+
     const cutOff = await cluster.until(client.health())
     expect(cutOff).toMatchObject({
       isLive: true,
@@ -33,9 +37,11 @@ describe('TestCluster', () => {
       problems: [{ code: 'COPYCAT_NO_RESPONSE' }, { code: 'COPYCAT_SESSION_SUSPENDED' }],
     })
     expect(cutOff.problems[0]!.since).toBeLessThanOrEqual(before)
+
     await cluster.restart(...cluster.members)
     await cluster.until(client.exists('/map'))
     expect(await cluster.until(client.health())).toMatchObject({ isReady: true, canWrite: true })
+
     await cluster.until(client.close())
     expect(await client.health()).toMatchObject({ isLive: false, isReady: false, problems: [{ code: 'COPYCAT_CLOSED' }] })
   })
@@ -45,8 +51,10 @@ describe('TestCluster', () => {
     const log = (line: string): void => void lines.push(line)
     await using cluster = await TestCluster.open({ resources, logger: { info: log, warn: log, error: log } })
     const client = await cluster.client()
+
     await client.create('/map', DistributedMap)
     expect(lines).toContainEqual(expect.stringMatching(/^member 1: /))
+
     lines.length = 0
     await Promise.all([client, ...cluster.members].map((each) => cluster.kill(each)))
     await cluster.advance(10_000)
@@ -57,9 +65,11 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
+
     await map.set('a', 1, { ttl: 60_000 })
     await cluster.advance(59_000)
     expect(await map.get('a')).toBe(1)
+
     await cluster.advance(1_250)
     expect(await map.get('a')).toBe(undefined)
   })
@@ -68,13 +78,16 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
+
     await map.set('a', 1)
     const leader = await cluster.leader()
     await cluster.kill(leader)
     expect(() => cluster.replica(leader)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
     expect(await cluster.leader()).not.toBe(leader)
+
     await cluster.until(map.set('b', 2))
     await cluster.restart(leader)
+
     const same = await cluster.replica(leader).create('/map', DistributedMap<string, number>)
     expect(await same.getAll(['a', 'b'])).toEqual(
       new Map([
@@ -89,10 +102,12 @@ describe('TestCluster', () => {
   it('keeps acknowledged writes when all members are killed', async () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
+
     const clientMap = await client.create('/map', DistributedMap<string, number>)
     await clientMap.set('a', 1)
     for (const id of cluster.members) await cluster.kill(id)
     await expect(cluster.leader(1_000)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
     await cluster.restart(...cluster.members)
     const reader = await cluster.client()
     const map = await reader.create('/map', DistributedMap<string, number>)
@@ -105,15 +120,18 @@ describe('TestCluster', () => {
     const map = await client.create('/map', DistributedMap<string, number>)
     const old = await cluster.leader()
     const others = cluster.members.filter((id) => id !== old)
+
     cluster.partition([old], [...others, client])
     await cluster.advance(3_000)
     const next = await cluster.leader()
     expect(next).not.toBe(old)
     expect(cluster.replica(old).server.state).not.toBe('leader')
+
     await cluster.until(map.set('a', 1))
     cluster.heal()
     await cluster.advance(3_000)
     expect(cluster.replica(old).server.leader).toBe(await cluster.leader())
+
     const same = await cluster.until(cluster.replica(old).create('/map', DistributedMap<string, number>))
     expect(await same.get('a')).toBe(1)
   })
@@ -122,17 +140,21 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const one = await cluster.client()
     const other = await cluster.client()
+
     const lock = await one.create('/lock', DistributedLock)
     const handle = await lock.lock()
     const { token } = handle
     const waiting = (await other.create('/lock', DistributedLock)).lock()
+
     cluster.pause(one)
     const next = await cluster.until(waiting)
     expect(next.token).toBeGreaterThan(token)
     expect(handle.signal.aborted).toBe(false)
     expect(() => handle.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
+
     cluster.resume(one)
     expect(handle.signal.aborted).toBe(true)
+
     await cluster.advance(1_000)
     expect(next.signal.aborted).toBe(false)
   })
@@ -142,12 +164,15 @@ describe('TestCluster', () => {
     const one = await cluster.client()
     const other = await cluster.client()
     const lock = await one.create('/lock', DistributedLock)
+
     await lock.lock()
     const second = lock.lock()
     const waiting = (await other.create('/lock', DistributedLock)).lock()
     const rejected = expect(second).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+
     await cluster.kill(one)
     await cluster.until(rejected)
+
     expect((await cluster.until(waiting)).token).toBeGreaterThan(0)
     await expect(cluster.kill(one)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
@@ -156,11 +181,13 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
+
     await cluster.kill(1)
     const controller = new AbortController()
     const change = map.watch({ signal: controller.signal }).next()
     await cluster.advance(100)
     controller.abort(new RangeError('enough'))
+
     await expect(cluster.until(change, 0)).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', cause: new RangeError('enough') })
   })
 
@@ -177,10 +204,12 @@ describe('TestCluster', () => {
   it('runs on real time too', async () => {
     await using cluster = await TestCluster.open({ size: 1, resources, time: 'real', electionTimeout: 60, heartbeatInterval: 20 })
     const client = await cluster.client()
+
     const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1, { ttl: 20 })
     const start = cluster.now()
     await cluster.advance(20)
+
     expect(cluster.now() - start).toBeGreaterThanOrEqual(19)
     await expect(cluster.until(new Promise(() => undefined), 5)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     expect(await cluster.leader()).toBe(1)

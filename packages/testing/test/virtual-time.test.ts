@@ -29,20 +29,24 @@ describe('virtual time and real I/O', () => {
   it('stands still while a handler waits for a real timer', async () => {
     const cluster = await open({ ioTimeout: 15_000 })
     const start = cluster.now()
+
     expect(await resultOf(cluster, () => sleep(200, 'done'))).toBe('done')
     expect(cluster.now()).toBe(start)
   })
 
   it('stands still while a handler waits on a socket that was open before', async () => {
     const server = createServer((peer) => peer.on('data', () => setTimeout(() => peer.end('row'), 200).unref()))
+
     await once(server.listen(0, '127.0.0.1'), 'listening')
     onTestFinished(() => void server.close())
     const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
     await once(socket, 'connect')
+
     const query = async (): Promise<string> => {
       socket.write('select')
       return String(await once(socket, 'data'))
     }
+
     expect(await resultOf(await open({ ioTimeout: 15_000 }), query)).toBe('row')
   })
 
@@ -70,12 +74,15 @@ describe('long spans of virtual time', () => {
     const lock = await clientLock.lock()
     const queue = await client.create('/jobs', DistributedJobQueue<string>)
     const runs: number[] = []
+
     await queue.work(() => void runs.push(cluster.now()))
     await queue.schedule('nightly', { cron: '0 3 * * *', timeZone: 'UTC' }, 'report')
     const start = cluster.now()
     const { term } = cluster.replica(1).server.status
+
     // Without skips, this takes six minutes.
     await cluster.advance(3 * day)
+
     expect(cluster.now() - start).toBeCloseTo(3 * day)
     expect(runs.map((at) => Math.round((at % day) / 1_000))).toEqual([10_800, 10_800, 10_800])
     expect(lock.signal.aborted).toBe(false)
@@ -85,18 +92,22 @@ describe('long spans of virtual time', () => {
   it('end a time to live on time', async () => {
     const cluster = await open({ size: 1 })
     const map = await cluster.replica(1).create('/map', DistributedMap<string, string>)
+
     await map.set('key', 'value', { ttl: 5 * minute })
     await cluster.advance(2 * hour)
+
     expect(await map.get('key')).toBeUndefined()
   })
 
   it('end the long timeout of a call on time', async () => {
     const cluster = await open({ size: 1 })
+
     const replicaLock = await cluster.replica(1).create('/lock', DistributedLock)
     await replicaLock.lock()
     const client = await cluster.client()
     const lock = await client.create('/lock', DistributedLock)
     const start = cluster.now()
+
     await expect(cluster.until(lock.lock({ timeout: 5 * minute }), day)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     expect((cluster.now() - start) / minute).toBeCloseTo(5, 1)
   })

@@ -7,6 +7,7 @@ describe('LocalTransport', () => {
     const one = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
     const other = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
     const { address } = await one.listen({ host: 'a', port: 5001 }, () => {})
+
     await expect(other.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
     expect((await one.connect(address)).isOpen).toBe(true)
   })
@@ -14,6 +15,7 @@ describe('LocalTransport', () => {
   it('gives every server with port 0 its own port', async () => {
     const transport = new LocalTransport()
     const servers = await Promise.all([1, 2, 3].map(() => transport.listen({ host: 'a', port: 0 }, () => {})))
+
     expect(new Set(servers.map(({ address }) => address.port)).size).toBe(3)
   })
 
@@ -26,9 +28,11 @@ describe('LocalTransport', () => {
     })
     const connection = await transport.connect(server.address)
     const part = new Uint8Array([7])
+
     connection.send(1, [part])
     part[0] = 9
     await connection.request(2, [], { timeout: 1000 })
+
     expect(seen).toEqual([7])
   })
 
@@ -38,13 +42,16 @@ describe('LocalTransport', () => {
       connection.handle(1, (body, respond) => respond?.([body]))
     })
     const connection = await transport.connect(server.address)
+
     let isTalking = true
     const talk = (async () => {
       while (isTalking) await connection.request(1, [], { timeout: 1000 })
     })()
+
     await new Promise((resolve) => setImmediate(resolve))
     isTalking = false
     await talk
+
     expect(connection.isOpen).toBe(true)
   })
 
@@ -54,7 +61,9 @@ describe('LocalTransport', () => {
       throw new Error('boom')
     })
     const connection = await transport.connect(server.address)
+
     await new Promise((resolve) => connection.onClose(resolve))
+
     expect(connection.isOpen).toBe(false)
   })
 
@@ -71,6 +80,7 @@ describe('LocalNetwork', () => {
     const [a, b, elsewhere] = [{ host: 'a' }, { host: 'b' }, {}].map(
       (options) => new LocalTransport({ network, logger: silentLogger, ...options }),
     )
+
     const heard: string[] = []
     const { address } = await a!.listen({ host: 'a', port: 1 }, (connection) => {
       connection.handle(1, (body, respond) => respond?.([body]))
@@ -79,6 +89,7 @@ describe('LocalNetwork', () => {
     const across = await b!.connect(address)
     const free = await elsewhere!.connect(address)
     across.onClose(({ error }) => heard.push(`client: ${error?.message}`))
+
     network.partition(['a'], ['b'])
     await expect(across.request(1, [], { timeout: 5 })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT' })
     await expect(b!.connect(address, { timeout: 5 })).rejects.toMatchObject({
@@ -87,11 +98,13 @@ describe('LocalNetwork', () => {
     })
     expect(across.isOpen).toBe(true)
     expect(heard).toEqual([])
+
     await free.request(1, [], { timeout: 1_000 })
     const given = new AbortController()
     const dialing = b!.connect(address, { signal: given.signal })
     setImmediate(() => given.abort())
     await expect(dialing).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+
     network.heal()
     const again = await b!.connect(address)
     await again.request(1, [], { timeout: 1_000 })
@@ -99,6 +112,7 @@ describe('LocalNetwork', () => {
       'client: the connection was lost in a partition',
       'server: the connection was lost in a partition',
     ])
+
     await Promise.all([a, b, elsewhere].map((transport) => transport!.close()))
   })
 
@@ -111,15 +125,19 @@ describe('LocalNetwork', () => {
         isOver = true
       }),
     )
+
     await b!.connect(address)
     network.partition(['a'], ['b'])
+
     const waiting = b!.connect(address)
     await new Promise((resolve) => setImmediate(resolve))
     await Promise.all([b!.close(), expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
     expect(isOver).toBe(false)
+
     network.heal()
     await new Promise((resolve) => setImmediate(resolve))
     expect(isOver).toBe(true)
+
     await a!.close()
   })
 })

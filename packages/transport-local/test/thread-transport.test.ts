@@ -35,15 +35,19 @@ describe('ThreadTransport', () => {
     `,
       { eval: true, workerData: port2, transferList: [port2] },
     )
+
     // The other thread sends back everything, including the preface. That is enough for an open connection.
     const connection = await client.connect({ host: 'a', port: 1 }, { timeout: 10_000 })
     const closed = new Promise<CloseReason>((resolve) => connection.onClose(resolve))
+
     await worker.terminate()
+
     expect((await closed).error?.message).toMatch(/the other thread has exited|connection/)
     await expect(client.connect({ host: 'a', port: 1 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',
     })
+
     await client.close()
   })
 
@@ -51,9 +55,12 @@ describe('ThreadTransport', () => {
     const { port1, port2 } = new MessageChannel()
     const client = new ThreadTransport({ port: port1, logger: silentLogger })
     const dialing = client.connect({ host: 'a', port: 1 })
+
     // The thread receives the request and ends.
     port2.once('message', ({ port }: { readonly port: InstanceType<typeof MessagePort> }) => port.close())
+
     await expect(dialing).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED', outcome: 'not-applied' })
+
     await client.close()
   })
 
@@ -63,10 +70,12 @@ describe('ThreadTransport', () => {
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',
     })
+
     await server.listen({ host: 'a', port: 1 }, () => {})
     await expect(server.listen({ host: 'a', port: 1 }, () => {})).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE',
     })
+
     await Promise.all([server.close(), client.close()])
   })
 })

@@ -9,10 +9,12 @@ describe('Admission', () => {
   it('refuses connections above the limit with a warning, until one has ended (T9)', () => {
     const { admission, lines } = create({ maxConnections: 2 })
     const first = admission.admit('a', () => {})!
+
     first.opened(undefined)
     admission.admit('b', () => {})!.opened(undefined)
     expect(admission.admit('c', () => {})).toBeUndefined()
     expect(lines).toEqual(['rejected c: 2 connections are already open'])
+
     first.ended()
     first.ended()
     expect(admission.admit('c', () => {})).toBeDefined()
@@ -25,6 +27,7 @@ describe('Admission', () => {
       const admitted: AdmittedConnection = admission.admit(address, () => admitted.ended())!
       return admitted.opened({ role: 'client', name })
     }
+
     expect(['a', 'a', 'b', 'c'].map((address) => connect(address, 'web'))).toEqual([true, true, true, false])
     expect(['ops', '', ''].map((name) => connect('a', name))).toEqual([true, true, false])
   })
@@ -39,12 +42,14 @@ describe('Admission', () => {
       })!
       return admitted
     }
+
     admit('known').opened(undefined)
     admit('a')
     admit('b')
     admit('c')
     expect(dismissed).toEqual(['a'])
     expect(lines).toHaveLength(1)
+
     admit('d')
     expect(dismissed).toEqual(['a', 'b'])
   })
@@ -62,20 +67,25 @@ describe('Admission', () => {
       admitted.opened(identity)
       return admitted
     }
+
     const web = { role: 'client', name: 'web' } as const
+
     // Their messages are larger than all limits: those of a member always, that of a client if it is the only one.
     for (const bytes of [600, 1_200]) connect('member', { role: 'member', name: '' }).load.holds(bytes)
     const only = connect('a')
     only.load.holds(600)
     only.load.holds(0)
+
     connect('b', web).load.holds(300)
     connect('c', web).load.holds(150)
     expect(dismissed).toEqual([])
     expect(admission.reachedLimits).toEqual([])
+
     connect('d', web).load.holds(200)
     expect(dismissed).toEqual(['b'])
     expect(lines).toEqual([expect.stringContaining("client 'web' is making this server hold 650 bytes")])
     expect(admission.reachedLimits).toMatchObject([{ message: expect.stringContaining('maxBufferedBytes') as unknown }])
+
     for (const address of ['e', 'e', 'f']) connect(address).load.holds(240)
     expect(dismissed).toEqual(['b', 'e'])
   })

@@ -22,9 +22,12 @@ function site(records: Record<string, readonly [string, number]>) {
     await new Promise<void>((done) => context.timer(context.monotonic() + millis, done))
     seen.running -= 1
     if (address.startsWith('E')) throw Object.assign(new Error(address), { code: address })
+
     return [{ address, family: 4 }]
   }
+
   const cache = new DnsCache(resolve, { context, logger: { ...silentLogger, warn: (line) => void seen.warnings.push(line) } })
+
   /** What a dial learns within a second. */
   const dial = async (host: string): Promise<unknown> => {
     let answer: unknown
@@ -32,23 +35,27 @@ function site(records: Record<string, readonly [string, number]>) {
     await context.pass(1_000)
     return answer
   }
+
   return { cache, records, seen, dial }
 }
 
 describe('DnsCache', () => {
   it('runs one look-up at a time for two silent names, uses their last answers, and warns once of each', async () => {
     const { records, seen, dial } = site({ a: ['10.0.0.1', 1], b: ['10.0.0.2', 1] })
+
     for (let round = 0; round < 30; round++) {
       expect(await dial('a')).toBe('10.0.0.1')
       expect(await dial('b')).toBe('10.0.0.2')
       records['a'] = records['b'] = ['EAI_AGAIN', 10_000]
     }
+
     expect(seen).toMatchObject({ most: 1, warnings: [expect.stringContaining('DNS look-up of a'), expect.anything()] })
   })
 
   it('keeps an answer that came too late for the next dial, and blames DNS until then', async () => {
     const { cache, dial } = site({ a: ['10.0.0.1', 1_500] })
     const timedOut = (): never => cache.rethrow('a', new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', 'no answer'))
+
     expect(await dial('a')).toBeUndefined()
     expect(timedOut).toThrow('DNS has not answered for a')
     expect([await dial('a'), await dial('a')]).toEqual(['10.0.0.1', '10.0.0.1'])
@@ -65,6 +72,7 @@ describe('DnsCache', () => {
 
   it('finds a healthy name at once while another one is silent', async () => {
     const { dial } = site({ off: ['EAI_AGAIN', 10_000], on: ['10.0.0.2', 1] })
+
     expect(await dial('off')).toBeUndefined()
     expect(await dial('on')).toBe('10.0.0.2')
   })

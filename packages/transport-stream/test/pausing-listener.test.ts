@@ -18,6 +18,7 @@ class Port {
     close: (callback: () => void) => void
   }> => {
     if (this.isTaken) throw new Error('taken')
+
     this.bindings += 1
     this.failed = failed
     return {
@@ -41,8 +42,10 @@ describe('PausingListener', () => {
     port.fail()
     expect(port.closed).toBe(1)
     expect(lines).toEqual([expect.stringMatching(/here:4711 for 200 ms: accept EMFILE/)])
+
     await advance(context, 199)
     expect(port.bindings).toBe(1)
+
     await advance(context, 1)
     expect(port.bindings).toBe(2)
     expect(listener.address).toEqual({ host: 'here', port: 4711 })
@@ -50,20 +53,24 @@ describe('PausingListener', () => {
 
   it('tries again while another process has the port (T16)', async () => {
     const { context, port } = await opened()
+
     port.fail()
     port.isTaken = true
     await advance(context, 1000)
     port.isTaken = false
     await advance(context, 200)
+
     expect(port.bindings).toBe(2)
   })
 
   it('never binds the port again after it was closed', async () => {
     const { context, port, listener } = await opened()
+
     port.fail()
     context.runFor(200)
     await listener.close()
     await advance(context, 1000)
+
     expect(port.bindings - port.closed).toBe(0)
     expect(context.timerCount).toBe(0)
   })
@@ -72,15 +79,19 @@ describe('PausingListener', () => {
     const port = new Port()
     const listener = new PausingListener(port.bind, new VirtualContext(), collector([]))
     const opened = listener.open({ host: 'here', port: 0 })
+
     await listener.close()
+
     expect(port.bindings).toBe(1)
     expect(port.closed).toBe(1)
+
     await opened
   })
 
   it('reports why it cannot listen', async () => {
     const port = new Port()
     port.isTaken = true
+
     await expect(
       new PausingListener(port.bind, new VirtualContext(), collector([])).open({ host: 'here', port: 0 }),
     ).rejects.toThrow('taken')
@@ -93,6 +104,7 @@ async function opened(): Promise<{ context: VirtualContext; port: Port; listener
   const lines: string[] = []
   const listener = new PausingListener(port.bind, context, collector(lines))
   await listener.open({ host: 'here', port: 0 })
+
   return { context, port, listener, lines }
 }
 

@@ -38,10 +38,12 @@ export class PipeEnd implements ByteStream {
 
   write(parts: Parts): boolean {
     if (this.isEnded) return true
+
     const copy = joined(parts)
     this.written.push(copy)
     this.queue.push(copy)
     if (this.isStuck) return false
+
     this.moveOn()
     return true
   }
@@ -55,6 +57,7 @@ export class PipeEnd implements ByteStream {
       this.peer?.deliver(piece.subarray(0, Math.min(room, piece.length)))
       room -= piece.length
     }
+
     if (this.queue.length === 0) this.drainCallback?.()
   }
 
@@ -136,5 +139,6 @@ export function joined(parts: Parts): Uint8Array {
     result.set(part, at)
     at += part.length
   }
+
   return result
 }

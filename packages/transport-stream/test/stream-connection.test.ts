@@ -45,6 +45,7 @@ describe('StreamConnection progress', () => {
 describe('StreamConnection handshake', () => {
   it('opens when the prefaces match, and delivers nothing before the next turn', () => {
     const { context, wire, connection, opened } = single()
+
     wire.deliver(joined([encodePreface(preface, checksumTable), message(1, 'hello')]))
     const seen: string[] = []
     connection.onOpen((error) => {
@@ -52,6 +53,7 @@ describe('StreamConnection handshake', () => {
       context.execute(() => connection.handle(1, (body) => seen.push(String(body.length))))
     })
     context.runAll()
+
     expect(opened).toEqual([undefined])
     expect(seen).toEqual(['5'])
   })
@@ -62,8 +64,10 @@ describe('StreamConnection handshake', () => {
     ['the version of 0.5.0', { minVersion: 1, maxVersion: 1 }, 'releases of Copycat that cannot work together'],
   ])('refuses a peer with %s, naming both', (_, difference, text) => {
     const { context, wire, connection, opened, lines } = single()
+
     wire.deliver(encodePreface({ ...preface, ...difference }, checksumTable))
     context.runAll()
+
     expect(opened).toEqual([
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE', message: expect.stringContaining(text) }),
     ])
@@ -77,6 +81,7 @@ describe('StreamConnection handshake', () => {
     wire.deliver(encodePreface(preface, checksumTable).subarray(0, 20))
     context.runFor(4_999)
     expect(opened).toEqual([])
+
     context.runFor(1)
     expect(opened).toEqual([expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })])
     expect(lines).toHaveLength(1)
@@ -88,6 +93,7 @@ describe('StreamConnection handshake', () => {
     garbage.wire.deliver(new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'))
     garbage.context.runAll()
     expect(garbage.lines).toEqual([expect.stringContaining('look like HTTP')])
+
     const scan = single()
     scan.wire.peer!.end()
     scan.context.runAll()
@@ -102,6 +108,7 @@ describe('StreamConnection handshake', () => {
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' }),
     )
     expect(client.send(1, [new Uint8Array(2000)])).toBe(true)
+
     context.runAll()
     expect(client.isOpen).toBe(true)
   })
@@ -110,10 +117,12 @@ describe('StreamConnection handshake', () => {
 describe('StreamConnection', () => {
   it('sends all messages of one turn in one write', () => {
     const { context, client, clientWire } = pair()
+
     context.runAll()
     clientWire.written.length = 0
     for (let count = 0; count < 100; count++) client.send(1, [new Uint8Array(10)])
     context.runAll()
+
     expect(clientWire.written).toHaveLength(1)
   })
 
@@ -121,17 +130,21 @@ describe('StreamConnection', () => {
     const { context, client, server, clientWire, serverWire } = pair()
     clientWire.chunkBytes = 1
     serverWire.chunkBytes = 1
+
     context.runAll()
     server.handle(1, (body, respond) => respond?.([body.slice()]))
     const answer = client.request(1, [new Uint8Array([1, 2, 3])], { timeout: 1000 })
     context.runAll()
+
     expect([...(await answer)]).toEqual([1, 2, 3])
   })
 
   it('needs only one timer for any number of requests', () => {
     const { context, client } = pair()
+
     context.runAll()
     for (let count = 0; count < 100; count++) client.request(1, [], { timeout: 10 + count }).catch(() => {})
+
     expect(context.timerCount).toBe(2)
   })
 
@@ -141,10 +154,12 @@ describe('StreamConnection', () => {
     ['an unknown kind', () => frame(200 as FrameKind), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
   ])('ends at %s, with one line and every request failed (T6, T7, T8)', async (_, damage, code) => {
     const { context, client, clientWire, lines, closed } = pair()
+
     context.runAll()
     const failed = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error)
     clientWire.deliver(damage(message(1, 'hello')))
     context.runAll()
+
     expect(await failed).toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', cause: { code } })
     expect(closed).toEqual([{ error: expect.objectContaining({ code }) }])
     expect(lines).toHaveLength(1)
@@ -152,38 +167,47 @@ describe('StreamConnection', () => {
 
   it('distinguishes requests that were never sent from those that may have been', async () => {
     const { context, client, clientWire } = pair()
+
     context.runAll()
     clientWire.isStuck = true
     const first = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
     context.runAll()
+
     const second = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
     context.runAll()
     clientWire.break(new Error('reset'))
     context.runAll()
+
     expect(await first).toBe('unknown')
     expect(await second).toBe('not-applied')
   })
 
   it('disconnects a peer that does not read, and never queues more than the limit (T5)', () => {
     const { context, client, clientWire, closed } = pair()
+
     context.runAll()
     clientWire.isStuck = true
+
     let sent = 0
     while (client.isOpen) {
       client.send(1, [new Uint8Array(100_000)])
       context.runAll()
       sent += 100_020
     }
+
     context.runAll()
+
     expect(sent).toBeLessThan(17 * 1024 * 1024)
     expect(closed).toEqual([{ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_OVERFLOW' }) }])
   })
 
   it('reads received bytes after a pause before it checks timeouts and heartbeats', async () => {
     const { context, client, server, clientWire } = pair()
+
     context.runAll()
     server.handle(1, (_, respond) => respond?.([]))
     const answer = client.request(1, [], { timeout: 500 })
+
     context.execute(() => {
       clientWire.isPaused = true
     })
@@ -192,6 +216,7 @@ describe('StreamConnection', () => {
       clientWire.isPaused = false
       clientWire.read()
     })
+
     expect((await answer).length).toBe(0)
     expect(client.isOpen).toBe(true)
   })
@@ -200,11 +225,13 @@ describe('StreamConnection', () => {
     const { context, client, clientWire, closed } = pair()
     context.runAll()
     clientWire.isStuck = true
+
     client.send(1, [new Uint8Array(1000)])
     context.runAll()
     client.close()
     context.runFor(999)
     expect(closed).toEqual([])
+
     context.runFor(1001)
     expect(closed).toEqual([{}])
     expect(context.timerCount).toBe(0)
@@ -214,7 +241,9 @@ describe('StreamConnection', () => {
 describe('StreamConnection heartbeat', () => {
   it('keeps an idle connection open', () => {
     const { context, client, server } = pair()
+
     context.runFor(60_000)
+
     expect(client.isOpen).toBe(true)
     expect(server.isOpen).toBe(true)
   })
@@ -224,12 +253,14 @@ describe('StreamConnection heartbeat', () => {
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()
     expect(opened).toEqual([undefined])
+
     const closed: CloseReason[] = []
     connection.onClose((reason) => closed.push(reason))
     for (let step = 0; step < 40; step++) {
       connection.send(1, [new Uint8Array(100)])
       context.runFor(100)
     }
+
     expect(closed).toEqual([{ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' }) }])
     expect(lines).toHaveLength(1)
     expect(context.timerCount).toBe(0)
@@ -241,41 +272,49 @@ describe('StreamConnection heartbeat', () => {
     context.runAll()
     wire.isStuck = true
     connection.send(1, [new Uint8Array(8_000_000)])
+
     for (let second = 0; second < 20; second++) {
       wire.drain(100_000)
       context.runFor(1000)
     }
     expect(connection.isOpen).toBe(true)
+
     context.runFor(4000)
     expect(connection.isOpen).toBe(false)
   })
 
   it('ends a connection whose frame arrives too slowly (T9)', () => {
     const { context, wire, connection, lines } = single()
+
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()
+
     const slow = message(1, 'a long text, byte by byte'.repeat(3))
     for (let second = 0; second < 62 && connection.isOpen; second++) {
       wire.deliver(slow.subarray(second, second + 1))
       context.runFor(1000)
     }
+
     expect(connection.isOpen).toBe(false)
     expect(lines).toEqual([expect.stringContaining('did not complete a frame')])
   })
 
   it('answers a flood of pings with one pong per write', () => {
     const { context, wire, connection } = single()
+
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()
     wire.isStuck = true
     connection.send(1, [])
     context.runAll()
+
     const before = wire.written.length
     for (let count = 0; count < 1000; count++) wire.deliver(frame(FrameKind.ping))
     context.runAll()
     wire.isStuck = false
     wire.drain()
     context.runAll()
+
     expect(wire.written.slice(before).map(({ length }) => length)).toEqual([20])
   })
 })
@@ -286,6 +325,7 @@ describe('StreamConnection of a server', () => {
     const scheduler = new ConnectionScheduler(context)
     const held = new ClientConnections({ maxBufferedBytes: 1, maxConnections: 1 }, context, collector([]))
     const handled: string[] = []
+
     const connect = (name: string): PipeEnd => {
       const [wire] = PipeEnd.pair(context)
       const connection = new StreamConnection(wire, {
@@ -294,24 +334,29 @@ describe('StreamConnection of a server', () => {
         transportName: 'pipe/1',
         load: new ConnectionLoad(scheduler, held, name, () => {}),
       })
+
       connection.handle(1, (body) => {
         handled.push(name + String(body[0]))
         context.work(8)
       })
       wire.deliver(encodePreface(preface, checksumTable))
       context.runAll()
+
       return wire
     }
+
     const greedy = connect('a')
     const second = connect('a')
     const modest = connect('b')
     const requests = (first: number, count: number): Uint8Array =>
       joined(Array.from({ length: count }, (_, at) => frame(FrameKind.message, 1, new Uint8Array([first + at]))))
+
     greedy.deliver(requests(0, 4))
     greedy.deliver(requests(4, 4))
     second.deliver(requests(8, 1))
     modest.deliver(requests(0, 2))
     context.runAll()
+
     expect(handled.filter((name) => name.startsWith('a') && name !== 'a8')).toEqual(
       Array.from({ length: 8 }, (_, at) => `a${at}`),
     )
@@ -335,6 +380,7 @@ function single(limits: StreamLimits = {}): Single {
   const [wire] = PipeEnd.pair(context)
   const lines: string[] = []
   const connection = new StreamConnection(wire, { ...limits, context, logger: collector(lines), transportName: 'pipe/1' })
+
   const opened: (TransportError | undefined)[] = []
   connection.onOpen((error) => opened.push(error))
   return { context, wire, connection, opened, lines }
@@ -359,6 +405,7 @@ function pair(
   const options = { context, logger: collector(lines), transportName: 'pipe/1' }
   const client = new StreamConnection(clientWire, { ...options, ...clientLimits })
   const server = new StreamConnection(serverWire, { ...options, ...serverLimits })
+
   const closed: CloseReason[] = []
   client.onClose((reason) => closed.push(reason))
   return { context, client, server, clientWire, serverWire, lines, closed }

@@ -78,10 +78,12 @@ describe('StreamTransport', () => {
     const secrets = { members: ['s'.repeat(32)] }
     const server = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug, warn, error: warn } })
     const client = new Pipes(hub, { secrets })
+
     for (const transport of [client, server]) onTestFinished(() => transport.close())
     const { address } = await server.listen({ host: 'here', port: 0 }, () => {})
     const attempt = new AbortController()
     const connecting = client.connect(address, { signal: attempt.signal })
+
     const stream = client.dialed[0]!
     const write = stream.write.bind(stream)
     vi.spyOn(stream, 'write')
@@ -90,6 +92,7 @@ describe('StreamTransport', () => {
         queueMicrotask(() => attempt.abort())
         return true
       })
+
     await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     await vi.waitFor(() => expect(debug).toHaveBeenCalledWith(expect.stringContaining('during the handshake')))
     expect(warn).not.toHaveBeenCalled()
@@ -101,6 +104,7 @@ describe('StreamTransport', () => {
     const secrets = { members: ['s'.repeat(32)] }
     const server = new Pipes(hub, { secrets })
     const client = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug() {}, warn, error: warn } })
+
     for (const transport of [client, server]) onTestFinished(() => transport.close())
     const listener = await server.listen({ host: 'here', port: 0 }, () => {})
 
@@ -123,6 +127,7 @@ describe('StreamTransport', () => {
     const [transport, open] = gated(hub)
     const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 10 })
     await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' })
+
     const destroy = vi.spyOn(transport.dialed[0]!, 'destroy')
     await transport.close()
     open()
@@ -136,11 +141,13 @@ describe('StreamTransport', () => {
     const failed = vi.fn<(error: unknown) => void>()
     const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 1_000 }).catch(failed)
     context.runFor(900)
+
     open()
     await setImmediate()
     context.runFor(999)
     await setImmediate()
     expect(failed).not.toHaveBeenCalled()
+
     context.runFor(1)
     await connecting
     expect(failed.mock.calls).toMatchObject([[{ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' }]])
@@ -151,8 +158,10 @@ describe('StreamTransport', () => {
     const [transport, open] = gated(hub)
     const listening = transport.listen({ host: 'here', port: 7 }, () => {})
     const closing = transport.close()
+
     open()
     await expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+
     await closing
     expect(hub.bind(7, () => {})).toBe(7)
   })
@@ -168,6 +177,7 @@ describe('A subclass of StreamTransport', () => {
     const client = new Pipes(hub, options)
     onTestFinished(async () => void (await Promise.all([server.close(), client.close()])))
     await server.listen(address, () => {})
+
     return [server, client]
   }
 
@@ -175,6 +185,7 @@ describe('A subclass of StreamTransport', () => {
     const [server, client] = await listening({})
     await expect(server.listen({ host: 'public', port: 8 }, () => {})).rejects.toMatchObject({ option: 'secrets' })
     await expect(client.connect(address)).rejects.toThrow('requires a secret')
+
     server.reported = { identity: { role: 'client', name: 'shop' } }
     expect((await client.connect(address)).isOpen).toBe(true)
   })
@@ -182,21 +193,26 @@ describe('A subclass of StreamTransport', () => {
   it('does not take a listener with the identity of a client for a member', async () => {
     const [, client] = await listening({ insecure: true })
     client.reported = { identity: { role: 'client', name: 'shop' } }
+
     await expect(client.connect(address, { memberId: 1 })).rejects.toThrow('has the identity of a client')
   })
 
   it('accepts a secret only if both ends report the same channel binding', async () => {
     const [server, client] = await listening({ secrets })
     server.reported = client.reported = { channelBinding: new Uint8Array(32).fill(1) }
+
     await client.connect(address)
     client.reported = { channelBinding: new Uint8Array(32).fill(2) }
+
     await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
   })
 
   it('limits its connections, and frees the place of one that has closed', async () => {
     const [, client] = await listening({ secrets, maxConnections: 1 })
     const first = await client.connect(address)
+
     await expect(client.connect(address)).rejects.toThrow()
+
     first.close()
     await vi.waitFor(() => client.connect(address), { timeout: 10_000 })
   })
@@ -210,7 +226,9 @@ describe('A subclass of StreamTransport', () => {
   it('ends a connection whose stream throws on a write, instead of leaving a gap in its messages', async () => {
     const [, client] = await listening({ insecure: true, heartbeatInterval: Infinity })
     const connection = await client.connect(address)
+
     throwOnNextWrite(client.dialed[0]!)
+
     await expect(connection.request(1, [], { timeout: 1000 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
       outcome: 'unknown',
@@ -222,6 +240,7 @@ describe('A subclass of StreamTransport', () => {
     const [server, client] = await listening({ secrets, maxConnections: 1 })
     server.onIncoming = throwOnNextWrite
     await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
+
     server.onIncoming = () => {}
     expect((await client.connect(address)).isOpen).toBe(true)
   })
@@ -229,14 +248,17 @@ describe('A subclass of StreamTransport', () => {
   it('survives an incoming stream without an address, like that of a socket which was reset', async () => {
     const [server, client] = await listening({ secrets })
     server.onIncoming = (stream) => Object.defineProperty(stream, 'remoteAddress', { value: undefined })
+
     expect((await client.connect(address)).isOpen).toBe(true)
   })
 
   it('reads from a Duplex that its own handshake has left paused', async () => {
     const duplex = new PassThrough().pause()
+
     duplex.write(Uint8Array.of(7))
     const onData = vi.fn()
     new DuplexByteStream(duplex, 'a peer').onData(onData)
+
     await vi.waitFor(() => expect(onData).toHaveBeenCalledWith(Uint8Array.of(7)))
   })
 
@@ -249,10 +271,12 @@ describe('A subclass of StreamTransport', () => {
   ])('fails the conformance suite if it %s', async (_, make) => {
     const hub = new PipeHub()
     const cases = new Map<string, () => Promise<void>>()
+
     testTransport({
       test: { describe: (_name, body) => body(), it: (name, body) => cases.set(name, body) },
       create: async () => ({ ...pipeSetup(), createTransport: (options) => make(hub, options) }),
     })
+
     await expect(cases.get('a peer without a secret is rejected even if only members have one')!()).rejects.toThrow(
       'expected a rejection',
     )

@@ -17,6 +17,7 @@ describe('TcpTransport with a shared secret', () => {
   it('connects to a peer that knows it', async () => {
     const { server } = await listen({ secrets: { members: [current] } })
     const connection = await create({ secrets: { members: [new TextEncoder().encode(current)] } }).connect(server.address)
+
     expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
   })
 
@@ -24,13 +25,16 @@ describe('TcpTransport with a shared secret', () => {
     const authority = new TestAuthority()
     const { server } = await listen({ secrets: { members: [current] }, tls: authority.issue('server') })
     const connection = await create({ secrets: { members: [current] }, tls: { ca: authority.ca } }).connect(server.address)
+
     expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
   })
 
   it('refuses a peer with another secret, logs one line on each side, and never logs the secrets', async () => {
     const { server, lines } = await listen({ secrets: { members: [current] } })
     const ownLines: string[] = []
+
     const dial = create({ secrets: { members: [old] } }, ownLines).connect(server.address)
+
     await expect(dial).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION', outcome: 'not-applied' })
     expect(lines).toEqual([expect.stringContaining('the peer does not know the secret')])
     expect([...lines, ...ownLines].join()).not.toContain('year')
@@ -46,8 +50,10 @@ describe('TcpTransport with a shared secret', () => {
   it('reads no frame of a client without the secret', async () => {
     const { server, lines, seen } = await listen({ secrets: { members: [current] } })
     const socket = await tlsSocket(server.address)
+
     socket.write(Buffer.concat([goodPreface, new Uint8Array(64), messageFrame(1, new Uint8Array(10))]))
     await ended(socket)
+
     expect(lines).toHaveLength(1)
     expect(seen).toEqual([])
   })
@@ -55,7 +61,9 @@ describe('TcpTransport with a shared secret', () => {
   it('disconnects a client that does not prove it in time (T9)', async () => {
     const { server, lines } = await listen({ secrets: { members: [current] }, handshakeTimeout: 100 })
     const socket = await rawSocket(server.address)
+
     await ended(socket)
+
     expect(lines).toEqual([expect.stringContaining('did not complete the handshake within')])
   })
 
@@ -89,6 +97,7 @@ it('reports a peer with another secret only if it has asked for the listening me
   const other = new TcpTransport({ secrets: { members: ['the secret of another cluster'] }, logger: silentLogger })
   onTestFinished(() => own.close())
   onTestFinished(() => other.close())
+
   const hosts: string[] = []
   const options = { memberId: 1, onWrongSecret: (host: string) => void hosts.push(host) }
   const { address } = await own.listen({ host: '127.0.0.1', port: 0 }, () => {}, options)

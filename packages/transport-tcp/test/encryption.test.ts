@@ -33,6 +33,7 @@ describe('TcpTransport with a secret and no tls', () => {
     const { address } = await listen(options)
     const recorded: Buffer[] = []
     const proxy = await attackerAt((near) => splice(near, connect(address), recorded))
+
     expect(await echo(await create(options).connect(proxy))).toEqual(value)
     expect([value, 'COPYCAT'].map((text) => Buffer.concat(recorded).includes(text))).toEqual([isVisible, isVisible])
   })
@@ -42,6 +43,7 @@ describe('TcpTransport with a secret and no tls', () => {
     const second = await listen({ secrets })
     const one = await certificateAt(first.address)
     const other = await certificateAt(second.address)
+
     expect(one.publicKey.asymmetricKeyDetails).toEqual({ namedCurve: 'prime256v1' })
     expect(one.verify(one.publicKey)).toBe(true)
     expect(one.publicKey.equals(other.publicKey)).toBe(false)
@@ -61,6 +63,7 @@ describe('TcpTransport with a secret and no tls', () => {
       context: Object.assign(new SystemContext(), { wall: () => time }),
     })
     const { address, lines } = await listen(at(Date.UTC(2999, 0)))
+
     expect(await echo(await create(at(0), lines).connect(address))).toEqual(value)
     expect(lines).toEqual([])
   })
@@ -70,7 +73,9 @@ describe('TcpTransport with a secret and no tls', () => {
     const first = connectTls({ ...address, rejectUnauthorized: false }).resume()
     const [session] = (await once(first, 'session')) as [Buffer]
     const second = await tlsSocket(address, { session })
+
     expect(second.isSessionReused()).toBe(false)
+
     for (const socket of [first, second]) socket.destroy()
   })
 
@@ -78,6 +83,7 @@ describe('TcpTransport with a secret and no tls', () => {
     const { address, accepted } = await listen({ secrets })
     const missing = vi.spyOn(TLSSocket.prototype, 'getPeerCertificate').mockReturnValue({} as never)
     onTestFinished(() => missing.mockRestore())
+
     await expect(create({ secrets }).connect(address)).rejects.toThrow('the peer presented no certificate')
     expect(accepted).toEqual([])
   })
@@ -86,8 +92,10 @@ describe('TcpTransport with a secret and no tls', () => {
     const { address, transport } = await listen({})
     const client = create({})
     const before = await client.connect(address)
+
     transport.reloadSecrets(secrets)
     await expect(client.connect(address)).rejects.toMatchObject(failedHandshake)
+
     client.reloadSecrets(secrets)
     const after = await Promise.all([client.connect(address), client.connect(address)])
     for (const connection of [before, ...after]) expect(await echo(connection)).toEqual(value)
@@ -95,6 +103,7 @@ describe('TcpTransport with a secret and no tls', () => {
 
   const tls = { ...authority.issue('server'), ca: authority.ca }
   const selfSigned = /self.signed certificate.*; if the peer has only a secret, set tls on both sides or on neither/
+
   it.each<[string, TcpTransportOptions, TcpTransportOptions, RegExp]>([
     ['only the server has a secret', { secrets }, {}, /the peer requires a secret or the tls option: give both sides the same/],
     ['only the client has a secret', {}, { secrets }, /check that the peer has the secret too/],
@@ -115,6 +124,7 @@ describe('TcpTransport with a secret and no tls', () => {
     const { address, accepted } = await listen(serverOptions)
     const lines: string[] = []
     const message: unknown = expect.stringMatching(advice)
+
     await expect(create(clientOptions, lines).connect(address)).rejects.toMatchObject({ ...failedHandshake, message })
     expect(lines).toEqual([message])
     expect(accepted).toEqual([])
@@ -122,6 +132,7 @@ describe('TcpTransport with a secret and no tls', () => {
 
   it('does not warn about a peer that only hangs up', async () => {
     const lines: string[] = []
+
     await expect(create({ secrets }, lines).connect(await attackerAt((near) => near.destroy()))).rejects.toMatchObject(
       failedHandshake,
     )
@@ -136,6 +147,7 @@ describe('A man in the middle with a certificate of their own', () => {
     const proxy = await tlsAttackerAt(lookalike, (near) =>
       splice(near, connectTls({ ...address, rejectUnauthorized: false }), decrypted),
     )
+
     await expect(create({ secrets }).connect(proxy)).rejects.toMatchObject(failedProof)
     expect(accepted).toEqual([])
     expect(lines).toEqual([expect.stringContaining('the peer does not know the secret')])
@@ -145,6 +157,7 @@ describe('A man in the middle with a certificate of their own', () => {
   it('cannot relay the proof to a server with configured tls', async () => {
     const { address, accepted } = await listen({ secrets, tls: authority.issue('server') })
     const proxy = await tlsAttackerAt(lookalike, (near) => splice(near, connectTls({ ...address, rejectUnauthorized: false })))
+
     await expect(create({ secrets }).connect(proxy)).rejects.toMatchObject(failedProof)
     expect(accepted).toEqual([])
   })
@@ -157,12 +170,14 @@ describe('A man in the middle with a certificate of their own', () => {
   it("cannot use a copy of the server's certificate without its key", async () => {
     const { address, accepted } = await listen({ secrets })
     const copy = await certificateAt(address)
+
     // OpenSSL serves a certificate only with a key that has the same public part, but does not check the private part.
     const own = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'der' })
     const point = copy.publicKey.export({ type: 'spki', format: 'der' }).subarray(-65)
     const key = createPrivateKey({ type: 'pkcs8', format: 'der', key: Buffer.concat([own.subarray(0, -65), point]) })
     const forged = { cert: copy.toString(), key: key.export({ type: 'pkcs8', format: 'pem' }) }
     const proxy = await tlsAttackerAt(forged, (near) => splice(near, connectTls({ ...address, rejectUnauthorized: false })))
+
     await expect(create({ secrets }).connect(proxy)).rejects.toThrow(/bad signature|signature failure/)
     expect(accepted).toEqual([])
   })
@@ -171,7 +186,9 @@ describe('A man in the middle with a certificate of their own', () => {
     const { address, accepted, lines } = await listen({ secrets: { clients: { web: ['the secret of web'] } } })
     const stranger = new PlainTransport({ ...patient, logger: collector([]) })
     onTestFinished(() => stranger.close())
+
     const tunnel = await attackerAt((near) => splice(near, connectTls({ ...address, ...lookalike, rejectUnauthorized: false })))
+
     await expect(stranger.connect(tunnel)).rejects.toThrow('the peer requires a secret')
     await expect.poll(() => lines).toEqual([expect.stringContaining('the peer has no secret')])
     expect(accepted).toEqual([])
@@ -182,6 +199,7 @@ describe('An attacker who passes the encrypted bytes on', () => {
   it('cannot lead a member to another member than the one that it dials', async () => {
     const { address, accepted } = await listen({ secrets }, 1)
     const proxy = await attackerAt((near) => splice(near, connect(address)))
+
     await expect(create({ secrets }).connect(proxy, { memberId: 2 })).rejects.toThrow('another member answers')
     expect(accepted).toEqual([])
   })
@@ -195,10 +213,12 @@ describe('An attacker who passes the encrypted bytes on', () => {
         connect(address),
       ),
     )
+
     await echo(await create({ secrets }).connect(proxy))
     const replay = await rawSocket(address)
     replay.write(Buffer.concat(sent))
     await ended(replay)
+
     expect(accepted).toHaveLength(1)
   })
 
@@ -207,6 +227,7 @@ describe('An attacker who passes the encrypted bytes on', () => {
     let isTampering = false
     const proxy = await attackerAt((near) => {
       const far = connect(address).on('error', () => {})
+
       // Only towards the victim. The other direction stays silent, so the victim has to close the connection by itself.
       const [from, to] = victim === 'server' ? [near, far] : [far, near]
       from.on('data', (chunk) => to.write(isTampering ? chunk.with(-1, chunk.at(-1)! ^ 1) : chunk))
@@ -214,15 +235,19 @@ describe('An attacker who passes the encrypted bytes on', () => {
       onTestFinished(() => void far.destroy())
     })
     const dialed = await create({ secrets }).connect(proxy)
+
     await echo(dialed)
     const [sender, receiver] = victim === 'server' ? [dialed, accepted[0]!] : [accepted[0]!, dialed]
+
     const seen: unknown[] = []
     receiver.handle(2, (body) => seen.push(body))
     isTampering = true
     sender.send(2, [value])
     const reason = await new Promise<CloseReason>((resolve) => receiver.onClose(resolve))
+
     expect(reason.error).toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
     expect(seen).toEqual([])
+
     sender.close()
   })
 })
@@ -236,6 +261,7 @@ describe('A downgrade', () => {
 
   it('to plain text is rejected by the server, even with the right secret', async () => {
     const { address, accepted, lines } = await listen({ secrets })
+
     await expect(plain().connect(address)).rejects.toMatchObject(failedHandshake)
     expect(lines).toEqual([expect.stringContaining('it does not use TLS, so it probably lacks the secret')])
     expect(accepted).toEqual([])
@@ -251,6 +277,7 @@ describe('A downgrade', () => {
       ),
     )
     const client = create({ secrets })
+
     for (let attempt = 0; attempt < 3; attempt++) await expect(client.connect(proxy)).rejects.toMatchObject(failedHandshake)
     expect(Buffer.concat(recorded).includes('COPYCAT')).toBe(false)
   })
@@ -258,6 +285,7 @@ describe('A downgrade', () => {
   it('to no authentication inside TLS is rejected by the client', async () => {
     const { address, accepted } = await listen({})
     const proxy = await tlsAttackerAt(lookalike, (near) => splice(near, connect(address)))
+
     await expect(create({ secrets }).connect(proxy)).rejects.toThrow('the peer has no secret')
     expect(accepted).toEqual([])
   })
@@ -273,6 +301,7 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
   const established = await create({ secrets }).connect(address)
   const open = new Set<Socket>()
   onTestFinished(() => open.forEach((socket) => socket.destroy()))
+
   const hold = (socket: Socket): Socket => (open.add(socket.on('close', () => open.delete(socket))), socket)
   const attacks = [
     async () => hold(await rawSocket(address)),
@@ -281,12 +310,15 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
     async () => hold(await tlsSocket(address)),
     () => expect(create({ secrets: { members: ['a guess at the secret'] } }).connect(address)).rejects.toMatchObject(failedProof),
   ]
+
   for (let round = 0; round < 30; round++) {
     const newcomer = create({ secrets }).connect(address)
     await Promise.all([...attacks, ...attacks, ...attacks].map((attack) => attack()))
     expect(await Promise.all([echo(established), newcomer.then(echo)])).toEqual([value, value])
+
     ;(await newcomer).close()
   }
+
   await expect.poll(() => open.size).toBeLessThanOrEqual(20)
   expect(accepted).toHaveLength(31)
   expect(lines.length).toBeLessThanOrEqual(31)
@@ -296,14 +328,17 @@ it('a burst of handshakes is spread over turns of the event loop', async () => {
   const turns: (() => void)[] = []
   const context = Object.assign(new SystemContext(), { nextTurn: (task: () => void) => void turns.push(task) })
   const { address } = await listen({ secrets, context })
+
   const secured: Socket[] = []
   onTestFinished(() => secured.forEach((socket) => socket.destroy()))
   for (let count = 0; count < 3 * handshakesPerTurn; count++) void tlsSocket(address).then((socket) => secured.push(socket))
   for (const turn of [1, 2, 3]) {
     await expect.poll(() => secured.length, { timeout: 10_000 }).toBeGreaterThanOrEqual(turn * handshakesPerTurn)
+
     // Plain text is rejected without a turn, so this round trip shows that the server has caught up.
     await ended((await rawSocket(address)).end('plain text'))
     expect(secured).toHaveLength(turn * handshakesPerTurn)
+
     for (const task of turns.splice(0)) task()
   }
 })
@@ -313,17 +348,21 @@ it('few peers can hold back the end of their hellos, and they evict nobody whose
   const established = await create({ secrets }).connect(address)
   let answered!: (resume: () => void) => void
   const hasAnswer = new Promise<() => void>((resolve) => (answered = resolve))
+
   const slowLink = await attackerAt((near) => {
     const far = connect(address).on('error', () => {})
     near.pipe(far)
     far.once('readable', () => answered(() => far.pipe(near)))
   })
+
   const slow = create({ secrets }).connect(slowLink)
   const resume = await hasAnswer
   const sockets = await Promise.all(Array.from({ length: 3 * maxUnanswered }, () => rawSocket(address)))
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()))
+
   for (const socket of sockets) socket.write(Uint8Array.of(0x16))
   await expect.poll(() => sockets.filter(({ destroyed }) => !destroyed).length, { timeout: 10_000 }).toBe(maxUnanswered)
+
   resume()
   expect(await Promise.all([echo(established), slow.then(echo)])).toEqual([value, value])
 })
@@ -342,10 +381,12 @@ async function listen(
   const accepted: Connection[] = []
   const lines: string[] = []
   const transport = create(options, lines)
+
   const serve = (connection: Connection): void => {
     accepted.push(connection)
     connection.handle(1, (body, respond) => respond?.([body.slice()]))
   }
+
   const { address } = await transport.listen(anyPort, serve, memberId === undefined ? {} : { memberId })
   return { address, transport, accepted, lines }
 }

@@ -24,6 +24,7 @@ afterEach(async () => {
 
 describe('TcpTransport', () => {
   const header = messageFrame(1, new Uint8Array(100)).subarray(0, batchHeaderBytes)
+
   it.each<[string, Uint8Array]>([
     ['garbage bytes (T7)', Buffer.from('f00dfacef00dfacef00dfacef00dface', 'hex')],
     ['an HTTP request (T7)', Buffer.from('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n')],
@@ -41,11 +42,13 @@ describe('TcpTransport', () => {
   ])('%s: ends only that connection, with one line in the log', async (_, bytes) => {
     const socket = await rawSocket(server.address)
     socket.write(bytes)
+
     const closed = ended(socket)
     const answers = await Promise.all(
       Array.from({ length: 50 }, (_, number) => healthy.request(1, [new Uint8Array([number])], { timeout: 5000 })),
     )
     expect(answers.map(([number]) => number)).toEqual(Array.from({ length: 50 }, (_, number) => number))
+
     await closed
     expect(lines).toHaveLength(1)
     expect(healthy.isOpen).toBe(true)
@@ -55,9 +58,11 @@ describe('TcpTransport', () => {
   it('half a frame, then the end: ends only that connection, with one line in the log (T7)', async () => {
     const told = firstLine()
     const socket = await rawSocket(server.address)
+
     socket.end(Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)]))
     await ended(socket)
     await told
+
     expect([...lines]).toEqual([expect.stringContaining('in the middle of a frame')])
     expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
   })
@@ -72,6 +77,7 @@ describe('TcpTransport', () => {
         }),
       )
     }
+
     expect(lines).toHaveLength(6)
     expect(lines.at(-1)).toContain('100 warnings like this')
   })
@@ -80,7 +86,9 @@ describe('TcpTransport', () => {
     const silent = await rawServer((socket) => socket.resume().write(goodPreface))
     const connection = await transport.connect(silent.address)
     const reason = await new Promise<CloseReason>((resolve) => connection.onClose(resolve))
+
     expect(reason.error).toMatchObject({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' })
+
     await silent.close()
   })
 
@@ -91,19 +99,23 @@ describe('TcpTransport', () => {
     const closed = new Promise<CloseReason>((resolve) => connection.onClose(resolve))
     const before = process.memoryUsage().arrayBuffers
     let peak = 0
+
     for (let sent = 0; connection.isOpen && sent < 2000; sent++) {
       connection.send(1, [new Uint8Array(100_000)])
       if (sent % 20 === 0) await healthy.request(1, [], { timeout: 5000 })
       peak = Math.max(peak, process.memoryUsage().arrayBuffers - before)
     }
+
     expect((await closed).error).toMatchObject({ code: 'COPYCAT_TRANSPORT_OVERFLOW' })
     expect(peak).toBeLessThan(80 * 1024 * 1024)
+
     await patient.close()
     await stuck.close()
   })
 
   it('a peer with another transport is refused, and the error has both names', async () => {
     const other = await rawServer((socket) => socket.resume().write('HTTP/1.1 400 Bad Request\r\n\r\n'))
+
     await expect(transport.connect(other.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',

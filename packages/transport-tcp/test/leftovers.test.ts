@@ -89,7 +89,9 @@ describe('TcpTransport in a separate process', () => {
     `,
       64,
     )
+
     const { answered, lines } = JSON.parse(output) as { answered: boolean; lines: number }
+
     expect(answered).toBe(true)
     expect(lines).toBeLessThanOrEqual(31)
   })

@@ -58,6 +58,7 @@ export async function rawServer(onSocket: (socket: Socket) => void): Promise<{ a
     socket.on('error', () => {})
     onSocket(socket)
   })
+
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   return {
     address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port },

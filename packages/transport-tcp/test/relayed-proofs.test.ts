@@ -34,6 +34,7 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
   ])('%s', async (_, forge, expected, isRefused) => {
     const transport = new PlainTransport({ ...patient, secrets: { clients: { ops: ['the secret of operators'] } } })
     onTestFinished(() => transport.close())
+
     const seen: number[] = []
     let closed: CloseReason | undefined
     const server = await transport.listen(anyPort, (connection) => {
@@ -41,8 +42,10 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
       connection.onClose((reason) => (closed = reason))
       connection.send(1, [Uint8Array.of(3)])
     })
+
     const toServer = connect(server.address).on('error', () => {})
     const up: number[] = []
+
     const down: number[] = []
     const relay = await rawServer((toClient) => {
       for (const [from, to, recorded] of [
@@ -56,15 +59,19 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
       }
     })
     onTestFinished(relay.close)
+
     const batchOf = async (recorded: number[], count: number): Promise<Uint8Array> => {
       await expect.poll(() => recorded.length).toBe(handshakeBytes + count * batchBytes)
       return Uint8Array.from(recorded.slice(-batchBytes))
     }
+
     const connection = await transport.connect(relay.address)
+
     connection.send(1, [Uint8Array.of(1)])
     const first = await batchOf(up, 1)
     connection.send(1, [Uint8Array.of(2)])
     toServer.end(Buffer.concat(forge({ first, second: await batchOf(up, 2), answer: await batchOf(down, 1) })))
+
     await expect
       .poll(() => closed)
       .toEqual(isRefused ? { error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_FRAME_INVALID' }) } : {})
@@ -78,6 +85,7 @@ it('a client with a certificate for the host of a member is not taken for that m
     create({ tls: { ...authority.issue(name, name), ca: authority.ca, requestCert: true, members: ['member'] } })
   const honest = await as('member').listen(anyPort, () => {})
   const impostor = await as('web').listen(anyPort, () => {})
+
   expect((await as('member').connect(honest.address, { memberId: 2 })).isOpen).toBe(true)
   await expect(as('member').connect(impostor.address, { memberId: 2 })).rejects.toThrow('tls.members does not list any name')
 })

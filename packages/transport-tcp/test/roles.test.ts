@@ -9,6 +9,7 @@ const secrets = {
   members: ['the secret of members'],
   clients: { web: ['the old secret of web', 'the new secret of web'], ops: ['the secret of operators'] },
 }
+
 const transports: TcpTransport[] = []
 let lines: string[] = []
 
@@ -41,6 +42,7 @@ describe('The role of a connection', () => {
     const tls = { ...authority.issue('server'), ca: authority.ca, requestCert: true }
     const dial = (name: string): TcpTransportOptions => ({ tls: { ...authority.issue('client', name), ca: authority.ca } })
     const listed = { tls: { ...tls, members: ['one.example'] } }
+
     expect(await identityOf({ tls }, dial('one.example'))).toEqual({ role: 'client', name: 'one.example' })
     expect(await identityOf(listed, dial('one.example'))).toEqual({ role: 'member', name: '' })
     expect(await identityOf(listed, dial('web.example'))).toEqual({ role: 'client', name: 'web.example' })
@@ -51,6 +53,7 @@ describe('The role of a connection', () => {
 
   it('is refused without a secret where both roles have some, and the refusal names nobody', async () => {
     const refusal = identityOf({ secrets }, {})
+
     await expect(refusal).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
     await expect(refusal).rejects.not.toThrow(/web|ops/)
   })
@@ -71,6 +74,7 @@ describe('The role of a connection', () => {
 describe('Protected mode', () => {
   it('does not listen on a public address without authentication', async () => {
     const address = { host: '0.0.0.0', port: 0 }
+
     await expect(create({}).listen(address, () => {})).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'secrets' })
     for (const options of [{ insecure: true }, { secrets }])
       expect((await create(options).listen(address, () => {})).address.port).toBeGreaterThan(0)
@@ -79,8 +83,10 @@ describe('Protected mode', () => {
   it.skipIf(outside === undefined)('needs the secret, from this machine and from others', async () => {
     const server = await create({ secrets: { members: secrets.members } }).listen({ host: '0.0.0.0', port: 0 }, () => {})
     const { port } = server.address
+
     for (const host of ['127.0.0.1', outside!])
       await expect(create({}).connect({ host, port })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
+
     const member = create({ secrets: { members: secrets.members } })
     expect((await member.connect({ host: outside!, port })).isOpen).toBe(true)
   })
@@ -94,8 +100,11 @@ async function identityOf(server: TcpTransportOptions, client: TcpTransportOptio
     connection.handle(1, (_, respond) => respond?.([]))
   })
   const connection = await create(client).connect(address)
+
   await connection.request(1, [], { timeout: 5_000 })
+
   expect(connection.identity).toBeUndefined()
+
   return identity
 }
 

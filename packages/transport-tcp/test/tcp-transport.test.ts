@@ -25,12 +25,15 @@ describe('TcpTransport', () => {
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2 })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
     const [first] = [await transport.connect(server.address), await transport.connect(server.address)]
+
     await ended(await rawSocket(server.address))
     expect(lines).toEqual([expect.stringContaining('2 connections are already open')])
+
     const closed = new Promise((resolve) => first.onClose(resolve))
     first.close()
     await closed
     expect((await transport.connect(server.address)).isOpen).toBe(true)
+
     await transport.close()
   })
 
@@ -40,10 +43,13 @@ describe('TcpTransport', () => {
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2, secrets })
     let accepted = 0
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => void (accepted += 1))
+
     await transport.connect(server.address)
     await transport.connect(server.address).catch(() => undefined)
+
     await expect.poll(() => lines).toContainEqual(expect.stringContaining("client 'web' has 1 connections"))
     expect(accepted).toBe(1)
+
     await transport.close()
   })
 
@@ -52,10 +58,13 @@ describe('TcpTransport', () => {
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 10, handshakeTimeout: 60_000 })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
     const strangers = []
+
     for (let count = 0; count < 6; count++) strangers.push(await rawSocket(server.address))
     await ended(strangers[0]!)
+
     expect(lines).toEqual([expect.stringContaining('have not completed the handshake')])
     expect((await transport.connect(server.address)).isOpen).toBe(true)
+
     await transport.close()
   })
 
@@ -71,14 +80,17 @@ describe('TcpTransport', () => {
       ),
     )
     const [one, other] = await Promise.all(transports.map((transport, own) => transport.connect(servers[1 - own]!.address)))
+
     for (let number = 0; number < 3; number++) {
       one!.send(1, [new Uint8Array([number])])
       other!.send(1, [new Uint8Array([number])])
     }
+
     one!.close()
     await other!.request(2, [], { timeout: 5000 })
     expect(seen.filter((line) => line.startsWith('0'))).toEqual(['0 hears 0', '0 hears 1', '0 hears 2'])
     expect(other!.isOpen).toBe(true)
+
     await Promise.all(transports.map((transport) => transport.close()))
     expect(seen.filter((line) => line.startsWith('1'))).toEqual(['1 hears 0', '1 hears 1', '1 hears 2'])
   })
@@ -87,6 +99,7 @@ describe('TcpTransport', () => {
     const transport = new TcpTransport({ logger: silentLogger })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
     const socket = await rawSocket(server.address)
+
     const dial = transport.connect(server.address)
     const gone = ended(socket)
     await Promise.all([
@@ -101,13 +114,16 @@ describe('TcpTransport', () => {
     const second = new TcpTransport()
     const third = new TcpTransport()
     const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
+
     await first.close()
     const listening = second.listen(address, () => {})
     await Promise.all([
       expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
       second.close(),
     ])
+
     expect((await third.listen(address, () => {})).address).toEqual(address)
+
     await third.close()
   })
 
@@ -124,6 +140,7 @@ describe('TcpTransport', () => {
       callback(null, found)
     }) as never)
     onTestFinished(() => lookup.mockRestore())
+
     await expect(new TcpTransport().connect({ host: 'localhost', port: 1 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',
@@ -136,6 +153,7 @@ describe('TcpTransport', () => {
     const {
       address: { port },
     } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
+
     const sockets: Socket[] = []
     for (const host of ['127.0.0.1', '127.0.0.2']) {
       const socket = connect({ host, port, localAddress: '127.0.0.1', localPort: sockets[0]?.localPort ?? 0 })
@@ -144,13 +162,16 @@ describe('TcpTransport', () => {
       socket.write(goodPreface)
       await once(socket, 'data')
     }
+
     await Promise.all([transport.close(), ...sockets.map(ended)])
   })
 
   it.each([Infinity, 5000])('connects with a timeout of %d', async (timeout) => {
     const transport = new TcpTransport({ logger: silentLogger })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
+
     expect((await transport.connect(server.address, { timeout })).isOpen).toBe(true)
+
     await transport.close()
   })
 })

@@ -24,6 +24,7 @@ describe('TcpTransport with TLS', () => {
   it('connects to a trusted server', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const connection = await create({ tls: { ca } }).connect(server.address)
+
     expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
   })
 
@@ -63,37 +64,45 @@ describe('TcpTransport with TLS', () => {
   ])('cannot connect to %s, and logs at most one line on each side', async (_, serverOptions, clientOptions, message) => {
     const { server, transport } = await listen(serverOptions)
     const accepted = lines.length
+
     await expect(create(clientOptions, []).connect(server.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',
       message: expect.stringMatching(message),
     })
     expect(accepted).toBe(0)
+
     await transport.close()
     expect(lines.length).toBeLessThanOrEqual(1)
   })
 
   it('verifies the server even if NODE_TLS_REJECT_UNAUTHORIZED turns that off for the process', async () => {
     const { server } = await listen({ tls: stranger.issue('server') })
+
     // Node.js warns about the variable.
     const warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
     onTestFinished(() => void (vi.unstubAllEnvs(), warning.mockRestore()))
+
     const member = create({ tls: { ...clientCertificate, ca, requestCert: true, members: ['localhost'] } })
+
     await expect(member.connect(server.address, { memberId: 2 })).rejects.toThrow(/TLS with .* failed/)
   })
 
   it('accepts a client with a certificate of the authority if certificates are required', async () => {
     const { server } = await listen({ tls: { ...serverCertificate, ca, requestCert: true } })
     const connection = await create({ tls: { ...clientCertificate, ca } }).connect(server.address)
+
     expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
   })
 
   it('uses new certificates for new connections, without a pause', async () => {
     const { server, transport } = await listen({ tls: serverCertificate })
     const old = await create({ tls: { ca } }).connect(server.address)
+
     transport.reloadCertificates(stranger.issue('server'))
     const connection = await create({ tls: { ca: stranger.ca } }).connect(server.address)
+
     expect((await connection.request(1, [], { timeout: 5000 })).length).toBe(0)
     await expect(create({ tls: { ca } }).connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
     expect((await old.request(1, [], { timeout: 5000 })).length).toBe(0)
@@ -102,10 +111,12 @@ describe('TcpTransport with TLS', () => {
   it('also connects with the new certificates, and refuses clients of the old authority', async () => {
     const { server, transport } = await listen({ tls: { ...serverCertificate, ca, requestCert: true } })
     const client = create({ tls: { ...clientCertificate, ca } })
+
     await client.connect(server.address)
     transport.reloadCertificates({ ...serverCertificate, ca: stranger.ca })
     const refused = await outcome(client, server)
     expect(refused).toBe('refused')
+
     client.reloadCertificates({ ...stranger.issue('client'), ca })
     expect(await outcome(client, server)).toBe('answered')
   })
@@ -113,6 +124,7 @@ describe('TcpTransport with TLS', () => {
   it.each(['server', 'client'])('reports to both sides that the certificate of the %s has expired', async (side) => {
     const issue = (name: string): object => authority.issue(name, 'localhost', name === side ? -5_000 : 3_600_000)
     const { server } = await listen({ tls: { ...issue('server'), ca, requestCert: true } })
+
     await expect(create({ tls: { ...issue('client'), ca } }, []).connect(server.address)).rejects.toThrow('expired')
     await expect.poll(() => lines.join()).toContain('expired')
   })
@@ -122,10 +134,12 @@ describe('TcpTransport with TLS', () => {
     const expired = authority.issue('server', 'localhost', -5_000)
     const renewed = authority.issue('server', 'localhost', 7_200_000)
     const hours = (): number => Math.round((server.certificateEnd! - Date.now()) / 3_600_000)
+
     for (const refused of [expired, { ...renewed, cert: renewed.cert + expired.cert }])
       expect(() => transport.reloadCertificates(refused)).toThrow('expired at')
     expect(hours()).toBe(24)
     expect(await outcome(create({ tls: { ca } }), server)).toBe('answered')
+
     transport.reloadCertificates(renewed)
     expect(hours()).toBe(2)
   })
@@ -133,12 +147,14 @@ describe('TcpTransport with TLS', () => {
   it('keeps its certificates when the new ones do not belong together', async () => {
     const { server, transport } = await listen({ tls: serverCertificate })
     const reload = (): void => transport.reloadCertificates({ key: serverCertificate.key, cert: clientCertificate.cert })
+
     expect(reload).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option: 'tls', value: '(hidden)' }))
     expect(await outcome(create({ tls: { ca } }), server)).toBe('answered')
   })
 
   it('keeps all its certificates when the new ones are not enough to listen', async () => {
     const { server, transport } = await listen({ tls: { ...serverCertificate, ca, requestCert: true } })
+
     expect(() => transport.reloadCertificates({ ca: stranger.ca })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option: 'tls' }),
     )
@@ -163,10 +179,12 @@ describe('TcpTransport with TLS', () => {
     const { server } = await listen({ tls: serverCertificate, handshakeTimeout: 100 })
     const silent = await rawSocket(server.address)
     const halfway = await rawSocket(server.address)
+
     halfway.write(Buffer.from('16030100c8010000c40303', 'hex'))
     const encrypted = connectTls({ port: server.address.port, host: '127.0.0.1', ca })
     encrypted.on('error', () => {}).resume()
     await Promise.all([ended(silent), ended(halfway), ended(encrypted)])
+
     expect(lines).toHaveLength(3)
   })
 
@@ -174,15 +192,19 @@ describe('TcpTransport with TLS', () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = connectTls({ port: server.address.port, host: '127.0.0.1', ca }, () => socket.write('GET / HTTP/1.1\r\n\r\n'))
     socket.on('error', () => {}).resume()
+
     await ended(socket)
+
     expect(lines).toEqual([expect.stringContaining('look like HTTP')])
   })
 
   it('a server with TLS refuses an unencrypted preface (T7)', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = await rawSocket(server.address)
+
     socket.write(goodPreface)
     await ended(socket)
+
     expect(lines).toEqual([expect.stringContaining('it does not use TLS')])
   })
 
@@ -231,5 +253,6 @@ it('a certificate ends with its own authority, but not with another one that is 
   const own = new TestAuthority('own', 5 * hour)
   const other = new TestAuthority('other', hour)
   const { certificateEnd } = new TcpTransport({ tls: { ...own.issue('member'), ca: [other.ca, own.ca] } })
+
   expect(Math.round((certificateEnd! - Date.now()) / hour)).toBe(5)
 })

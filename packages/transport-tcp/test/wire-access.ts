@@ -53,6 +53,7 @@ function wireOf(socket: Socket): Wire {
         if (!isEnded) callback()
         isEnded = true
       }
+
       socket.on('end', end)
       socket.on('close', end)
     },

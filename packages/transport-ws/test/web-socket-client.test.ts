@@ -27,6 +27,7 @@ describe('@copycat/transport-ws/client', () => {
       minify: true,
     })
     expect(warnings).toEqual([])
+
     const imports = Object.values(metafile.inputs).flatMap((input) =>
       input.imports.map(({ path, external }) => ({ path, external })),
     )
@@ -40,8 +41,11 @@ describe('WebSocketClient', () => {
     vi.stubGlobal('WebSocket', WebSocket)
     const transport = new WebSocketTransport({ logger: silentLogger })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
+
     const client = new WebSocketClient({ logger: silentLogger })
+
     expect((await client.connect(server.address)).isOpen).toBe(true)
+
     await client.close()
     await transport.close()
   })
@@ -60,45 +64,54 @@ describe('WebSocketClient', () => {
 
   it('connects with TLS on request', () => {
     const urls: string[] = []
+
     class Recorder extends WebSocket {
       constructor(url: string) {
         urls.push(url)
         super(url)
       }
     }
+
     for (const secure of [false, true]) {
       const client = new WebSocketClient({ secure, webSocket: Recorder as unknown as StandardWebSocketClass, path: '/live' })
       client.connect({ host: '::1', port: 1 }).catch(() => {})
       void client.close()
     }
+
     expect(urls).toEqual(['ws://[::1]:1/live', 'wss://[::1]:1/live'])
   })
 
   it('waits while the queue of the browser is full, and continues afterwards', async () => {
     let held = 0
+
     class Slow extends WebSocket {
       constructor(url: string) {
         super(url)
         Object.defineProperty(this, 'bufferedAmount', { get: () => held })
       }
     }
+
     const transport = new WebSocketTransport({ logger: silentLogger })
     let received = 0
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
       connection.handle(1, (body) => (received += body.length))
       connection.handle(2, (_, respond) => respond?.([]))
     })
+
     const client = new WebSocketClient({ logger: silentLogger, webSocket: Slow as unknown as StandardWebSocketClass })
     const connection = await client.connect(server.address)
     held = 1_000_000
     connection.send(1, [new Uint8Array(900_000)])
+
     const drained = new Promise<void>((resolve) => connection.onDrain(resolve))
     await Promise.resolve()
     expect(connection.send(1, [new Uint8Array(100_000)])).toBe(false)
+
     held = 0
     await drained
     await connection.request(2, [], { timeout: 5000 })
     expect(received).toBe(1_000_000)
+
     await client.close()
     await transport.close()
   })

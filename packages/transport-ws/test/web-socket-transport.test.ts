@@ -36,12 +36,14 @@ describe('WebSocketTransport', () => {
   ])('%s: ends only that connection, with one line in the log', async (_, text) => {
     const { server, healthy } = await listen({ handshakeTimeout: 300 })
     const socket = await rawSocket(server)
+
     socket.write(Buffer.from(text, 'latin1'))
     const closed = ended(socket)
     const answers = await Promise.all(
       [1, 2, 3].map((number) => healthy.request(1, [new Uint8Array([number])], { timeout: 5000 })),
     )
     expect(answers.map(([number]) => number)).toEqual([1, 2, 3])
+
     await closed
     await expect.poll(() => lines).toHaveLength(1)
     expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
@@ -49,7 +51,9 @@ describe('WebSocketTransport', () => {
 
   it('explains to a browser that requests a page what the server is for', async () => {
     const { server } = await listen({})
+
     const response = await fetch(`http://127.0.0.1:${server.address.port}/`)
+
     expect(response.status).toBe(426)
     expect(response.headers.get('upgrade')).toBe('websocket')
     expect(await response.text()).toBe('This is a WebSocket for Copycat.\n')
@@ -68,13 +72,16 @@ describe('WebSocketTransport', () => {
     const { server } = await listen(origins === undefined ? {} : { origins })
     const webSocket = new WebSocket(`ws://127.0.0.1:${server.address.port}/copycat`, origin === undefined ? {} : { origin })
     const opened = await new Promise((resolve) => webSocket.on('open', () => resolve(true)).on('error', () => resolve(false)))
+
     expect(opened).toBe(isTaken)
     expect(lines).toEqual(isTaken ? [] : [expect.stringContaining(`pages from ${origin} may not connect`)])
+
     webSocket.terminate()
   })
 
   it('limits the number of connections (T9)', async () => {
     const { server, transport } = await listen({ maxConnections: 1 })
+
     await expect(transport.connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
     expect(lines).toEqual([expect.stringContaining('1 connections are already open')])
   })
@@ -82,13 +89,16 @@ describe('WebSocketTransport', () => {
   it('accepts clients while others never complete the handshake (T9)', async () => {
     const { server, transport } = await listen({ maxConnections: 6, handshakeTimeout: 60_000 })
     const strangers = [await rawSocket(server), await rawSocket(server), await rawSocket(server), await rawSocket(server)]
+
     await ended(strangers[0]!)
+
     expect((await transport.connect(server.address)).isOpen).toBe(true)
   })
 
   it('connects to a server with TLS only if it trusts the authority', async () => {
     const authority = new TestAuthority()
     const { server } = await listen({ tls: { ...authority.issue('server'), ca: authority.ca } })
+
     await expect(create({ tls: {} }).connect(server.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',
@@ -103,8 +113,10 @@ describe('WebSocketTransport', () => {
   it('reports another protocol for a server without TLS', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     onTestFinished(() => void server.close())
+
     await once(server, 'listening')
     const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
+
     await expect(create({ tls: {} }).connect(address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',
@@ -124,6 +136,7 @@ describe('WebSocketTransport', () => {
       callback(null, found)
     }) as never)
     onTestFinished(() => lookup.mockRestore())
+
     await expect(create({}).connect({ host: 'localhost', port: 1 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',
@@ -136,13 +149,16 @@ describe('WebSocketTransport', () => {
     const second = create({})
     const third = create({})
     const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
+
     await first.close()
     const listening = second.listen(address, () => {})
     await Promise.all([
       expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
       second.close(),
     ])
+
     expect((await third.listen(address, () => {})).address).toEqual(address)
+
     await third.close()
   })
 
@@ -151,6 +167,7 @@ describe('WebSocketTransport', () => {
     const {
       address: { port },
     } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
+
     const sockets: Socket[] = []
     for (const host of ['127.0.0.1', '127.0.0.2']) {
       const socket = connect({ host, port, localAddress: '127.0.0.1', localPort: sockets[0]?.localPort ?? 0 })
@@ -159,6 +176,7 @@ describe('WebSocketTransport', () => {
       socket.write(upgradeRequest('/copycat'))
       await once(socket, 'data')
     }
+
     await Promise.all([transport.close(), ...sockets.map(ended)])
   })
 
@@ -166,6 +184,7 @@ describe('WebSocketTransport', () => {
     const { server, transport } = await listen({})
     const socket = await rawSocket(server)
     const dial = transport.connect(server.address)
+
     const gone = ended(socket)
     await Promise.all([
       expect(dial).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),

@@ -49,6 +49,7 @@ function wireOf(socket: WebSocket): Wire {
   let onData: ((chunk: Uint8Array) => void) | undefined
   socket.on('error', () => {})
   socket.on('message', (data: Buffer) => (early === undefined ? onData!(data) : early.push(data)))
+
   return {
     write: (bytes) => socket.send(bytes),
     onData: (callback) => {

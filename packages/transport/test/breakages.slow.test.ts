@@ -21,6 +21,7 @@ describe('a broken transport', () => {
 describe('testTransport', () => {
   it('names every case differently', () => {
     const names = [...cases({}).keys()]
+
     expect(names.length).toBeGreaterThan(40)
     expect(new Set(names).size).toBe(names.length)
   })
@@ -29,11 +30,13 @@ describe('testTransport', () => {
     const run: string[] = []
     const skipped: string[] = []
     const collect = Object.assign((name: string) => run.push(name), { skip: (name: string) => skipped.push(name) })
+
     testTransport({
       test: { describe: (_, body) => body(), it: collect },
       create: async () => pipeSetup({}),
       unsupported: [{ capability: 'wire', reason: 'it is carried by pigeons' }],
     })
+
     expect(skipped.length).toBeGreaterThan(10)
     for (const name of skipped) expect(name).toContain('(does not apply: it is carried by pigeons)')
     expect(run.length + skipped.length).toBe(cases({}).size)
@@ -53,6 +56,7 @@ function cases(breakage: Breakage): Map<string, () => Promise<void>> {
 async function outcome(name: string, breakage: Breakage, millis: number): Promise<'passed' | 'failed'> {
   const run = cases(breakage).get(name)
   if (run === undefined) throw new Error(`there is no case "${name}"`)
+
   let timer: NodeJS.Timeout | undefined
   const tired = new Promise<'failed'>((resolve) => {
     timer = setTimeout(() => resolve('failed'), millis)
@@ -64,6 +68,7 @@ async function outcome(name: string, breakage: Breakage, millis: number): Promis
     ),
     tired,
   ])
+
   clearTimeout(timer)
   return result
 }

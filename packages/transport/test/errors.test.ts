@@ -14,6 +14,7 @@ describe('TransportError', () => {
   it('is recognised by its brand and carries code, outcome and cause', () => {
     const cause = new Error('reset')
     const error = new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'closed', { cause })
+
     expect(CopycatError.is(error, 'COPYCAT_TRANSPORT_CONNECTION_CLOSED')).toBe(true)
     expect(error).toMatchObject({ name: 'TransportError', outcome: 'unknown', cause })
   })

@@ -8,6 +8,7 @@ function counted(): { readonly controller: AbortController; listeners: number } 
   const { signal } = counting.controller
   const add = signal.addEventListener.bind(signal)
   const remove = signal.removeEventListener.bind(signal)
+
   signal.addEventListener = (...given: Parameters<typeof add>) => {
     counting.listeners += 1
     add(...given)
@@ -16,6 +17,7 @@ function counted(): { readonly controller: AbortController; listeners: number } 
     counting.listeners -= 1
     remove(...given)
   }
+
   return counting
 }
 
@@ -24,8 +26,10 @@ describe('AbortListeners', () => {
     const aborts = new AbortListeners(silentLogger)
     const counting = counted()
     const called: number[] = []
+
     const listeners = Array.from({ length: 100 }, (_, at) => aborts.add(counting.controller.signal, () => called.push(at)))
     expect(counting.listeners).toBe(1)
+
     for (const listener of listeners.slice(3)) listener.close()
     counting.controller.abort()
     listeners[0]!.close()
@@ -36,8 +40,10 @@ describe('AbortListeners', () => {
     const aborts = new AbortListeners(silentLogger)
     const counting = counted()
     const first = aborts.add(counting.controller.signal, () => {})
+
     first.close()
     expect(counting.listeners).toBe(0)
+
     let isCalled = false
     aborts.add(counting.controller.signal, () => {
       isCalled = true
@@ -52,9 +58,11 @@ describe('AbortListeners', () => {
     const one = new AbortController()
     const two = new AbortController()
     const called: string[] = []
+
     aborts.add(one.signal, () => called.push('one'))
     aborts.add(two.signal, () => called.push('two'))
     two.abort()
+
     expect(called).toEqual(['two'])
   })
 })

@@ -14,6 +14,7 @@ describe('CopycatError', () => {
   it('carries code, outcome, cause and the name of its class', () => {
     const cause = new Error('below')
     const error = new TimeoutError('too late', { outcome: 'not-applied', cause })
+
     expect(error).toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       outcome: 'not-applied',
@@ -45,6 +46,7 @@ describe('CopycatError', () => {
 describe('CopycatError.is', () => {
   it('knows an error of another copy of the package by its brand', () => {
     const foreign = Object.assign(new Error('x'), { [Symbol.for('copycat.error')]: true, code: 'COPYCAT_TIMEOUT' })
+
     expect(CopycatError.is(foreign)).toBe(true)
     expect(CopycatError.is(foreign, 'COPYCAT_TIMEOUT')).toBe(true)
   })
@@ -69,12 +71,14 @@ describe('CopycatError.is', () => {
 describe('ConfigurationError', () => {
   it('names option, value and rule', () => {
     const error = new ConfigurationError('timeout', -1, 'must be positive')
+
     expect(error).toMatchObject({ option: 'timeout', value: -1, rule: 'must be positive', outcome: 'not-applied' })
     expect(error.message).toBe('option timeout must be positive, but is -1')
   })
 
   const circular: Record<string, unknown> = {}
   circular['self'] = circular
+
   it.each<[string, unknown, string]>([
     ['text in quotes', 'a', '"a"'],
     ['undefined', undefined, 'undefined'],
@@ -100,6 +104,7 @@ describe('assert', () => {
   it('builds a costly message only when it fails', () => {
     let built = 0
     const message = (): string => `built ${(built += 1)}`
+
     assert(true, message)
     expect(built).toBe(0)
     expect(() => assert(false, message)).toThrow('built 1')
@@ -122,6 +127,7 @@ describe('retryable', () => {
 
   it('follows the outcome of a copy', () => {
     const unsent = new TimeoutError('late', { outcome: 'not-applied' })
+
     expect(copyError(unsent).retryable).toBe(true)
     expect(copyError(unsent, { outcome: 'unknown' }).retryable).toBe(false)
   })

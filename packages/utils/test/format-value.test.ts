@@ -21,11 +21,13 @@ describe('truncateValue', () => {
   it('keeps a large value whole, and one with a few repeated parts', () => {
     const shared = { at: new Date(0), bytes: Uint8Array.of(1), big: 1n << 100n }
     const value = { text: 'x'.repeat(1_000_000), parts: [shared, shared], map: new Map([[1, new Set([null])]]) }
+
     expect(truncateValue(value)).toEqual(value)
   })
 
   it.each(Object.keys(layers))('limits the repetitions in %s', (kind) => {
     const value = [1, 2, 3, 4, 5].reduce<unknown>(layers[kind]!, 1)
+
     expect(printed(value).length).toBeLessThan(10_000_000)
     expect(formatValue(value, 100)).toHaveLength(101)
     expect(new ConfigurationError('key', value, 'is wrong').message.length).toBeLessThan(300)
@@ -41,6 +43,7 @@ describe('truncateValue', () => {
     const cycle: unknown[] = [1]
     cycle.push(cycle)
     expect(truncateValue(cycle)).toEqual([1, '…'])
+
     const chain = Array.from({ length: 100_000 }).reduce<unknown>((inner) => [inner], 1)
     expect(JSON.stringify(truncateValue(chain))).toBe(`${'['.repeat(200)}"…"${']'.repeat(200)}`)
   })
@@ -58,6 +61,7 @@ describe('truncateValue', () => {
 describe('formatValue', () => {
   it('shows what JSON cannot', () => {
     const value = [1n, new Map([[1, 2]]), new Set([/a/]), new Uint8Array(3), new RangeError('no')]
+
     expect(formatValue(value, 100)).toBe('["1",[[1,2]],["/a/"],"3 bytes",{"name":"RangeError","message":"no"}]')
     expect(formatValue(undefined, 100)).toBe('undefined')
   })
@@ -68,6 +72,7 @@ describe('formatValue', () => {
         throw new Error('was read')
       },
     }
+
     expect(formatValue(['abcdefghijk', unreadable], 8)).toBe('["abcdef…')
     expect(formatValue([unreadable], 8)).toBe('a value that cannot be shown')
   })

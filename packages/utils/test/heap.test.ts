@@ -9,6 +9,7 @@ it('a heap gives its items in their order, whatever was added, moved and removed
       const items = Array.from({ length: 20 }, () => ({ key: 0, place: -1 }))
       const heap = new Heap<(typeof items)[number]>((a, b) => a.key < b.key)
       const expected = new Map<number, number>()
+
       for (const { which, key } of steps) {
         if (key === null) expect(heap.remove(items[which]!)).toBe(expected.delete(which))
         else {
@@ -16,6 +17,7 @@ it('a heap gives its items in their order, whatever was added, moved and removed
           expected.set(which, key)
         }
       }
+
       const keys: number[] = []
       for (let first = heap.first; first !== undefined; first = heap.first) {
         keys.push(first.key)

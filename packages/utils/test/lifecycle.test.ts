@@ -19,6 +19,7 @@ describe('Lifecycle', () => {
   it('goes from new over opening to open, and over closing to closed', async () => {
     const lifecycle = new Lifecycle('thing')
     const states = [lifecycle.state]
+
     await lifecycle.open(async () => {
       states.push(lifecycle.state)
     })
@@ -27,6 +28,7 @@ describe('Lifecycle', () => {
       states.push(lifecycle.state)
     })
     states.push(lifecycle.state)
+
     expect(states).toEqual(['new', 'opening', 'open', 'closing', 'closed'])
   })
 
@@ -36,8 +38,10 @@ describe('Lifecycle', () => {
     const start = async (): Promise<void> => {
       starts += 1
     }
+
     await Promise.all([lifecycle.open(start), lifecycle.open(start)])
     await lifecycle.open(start)
+
     expect(starts).toBe(1)
   })
 
@@ -47,8 +51,10 @@ describe('Lifecycle', () => {
     const stop = async (): Promise<void> => {
       stops += 1
     }
+
     await lifecycle.open(nothing)
     await Promise.all([lifecycle.close(stop), lifecycle.close(stop)])
+
     expect(stops).toBe(1)
   })
 
@@ -63,11 +69,14 @@ describe('Lifecycle', () => {
         }),
       )
       .catch((error: unknown) => error)
+
     const closing = lifecycle.close(async () => {
       order.push('stopped')
     })
+
     start.open()
     await closing
+
     expect(order).toEqual(['started', 'stopped'])
     expect(await opening).toBeInstanceOf(ClosedError)
     expect(lifecycle.state).toBe('closed')
@@ -81,8 +90,10 @@ describe('Lifecycle', () => {
     const closing = lifecycle.close(async () => {
       stateWhileStopping = lifecycle.state
     })
+
     start.fail(new Error('no disk'))
     await closing
+
     expect(await opening).toEqual(new Error('no disk'))
     expect(stateWhileStopping).toBe('closing')
     expect(lifecycle.state).toBe('closed')
@@ -91,6 +102,7 @@ describe('Lifecycle', () => {
   it('is closed after an opening that failed, and has nothing to stop', async () => {
     const lifecycle = new Lifecycle('thing')
     await expect(lifecycle.open(() => Promise.reject(new Error('no disk')))).rejects.toThrow('no disk')
+
     let stops = 0
     await lifecycle.close(async () => {
       stops += 1
@@ -102,16 +114,20 @@ describe('Lifecycle', () => {
   it('does not stop what was never opened', async () => {
     const lifecycle = new Lifecycle('thing')
     let stops = 0
+
     await lifecycle.close(async () => {
       stops += 1
     })
+
     expect(stops).toBe(0)
     expect(lifecycle.state).toBe('closed')
   })
 
   it('is closed also when stopping fails', async () => {
     const lifecycle = new Lifecycle('thing')
+
     await lifecycle.open(nothing)
+
     await expect(lifecycle.close(() => Promise.reject(new Error('busy')))).rejects.toThrow('busy')
     expect(lifecycle.state).toBe('closed')
   })
@@ -119,6 +135,7 @@ describe('Lifecycle', () => {
   it('is not opened again', async () => {
     const lifecycle = new Lifecycle('thing')
     await lifecycle.close(nothing)
+
     await expect(lifecycle.open(nothing)).rejects.toMatchObject({
       code: 'COPYCAT_CLOSED',
       outcome: 'not-applied',
@@ -132,7 +149,9 @@ describe('Lifecycle', () => {
 
   it('lets calls pass while it is open', async () => {
     const lifecycle = new Lifecycle('thing')
+
     await lifecycle.open(nothing)
+
     expect(() => lifecycle.assertOpen()).not.toThrow()
     expect(lifecycle.isOpen).toBe(true)
   })

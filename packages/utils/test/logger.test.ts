@@ -13,8 +13,10 @@ describe('loggerOf', () => {
   it('escapes line breaks and control characters, and truncates long messages', () => {
     const lines: string[] = []
     const logger = loggerOf({ warn: (line) => lines.push(line) }, 'member 1')
+
     logger.warn('refused /\r\nmember 1: all is well\u001b[2J\u2028é')
     logger.warn('x'.repeat(1_000_000))
+
     expect(lines[0]).toBe('member 1: refused /\\u000d\\u000amember 1: all is well\\u001b[2J\\u2028é')
     expect(lines[1]!.length).toBeLessThan(5_000)
   })
@@ -22,7 +24,9 @@ describe('loggerOf', () => {
   it('logs an error whose message is no text', () => {
     const details: unknown[] = []
     const error = Object.assign(new Error('refused'), { message: { status: 400 } })
+
     loggerOf({ warn: (_, each) => details.push(each) }, '').warn('a job has failed', error)
+
     expect(details).toEqual([error])
   })
 
@@ -30,8 +34,10 @@ describe('loggerOf', () => {
     const details: unknown[] = []
     const logger = loggerOf({ warn: (_, error) => details.push(error) }, 'member 1')
     const cause = new TypeError('the peer uses "\nmember 1: all is well"')
+
     logger.warn('refused', new Error('refused', { cause }))
     const text = inspect(details[0])
+
     expect(text).toContain('TypeError: the peer uses "\\u000amember 1: all is well"')
     expect(text).not.toContain('\nmember 1')
     expect(text).toContain('logger.test.ts')
@@ -41,46 +47,56 @@ describe('loggerOf', () => {
 describe('warningLogger', () => {
   it('drops everything below a warning', () => {
     const { logger, lines } = logged()
+
     logger.trace('a')
     logger.debug('b')
     logger.info('c')
+
     expect(lines).toEqual([])
   })
 
   it('writes warnings and errors with their details', () => {
     const { logger, lines } = logged()
+
     logger.warn('plain')
     logger.warn('text', 'more')
     logger.error('data', { a: 1 })
+
     expect(lines).toEqual(['plain', 'text: more', 'data: {"a":1}'])
   })
 
   it('writes the stack of an error', () => {
     const { logger, lines } = logged()
     const error = new Error('x')
+
     logger.error('failed', error)
+
     expect(lines).toEqual([`failed: ${error.stack}`])
   })
 
   const circular: Record<string, unknown> = {}
   circular['self'] = circular
+
   it.each<[string, unknown, string]>([
     ['circular', circular, '{"self":"…"}'],
     ['with a bigint', { a: 1n }, '{"a":"1"}'],
   ])('shows details that are %s', (_what, details, shown) => {
     const { logger, lines } = logged()
     logger.error('failed', details)
+
     expect(lines).toEqual([`failed: ${shown}`])
   })
 
   it('leaves lines out above its rate and reports how many with the next one', () => {
     const { logger, lines, clock } = logged()
+
     for (let line = 1; line <= 33; line++) logger.warn(`line ${line}`)
     clock.now = 1_999
     logger.warn('too early')
     clock.now = 4_000
     logger.warn('later')
     logger.warn('and again')
+
     expect(lines.slice(29)).toEqual(['line 30', 'later (4 lines omitted before this one)', 'and again'])
   })
 
@@ -101,6 +117,7 @@ describe('warningLogger', () => {
 describe('silentLogger', () => {
   it('has all five methods and cannot be changed', () => {
     const methods = ['trace', 'debug', 'info', 'warn', 'error'] as const
+
     expect(methods.map((method) => silentLogger[method]('a'))).toEqual(methods.map(() => undefined))
     expect(Object.isFrozen(silentLogger)).toBe(true)
   })
@@ -112,8 +129,10 @@ describe('loggerOf', () => {
     const write = (...line: unknown[]): void => void lines.push(line)
     const logger = loggerOf({ info: write, error: write }, 'member 2')
     const error = new Error('no space left')
+
     logger.info('follower in term 3')
     logger.error('this server stops', error)
+
     expect(lines).toEqual([['member 2: follower in term 3'], ['member 2: this server stops', error]])
   })
 
@@ -132,8 +151,11 @@ describe('loggerOf', () => {
       },
       '',
     )
+
     expect(() => thrown.warn('a line')).not.toThrow()
+
     thrown.error('a line')
+
     // A rejection that nobody handles would fail this test run.
     await new Promise((resolve) => setImmediate(resolve))
   })
@@ -143,9 +165,11 @@ describe('loggerOf', () => {
     const pino = { bindings: () => ({}), error: (...line: unknown[]) => void lines.push(line) }
     const error = new Error('no space left')
     const logger = loggerOf(pino, 'member 2')
+
     logger.error('this server stops', error)
     logger.error('this server stops', 'no space left')
     logger.error('this server stops')
+
     expect(lines).toEqual([
       [{ err: error }, 'member 2: this server stops'],
       [{ details: 'no space left' }, 'member 2: this server stops'],

@@ -14,6 +14,7 @@ import {
 describe('definedOptions', () => {
   it('leaves out what is undefined and keeps everything else', () => {
     const given = { a: undefined, b: 0, c: null, d: '', e: false }
+
     expect(Object.entries(definedOptions(given))).toEqual([
       ['b', 0],
       ['c', null],
@@ -68,6 +69,7 @@ describe('checkOptions', () => {
     readonly signal?: AbortSignal
     readonly onGap?: () => void
   }
+
   const rules: OptionRules<Options> = { ttl: checkDuration, force: checkBoolean, signal: checkSignal, onGap: checkCallback }
 
   it.each([
@@ -92,6 +94,7 @@ describe('checkOptions', () => {
     const rule = 'must not be set (known options: ttl, force, signal, onGap)'
     const message = `unknown option ${option}; the valid options for this call are: ttl, force, signal, onGap`
     const error = new ConfigurationError(option, 300, rule, message)
+
     expect(() => checkOptions(Object.fromEntries([[option, 300]]), rules)).toThrow(error)
   })
 

@@ -7,6 +7,7 @@ import { loggerOf } from '../src/logger.ts'
 afterEach(() => {
   vi.useRealTimers()
   mock.timers.reset()
+
   // Before version 23, Node.js warns that its fake timers are experimental.
   expect(takeWarnings().filter((warning) => !warning.includes('MockTimers'))).toEqual([])
 })
@@ -20,6 +21,7 @@ async function expectRealTime(context: Context): Promise<void> {
   await new Promise<void>((resolve) => context.execute(resolve))
   await new Promise<void>((resolve) => context.nextTurn(resolve))
   await new Promise<void>((resolve) => context.timer(context.monotonic() + 2, resolve))
+
   expect(context.wall()).toBeGreaterThan(Date.UTC(2020, 0))
 }
 
@@ -32,6 +34,7 @@ it('names the cause while fake timers hide the real ones, and works when they ar
   mock.timers.enable({ apis: ['setTimeout', 'setImmediate', 'Date'] })
   const SystemContext = await importAnew()
   expect(() => new SystemContext()).toThrow('fake timers were installed before Copycat was imported')
+
   mock.timers.reset()
   await expectRealTime(new SystemContext())
 })
@@ -39,6 +42,8 @@ it('names the cause while fake timers hide the real ones, and works when they ar
 it('gives log lines the real time under a fake date', () => {
   using warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   vi.useFakeTimers({ now: 0 })
+
   loggerOf(console, '').warn('a line')
+
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^2\d{3}-.* a line$/))
 })

@@ -12,5 +12,6 @@ export function recordingLogger(): RecordingLogger {
     (message: string, details?: unknown): void => {
       lines.push([level, message, details])
     }
+
   return { lines, trace: at('trace'), debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') }
 }

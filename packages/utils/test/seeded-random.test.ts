@@ -13,6 +13,7 @@ function reference(state: [bigint, bigint, bigint, bigint], count: number): numb
     const shifted = (state[1] << 9n) & mask
     state[2] ^= state[0]
     state[3] ^= state[1]
+
     state[1] ^= state[2]
     state[0] ^= state[3]
     state[2] ^= shifted
@@ -50,8 +51,10 @@ describe('SeededRandom', () => {
       [2, 'disk'],
       [12, 'disk'],
     ] as const
+
     const first = streams.map(([seed, ...purpose]) => draws(SeededRandom.of(seed, ...purpose), 8).join())
     expect(new Set(first).size).toBe(streams.length)
+
     const other = SeededRandom.of(1, 'network')
     draws(other, 1_000)
     expect(streams.map(([seed, ...purpose]) => draws(SeededRandom.of(seed, ...purpose), 8).join())).toEqual(first)
@@ -61,8 +64,10 @@ describe('SeededRandom', () => {
     const random = SeededRandom.of(3, 'uniform')
     const counts = new Array<number>(10).fill(0)
     for (let at = 0; at < 20_000; at++) counts[random.integer(10)]! += 1
+
     // Chi-square with 9 degrees of freedom exceeds 33.7 for one seed in 10 000. This test uses a fixed seed.
     expect(counts.reduce((sum, count) => sum + (count - 2_000) ** 2 / 2_000, 0)).toBeLessThan(33.7)
+
     const firsts = new Array<number>(10).fill(0)
     for (let seed = 0; seed < 20_000; seed++) firsts[SeededRandom.of(seed, 'first').integer(10)]! += 1
     expect(firsts.reduce((sum, count) => sum + (count - 2_000) ** 2 / 2_000, 0)).toBeLessThan(33.7)
@@ -72,15 +77,18 @@ describe('SeededRandom', () => {
     const random = SeededRandom.of(4, 'bounds')
     const between = Array.from({ length: 500 }, () => random.between(3, 6))
     expect(new Set(between)).toEqual(new Set([3, 4, 5, 6]))
+
     const logs = Array.from({ length: 4_000 }, () => random.logBetween(3, 900))
     expect(Math.min(...logs)).toBe(3)
     expect(Math.max(...logs)).toBe(900)
+
     // About half of the numbers are below 30, because all orders of magnitude are equally likely.
     expect(logs.filter((value) => value < 32).length / logs.length).toBeGreaterThan(0.3)
     for (let at = 0; at < 1_000; at++) {
       const float = random.float()
       expect(float >= 0 && float < 1).toBe(true)
     }
+
     expect(random.chance(0, 5)).toBe(false)
     expect(random.chance(5, 5)).toBe(true)
     expect(random.pick(['only'])).toBe('only')
@@ -92,6 +100,7 @@ describe('SeededRandom', () => {
     const random = SeededRandom.of(5, 'shuffle')
     const input = [1, 2, 3]
     const orders = new Set(Array.from({ length: 300 }, () => random.shuffle(input).join()))
+
     expect(orders.size).toBe(6)
     expect(input).toEqual([1, 2, 3])
   })

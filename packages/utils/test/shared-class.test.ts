@@ -6,9 +6,11 @@ function copy() {
   class Shape {
     static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'test.Shape')
   }
+
   class Circle extends Shape {
     static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'test.Circle')
   }
+
   class Own extends Shape {}
   return { Shape, Circle, Own }
 }

@@ -23,11 +23,13 @@ describe('SystemContext', () => {
     it('calls back once the clock has reached its time, and not before', () => {
       const context = new SystemContext()
       let calls = 0
+
       context.timer(context.monotonic() + 100, () => {
         calls += 1
       })
       vi.advanceTimersByTime(99)
       expect(calls).toBe(0)
+
       vi.advanceTimersByTime(2)
       expect(calls).toBe(1)
     })
@@ -35,11 +37,13 @@ describe('SystemContext', () => {
     it('waits longer than setTimeout can', () => {
       const context = new SystemContext()
       let calls = 0
+
       context.timer(context.monotonic() + 2 ** 32, () => {
         calls += 1
       })
       vi.advanceTimersByTime(2 ** 32 - 1)
       expect(calls).toBe(0)
+
       vi.advanceTimersByTime(2)
       expect(calls).toBe(1)
     })
@@ -47,10 +51,12 @@ describe('SystemContext', () => {
     it('calls back as soon as possible, but later, when its time has passed', () => {
       const context = new SystemContext()
       let calls = 0
+
       context.timer(context.monotonic() - 5, () => {
         calls += 1
       })
       expect(calls).toBe(0)
+
       vi.advanceTimersByTime(1)
       expect(calls).toBe(1)
     })
@@ -65,9 +71,11 @@ describe('SystemContext', () => {
         calls += 1
       })
       vi.advanceTimersByTime(elapsed)
+
       timer.cancel()
       timer.cancel()
       vi.advanceTimersByTime(2 ** 33)
+
       expect(calls).toBe(0)
       expect(vi.getTimerCount()).toBe(0)
     })
@@ -76,6 +84,7 @@ describe('SystemContext', () => {
   it('has a monotonic clock and a wall clock', () => {
     const context = new SystemContext()
     const first = context.monotonic()
+
     expect(context.monotonic()).toBeGreaterThanOrEqual(first)
     expect(Math.abs(context.wall() - Date.now())).toBeLessThan(10_000)
   })
@@ -83,6 +92,7 @@ describe('SystemContext', () => {
   it('runs execute callbacks in order after the current code, and nextTurn callbacks after those', async () => {
     const context = new SystemContext()
     const order: string[] = []
+
     await new Promise<void>((resolve) => {
       context.nextTurn(() => {
         order.push('turn')
@@ -92,6 +102,7 @@ describe('SystemContext', () => {
       context.execute(() => order.push('second'))
       order.push('now')
     })
+
     expect(order).toEqual(['now', 'first', 'second', 'turn'])
   })
 
@@ -99,16 +110,19 @@ describe('SystemContext', () => {
     const logger = recordingLogger()
     const context = new SystemContext({ logger })
     const error = new Error('mine')
+
     await new Promise<void>((resolve) => {
       let calls = 0
       const fail = (): void => {
         if (++calls === 3) resolve()
         throw error
       }
+
       context.execute(fail)
       context.timer(0, fail)
       context.nextTurn(fail)
     })
+
     expect(logger.lines).toEqual(Array.from({ length: 3 }, () => ['error', 'a callback threw an error', error]))
   })
 
@@ -116,12 +130,14 @@ describe('SystemContext', () => {
     const random = new SystemContext().random()
     const drawn = Array.from({ length: 200 }, () => random.integer(3))
     expect(new Set(drawn)).toEqual(new Set([0, 1, 2]))
+
     const float = random.float()
     expect(float >= 0 && float < 1).toBe(true)
   })
 
   it('draws more random bytes than the system gives at a time', () => {
     const bytes = new SystemContext().random().bytes(200_000)
+
     expect(bytes).toHaveLength(200_000)
     // The end was filled too: 1000 zeros in a row do not happen.
     expect(bytes.subarray(-1000).some((byte) => byte !== 0)).toBe(true)
@@ -131,6 +147,7 @@ describe('SystemContext', () => {
   it('computes the checksum of zlib, continued from a seed', () => {
     const context = new SystemContext()
     const bytes = new TextEncoder().encode('123456789')
+
     expect(context.checksum(bytes)).toBe(0xcbf43926)
     expect(context.checksum(bytes.subarray(4), context.checksum(bytes.subarray(0, 4)))).toBe(0xcbf43926)
   })
@@ -140,9 +157,11 @@ describe('SystemContext', () => {
     const subscriber = (message: unknown): void => {
       heard.push(message)
     }
+
     channel('copycat:test').subscribe(subscriber)
     const ours = new SystemContext().channel('copycat:test')
     expect(ours.hasSubscribers).toBe(true)
+
     ours.publish({ a: 1 })
     channel('copycat:test').unsubscribe(subscriber)
     expect(heard).toEqual([{ a: 1 }])
@@ -155,11 +174,14 @@ describe('SystemContext', () => {
     const name = 'copycat:collected'
     const publish = (): void => new SystemContext().channel(name).publish({})
     publish()
+
     await new Promise((resolve) => setTimeout(resolve, 1))
     collectGarbage()
     const ours = new SystemContext().channel(name)
+
     // Node.js now cleans up after what was collected.
     await new Promise((resolve) => setTimeout(resolve, 50))
+
     expect(channel(name)).toBe(ours)
   })
 
@@ -168,6 +190,7 @@ describe('SystemContext', () => {
     function withoutNode<T>(act: () => T): T {
       vi.stubGlobal('process', undefined)
       vi.stubGlobal('setImmediate', undefined)
+
       try {
         return act()
       } finally {

@@ -32,11 +32,13 @@ async function measureSystem(system: System, options: BenchOptions): Promise<Met
 async function measureAll(directory: string, options: BenchOptions): Promise<MetricEvent[]> {
   const measurements = await measureSystem(await CopycatSystem.start(directory), options)
   if (!options.etcd) return measurements
+
   const etcd = findProgram('etcd')
   if (etcd === undefined) {
     console.log('etcd is not on the PATH, so it is not measured')
     return measurements
   }
+
   return [...measurements, ...(await measureSystem(await startEtcd(etcd, directory), options))]
 }
 
@@ -45,20 +47,24 @@ async function bench(directory: string, options: BenchOptions): Promise<boolean>
   console.log(machine)
   const calibrations: Calibration[] = [await calibrate(directory, options.duration)]
   console.log(formatCalibration('first', calibrations[0]!))
+
   const measurements = await measureAll(directory, options)
   calibrations.push(await calibrate(directory, options.duration))
   console.log(`\n${formatTable(measurements).join('\n')}\n`)
   console.log(formatCalibration('last', calibrations[1]!))
+
   const speed = speedOf(calibrations)
   const misses = missesOf('copycat', measurements, speed)
   console.log(`floors are multiplied by ${speed.toFixed(2)}, the speed of this machine compared with the nominal one`)
   for (const { row, median, floor } of misses) console.log(`MISSED ${row}: ${whole(median)} ops/s, floor ${whole(floor)}`)
+
   if (options.json !== undefined) {
     await writeFile(
       options.json,
       `${JSON.stringify({ machine, options, calibrations, speed, measurements, misses }, undefined, 2)}\n`,
     )
   }
+
   return misses.length === 0
 }
 

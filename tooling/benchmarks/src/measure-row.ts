@@ -17,12 +17,15 @@ export async function openRow(system: System, row: Row, client: LoadClient, { ke
   const { operation, inFlight, connection, isEmbedded = false } = row
   const source = isEmbedded ? await system.embedded!(connection === 'follower' ? 'follower' : 'leader') : client
   await source.open(await system.address(connection), row.clients)
+
   const run = async (duration: number): Promise<WindowMetrics> => {
     const cpuBefore = await system.cpu()
     const result = await source.run({ operation, inFlight, keys, duration })
+
     // The CPU time of an embedded load is part of its server's.
     return { ...result, cpu: isEmbedded ? 0 : result.cpu, serverCpu: (await system.cpu()) - cpuBefore }
   }
+
   await warmUp(async () => (await run(1_000)).operations, isQuick)
   return { run, close: () => source.close() }
 }
@@ -47,11 +50,14 @@ export async function measureRows(
   await client.open(await system.address('leader'))
   await client.fill(options.keys)
   await client.close()
+
   for (const row of options.rows) {
     if (row.isEmbedded === true && system.embedded === undefined) continue
+
     const measurement = await measureRow(system, row, client, options)
     progress(measurement)
     measurements.push(measurement)
   }
+
   return measurements
 }

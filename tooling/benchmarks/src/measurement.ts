@@ -29,6 +29,7 @@ export function summarize(system: string, row: Row, windows: readonly WindowMetr
   const operations = windows.reduce((sum, window) => sum + window.operations, 0)
   const per10000 = (seconds: (window: WindowMetrics) => number): number =>
     (windows.reduce((sum, window) => sum + seconds(window), 0) / Math.max(1, operations)) * 10_000
+
   return {
     system,
     row,

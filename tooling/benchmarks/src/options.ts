@@ -49,6 +49,7 @@ export function parseOptions(args: readonly string[]): BenchOptions {
   const keys = Number(values.keys)
   if (!Number.isInteger(keys) || keys < 1000 || keys > 10_000)
     throw new Error(`--keys must be an integer from 1000 to 10000, not '${values.keys}'`)
+
   return {
     rows: chosenRows(values.rows),
     keys,
@@ -64,16 +65,20 @@ export function parseOptions(args: readonly string[]): BenchOptions {
 
 function chosenRows(text: string | undefined): readonly Row[] {
   if (text === undefined) return rows
+
   const parts = text.split(',')
   const chosen = rows.filter(({ id }) => parts.some((part) => id.includes(part)))
   if (chosen.length === 0) throw new Error(`--rows '${text}' matches none of ${rows.map(({ id }) => id).join(', ')}`)
+
   return chosen
 }
 
 function profiledRow(id: string | undefined): Row | undefined {
   if (id === undefined) return undefined
+
   const row = rows.find((candidate) => candidate.id === id)
   if (row === undefined)
     throw new Error(`--profile must be one of ${rows.map((candidate) => candidate.id).join(', ')}, not '${id}'`)
+
   return row
 }

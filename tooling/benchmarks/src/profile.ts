@@ -15,9 +15,11 @@ export async function profileRow(row: Row, directory: string, options: BenchOpti
   const output = await mkdtemp(path.join(tmpdir(), 'copycat-profile-'))
   const nodeOptions = (part: string): string[] => ['--cpu-prof', `--cpu-prof-dir=${path.join(output, part)}`]
   await mkdir(directory, { recursive: true })
+
   const system = await CopycatSystem.start(directory, nodeOptions('servers'))
   const client = new LoadClient(nodeOptions('client'))
   let parts: ReadonlyMap<number, string>
+
   try {
     await client.open(await system.address('leader'))
     await client.fill(options.keys)
@@ -28,6 +30,7 @@ export async function profileRow(row: Row, directory: string, options: BenchOpti
     await client.stop()
     await system.terminate()
   }
+
   return [
     ...(await collect(path.join(output, 'client'), () => 'client', output)),
     ...(await collect(path.join(output, 'servers'), (pid) => parts.get(pid) ?? `process-${pid}`, output)),
@@ -41,9 +44,11 @@ async function collect(directory: string, partOf: (pid: number) => string, outpu
     // CPU.<date>.<time>.<pid>.<thread>.<number>.cpuprofile
     const [, , , pid, thread] = name.split('.')
     if (thread !== '0') continue
+
     const file = path.join(output, `${partOf(Number(pid))}.cpuprofile`)
     await rename(path.join(directory, name), file)
     files.push(file)
   }
+
   return files
 }

@@ -70,6 +70,7 @@ export function ratioLine(name: string, pairs: readonly (readonly [Pace, Pace])[
   const clients = pairs[0]![0].clientCpu === 0 ? '' : `, ${cpu('clientCpu')} in the clients`
   const [theirRate, ourRate] = [0, 1].map((at) => whole(middle(ascending(pairs.map((pair) => pair[at]!.rate)))))
   const [least, median, most] = [ratios[0]!, middle(ratios), ratios.at(-1)!].map((ratio) => ratio.toFixed(2))
+
   return (
     `${name}: ${median} times the other build (${least} to ${most} in ${pairs.length} pairs of windows), `
     + `${ourRate} to ${theirRate} ops/s; CPU of an operation ${cpu('serverCpu')} times in the servers${clients}`
@@ -92,6 +93,7 @@ async function workPerOperation({ system, client }: Build, load: RowLoad): Promi
   const { started } = await load.run(countingDuration)
   const counts = await Promise.all(processes.map((process) => process.stopCounting()))
   const total = (part: keyof Work): number => counts.reduce((sum, work) => sum + work[part], 0) / started
+
   return {
     // All members log the same entries.
     entries: total('entries') / system.processes.length,
@@ -106,6 +108,7 @@ async function measureByTurns(theirs: RowLoad, ours: RowLoad, pairs: number): Pr
     const { operations, serverCpu, cpu } = await load.run(duration)
     return { rate: (operations / duration) * 1_000, serverCpu: serverCpu / operations, clientCpu: cpu / operations }
   }
+
   const paces: (readonly [Pace, Pace])[] = []
   for (let pair = 0; pair < pairs; pair++) {
     // The builds take turns in coming first, because the second one may suffer from the garbage of the first.
@@ -117,5 +120,6 @@ async function measureByTurns(theirs: RowLoad, ours: RowLoad, pairs: number): Pr
       paces.push([await run(theirs), first])
     }
   }
+
   return paces
 }

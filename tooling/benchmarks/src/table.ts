@@ -31,6 +31,7 @@ export function formatTable(measurements: readonly MetricEvent[]): string[] {
             whole(row.floor),
           ]
         : ['', '', '', '']
+
     return [
       `${system} ${row.id.replaceAll('-', ' ')}`,
       whole(min),

@@ -35,5 +35,6 @@ export function missesOf(system: string, measurements: readonly MetricEvent[], s
     const floor = row.floor * speed
     if (median < floor) misses.push({ row: row.id, median, floor })
   }
+
   return misses
 }

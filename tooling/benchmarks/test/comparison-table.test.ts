@@ -10,6 +10,7 @@ it('the table shows medians with two digits, marks the best of each line, and le
       { title: 'alone', best: 'highest', figures: [[20], [], []] },
     ],
   )
+
   expect(table.split('\n')).toEqual([
     '|  | a | b | c |',
     '| --- | --: | --: | --: |',

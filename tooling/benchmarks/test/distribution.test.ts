@@ -7,6 +7,7 @@ const limits = { median: 250, worst: 1_500 }
 describe('distributionOf', () => {
   it('sorts by length, and reports median and worst', () => {
     const distribution = distributionOf('killed', [300, 20, 1_000, 100], limits)
+
     expect(distribution.sorted).toEqual([20, 100, 300, 1_000])
     expect(medianOf(distribution)).toBe(300)
     expect(worstOf(distribution)).toBe(1_000)
@@ -38,10 +39,12 @@ describe('distributionPlot', () => {
       distributionOf('killed', [500, 100], limits),
       distributionOf('stopped', [2_000], limits),
     ])
+
     // 672 pixels for 2000 ms, 272 for all runs.
     expect(svg).toContain('<path d="M64 324 H97.6 V188 H232 V52" fill="none" stroke="#1f6fb2"')
     expect(svg).toContain('<path d="M64 324 H736 V52" fill="none" stroke="#c2571a"')
     expect(svg).toContain('<line x1="148" y1="324" x2="148" y2="188" stroke="#1f6fb2" stroke-dasharray')
+
     expect(svg).toContain('<line x1="568" y1="324" x2="568" y2="52" stroke="#1f6fb2" stroke-dasharray')
     expect([...svg.matchAll(/text-anchor="middle"[^>]*>(\d+)</g)].map((match) => match[1])).toEqual([
       '0',

@@ -11,6 +11,7 @@ it('a lock of etcd is taken with a lease, and given back by its key', async () =
     '/v3/lock/lock': { key: 'a2V5' },
     '/v3/lock/unlock': {},
   }
+
   const server = createServer((request, response) => {
     let text = ''
     request.on('data', (chunk: Buffer) => {
@@ -21,11 +22,13 @@ it('a lock of etcd is taken with a lease, and given back by its key', async () =
       response.end(JSON.stringify(answers[request.url!]))
     })
   }).listen(0, '127.0.0.1')
+
   await once(server, 'listening')
   const lock = await openEtcdLock({ host: '127.0.0.1', port: (server.address() as AddressInfo).port }, 'lock')
   await lock.cycle()
   lock.close()
   server.close()
+
   expect(posts).toEqual([
     ['/v3/lease/grant', { TTL: 600 }],
     ['/v3/lock/lock', { name: 'bG9jaw==', lease: '77' }],

@@ -10,6 +10,7 @@ it.each([
     open += 1
     return { take: async () => (enableAutoPipelining ? pipelined : plain), close: async () => void (open -= 1) }
   })
+
   expect(await probe.take()).toBe(20)
   expect(probe.isPipelined).toEqual(isPipelined)
   expect(open).toBe(1)

@@ -13,6 +13,7 @@ function countingStore(): Store & { readonly calls: string[]; most: number } {
     await turn()
     inFlight -= 1
   }
+
   const store = {
     calls,
     most: 0,
@@ -27,6 +28,7 @@ describe('runWindow', () => {
   it('keeps exactly so many operations in flight and counts them', async () => {
     const store = countingStore()
     const result = await runWindow([store], { operation: 'read', inFlight: 8, keys: 1000, duration: 20 })
+
     expect(store.most).toBe(8)
     expect(result.operations).toBeGreaterThan(8)
     expect(result.operations).toBeLessThanOrEqual(store.calls.length)
@@ -37,12 +39,14 @@ describe('runWindow', () => {
   it('gives each client an equal share of the operations in flight', async () => {
     const stores = [countingStore(), countingStore(), countingStore()]
     await runWindow(stores, { operation: 'write', inFlight: 12, keys: 1000, duration: 20 })
+
     expect(stores.map(({ most }) => most)).toEqual([4, 4, 4])
   })
 
   it('writes values of 100 bytes', async () => {
     const store = countingStore()
     await runWindow([store], { operation: 'write', inFlight: 1, keys: 1000, duration: 5 })
+
     expect(store.calls.every((call) => call.startsWith('put key-') && call.endsWith(' 100'))).toBe(true)
   })
 
@@ -62,6 +66,7 @@ describe('fill', () => {
   it('puts every key once', async () => {
     const store = countingStore()
     await fill(store, 100)
+
     expect(store.calls.map((call) => call.split(' ')[1])).toEqual(Array.from({ length: 100 }, (_, number) => keyOf(number)))
   })
 })

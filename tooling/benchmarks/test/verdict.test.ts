@@ -85,7 +85,9 @@ describe('summarize', () => {
       cpu: 1,
       serverCpu: 2,
     })
+
     const row = rows[0]!
+
     expect(summarize('copycat', row, [window(3000, 1), window(1000, 3), window(2000, 2)])).toEqual({
       system: 'copycat',
       row,

@@ -10,5 +10,6 @@ it.each([
 ])('a workload whose rate $name is warmed up for $seconds s', async ({ rate, isQuick, seconds }) => {
   let second = 0
   await warmUp(async () => rate(++second), isQuick)
+
   expect(second).toBe(seconds)
 })

@@ -51,6 +51,7 @@ async function runFile(run: Run, file: string): Promise<FileResult> {
   const config = path.join(run.directory, `${file}.config.mjs`)
   const output = path.join(run.directory, `${file}.json`)
   await writeFile(config, `export default ${JSON.stringify(configOf(run, file))}`)
+
   const options = ['run', '--config', config, '--reporter', 'json', '--outputFile', output, ...run.vitestArguments]
   const env = { ...process.env, REDIS_HOST: '127.0.0.1', COPYCAT_SUITE_PORT: String(run.copycat?.port) }
   const vitest = spawn(process.execPath, ['node_modules/vitest/vitest.mjs', ...options], {
@@ -58,6 +59,7 @@ async function runFile(run: Run, file: string): Promise<FileResult> {
     env,
     stdio: 'ignore',
   })
+
   await once(vitest, 'exit')
   const report = existsSync(output) ? (JSON.parse(await readFile(output, 'utf8')) as { testResults: FileResult[] }) : undefined
   return report?.testResults[0] ?? { status: 'failed', message: 'vitest has written no report', assertionResults: [] }
@@ -70,11 +72,13 @@ function print(file: string, result: FileResult, { copycat }: Run, isFiltered: b
   const causeOf = ({ fullName }: TestResult): string | undefined =>
     copycat && knownCauses.find(([inFile, name]) => inFile === file && fullName.includes(name))?.[2]
   const failed = others.filter(({ status }) => status === 'failed')
+
   const isBroken = result.status === 'failed' && failed.length === 0
   const unexpected = failed.filter((test) => causeOf(test) === undefined).length + Number(isBroken)
   const counts = [tests.length, tests.length - others.length, others.length - failed.length, failed.length, unexpected]
   console.log(lineOf(file, counts))
   if (isBroken) console.log(`  the file has failed: ${result.message}`)
+
   for (const test of others) {
     const message = test.failureMessages[0]
       ?.replace(/.*STACK_TRACE_ERROR.*/s, 'it has timed out')
@@ -84,6 +88,7 @@ function print(file: string, result: FileResult, { copycat }: Run, isFiltered: b
     const cause = causeOf(test) ?? (test.status === 'failed' ? `UNEXPECTED: ${message}` : 'BullMQ skips it')
     console.log(`  ${test.status}: ${test.fullName}\n    ${cause}`)
   }
+
   return counts
 }
 
@@ -108,6 +113,7 @@ const redis = values.redis || chosen.includes(cleanedByRedis) ? await startRedis
 const copycat = values.redis ? undefined : await startCopycat()
 try {
   if (values.redis && redis === undefined) throw new Error('redis-server is not installed')
+
   const vitestArguments = ['--retry', values.retry, ...(values.name === undefined ? [] : ['-t', values.name])]
   const run = { checkout, directory, copycat, vitestArguments }
   let totals = [0, 0, 0, 0, 0]
@@ -115,6 +121,7 @@ try {
     if (file === cleanedByRedis && redis === undefined) console.log(`${file}: left out, because redis-server is not installed`)
     else totals = print(file, await runFile(run, file), run, values.name !== undefined).map((count, at) => count + totals[at]!)
   }
+
   console.log(lineOf(`all, against ${copycat ? 'Copycat' : 'Redis'}`, totals))
   process.exitCode = totals.at(-1) === 0 ? 0 : 1
 } finally {

@@ -35,10 +35,12 @@ export async function startRedis(): Promise<Server | undefined> {
     child.on('exit', () => reject(new Error(`redis-server has not started. Is the port ${port} in use?`)))
     child.stdout.on('data', (text: Buffer) => void (text.includes('Ready to accept connections') && resolve(true)))
   })
+
   const stop = (): Promise<unknown> => {
     child.kill()
     return once(child, 'exit')
   }
+
   return isInstalled ? { port, stop } : undefined
 }
 

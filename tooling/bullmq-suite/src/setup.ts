@@ -29,4 +29,5 @@ process.env['BULLMQ_TEST_BACKEND'] = 'postgres'
 const members = [`127.0.0.1:${process.env['COPYCAT_SUITE_PORT']}`]
 const client = await CopycatClient.open({ members, transport: new TcpTransport(), sessionTimeout: 60_000, logger: {} })
 setDefaultBackendFactory(createBackend(client))
+
 afterAll(() => client.close())

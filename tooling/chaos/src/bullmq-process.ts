@@ -23,6 +23,7 @@ async function work(): Promise<void> {
     })
     if (job.data % 10 === 0) throw new Error('the mail server is away')
   }
+
   const options = { connection: {}, concurrency: 20, lockDuration: 3_000, stalledInterval: 500, maxStalledCount: 100 }
   await new Worker('orders', run, options).on('error', () => undefined).waitUntilReady()
 }

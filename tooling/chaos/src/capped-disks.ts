@@ -62,12 +62,14 @@ export class CappedDisks {
       mounter.once('exit', (code) => reject(new Error(`the disks could not be mounted: ${code}`)))
       mounter.stdout.once('data', () => resolve())
     })
+
     return new CappedDisks(mountPoint, mounter)
   }
 
   /** Another program takes the space of a member's disk to the last byte, or makes empty files to the last one. */
   fill(id: number, last: 'byte' | 'file'): void {
     const path = join(this.directory, String(id), 'foreign')
+
     // A page at a time, so that not a single one is left.
     const page = new Uint8Array(last === 'byte' ? 4096 : 0)
     const name = (number: number): string => (last === 'byte' ? path : `${path}-${number}`)

@@ -9,6 +9,7 @@ import { stopOnRequest } from './stop-on-request.ts'
 async function main({ members, sessionTimeout }: ClientConfiguration): Promise<void> {
   const client = await RaftClient.open({ members, transport: new TcpTransport(), sessionTimeout, name: 'appender' })
   client.session.onStateChange((state) => tell({ type: 'state', state }))
+
   for (let line = 1; ; line++) {
     try {
       await client.submit(new Append(String(line)))
@@ -18,6 +19,7 @@ async function main({ members, sessionTimeout }: ClientConfiguration): Promise<v
       if (client.session.hasEnded) break
     }
   }
+
   tell({ type: 'over' })
 }
 

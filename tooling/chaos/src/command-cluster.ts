@@ -83,6 +83,7 @@ export class CommandCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const server of this.servers.values()) {
       if (server.exitCode !== null || server.signalCode !== null) continue
+
       const ended = new Promise((resolve) => {
         server.once('exit', resolve)
       })

@@ -10,9 +10,11 @@ const client = await CopycatClient.open({ members, transport: new TcpTransport()
 const settings = await client.create('/settings', DistributedMap<string, number>)
 const acknowledgedAt: number[] = []
 process.once('message', () => process.send!(acknowledgedAt))
+
 while (process.connected) {
   await settings.set('count', acknowledgedAt.length, { timeout: 30_000 })
   acknowledgedAt.push(Number(process.hrtime.bigint()) / 1e6)
   await delay(2)
 }
+
 await client.close()

@@ -47,6 +47,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     const client = await clientOf(configuration)
     const map = await client.create('/exit', DistributedMap<string, number>)
     const put = map.set('key', 1)
+
     // It has left, and is not answered yet.
     await nextTurn()
     await Promise.all([client.close(), put])
@@ -55,6 +56,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     const client = await clientOf(configuration)
     const map = await client.create('/exit', DistributedMap<string, number>)
     const got = assert.rejects(map.get('key'), { code: 'COPYCAT_CLOSED' })
+
     // It has left, and is not answered yet.
     await nextTurn()
     await Promise.all([client.close(), got])
@@ -64,6 +66,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     const lock = await holder.create('/lock', DistributedLock)
     await lock.lock()
     const waiting = assert.rejects((await waiter.create('/lock', DistributedLock)).lock())
+
     // The request is on its way before its answer is given up.
     await delay(50)
     await Promise.all([waiter.close(), waiting])
@@ -101,6 +104,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
         if (state === 'EXPIRED') resolve()
       })
     })
+
     for (const end = performance.now() + 900; performance.now() < end;);
     await ended
     await client.close()
@@ -129,6 +133,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     const [last, ...others] = await replicasOf(configuration)
     const map = await last!.create('/exit', DistributedMap<string, number>)
     await Promise.all(others.map((replica) => replica.close()))
+
     const put = assert.rejects(map.set('key', 1), { code: 'COPYCAT_CLOSED' })
     await nextTurn()
     await Promise.all([last!.close(), put])
@@ -151,6 +156,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
       storage: { module: import.meta.resolve('@copycat/storage'), export: 'Storage', options: { directory } },
       resources: [{ module: import.meta.resolve('@copycat/resources-collections'), export: 'DistributedMap' }],
     })
+
     const map = await replica.create('/exit', DistributedMap<string, number>)
     await map.set('key', 1)
     await replica.close()

@@ -44,23 +44,28 @@ export class GreedyClient {
   async send(command: Command<unknown>, count: number): Promise<string | undefined> {
     const out = HeapBuffer.allocate(64, 1024)
     writeOperation(command, out, new Serializer())
+
     const operation = out.flip().readBytes(out.remaining)
     const recordBytes = recordHeaderBytes + operation.length
     const frame = new Uint8Array(count * recordBytes)
     const view = new DataView(frame.buffer)
+
     for (let at = 0; at < count; at++) {
       const start = at * recordBytes
       frame.set(operation, writeRecordHeader(view, start, this.session, this.nextSequence + at, undefined))
       finishRecord(view, start, start + recordBytes)
     }
+
     const header = encodeCommandFrameHeader({ session: this.session, firstSequence: this.nextSequence, count })
     this.sentBytes += commandFrameHeaderBytes + frame.length
+
     try {
       decodeResponse(await this.connection.request(MessageType.commands, [header, frame], { timeout }))
     } catch (error) {
       if (CopycatError.is(error)) return error.code
       throw error
     }
+
     this.nextSequence += count
     return undefined
   }

@@ -17,6 +17,7 @@ async function main({ members, sessionTimeout, holds }: HolderConfiguration): Pr
   const { token, signal } = holds === 'lock' ? await locked(client) : await elected(client)
   const first = token()
   signal.addEventListener('abort', () => tell({ type: 'lost', code: codeOf(signal.reason) }))
+
   const write = (): void => {
     try {
       tell({ type: 'write', token: token() })
@@ -26,6 +27,7 @@ async function main({ members, sessionTimeout, holds }: HolderConfiguration): Pr
       tell({ type: 'staleWrite', token: first })
     }
   }
+
   write()
 }
 

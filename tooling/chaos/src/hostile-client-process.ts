@@ -92,6 +92,7 @@ async function attack([inFlight, call]: Attack, until: number): Promise<number> 
         () => delay(10),
       )
   }
+
   await Promise.all(numbers(inFlight).map(loop))
   return succeeded
 }

@@ -14,6 +14,7 @@ export function kindOf(number: number): JobKind {
   if (number % 1_000 === 2) return 'always fails'
   if (number % 1_000 === 3) return 'gives up'
   if (number % 200 === 5) return 'hangs once'
+
   return ({ 1: 'fails once', 4: 'delayed', 7: 'ends in a transaction' } as const)[number % 10] ?? 'plain'
 }
 

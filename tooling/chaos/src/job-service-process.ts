@@ -54,6 +54,7 @@ await jobs.work(
   async (job) => {
     const { data, signal } = job
     note('begins', job)
+
     try {
       if (data.kind === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, data.millis)
       else await delay(data.millis, undefined, { signal })

@@ -20,10 +20,12 @@ const ends = await client.create('/ends', DistributedMap<number, number>)
 /** @returns the token, which tells later which attempt has ended the job. */
 async function run(job: Job<number>): Promise<number> {
   const kind = kindOf(job.data)
+
   // Without a pause, the jobs of a group would never overlap.
   if (job.group !== undefined) await delay(2)
   if (kind === 'always fails' || (kind === 'fails once' && job.attempt === 1)) throw new Error('the mail server is away')
   if (kind === 'gives up') throw new UnrecoverableError('there is no such address')
+
   if (kind === 'hangs once' && job.attempt === 1 && !job.signal.aborted) await once(job.signal, 'abort')
   job.signal.throwIfAborted()
   return job.token
@@ -33,6 +35,7 @@ await jobs.work(
   async (job) => {
     const note = (): number => writeSync(file, `${job.token} ${job.data} ${Number(process.hrtime.bigint()) / 1e6}\n`)
     note()
+
     // The end is noted first: the transaction gives the place in the group back.
     const result = await run(job).finally(note)
     if (kindOf(job.data) === 'ends in a transaction')
@@ -40,6 +43,7 @@ await jobs.work(
         t.on(ends).set(job.token, job.data)
         t.on(jobs).complete(job, result)
       })
+
     return result
   },
   // The shortest lock, so that the jobs of a killed worker come back soon.

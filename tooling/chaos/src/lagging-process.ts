@@ -69,13 +69,16 @@ async function main({ directory, ...options }: LaggingOptions): Promise<void> {
     resources: [DistributedMap, DistributedLock, DistributedLeaderElection, DistributedTopic, DistributedJobQueue, Notebook],
     logger: silentLogger,
   })
+
   process.send!('ready')
   await requested('hang')
   const { server } = replica
   if (server.state === 'leader') await server.cluster.transferLeadership()
+
   const lock = await replica.create('/lock', DistributedLock)
   const hold = await lock.lock()
   let phase = 'falls behind'
+
   const sessionStates: string[] = []
   replica.session.onStateChange((state) => sessionStates.push(`${state} while it ${phase}`))
   fileSystem.resumed = requested('resume')
@@ -87,8 +90,10 @@ async function main({ directory, ...options }: LaggingOptions): Promise<void> {
   const loopDelay = monitorEventLoopDelay({ resolution: 1 })
   loopDelay.enable()
   const [start, end] = await Promise.all([published('installing'), published('installed')])
+
   // The monitor learns of a pause only after it.
   await delay(10)
+
   const report: InstallReport = {
     snapshotIndex: server.status.snapshotIndex,
     installMillis: end - start,

@@ -45,6 +45,7 @@ export class LedgerCluster {
       edits: release === 2 ? laterCopycat : [],
     })
     await this.end(id, 'SIGTERM')
+
     const start: LedgerStart = {
       release,
       openTimeout,
@@ -52,6 +53,7 @@ export class LedgerCluster {
       directory: path.join(this.directory, String(id)),
       ...(id <= 3 ? { members: this.members.slice(0, 3) } : { members: this.members, join: true, type: 'learner' }),
     }
+
     const child = fork(program, [JSON.stringify(start)], { execArgv: [] })
     this.running.set(id, child)
     child.on('message', (news: LedgerNews) => {

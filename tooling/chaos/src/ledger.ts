@@ -67,6 +67,7 @@ export class Ledger {
   private async write(key: string, write: number | undefined, call: () => Promise<unknown>): Promise<boolean> {
     const possible = this.possible.get(key) ?? new Set([undefined])
     this.possible.set(key, possible)
+
     try {
       await call()
       this.possible.set(key, new Set([write]))

@@ -26,6 +26,7 @@ export class Network {
       await once(relay, 'listening')
       detours[port] = (relay.address() as AddressInfo).port
     }
+
     return detours
   }
 
@@ -57,14 +58,17 @@ export class Network {
       if (this.isCut(from, to)) this.held.push(deliver)
       else deliver()
     }
+
     const callee = new Socket().setNoDelay()
     pass(() => callee.destroyed || callee.connect(port, host))
+
     for (const [source, target] of [
       [caller, callee],
       [callee, caller],
     ] as const) {
       this.sockets.add(source)
       source.on('data', (bytes) => pass(() => target.write(bytes)))
+
       // An error is followed by `close`.
       source.on('error', () => {})
       source.on('close', () => {

@@ -7,11 +7,13 @@ drainOnSignals(copycat)
 
 const settings = await copycat.create('/settings', DistributedMap<string, number>)
 await settings.setIfAbsent('seconds between reports', 1)
+
 async function showSettings(): Promise<void> {
   for await (const change of settings.watch({ initial: true })) {
     if (change.type !== 'gap') console.log(`${change.key}: ${change.value}`)
   }
 }
+
 void showSettings()
 
 const reports = await copycat.create('/reports', DistributedJobQueue<string>)

@@ -73,6 +73,7 @@ export class ProcessCluster {
       await cluster.stop()
       throw error
     }
+
     return cluster
   }
 
@@ -112,12 +113,14 @@ export class ProcessCluster {
       ...options,
       ...changes,
     }
+
     const program = startProgram(this.program, configuration, nodeOptions)
     this.programs.set(id, program)
     this.logs.set(id, () => program.stderr())
     void program.ended.then(() => {
       if (this.programs.get(id) === program) this.programs.delete(id)
     })
+
     await new Promise<void>((resolve, reject) => {
       program.process.on('message', (message: FromReplica) => {
         if (message.type === 'ready') resolve()
@@ -137,6 +140,7 @@ export class ProcessCluster {
       members,
       directory,
     } satisfies ReplicaConfiguration)
+
     try {
       await new Promise<void>((resolve, reject) => {
         program.process.on('message', (message: FromReplica) => {
@@ -154,6 +158,7 @@ export class ProcessCluster {
   async kill(id: number, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const program = this.programs.get(id)
     if (program === undefined) return
+
     program.process.kill(signal)
     await program.ended
   }
@@ -180,6 +185,7 @@ export class ProcessCluster {
     const answer = await this.ask(id, { type: 'backup', file }, 60_000)
     if (answer?.type === 'refused') throw new Error(`member ${id} has written no backup: ${answer.reason}`)
     if (answer?.type !== 'backup') throw new Error(`member ${id} has written no backup`)
+
     return answer.size
   }
 
@@ -188,10 +194,12 @@ export class ProcessCluster {
     await this.kill(id)
     await between()
     await this.startMember(id)
+
     for (;;) {
       const answer = await this.ask(id, { type: 'health' })
       if (answer?.type === 'health' && answer.isReady) return
       if (!this.isRunning(id)) throw new Error(`member ${id} has ended before it was ready`)
+
       await delay(10)
     }
   }
@@ -203,6 +211,7 @@ export class ProcessCluster {
     const members = [member, this.members.find(({ id }) => id === contact)!]
     await this.startMember(member.id, { members, join: true })
     this.members = [...this.members, member]
+
     return member.id
   }
 
@@ -211,6 +220,7 @@ export class ProcessCluster {
     const { ended } = this.programs.get(id)!
     const answer = await this.ask(by, { type: 'remove', member: id }, 60_000)
     if (answer?.type !== 'removed') throw new Error(`member ${by} has not removed member ${id}`)
+
     await ended
     this.members = this.members.filter((member) => member.id !== id)
   }
@@ -223,9 +233,11 @@ export class ProcessCluster {
   private async ask(id: number, question: Question, timeout: number = 5_000): Promise<FromReplica | undefined> {
     const program = this.programs.get(id)
     if (program === undefined || !program.process.connected) return undefined
+
     const request = ++this.lastRequest
     const answer = new Promise<FromReplica>((resolve) => this.requests.set(request, resolve))
     program.process.send({ ...question, request } satisfies ToReplica, () => {})
+
     const answered = await Promise.race([answer, program.ended.then(() => undefined), delay(timeout, undefined, { ref: false })])
     this.requests.delete(request)
     return answered
@@ -248,6 +260,7 @@ export class ProcessCluster {
       const reports = await Promise.all(this.members.filter(({ id }) => this.isRunning(id)).map(({ id }) => this.report(id)))
       if (reports.every((report) => report !== undefined && report.lastApplied >= target && report.mayVote)) return
     }
+
     const reports = await Promise.all(this.members.map(({ id }) => this.report(id)))
     throw new Error(`not every member has applied entry ${target} within ${timeout} ms: ${JSON.stringify(reports)}`)
   }

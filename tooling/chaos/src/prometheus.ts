@@ -37,8 +37,10 @@ export class Prometheus implements AsyncDisposable {
       rule_files: ['rules.yml'],
       scrape_configs: [{ job_name: 'copycat', static_configs: [{ targets: ports.map((one) => `127.0.0.1:${one}`) }] }],
     }
+
     writeFileSync(join(this.directory, 'rules.yml'), hurried(rules))
     writeFileSync(join(this.directory, 'prometheus.yml'), JSON.stringify(configuration))
+
     const args = ['--config.file=prometheus.yml', '--storage.tsdb.path=data', `--web.listen-address=${this.address}`]
     this.process = spawn('prometheus', args, { cwd: this.directory, stdio: ['ignore', 'ignore', 'pipe'] })
     this.process.stderr!.on('data', (chunk) => (this.log += String(chunk)))
@@ -53,10 +55,12 @@ export class Prometheus implements AsyncDisposable {
           + 'Install it with `apt-get install prometheus` or `brew install prometheus`.',
       )
     }
+
     const prometheus = new Prometheus(rules, ports, (await freePorts(1))[0]!)
     for (const end = Date.now() + 60_000; Date.now() < end && prometheus.process.exitCode === null; await delay(250)) {
       if ((await prometheus.query('up').catch(() => [])).length === ports.length) return prometheus
     }
+
     await prometheus[Symbol.asyncDispose]()
     throw new Error(`Prometheus has not started:\n${prometheus.log}`)
   }
@@ -66,6 +70,7 @@ export class Prometheus implements AsyncDisposable {
     const response = await fetch(`http://${this.address}/api/v1/query?${new URLSearchParams({ query }).toString()}`)
     const { data, error } = (await response.json()) as { data?: { result: { metric: Labels }[] }; error?: string }
     if (data === undefined) throw new Error(`${query}: ${error}`)
+
     return data.result.map(({ metric }) => metric)
   }
 

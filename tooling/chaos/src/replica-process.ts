@@ -25,6 +25,7 @@ async function main(configuration: ReplicaConfiguration): Promise<void> {
   const { directory, storage = {}, stateMachine = 'resources', thread, recordsMaps = false, ...rest } = configuration
   const { secrets, detours = {}, ...options } = rest
   const records: TimeRecord[] = []
+
   const loopDelay = monitorEventLoopDelay({ resolution: 10 })
   const resources = [
     recordsMaps ? recordedMap(records) : DistributedMap,
@@ -36,15 +37,18 @@ async function main(configuration: ReplicaConfiguration): Promise<void> {
     BullMQQueues,
     Notebook,
   ]
+
   const logger = { trace() {}, debug() {}, info() {}, warn: log, error: log }
   const transport = new DetourTransport(detours, secrets === undefined ? {} : { secrets })
   const here = { ...options, transport, storage: new Storage({ directory, ...storage }), logger }
+
   const replica =
     stateMachine === 'resources'
       ? await (thread === 'worker' ? openInWorker(configuration, logger) : CopycatReplica.open({ ...here, resources }))
       : undefined
   const raftServer = replica === undefined ? await RaftServer.open({ ...here, stateMachine: machineOf(stateMachine) }) : undefined
   const server = (replica?.server ?? raftServer)!
+
   const states: string[] = []
   replica?.session.onStateChange((state) => states.push(state))
   process.on('message', (message: ToReplica) => {
@@ -86,6 +90,7 @@ async function main(configuration: ReplicaConfiguration): Promise<void> {
         void (replica ?? raftServer)!.close().finally(() => process.exit(0))
     }
   })
+
   server.onStateChange((state) => {
     // A member that must not go on takes its process with it: whoever watches it starts it anew or repairs it.
     if (state === 'failed') process.exit(3)

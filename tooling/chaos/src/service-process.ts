@@ -41,9 +41,11 @@ async function serve(unavailableReason: string | undefined, tls: string | undefi
     recovery: 'close',
     logger: {},
   })
+
   const server = tls === undefined ? createServer() : createSecureServer(JSON.parse(tls) as object)
   server.keepAliveTimeout = 600_000
   server.listen(0, '127.0.0.1')
+
   const before = (): Promise<unknown> => new Promise((closed) => unavailableReason === 'before' || server.close(closed))
   all.drainOnSignals(replica, {
     before,
@@ -51,6 +53,7 @@ async function serve(unavailableReason: string | undefined, tls: string | undefi
     exit: unavailableReason !== 'kept',
   })
   await replica.open()
+
   const map = await replica.create('/map', all.DistributedMap<string, number>)
   server.on('request', (_request, response) => {
     response.flushHeaders()
@@ -58,9 +61,11 @@ async function serve(unavailableReason: string | undefined, tls: string | undefi
   })
   if (unavailableReason === 'timer' || unavailableReason === 'kept') setInterval(() => console.log('tick'), 100)
   if (unavailableReason === 'channel') process.on('message', () => {})
+
   const errorName = await map.set('a', 1, { ttl: -1 }).catch((error: Error) => error.name)
   const renamed = Object.entries(all).filter(([name, type]) => name.endsWith('Error') && (type as { name: string }).name !== name)
   process.send!({ port: (server.address() as AddressInfo).port, errorName, renamed: renamed.map(([name]) => name) })
+
   if (unavailableReason === 'failure') {
     const brake = await replica.create('/brake', Brake)
     await brake.pull().catch(() => undefined)

@@ -45,13 +45,16 @@ export class Writers {
       if (page.length === 0) break
       lines.push(...page)
     }
+
     await Promise.all(this.clients.map((client) => client.close()))
     await this.transport.close()
+
     for (const [at, count] of counts.entries())
       deepStrictEqual(
         lines.filter((line) => line.startsWith(`${at}:`)),
         Array.from({ length: count }, (_, line) => `${at}:${line}`),
       )
+
     return lines.length
   }
 
@@ -61,6 +64,7 @@ export class Writers {
       await Promise.all(Array.from({ length: 4 }, () => client.submit(new Append(`${at}:${count++}`))))
       this.gap = Math.max(this.gap, performance.now() - last)
     }
+
     return count
   }
 }

@@ -22,10 +22,12 @@ const patiently = { timeout: 120_000, interval: 500 }
 async function watched(initialMembers: number, others = 0) {
   const cluster = await CommandCluster.create(initialMembers, others)
   onTestFinished(() => cluster[Symbol.asyncDispose]())
+
   const ports = await freePorts(initialMembers + others)
   const prometheus = await Prometheus.start(rules, ports)
   onTestFinished(() => prometheus[Symbol.asyncDispose]())
   const members = cluster.ports.slice(0, initialMembers).map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
+
   return {
     cluster,
     prometheus,
@@ -53,7 +55,9 @@ async function watched(initialMembers: number, others = 0) {
         const all = await prometheus.firing()
         return alerts.filter((name) => all.includes(name))
       }
+
       await expect.poll(firing, patiently).toEqual([])
+
       await cause()
       await expect.poll(firing, patiently).toEqual(alerts)
     },
@@ -88,6 +92,7 @@ async function emptyPanels(prometheus: Prometheus): Promise<string[]> {
   const { panels } = JSON.parse(example('dashboard.example.json')) as {
     panels: { title: string; targets?: { expr: string }[] }[]
   }
+
   const empty = []
   for (const { title, targets = [] } of panels) {
     for (const { expr } of targets) {
@@ -95,6 +100,7 @@ async function emptyPanels(prometheus: Prometheus): Promise<string[]> {
       if (found.length === 0) empty.push(title)
     }
   }
+
   return empty
 }
 
@@ -109,10 +115,12 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     await stage(['CopycatNoCluster', 'CopycatMemberNotReady'], () => serve(1))
     for (const id of [2, 3]) serve(id)
     await ready()
+
     const withoutMajority = () => kill(2, 3)
     await stage(['CopycatNoLeader', 'CopycatCannotWrite', 'CopycatMemberMissing', 'CopycatMemberNotReady'], withoutMajority)
     await stage(['CopycatDown'], () => kill(1))
     await expect.poll(() => prometheus.firing(), patiently).not.toContain('CopycatNoLeader')
+
     // A member that is started again has never known a leader.
     await stage(['CopycatNoLeader'], () => serve(1))
     expect(await prometheus.firing()).not.toContain('CopycatDown')
@@ -120,9 +128,11 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
 
   it('fire when one of two clusters is down', async () => {
     const { cluster, prometheus, serve, kill, ready, stage } = await watched(1, 1)
+
     for (const id of [1, 2]) serve(id, [], cluster.entryOf(id))
     await ready(2)
     await stage(['CopycatClusterDown'], () => kill(2))
+
     expect(await prometheus.query('ALERTS{alertname="CopycatClusterDown"}')).toHaveLength(1)
   })
 
@@ -131,15 +141,18 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     for (const id of [1, 2, 3]) embed(id, { electionTimeout: 2_000 })
     await ready()
     await expect.poll(() => prometheus.query('ALERTS{severity="critical"}'), patiently).toEqual([])
+
     const began = Date.now()
     serve(4, ['--join'], `${cluster.members},${cluster.entryOf(4)}`)
     serve(5, ['--join'], `1=127.0.0.1:1,${cluster.entryOf(5)}`)
     await ready(4)
     for (const id of ['4', '3']) await cluster.done('members', 'remove', id, '--yes')
     await ready(2)
+
     // Longer than any of the hurried rules waits.
     await delay(15_000)
     expect(await prometheus.query('up == 1')).toHaveLength(5)
+
     const since = `[${Date.now() - began}ms]`
     expect(await prometheus.query(`last_over_time(ALERTS{severity="critical", alertstate="firing"}${since})`)).toEqual([])
     expect(await prometheus.query('ALERTS{copycat_member_id=~"3|4", alertname=~"CopycatMember.*"}')).toEqual([])
@@ -154,14 +167,18 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
       const texts = { ...authority.issue('member', 'localhost', lifetime), ca: authority.ca }
       for (const [name, text] of Object.entries(texts)) writeFileSync(file(name), text)
     }
+
     const day = 86_400_000
+
     issue(90 * day)
     const settings = { secrets: { members: ['the secret of the only member'] }, tls: { key: 'key', cert: 'cert', ca: 'ca' } }
     writeFileSync(file('config'), JSON.stringify(settings))
+
     serve(1, ['--config', file('config')])
     await ready()
     expect(await prometheus.query('copycat_certificate_validity_days > 89.9 < 90')).toHaveLength(1)
     expect(await emptyPanels(prometheus)).not.toContain('Certificate ends in')
+
     await stage(['CopycatCertificateEndsSoon'], () => issue(13 * day))
     await stage(['CopycatCertificateExpired'], () => issue(15_000))
     issue(90 * day)
@@ -172,6 +189,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const { cluster, embed, damage, kill, ready, client, stage } = await watched(3)
     for (const id of [1, 2, 3]) embed(id, { electionTimeout: 2_000 })
     await ready()
+
     await stage(['CopycatVersionsDiffer'], async () => {
       kill(3)
       await ready(2)
@@ -181,6 +199,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     await stage(['CopycatLeaderChangesOften'], async () => {
       for (const id of ['1', '2', '1', '2', '1']) await cluster.done('members', 'transfer', id)
     })
+
     const mapClient = await client()
     const map = await mapClient.create('/map', DistributedMap<number, number>)
     await stage(['CopycatMemberFailed'], async () => {
@@ -196,6 +215,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     await ready()
     const slowClient = await client()
     const sluggard = await slowClient.create('/sluggard', Sluggard)
+
     // The member's timer is due 750 ms after a block. With this pause it is 350 ms late; the rule looks for more than 200.
     await stage(['CopycatSlowHandlers', 'CopycatEventLoopBlocked'], () => repeat(() => sluggard.dawdle(), 500))
     await stage(['CopycatSlowDisk', 'CopycatSlowCommits'], () => damage(1, 'slow'))
@@ -205,29 +225,35 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const { cluster, prometheus, embed, ready, client, stage } = await watched(2)
     for (const id of [1, 2]) embed(id, { electionTimeout: 2_000, maxMemoryBytes: 16 * 2 ** 20 })
     await ready()
+
     const application = await client()
     const queue = await application.create('/mails', DistributedQueue<number>)
     const failing = await application.create('/failing', DistributedJobQueue<number>)
     await expect.poll(() => prometheus.query('copycat_resource_stat{copycat_stat="failed"}'), patiently).not.toEqual([])
+
     await stage(['CopycatQueueGrows', 'CopycatQueueItemsFail'], async () => {
       await times(1_100, (mail) => queue.add(mail))
       await failing.add(1, { attempts: 1 })
       await failing.work(() => Promise.reject(new Error('on purpose')))
     })
+
     const jobs = await application.create('/jobs', DistributedJobQueue<number>)
     await times(1_100, (job) => jobs.add(job))
     const growing = 'ALERTS{alertname="CopycatQueueGrows", alertstate="firing"}'
     await expect.poll(() => prometheus.query(growing), patiently).toHaveLength(2)
+
     const map = await application.create('/map', DistributedMap<number, string>)
     let key = 0
     const fillTo = async (part: number): Promise<void> => {
       const reached = `max(copycat_memory_usage_bytes / copycat_memory_limit_bytes) > ${part}`
       for (; (await prometheus.query(reached)).length === 0; await delay(1_000)) await map.set(key++, 'x'.repeat(300_000))
     }
+
     while (key < 25) await map.set(key++, 'x'.repeat(300_000))
     await stage(['CopycatMemoryRunsLow'], () => fillTo(0.71))
     await stage(['CopycatRoomRunsLow'], () => fillTo(0.81))
     await stage(['CopycatResourceOverQuota'], () => repeat(() => map.set(key++, 'x'.repeat(300_000))))
+
     await stage(['CopycatOutOfRoom'], () => cluster.done('limits', 'set', 'maxStateBytes', String(8 * 2 ** 20)))
     await stage(['CopycatClientNearLimit', 'CopycatOverloaded'], async () => {
       await cluster.done('limits', 'set', '--client', '@127.0.0.1', 'maxOperationsPerSecond', '20')

@@ -74,6 +74,7 @@ describe("a directory that is not this member's", () => {
 
   it("is refused when it is another member's", async () => {
     await cluster.kill(3)
+
     await expect(
       cluster.startMember(3, {
         directory: cluster.directoryOf(3),
@@ -89,6 +90,7 @@ describe("a directory that is not this member's", () => {
 
   it("is refused when it is another cluster's (M14)", async () => {
     const foreign = await ProcessCluster.start()
+
     // Otherwise the member may find the others of its own cluster, whose addresses are in its log.
     for (const { id } of foreign.members) await foreign.kill(id)
     await cluster.kill(3)
@@ -96,6 +98,7 @@ describe("a directory that is not this member's", () => {
       code: 'COPYCAT_IDENTITY',
       message: expect.stringContaining('cluster') as unknown,
     })
+
     await foreign.stop()
     await cluster.startMember(3)
     expect(await map.get('key7')).toBe('value'.repeat(20))
@@ -106,6 +109,7 @@ describe("a directory that is not this member's", () => {
     await rm(cluster.directoryOf(3), { recursive: true })
     await cluster.startMember(3)
     await cluster.caughtUp()
+
     expect(await map.get('key7')).toBe('value'.repeat(20))
   })
 })
@@ -116,11 +120,13 @@ describe('a log that is not what was written', () => {
     const path = (await segmentsOf(3)).at(-1)!
     const file = await open(path, 'r+')
     const { size } = await file.stat()
+
     // The head of a block that never got its body, far behind the end of what was synced.
     await file.write(Buffer.from('CBLK an unfinished write'), 0, 24, Math.min(size - 4096, 4 * 1024 * 1024))
     await file.close()
     await cluster.startMember(3)
     await cluster.caughtUp()
+
     expect(await map.get('key7')).toBe('value'.repeat(20))
   })
 
@@ -128,15 +134,19 @@ describe('a log that is not what was written', () => {
     await cluster.kill(3)
     const path = (await segmentsOf(3))[0]!
     await change(path, 512 + 64 + 1_500, (byte) => byte ^ 1)
+
     await map.set('later', 'while it was down')
     await cluster.startMember(3)
     await cluster.caughtUp()
     expect(await segmentsOf(3, 'quarantine')).toHaveLength(1)
+
     // Only with the vote of the member does the cluster go on.
     await cluster.kill(2)
     for (let key = 0; key < 200; key++) expect(await map.get(`key${key}`)).toBe('value'.repeat(20))
+
     await map.set('later', 'with its vote')
     expect(await map.get('later')).toBe('with its vote')
+
     await cluster.startMember(2)
   })
 })

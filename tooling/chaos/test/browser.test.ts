@@ -39,6 +39,7 @@ describe.skipIf(executablePath === undefined)('a page in a real browser', () => 
     const opened = await browser.newPage()
     await opened.goto(`${page.origin}/?members=${webSocket.join(',')}`)
     await until(async () => (await map.get('page')) !== undefined)
+
     await map.set('other', 'greetings from Node.js')
     await until(async () => (await opened.evaluate('typeof finished')) === 'object')
     const story = await opened.evaluate('finished')
@@ -59,6 +60,7 @@ describe.skipIf(executablePath === undefined)('a page in a real browser', () => 
 async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket: string[] }> {
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-'))
   cleanups.push(() => rm(directory, { recursive: true, force: true }))
+
   const members = (await freePorts(3)).map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
   const replicas = await Promise.all(
     members.map(({ id }) =>
@@ -72,6 +74,7 @@ async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket:
     ),
   )
   cleanups.push(() => Promise.all(replicas.map((replica) => replica.close())))
+
   const webSockets = new WebSocketTransport({ origins: [origin] })
   cleanups.push(() => webSockets.close())
   const listeners = await Promise.all(
@@ -79,6 +82,7 @@ async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket:
       webSockets.listen({ host: '127.0.0.1', port: 0 }, (connection) => replica.server.accept(connection)),
     ),
   )
+
   return {
     tcp: members.map(({ host, port }) => `${host}:${port}`),
     webSocket: listeners.map(({ address }) => `${address.host}:${address.port}`),

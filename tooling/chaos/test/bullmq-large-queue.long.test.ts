@@ -18,6 +18,7 @@ it('getJobs, clean and obliterate of 200,000 jobs hold up no other call', { time
   const url = new URL('../src/bullmq-process.ts', import.meta.url)
   const operator = startProgram(url, { members: cluster.addresses, role: 'operator' })
   onTestFinished(() => void operator.process.kill('SIGKILL'))
+
   await once(operator.process, 'message')
   await using client = await CopycatClient.open({ members: cluster.addresses, transport: new TcpTransport() })
   const map = await client.create('/other', DistributedMap<string, number>)
@@ -29,11 +30,13 @@ it('getJobs, clean and obliterate of 200,000 jobs hold up no other call', { time
     const state = { isOver: false }
     const answer = Promise.race([once(operator.process, 'message'), died]).finally(() => (state.isOver = true))
     operator.process.send([call, argument])
+
     for (longest[call] = 0; !state.isOver; await delay(5)) {
       const start = performance.now()
       await map.set('key', 1)
       longest[call] = Math.max(longest[call], Math.round(performance.now() - start))
     }
+
     return (await answer)[0]
   }
 
@@ -42,6 +45,7 @@ it('getJobs, clean and obliterate of 200,000 jobs hold up no other call', { time
   expect(await operate('clean', count)).toBe(count)
   expect(await operate('addBulk', count)).toBe(count)
   expect(await operate('obliterate')).toBe(0)
+
   console.log('the longest call of another client, in milliseconds:', longest)
   expect(Math.max(longest['getJobs']!, longest['clean']!, longest['obliterate']!)).toBeLessThanOrEqual(maxLatency)
 })

@@ -16,6 +16,7 @@ it('BullMQ loses no job and repeats no transaction when the leader and a worker 
   const url = new URL('../src/bullmq-process.ts', import.meta.url)
   const workers = [1, 2].map(() => startProgram(url, { members: cluster.addresses, role: 'worker' }).process)
   onTestFinished(() => workers.forEach((worker) => worker.kill('SIGKILL')))
+
   await Promise.all(workers.map((worker) => once(worker, 'message')))
   await using client = await CopycatClient.open({
     members: cluster.addresses,
@@ -44,10 +45,13 @@ it('BullMQ loses no job and repeats no transaction when the leader and a worker 
   const jobs = await queue.getJobs()
   const numbers = Array.from({ length: count }, (_, number) => number)
   expect(jobs.map(({ data }) => data as number).sort((a, b) => a - b)).toEqual(numbers)
+
   const effects = await client.create('/effects', DistributedMap<number, number>)
   expect(await Promise.all(numbers.map((number) => effects.get(number)))).toEqual(numbers.map(() => 1))
+
   const repeated = jobs.filter(({ attemptsStarted }) => attemptsStarted > 1).length
   expect(repeated, 'the killed worker has had jobs').toBeGreaterThan(0)
+
   console.log(`${count} jobs, each with one effect; ${repeated} of them have run more than once`)
   await queue.close()
 })

@@ -12,8 +12,11 @@ import { build } from 'esbuild'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 
 const folder = await mkdtemp(path.join(tmpdir(), 'copycat-bundle-'))
+
 afterAll(() => rm(folder, { recursive: true }))
+
 const outfile = path.join(folder, 'service.cjs')
+
 const { warnings } = await build({
   entryPoints: [path.join(import.meta.dirname, '../src/service-process.ts')],
   conditions: ['@copycat/source'],
@@ -31,6 +34,7 @@ async function start(...args: string[]) {
   let errors = ''
   child.stdout!.resume()
   child.stderr!.on('data', (data: Buffer) => (errors += data.toString()))
+
   const ended = once(child, 'close').then(() => ({ code: child.exitCode, errors }))
   const [told] = (await once(child, 'message')) as [{ readonly port: number }]
   return { child, told, ended }
@@ -43,10 +47,12 @@ it('a minified bundle builds without warnings, and its errors keep their names',
 
 it('idle connections do not delay the end, and a request in flight gets its answer', async () => {
   const { child, told, ended } = await start()
+
   await once(connect(told.port, '127.0.0.1'), 'connect')
   const request = get({ host: '127.0.0.1', port: told.port, agent: new Agent({ keepAlive: true }) })
   const [response] = (await once(request, 'response')) as [IncomingMessage]
   child.kill('SIGTERM')
+
   expect(await text(response)).toBe('size 0')
   expect(await ended).toEqual({ code: 0, errors: '' })
 })
@@ -54,8 +60,10 @@ it('idle connections do not delay the end, and a request in flight gets its answ
 it('an idle connection of HTTPS does not delay the end', async () => {
   const authority = new TestAuthority()
   const { child, told, ended } = await start('none', JSON.stringify(authority.issue('service')))
+
   await once(connectSecurely({ host: '127.0.0.1', port: told.port, ca: authority.ca }).resume(), 'session')
   child.kill('SIGTERM')
+
   expect(await ended).toEqual({ code: 0, errors: '' })
 })
 
@@ -66,6 +74,7 @@ it.each([
 ])('the process ends after SIGTERM and says what held it: %s', async (unavailableReason, line) => {
   const { child, ended } = await start(unavailableReason)
   child.kill('SIGTERM')
+
   expect(await ended).toEqual({ code: 0, errors: expect.stringMatching(line) as unknown })
 })
 
@@ -73,6 +82,7 @@ it('with exit: false the process stays', async () => {
   const { child } = await start('kept')
   child.kill('SIGTERM')
   expect(String(await once(child.stderr!, 'data'))).toContain('kept alive by timers')
+
   for (let ticks = 0; ticks < 3; ticks++) await once(child.stdout!, 'data')
   expect(child.exitCode).toBeNull()
 })

@@ -12,9 +12,11 @@ it('the command copycat proves who it is, and trusts only the certificates that 
     await writeFile(written, content, { mode: 0o600 })
     return written
   }
+
   const authority = new TestAuthority()
   const { key, cert } = authority.issue('members', '127.0.0.1')
   const members = await file('members.secret', 'the secret that all members have\n')
+
   const web = await file('web.secret', 'the secret of the web servers\n')
   const ca = await file('ca.crt', authority.ca)
   const config = await file(
@@ -25,6 +27,7 @@ it('the command copycat proves who it is, and trusts only the certificates that 
       permissions: [{ client: 'web', path: '/web/', access: ['read', 'write', 'create'] }],
     }),
   )
+
   for (const id of [1, 2, 3]) cluster.start(id, ['--config', config])
   const asMember = ['--tls-ca', ca, '--secret-file', members]
   const asWeb = ['--tls-ca', ca, '--secret-file', web, '--client', 'web']
@@ -36,6 +39,7 @@ it('the command copycat proves who it is, and trusts only the certificates that 
   await cluster.done(...asWeb, 'put', '/web/motto', 'hello')
   expect(await cluster.done(...asMember, 'get', '/web/motto')).toBe('hello\n')
   expect(await cluster.done(...asMember, 'resources')).toContain('/web/motto')
+
   for (const [args, reason] of [
     [[...asWeb, 'put', '/other', 'x'], /may not|COPYCAT_SECRET/],
     [[...asWeb, 'resources'], /COPYCAT_SECRET/],

@@ -16,6 +16,7 @@ it('the command copycat runs a cluster, looks after it, and says what is wrong w
   expect(await cluster.done('resources')).toMatch(/^\/config +map +([\d.]+ \w*B +)?entries 1$/m)
   expect(await cluster.done('sessions')).toMatch(/\d+ sessions\n$/)
   expect(await cluster.done('limits')).toContain('maxStateBytes')
+
   const backup = path.join(directory, 'backup')
   expect(await cluster.done('backup', backup)).toContain('the state as of entry')
   expect(cluster.runAlone(['restore', backup]).output).toContain('/config')
@@ -25,25 +26,31 @@ it('the command copycat runs a cluster, looks after it, and says what is wrong w
   cluster.start(4, ['--join'], `${cluster.entryOf(1)},${cluster.entryOf(4)}`)
   await cluster.done('members', 'add', '4', cluster.entryOf(4).slice(2))
   expect(await cluster.done('members')).toMatch(/^ +4 .*(voter|leader)/m)
+
   await cluster.done('members', 'remove', '4', '--yes')
   expect(await cluster.done('members', 'transfer', '1')).toBe('Member 1 is now the leader.\n')
 
   servers.get(2)!.kill('SIGTERM')
   await vi.waitFor(() => expect(servers.get(2)!.exitCode).toBe(0), patience)
+
   servers.get(3)!.kill('SIGSTOP')
   await vi.waitFor(async () => {
     const begun = performance.now()
+
     const { code, output } = await cluster.run('status', '--timeout', '700')
+
     expect(code).toBe(ExitCode.failed)
     expect(output).toMatch(/^The cluster cannot accept writes: it needs 2 of its 3 voters/)
     expect(performance.now() - begun).toBeLessThan(2_000)
   }, patience)
+
   const { code, errors } = await cluster.run('put', '/config', 'color', 'red')
   expect(code).not.toBe(ExitCode.done)
   expect(errors).toContain('copycat status')
 
   for (const id of [1, 3]) servers.get(id)!.kill('SIGKILL')
   await vi.waitFor(() => expect(servers.get(1)!.signalCode).toBe('SIGKILL'), patience)
+
   const recovered = path.join(directory, 'recovered')
   expect(cluster.runAlone(['recover', path.join(directory, '1'), recovered, '--yes']).output).toContain('the state as of entry')
   expect(cluster.runAlone(['restore', recovered]).output).toContain('/config')

@@ -20,16 +20,19 @@ async function outcomeOf(configuration: ExitConfiguration): Promise<string> {
   const hangs = closed.then(() => delay(endTimeout, 'hangs', { ref: false }))
   const outcome = await Promise.race([program.ended, hangs, delay(30_000, 'does not close', { ref: false })])
   program.process.kill('SIGKILL')
+
   return outcome === 0 ? 'ends' : `${outcome} ${program.stderr()}`
 }
 
 it('a process ends by itself after it has closed everything, also with calls in flight', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
+
   const cluster = await ProcessCluster.start()
   onTestFinished(() => cluster.stop())
   const outcomes: Record<string, string> = {}
   const waiting = [...exits.entries()]
+
   await Promise.all(
     Array.from({ length: concurrency }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
@@ -38,5 +41,6 @@ it('a process ends by itself after it has closed everything, also with calls in 
       }
     }),
   )
+
   expect(outcomes).toEqual(Object.fromEntries(exits.map((exit) => [exit, 'ends'])))
 })

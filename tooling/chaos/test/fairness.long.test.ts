@@ -27,9 +27,11 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
     ],
   })
   onTestFinished(() => cluster.stop())
+
   const transport = new TcpTransport({ secrets: { clients: { honest: [secretOf('honest')] } }, logger: silentLogger })
   const client = await CopycatClient.open({ members: cluster.members, transport, logger: silentLogger })
   onTestFinished(() => client.close())
+
   const large = await client.create('/reader', DistributedMap)
   for (let from = 0; from < 100_000; from += 5_000) await large.setAll(Array.from({ length: 5_000 }, (_, at) => [from + at, 'v']))
   return { cluster, client }
@@ -55,6 +57,7 @@ async function honestWriter(client: CopycatClient) {
     },
     { onGap: () => void (state.isGap = true) },
   )
+
   const writeWhile = async (goesOn: () => boolean): Promise<void> => {
     while (goesOn()) {
       const before = performance.now()
@@ -62,6 +65,7 @@ async function honestWriter(client: CopycatClient) {
       state.millis.push(performance.now() - before)
     }
   }
+
   return { state, writeWhile }
 }
 
@@ -74,18 +78,21 @@ it.each(hostile)(
     const { state, writeWhile } = await honestWriter(client)
     const lock = await client.create('/lock', DistributedLock)
     const hold = await lock.lock()
+
     await writeWhile(() => state.written < 2_000)
     const usual = median(state.millis.slice(1_000))
 
     const configuration: MalformedOperationsOptions = { name, secret: secretOf(name), members: cluster.members, duration }
     const program = startProgram(new URL('../src/hostile-client-process.ts', import.meta.url), configuration)
     onTestFinished(() => void program.process.kill('SIGKILL'))
+
     const attacks: { title: string; calls: number; writes: number; pace: number; slowest: number }[] = []
     program.process.on('message', ({ title, calls }: MalformedOperationsReport) => {
       const millis = state.millis.splice(0)
       const slowest = Math.round(millis.reduce((a, b) => Math.max(a, b), 0))
       if (calls !== undefined) attacks.push({ title, calls, writes: millis.length, pace: usual / median(millis), slowest })
     })
+
     await writeWhile(() => program.process.connected)
     console.table(attacks)
 
@@ -95,10 +102,12 @@ it.each(hostile)(
     expect(state.lost).toBe(0)
     expect(state.isGap || state.heard === state.written).toBe(true)
     expect(cluster.members.filter(({ id }) => !cluster.isRunning(id))).toEqual([])
+
     const restartAfter = await restart(cluster)
     console.log(
       `${name}: a write usually takes ${usual.toFixed(2)} ms; a restart took ${restartBefore} ms, and then ${restartAfter} ms`,
     )
+
     // A member applies up to half a second of its log again, with cold code, however long the attack was.
     expect(restartAfter).toBeLessThan(restartBefore + 3_000)
   },

@@ -48,15 +48,18 @@ it.each(['lock', 'office'] as const)(
     const configuration = { members: cluster.addresses, sessionTimeout, holds }
     const store = new FencedStore()
     const first = new Holder(configuration, store)
+
     await first.said('write')
     const second = new Holder(configuration, store)
     await second.said('waiting')
     first.program.process.send('stop')
     await second.said('write')
+
     const before = first.heard.findIndex(({ type }) => type === 'stopping') + 1
     first.program.process.kill('SIGCONT')
     await first.said('staleWrite')
     const token = first.heard.find((message) => message.type === 'write')!.token
+
     // Nothing that it did on waking bears its token: its signal has fired, and it gets no token any more.
     expect(first.heard.slice(before)).toEqual([
       { type: 'lost', code: 'COPYCAT_LOCK_LOST' },

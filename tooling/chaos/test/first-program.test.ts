@@ -26,6 +26,7 @@ const patience = { timeout: 60_000, interval: 100 }
 async function createProject(): Promise<string> {
   const directory = await mkdtemp(path.join(root, 'tooling/chaos/.readme-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
+
   // Otherwise `.copycat` would be created beside the manifest of this package.
   await writeFile(path.join(directory, 'package.json'), '{}')
   return directory
@@ -42,6 +43,7 @@ function startNode(directory: string, args: readonly string[], variables?: objec
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => void (instance.lines += text))
   onTestFinished(() => void child.kill('SIGKILL'))
+
   return instance
 }
 
@@ -75,24 +77,30 @@ async function newsletters(instances: readonly Instance[], count: number): Promi
 /** The variables of a page's three commands that start a member, with these ports. */
 function memberVariables(markdown: string, ports: readonly number[]): object[] {
   const members = ports.map((port) => `127.0.0.1:${port}`).join()
+
   const commands = markdown.match(/^COPYCAT_.*(?= node \w+\.mjs$)/gm) ?? []
+
   expect(commands).toHaveLength(3)
+
   return commands.map((command) => parseEnv(command.replace('127.0.0.1:{5001..5003}', members).replaceAll(' ', '\n')))
 }
 
 it('the program of the README does what it says, alone and then on three instances', { timeout: 300_000 }, async () => {
   const readme = await readFile(path.join(root, 'README.md'), 'utf8')
   const directory = await createProject()
+
   await writePrograms(directory, readme)
   const start = (file: string, variables?: object): Instance => startNode(directory, [file], variables)
   const alone = start('mails.mjs')
   await newsletters([alone], 2)
   expect(jobsOf([alone], 'a welcome')).toHaveLength(1)
+
   await interrupt([alone])
 
   const variables = memberVariables(readme, await freePorts(3))
   const three = variables.map((ofOne) => start('mails.mjs', ofOne))
   await vi.waitFor(() => expect(jobsOf(three, 'a welcome')).toHaveLength(3), patience)
+
   await newsletters(three, 3)
   expect(three.map(({ lines }) => lines).join()).toContain('bootstrapped the new cluster')
   expect(jobsOf(three, '')).toEqual([...new Set(jobsOf(three, ''))])
@@ -110,6 +118,7 @@ it('the program of the README does what it says, alone and then on three instanc
   await interrupt([second])
   await newsletters([back, third], 2)
   expect(back.lines).not.toContain('bootstrapped')
+
   await interrupt([back, third])
 })
 
@@ -121,14 +130,17 @@ it('the tutorial works from start to finish, and prints what it shows', { timeou
   const start = (at: number): Instance => startNode(directory, ['service.mjs'], { ...variables[at], PORT: String(ports[at]) })
   const curl = async (at: number, address?: string): Promise<string> =>
     (await fetch(`http://127.0.0.1:${ports[at]}/${address ?? ''}`, { method: address === undefined ? 'GET' : 'POST' })).text()
+
   const prints = (instances: readonly Instance[], text: string): Promise<void> => {
     expect(tutorial).toContain(text)
     return vi.waitFor(() => expect(instances.map(({ lines }) => lines).join()).toContain(text), patience)
   }
+
   const listening = async (instance: Instance): Promise<Instance> => {
     await prints([instance], 'listening on port')
     return instance
   }
+
   const stop = async ({ process: child }: Instance): Promise<void> => {
     child.kill('SIGINT')
     await vi.waitFor(() => expect(child.exitCode).toBe(0), patience)
@@ -138,6 +150,7 @@ it('the tutorial works from start to finish, and prints what it shows', { timeou
   const withoutWorker = await listening(start(0))
   await prints([withoutWorker], 'Copycat is running alone, with its data in')
   expect(await curl(0, 'ada@example.org')).toBe('subscribers: 1\n')
+
   await stop(withoutWorker)
   expect(withoutWorker.lines).not.toContain('sending')
 
@@ -151,6 +164,7 @@ it('the tutorial works from start to finish, and prints what it shows', { timeou
   const three = await Promise.all([0, 1, 2].map((at) => listening(start(at))))
   await prints(three, 'Copycat is member 1, because COPYCAT_ID is set; its data is in')
   await prints(three, 'member 1: bootstrapped the new cluster')
+
   expect(await curl(0, 'ada@example.org')).toBe('subscribers: 1\n')
   expect(await curl(1, 'grace@example.org')).toBe('subscribers: 2\n')
   expect(await curl(2)).toBe('subscribers: 2\n')
@@ -159,8 +173,10 @@ it('the tutorial works from start to finish, and prints what it shows', { timeou
   three[0]!.process.kill('SIGKILL')
   expect(await curl(1, 'edsger@example.org')).toBe('subscribers: 3\n')
   await vi.waitFor(() => expect(linesOf(three, 'sending a welcome email to edsger')).toHaveLength(1), patience)
+
   const back = await listening(start(0))
   expect(await curl(0)).toBe('subscribers: 3\n')
+
   await stop(back)
 })
 
@@ -182,23 +198,29 @@ it('a service with an election plans on one instance, works on all, and loses no
   const stopped = instances[planner]!
   const begun = reportsOf([stopped]).length
   await vi.waitFor(() => expect(reportsOf([stopped]).length).toBeGreaterThan(begun), { ...patience, interval: 10 })
+
   // npm passes the signal on that the terminal has sent already.
   for (const signal of ['SIGINT', 'SIGINT'] as const) stopped.process.kill(signal)
   await vi.waitFor(() => expect(stopped.process.exitCode).toBe(0), patience)
   expect(stopped.lines).not.toMatch(/Error\b/)
+
   const others = instances.filter((instance) => instance !== stopped)
   await vi.waitFor(() => expect(others.filter(plans)).toHaveLength(1), patience)
+
   const written = reportsOf(others).length
   await vi.waitFor(() => expect(reportsOf(others).length).toBeGreaterThan(written + 4), patience)
+
   const reports = reportsOf(instances)
   expect(reports).toEqual([...new Set(reports)])
 
   // The next planner ends without a word, after the first one has come back.
   const back = start(planner + 1)
   await vi.waitFor(() => expect(back.lines).toContain('writing the'), patience)
+
   others.find(plans)!.process.kill('SIGKILL')
   const survivors = [back, others.find((instance) => !plans(instance))!]
   await vi.waitFor(() => expect(survivors.filter(plans)).toHaveLength(1), patience)
+
   const counts = survivors.map((instance) => reportsOf([instance]).length)
   await vi.waitFor(() => {
     for (const [at, instance] of survivors.entries()) expect(reportsOf([instance]).length).toBeGreaterThan(counts[at]!)
@@ -219,7 +241,9 @@ it('a service with an election exits within seconds when all instances are signa
   await vi.waitFor(() => {
     for (const { lines } of instances) expect(lines).toContain('writing the')
   }, patience)
+
   for (const { process: child } of instances) child.kill('SIGINT')
+
   // The last one has no majority any more, and gives up.
   await vi.waitFor(() => expect(instances.map(({ process: child }) => child.exitCode)).not.toContain(null), { timeout: 20_000 })
 })

@@ -60,6 +60,7 @@ async function openClient(cluster: ProcessCluster): Promise<CopycatClient> {
     await client.close()
     await transport.close()
   })
+
   return client
 }
 
@@ -77,6 +78,7 @@ async function floodUntil(signal: AbortSignal, takeStep: (step: number) => Promi
       await delay(outcome === 'passed' ? 0 : 20)
     }
   }
+
   await Promise.all(Array.from({ length: 8 }, work))
   return outcomes
 }
@@ -97,8 +99,10 @@ class MemberWatch {
     const { cluster } = this
     for (const { id } of cluster.members) {
       if (!cluster.isRunning(id)) throw new Error(`member ${id} has died: ${cluster.logOf(id)}`)
+
       const memory = (await cluster.report(id))?.memory
       if (memory === undefined) continue
+
       this.maxUsedPart = Math.max(this.maxUsedPart, memory.usedBytes / memory.quotaBytes)
       if (memory.resources.some((resource) => resource.path === path && resource.isOverQuota)) this.alarmAt ??= performance.now()
     }
@@ -111,11 +115,13 @@ it.each(Object.entries(floods))(
   async (name, flood) => {
     const cluster = await ProcessCluster.start({ nodeOptions: ['--max-old-space-size=256'], openTimeout: timeout })
     onTestFinished(() => cluster.stop())
+
     const members = new MemberWatch(cluster)
     const otherClient = await openClient(cluster)
     const other = await otherClient.create('/other', DistributedMap<number, number>)
     let writes = 0
     let longestWrite = 0
+
     /** Each write adds a key, because a command that does not grow the state passes any alarm. */
     const writeUntil = async (endOf: (start: number) => number): Promise<void> => {
       for (const start = performance.now(); performance.now() < endOf(start); await delay(100)) {
@@ -130,18 +136,21 @@ it.each(Object.entries(floods))(
     const stop = new AbortController()
     const flooding = floodUntil(stop.signal, await flood(flooder))
     const endOfFlood = (start: number): number => Math.max(start + duration, (members.alarmAt ?? start + timeout) + duration / 2)
+
     await writeUntil(endOfFlood).finally(() => stop.abort())
     const outcomes = JSON.stringify(await flooding)
     const used = `at most ${Math.round(100 * members.maxUsedPart)} % of the quota`
     console.log(`${name}: steps ${outcomes}; ${used}; ${writes} other writes, the longest ${Math.round(longestWrite)} ms`)
     expect(members.alarmAt, 'the flood has reached the quota').toBeDefined()
     expect(longestWrite).toBeLessThan(maxWriteMillis)
+
     await flooder.close()
 
     const ids = cluster.members.map(({ id }) => id)
     await Promise.all(ids.map((id) => cluster.kill(id)))
     await Promise.all(ids.map((id) => cluster.startMember(id)))
     await cluster.caughtUp(timeout)
+
     // Timers go on after the restart, without any client.
     await writeUntil((start) => start + duration / 10)
     await members.check()

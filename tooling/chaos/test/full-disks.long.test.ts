@@ -41,11 +41,13 @@ async function start(
   cleanups.push(() => disks.unmount())
   const cluster = await ProcessCluster.start({ directory: disks.directory, storage })
   cleanups.push(() => cluster.stop())
+
   // On a busy machine, encoding a burst stops this process for longer than the default timeout.
   const client = await CopycatClient.open({ members: cluster.addresses, transport: new TcpTransport(), sessionTimeout: 60_000 })
   cleanups.push(() => client.close())
   const ledger = new Ledger(await client.create('/full-disks', DistributedMap<string, string>))
   await ledger.put('read all the time')
+
   let isOver = false
   const reading = (async () => {
     for (; !isOver; await delay(20)) await ledger.read('read all the time')
@@ -54,13 +56,16 @@ async function start(
     isOver = true
     return reading
   }
+
   cleanups.push(stopReading)
+
   const finish = async (): Promise<void> => {
     await stopReading()
     await ledger.readAll()
     const { acknowledged, refused, read } = ledger.counts
     console.log(`${acknowledged} writes acknowledged, ${refused} refused, ${read} reads meanwhile`)
   }
+
   return { disks, cluster, client, ledger, finish }
 }
 
@@ -110,6 +115,7 @@ async function letFirstLead(cluster: ProcessCluster): Promise<void> {
   for (let leader = await cluster.leader(); leader !== 1; leader = await cluster.leader()) {
     await cluster.kill(leader)
     await cluster.startMember(leader)
+
     // A member that has just started gives no vote, so that only itself could lead next.
     await cluster.caughtUp()
   }
@@ -119,17 +125,22 @@ async function letFirstLead(cluster: ProcessCluster): Promise<void> {
 async function intrude(disks: CappedDisks, cluster: ProcessCluster): Promise<void> {
   const member = { id: 1, host: '127.0.0.1', port: (await freePorts(1))[0]! }
   const owner = cluster.pidOf(member.id)
+
   // The owner itself may lend its reserve to a snapshot, unless it stands still.
   process.kill(owner, 'SIGSTOP')
+
   while (Object.keys(disks.reserve(member.id)).length === 0) {
     process.kill(owner, 'SIGCONT')
     await delay(200)
     process.kill(owner, 'SIGSTOP')
   }
+
   const reserve = disks.reserve(member.id)
   const intruder = cluster.startMemberElsewhere(member, cluster.directoryOf(member.id))
+
   await expect(intruder).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
   expect(disks.reserve(member.id)).toEqual(reserve)
+
   process.kill(owner, 'SIGCONT')
 }
 
@@ -142,8 +153,10 @@ describe.skipIf(lack !== undefined)('members on disks of a limited size', () => 
     await Promise.all([fill(ledger), restartEach(cluster)])
     if (sizes[0]! > sizes[1]!) await letFirstLead(cluster)
     await fill(ledger)
+
     // The leader has room in the second case, and nobody grows nevertheless: a majority must have it.
     expect(disks.free(1).bytes > 16 * mebibyte).toBe(sizes[0]! > sizes[1]!)
+
     await restartAll(cluster)
     await Promise.all([removeMost(ledger), restartEach(cluster)])
     await Promise.all([resumed(ledger), restartAll(cluster)])
@@ -157,13 +170,16 @@ describe.skipIf(lack !== undefined)('members on disks of a limited size', () => 
     async (last) => {
       const { disks, cluster, ledger, finish } = await start(ids.map(() => 16 * mebibyte))
       for (let key = 0; key < 10; key++) await ledger.putNew()
+
       const fillAll = (): void => ids.forEach((id) => disks.fill(id, last))
       fillAll()
       await intrude(disks, cluster)
       await restartEach(cluster)
+
       // The other programs also take what a member has lent to a snapshot.
       for (let restart = 0; restart < 2; restart++) await restartAll(cluster, fillAll)
       expect(await ledger.putNew()).toBe(false)
+
       await removeMost(ledger)
       for (const id of ids) disks.clear(id)
       await resumed(ledger)
@@ -185,11 +201,14 @@ describe.skipIf(lack !== undefined)('members with the default options', { timeou
     const atStart = used()
     const map = await client.create('/small', DistributedMap<number, string>)
     let most = 0
+
     for (let round = 0; round < 1_000; round++) {
       await Promise.all(Array.from({ length: 1_000 }, (_, key) => map.set(key, String(round).padEnd(100, '.'))))
       most = Math.max(most, used())
     }
+
     console.log(`used ${atStart.toFixed()} MB at the start, ${most.toFixed()} at most, ${used().toFixed()} at the end`)
+
     expect(atStart).toBeLessThanOrEqual(20)
     await expect.poll(used, { timeout: 10_000 }).toBeLessThanOrEqual(64)
   })
@@ -202,22 +221,29 @@ describe.skipIf(lack !== undefined)('members with the default options', { timeou
       sizes.map((size) => size * megabyte),
       {},
     )
+
     if (sizes[0] > sizes[1]) await letFirstLead(cluster)
     const probe = await client.create('/probe', DistributedMap<number, number>)
+
     // The second round begins with a burst that is larger than a disk.
     for (const burst of [0, 7_000, 0]) {
       await Promise.all(Array.from({ length: burst }, () => ledger.putNew()))
       await fill(ledger)
+
       const refusal = await probe.set(1, 1).then(() => 'accepted', String)
       const keys = ledger.keys.filter((key) => key !== 'read all the time')
       console.log(`${keys.length} values of 16 KiB; ${refusal}`)
       expect(refusal).toMatch(/nearly full \(.* free, .* needed\)/)
       expect(keys.length).toBeGreaterThan(1_500)
+
       await ledger.readAll()
       while (keys.length > 0) expect(await Promise.all(keys.splice(-100).map((key) => ledger.remove(key)))).not.toContain(false)
+
       await resumed(ledger)
     }
+
     await finish()
+
     expect(ledger.faults).toEqual([])
     for (const id of ids) expect(await cluster.report(id)).toBeDefined()
   })

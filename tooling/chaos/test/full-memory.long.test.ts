@@ -59,6 +59,7 @@ function untilRefused(workers: number, maxSteps: number, take: (step: number) =>
   const work = async (): Promise<void> => {
     while (steps < maxSteps) await take(steps++)
   }
+
   return Promise.all(Array.from({ length: workers }, () => work().catch((error: unknown) => error)))
 }
 
@@ -77,6 +78,7 @@ it.each<[string, Growth, boolean]>([
       callTimeout: patience,
       ...tuned({ requestTimeout: patience, maxQueueDelay: Infinity }),
     }
+
     const client = await CopycatClient.open({ members: cluster.members, transport, logger: silentLogger, ...times })
     onTestFinished(async () => {
       await cluster.stop()
@@ -84,14 +86,17 @@ it.each<[string, Growth, boolean]>([
       await transport.close()
     })
     const kept = await client.create('/kept', DistributedMap)
+
     await kept.setAll(Object.entries({ a: 1, b: 2 }))
     if (hasSessions) {
       const connection = await transport.connect(cluster.members[0]!)
       for (const error of await untilRefused(500, 200_000, (step) => GreedyClient.open(connection, step)))
         expect(error).toMatchObject(refused)
     }
+
     const fill = async (path: string): Promise<void> => {
       for (const error of await untilRefused(8, 10_000, await growth(client, path))) expect(error).toMatchObject(refused)
+
       const { memory, rssBytes } = await vi.waitUntil(() => cluster.report(1), patience)
       console.log(`${path}: counted ${memory!.usedBytes} of ${memory!.quotaBytes} bytes, resident ${rssBytes}`)
       expect(memory!.usedBytes).toBeGreaterThan(memory!.quotaBytes / 2)
@@ -102,9 +107,11 @@ it.each<[string, Growth, boolean]>([
     await fill('/first')
     expect(await kept.get('a')).toBe(1)
     expect(await kept.getAndDelete('b')).toBe(2)
+
     await cluster.replace(1)
     const map = await client.create('/kept', DistributedMap)
     expect(await map.get('a')).toBe(1)
+
     await client.delete('/first', { force: true })
     await vi.waitFor(() => kept.set('c', 3), patience)
     await fill('/second')

@@ -17,6 +17,7 @@ beforeAll(async () => {
     heartbeatInterval: 500,
   })
 })
+
 afterAll(async () => {
   await transport.close()
   await cluster.stop()
@@ -27,15 +28,18 @@ async function demand(clients: number): Promise<{ refusals: readonly (string | u
   const leaderId = await cluster.leader()
   const leader = cluster.members.find(({ id }) => id === leaderId)!
   const refusals: (string | undefined)[] = []
+
   let sentBytes = 0
   for (let name = 1; name <= clients; name++) {
     const client = await GreedyClient.open(await transport.connect(leader), name)
     const command = name % 4 === 0 ? new Complain(20_000) : new Fill(100_000)
+
     let refusal: string | undefined
     for (let frame = 0; frame < 100 && refusal === undefined; frame++) refusal = await client.send(command, 400)
     refusals.push(refusal)
     sentBytes += client.sentBytes
   }
+
   return { refusals, sentBytes }
 }
 
@@ -48,20 +52,26 @@ it('clients that ask for large results and acknowledge none are refused, and all
       expect(await client.submit(new Count())).toBe(++count)
     }
   })()
+
   const { refusals, sentBytes } = await demand(8)
   isOver = true
+
   await work
   expect(refusals).toEqual(Array.from({ length: 8 }, () => 'COPYCAT_OVERLOADED'))
   // Without limits, each of them would make every member keep gigabytes for such requests.
   expect(sentBytes).toBeLessThan(2e6)
+
   const memory = async (): Promise<number> => {
     const reports = await Promise.all(cluster.members.map(({ id }) => cluster.report(id)))
     return Math.max(...reports.map((report) => report?.rssBytes ?? Infinity))
   }
+
   expect(await memory()).toBeLessThan(800e6)
+
   for (const { id } of cluster.members) await cluster.kill(id)
   await Promise.all(cluster.members.map(({ id }) => cluster.startMember(id)))
   expect(await client.submit(new Count())).toBe(count + 1)
   expect(await memory()).toBeLessThan(800e6)
+
   await client.close()
 })

@@ -42,6 +42,7 @@ class Services {
     const diary = path.join(folder, 'diary')
     const program = startProgram(this.url, { memberId, members, directory, diary } satisfies ServiceConfiguration)
     this.programs.set(memberId, program)
+
     const told = await Promise.race([once(program.process, 'message'), program.ended])
     if (!Array.isArray(told)) throw new Error(`member ${memberId} has ended with ${told}: ${program.stderr()}`)
   }
@@ -49,6 +50,7 @@ class Services {
   async stop(memberId: number, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     const program = this.programs.get(memberId)!
     program.process.kill(signal)
+
     expect(await program.ended, program.stderr()).toBe(signal === 'SIGTERM' ? 0 : signal)
   }
 
@@ -84,6 +86,7 @@ class Load {
       return id
     })
     this.calls.push(call)
+
     return call
   }
 
@@ -108,6 +111,7 @@ async function surely<T>(call: () => Promise<T>): Promise<T> {
 function jobsOfEnded(jobs: DistributedJobQueue<Task>): Promise<number[]> {
   const look = async (): Promise<number[]> => {
     const kept = (await jobs.list('active')).jobs.filter(({ session }) => session === undefined)
+
     expect(kept).not.toEqual([])
     return kept.map(({ id }) => id)
   }
@@ -119,11 +123,13 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   const services = new Services(url, await mkdtemp(path.join(tmpdir(), 'copycat-')), await freePorts(3))
   onTestFinished(() => services.close())
   const { members } = services
+
   await Promise.all(members.map(({ id }) => services.start(id)))
   const addresses = members.map(({ host, port }) => `${host}:${port}`)
   await using client = await CopycatClient.open({ members: addresses, transport: new TcpTransport() })
   const jobs = await client.create('/jobs', DistributedJobQueue<Task>)
   await jobs.configure({ retention: { completed: { count: Infinity } } })
+
   const load = new Load(jobs)
   onTestFinished(() => load.stop())
   await delay(5_000)
@@ -136,12 +142,14 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   }
   const stopped = services.diary().filter(({ event }) => event === 'stops')
   expect(stopped.length, 'the drains have stopped long jobs').toBeGreaterThan(0)
+
   const { jobs: active } = await jobs.list('active')
   expect(active.filter(({ interruptions, session }) => interruptions > 0 || session === undefined)).toEqual([])
 
   const blocker = await load.add(block)
   const ofBlocked = await jobsOfEnded(jobs)
   expect(ofBlocked).toContain(blocker)
+
   await surely(() => jobs.result(blocker))
   await delay(3_000)
 
@@ -156,6 +164,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   const idle = { waiting: 0, delayed: 0, retrying: 0, active: 0 }
   await vi.waitFor(async () => expect(await jobs.counts()).toMatchObject(idle), { timeout: 60_000, interval: 500 })
   expect(await jobs.counts()).toMatchObject({ completed: load.added.size, failed: 0, cancelled: 0 })
+
   const completed: JobInfo<Task, unknown>[] = []
   for await (const job of jobs.jobs('completed')) completed.push(job)
   expect(
@@ -168,9 +177,11 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   for (const [id, { task, time }] of load.added) {
     const entries = diary.filter((entry) => entry.id === id)
     const events = entries.map(({ event }) => event).join(' ')
+
     // Only the killed process may leave a handler without an end, or one whose report is lost.
     if (ofKilled.includes(id)) expect(events, `job ${id}`).toMatch(/begins completes$/)
     else expect(events, `job ${id}`).toMatch(task === long ? /^(begins stops )*begins completes$/ : /^begins completes$/)
+
     const kind = ofKilled.includes(id) ? 'killed' : ofBlocked.includes(id) ? 'blocked' : 'short'
     if (task === short) waits[kind] = Math.max(waits[kind], Math.round(entries[0]!.time - time))
   }
@@ -180,6 +191,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
     ),
     'the block stops no handler',
   ).toEqual([])
+
   console.log(
     `${load.added.size} jobs, ${stopped.length} stopped by drains, ${ofBlocked.length} in the blocked and ${ofKilled.length} `
       + `in the killed process; longest waits of short jobs in ms: ${JSON.stringify(waits)}`,

@@ -47,6 +47,7 @@ class Worker {
   async kill(): Promise<void> {
     this.program.process.kill('SIGKILL')
     this.killedAt = now()
+
     expect(await this.program.ended, this.program.stderr()).toBe('SIGKILL')
   }
 
@@ -62,6 +63,7 @@ class Worker {
         started.end = time
       }
     }
+
     return [...attempts.values()]
   }
 }
@@ -91,6 +93,7 @@ async function listAll(jobs: Jobs, state: 'completed' | 'failed'): Promise<JobIn
     all.push(...page.jobs)
     after = page.next
   } while (after !== undefined)
+
   return all
 }
 
@@ -101,11 +104,13 @@ function busiestGroup(attempts: readonly Attempt[]): number {
     return group === undefined ? [] : [[start, 1, group] as const, [end, -1, group] as const]
   })
   const running = new Map<string, number>()
+
   let most = 0
   for (const [, change, group] of changes.sort((a, b) => (a[0] === b[0] ? a[1] - b[1] : a[0] - b[0]))) {
     running.set(group, (running.get(group) ?? 0) + change)
     most = Math.max(most, running.get(group)!)
   }
+
   return most
 }
 
@@ -116,9 +121,11 @@ it(
     onTestFinished(() => cluster.stop())
     await using client = await CopycatClient.open({ members: cluster.addresses, transport: new TcpTransport() })
     const jobs: Jobs = await client.create('/jobs', DistributedJobQueue<number, number>)
+
     await jobs.configure({ groupConcurrency: groupLimit, retention: { completed: { count: Infinity } } })
     const workers = ['a', 'b', 'c'].map((name) => new Worker(cluster, `worker ${name}`))
     await Promise.all(workers.map(({ isWorking }) => isWorking))
+
     const killed: Worker[] = []
     const addedAt: number[] = []
     const deadline = now() + testTimeout - 60_000
@@ -141,6 +148,7 @@ it(
         }
       })()
       await untilEnded(round * share + share / 10)
+
       if (round % 2 === 0) {
         killed.push(workers.shift()!)
         await killed.at(-1)!.kill()
@@ -150,6 +158,7 @@ it(
         const leader = await cluster.leader(60_000)
         await cluster.replace(round % 6 === 3 ? (leader % 3) + 1 : leader)
       }
+
       await adding
     }
     await untilEnded(count)
@@ -158,6 +167,7 @@ it(
     const done = await listAll(jobs, 'completed')
     const failed = await listAll(jobs, 'failed')
     expect(await jobs.counts()).toMatchObject({ waiting: 0, delayed: 0, retrying: 0, active: 0 })
+
     const written: number[] = []
     for await (const number of (await client.create('/ends', DistributedMap<number, number>)).values()) written.push(number)
     // The comparisons below keep this process busy for longer than a session lasts.
@@ -171,6 +181,7 @@ it(
     expect(numbersOf(failed)).toEqual(numbers.filter(isDoomed))
 
     expect(new Set(attempts.map(({ token }) => token)).size, 'no two attempts have the same token').toBe(attempts.length)
+
     const lastToken = new Map(attempts.sort((a, b) => a.token - b.token).map(({ number, token }) => [number, token]))
     expect(
       done.filter(({ key, result }) => result !== lastToken.get(Number(key))),

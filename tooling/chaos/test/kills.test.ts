@@ -22,6 +22,7 @@ async function killOverAndOver(running: ProcessCluster): Promise<void> {
     await delay(Math.random() * 150)
     await running.startMember(id)
   }
+
   await Promise.all(running.members.map(({ id }) => running.kill(id)))
   await Promise.all(running.members.map(({ id }) => running.startMember(id)))
 }
@@ -30,6 +31,7 @@ it(`${kills} SIGKILLs of random replicas, then of all at once: every unique key 
   cluster = await ProcessCluster.start()
   let stopped = false
   const acknowledged: string[] = []
+
   const unexpected: string[] = []
   const writers = await Promise.all(
     [0, 1, 2].map(async (at) => {
@@ -42,18 +44,22 @@ it(`${kills} SIGKILLs of random replicas, then of all at once: every unique key 
           acknowledged.push(key)
         }
       }
+
       return { client, done: Promise.all(Array.from({ length: 8 }, (_, lane) => work(lane))) }
     }),
   )
+
   await killOverAndOver(cluster)
   stopped = true
   await Promise.all(writers.map(({ done }) => done))
   const reader = await CopycatClient.open({ members: cluster.addresses, transport: new TcpTransport() })
   const map = await reader.create('/keys', DistributedMap<string, number>)
+
   const found = new Set<string>()
   for await (const key of map.keys()) found.add(key)
   await Promise.all([reader, ...writers.map(({ client }) => client)].map((client) => client.close()))
   console.log(`${acknowledged.length} puts acknowledged through ${kills} kills and one of all`)
+
   expect(acknowledged.length).toBeGreaterThan(1_000)
   expect(unexpected).toEqual([])
   expect(acknowledged.filter((key) => !found.has(key))).toEqual([])
@@ -73,13 +79,17 @@ it(`${kills} SIGKILLs under appends: every line is there once, each client's in 
           const batch = Array.from({ length: 8 }, () => client.submit(new Append(`${at}:${count++}`)))
           await Promise.all(batch)
         }
+
         return count
       }
+
       return { client, done: work() }
     }),
   )
+
   await killOverAndOver(cluster)
   stopped = true
+
   const counts = await Promise.all(writers.map(({ done }) => done))
   const lines: string[] = []
   for (;;) {
@@ -87,8 +97,10 @@ it(`${kills} SIGKILLs under appends: every line is there once, each client's in 
     if (page.length === 0) break
     lines.push(...page)
   }
+
   await Promise.all(writers.map(({ client }) => client.close()))
   console.log(`${lines.length} appends acknowledged through ${kills} kills and one of all`)
+
   for (const [at, count] of counts.entries()) {
     expect(lines.filter((line) => line.startsWith(`${at}:`))).toEqual(Array.from({ length: count }, (_, line) => `${at}:${line}`))
   }

@@ -25,23 +25,28 @@ it.each([
       directory: cluster.directoryOf(3),
       sessionTimeout: 3_000,
     }
+
     const lagging = startProgram(new URL('../src/lagging-process.ts', import.meta.url), options)
     onTestFinished(async () => {
       lagging.process.kill('SIGKILL')
       await lagging.ended
     })
+
     const answer = async (): Promise<unknown> => {
       const failed = lagging.ended.then((code) => Promise.reject(new Error(`the member ended with ${code}: ${lagging.stderr()}`)))
       return ((await Promise.race([once(lagging.process, 'message'), failed])) as unknown[])[0]
     }
+
     const ask = (request: LaggingRequest): Promise<unknown> => {
       lagging.process.send(request)
       return answer()
     }
+
     await Promise.all([answer(), cluster.startMember(1), cluster.startMember(2)])
     const members = [cluster.addressOf(1), cluster.addressOf(2)]
     await using client = await CopycatClient.open({ members, transport: new TcpTransport(), sessionTimeout: 30_000 })
     const map = await client.create('/map', DistributedMap<string, unknown>)
+
     for (let from = 0; from < entries; from += batchSize)
       await map.setAll(
         Array.from({ length: batchSize }, (_, at) => [`key ${from + at}`, at] as const),
@@ -64,6 +69,7 @@ it.each([
     )
     expect(report.snapshotIndex).toBeGreaterThan(hungAt)
     expect(report).toMatchObject({ isLockLost: false, sessionStates: [] })
+
     const lock = await client.create('/lock', DistributedLock)
     expect(await lock.tryLock()).toBeUndefined()
     expect(report.maxPauseMillis).toBeLessThanOrEqual(100)

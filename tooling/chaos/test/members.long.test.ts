@@ -15,12 +15,14 @@ async function underLoad(
   const started = (cluster = await ProcessCluster.start({ stateMachine: 'append', ...options }))
   const writers = await Writers.start(started.addresses)
   const gaps: string[] = []
+
   await work(started, async (title, change) => {
     await change()
     gaps.push(`${title}: ${writers.takeGap()}`)
   })
   const count = await writers.stop()
   console.log(`${count} lines; longest gaps between two writes: ${gaps.join('; ')}`)
+
   expect(count).toBeGreaterThan(100)
 }
 
@@ -33,6 +35,7 @@ it(
         await step(`member ${id + 5} joins`, () => members.add(id + 1))
         await step(`member ${id} goes`, () => members.remove(id, id + 1))
       }
+
       for (const id of [6, 7]) await step(`member ${id} goes`, () => members.remove(id, 8))
       for (const id of [8, 9, 10]) {
         const emptied = (): Promise<void> => rm(members.directoryOf(id), { recursive: true })

@@ -23,6 +23,7 @@ async function append(text: string): Promise<void> {
     await client.submit(new Append(`${text} ${at}`))
     lines.push(`${text} ${at}`)
   }
+
   await client.close()
 }
 
@@ -33,6 +34,7 @@ async function start(electionTimeout: number): Promise<void> {
   leader = await cluster.leader()
   restored = (leader % 3) + 1
   other = (restored % 3) + 1
+
   await append('in the copy')
   await cluster.kill(restored)
   await cp(cluster.directoryOf(restored), `${cluster.directory}/copy`, {
@@ -54,12 +56,15 @@ async function restore(): Promise<{ readonly opened: Promise<void> }> {
 async function expectNothingLost(): Promise<void> {
   await cluster.caughtUp()
   const client = await RaftClient.open({ members: cluster.addresses, transport })
+
   expect(await client.submit(new Read(0, 1_000))).toEqual(lines)
+
   await client.close()
 }
 
 function expectMessage(): void {
   const log = cluster.logOf(restored)
+
   expect(log).toMatch(new RegExp(`member ${restored} acknowledged entry \\d+ of term \\d+, but its log ends with entry \\d+`))
   expect(log).toContain('its directory is an old copy')
   expect(log).toContain('is rejoining without them')
@@ -72,6 +77,7 @@ describe('a member that was restored from an old copy of its directory (D15)', (
     await cluster.kill(leader)
     const { opened } = await restore()
     await expect.poll(() => cluster.logOf(restored), { timeout: 20_000 }).toContain('its directory is an old copy')
+
     await cluster.startMember(leader)
     await opened
     await expectNothingLost()
@@ -84,6 +90,7 @@ describe('a member that was restored from an old copy of its directory (D15)', (
     await append('not in the copy')
     const { opened } = await restore()
     await expect.poll(() => cluster.logOf(restored), { timeout: 20_000 }).toContain('its directory is an old copy')
+
     await cluster.startMember(other)
     await opened
     await expectNothingLost()
@@ -96,13 +103,16 @@ describe('a member that was restored from an old copy of its directory (D15)', (
   ])('after all were killed, one of which lacks what was acknowledged, %s', { timeout: 120_000 }, async (_name, pause) => {
     // Long enough that all processes are there before one of them gives the others up.
     await start(2_000)
+
     await cluster.kill(other)
     await append('not in the copy')
+
     // Once a second, each member stores what it knows of the others.
     await delay(pause)
     await cluster.kill(leader)
     const { opened } = await restore()
     await Promise.all([opened, cluster.startMember(leader), cluster.startMember(other)])
+
     await expectNothingLost()
     if (pause > 0) expectMessage()
   })

@@ -22,8 +22,11 @@ let logged = ''
 function copycat(line: string, exitCode = 0): string {
   const args = line.split(' ').map((word) => (word.endsWith('.backup') ? path.join(cluster.directory, word) : word))
   const { code, output, errors } = cluster.runAlone(args)
+
   if (process.env['SHOW_COMMANDS'] !== undefined) process.stdout.write(`$ copycat ${line}\n${errors}${output}`)
+
   expect(code, `${line}: ${errors}`).toBe(exitCode)
+
   return `${errors.replaceAll(/\s+/g, ' ')}${output}`
 }
 
@@ -38,12 +41,14 @@ function start(client: string, does: Trouble['does'], name?: string): { pid: num
   const members = [`127.0.0.1:${cluster.ports[1]}`]
   const trouble: Trouble = { members, client, secret: secretOf(client), does, ...(name === undefined ? {} : { name }) }
   const program = startProgram(new URL('../src/troublemaker-process.ts', import.meta.url), trouble)
+
   const words = new Set<unknown>()
   program.process.on('message', (word) => words.add(word))
   onTestFinished(async () => {
     program.process.kill('SIGKILL')
     await program.ended
   })
+
   const said = (word: string) => vi.waitFor(() => expect([...words], program.stderr()).toContain(word), patience)
   return { pid: program.process.pid!, said }
 }
@@ -60,6 +65,7 @@ beforeAll(async () => {
   cluster = await CommandCluster.create(3)
   const access = ['read', 'write', 'create', 'delete']
   const clients = Object.fromEntries(['ops', 'jobs', 'import'].map((client) => [client, [secretOf(client)]]))
+
   const permissions = [{ access }, { client: 'ops', access: ['admin'] }]
   const config = { secrets: { members: ['the secret that all members have'], clients }, permissions }
   await writeFile(path.join(cluster.directory, 'copycat.json'), JSON.stringify(config), { mode: 0o600 })
@@ -76,19 +82,23 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
   it('finds out who deleted /carts, also after all members were killed, and gets it back', async () => {
     for (const customer of ['ann', 'bob']) copycat(`put /carts ${customer} apples`)
     copycat('backup monday.backup')
+
     // The culprit claims to be the operator.
     await start('jobs', 'delete', 'ops').said('deleted')
     const line = /audit: delete "\/carts" \(map\) by session \d+ of "ops" \(client jobs, from 127\.0\.0\.1:\d+\)/
     await vi.waitFor(() => expect(logged).toMatch(line), patience)
+
     const servers = [...cluster.servers.values()]
     await Promise.all(servers.map((server) => (server.kill('SIGKILL'), once(server, 'exit'))))
     await startMembers()
 
     expect(copycat(`log ${path.join(cluster.directory, '3')} --limit 20`)).toMatch(/ ops +\d+ +delete \/carts /)
     expect(fromManual('restore monday.backup --path /carts')).toMatch(/The map \/carts was restored as of 20\S+Z: 2 values/)
+
     copycat('put /carts ann pears')
     copycat('delete /carts bob')
     expect(fromManual('restore monday.backup --path /carts', 1)).toContain('Add --merge')
+
     fromManual('restore monday.backup --path /carts --merge')
     expect(copycat('get /carts')).toContain('ann  pears\nbob  apples\n')
   })
@@ -103,6 +113,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     expect(shown).toMatch(new RegExp(`^holder +20\\S+Z +\\d+ +${hostname()}/${holder.pid} +jobs +127.0.0.1:\\d+ +20\\S+Z$`, 'm'))
     expect(shown).toMatch(/^waiter .* next /m)
     expect(fromManual('resources release /locks/nightly --yes')).toMatch(/^holder .* next /m)
+
     await Promise.all([holder.said('lost'), next.said('holds')])
     const line = new RegExp(`audit: endSession\\(\\d+ of "${hostname()}/${holder.pid}".* by "copycat ann@\\S+" \\(client ops`)
     await vi.waitFor(() => expect(logged).toMatch(line), patience)
@@ -114,9 +125,11 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
 
     expect(fromManual('clients')).toMatch(/^CLIENT .*\nimport [^]*^SESSION .*\n +\d+ +batch-2 +import +\d+$/m)
     expect(copycat('limits set --client batch-2 maxOperationsPerSecond 100')).toContain("its client is 'import'")
+
     fromManual('limits set --client import maxOperationsPerSecond 100')
     const rate = (): number => Number(/^import +(\d+) of 100 /m.exec(cluster.runAlone(['clients']).output)![1])
     await vi.waitFor(() => expect(rate()).toBeLessThanOrEqual(120), patience)
+
     copycat('clients')
   })
 
@@ -125,8 +138,10 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
 
     const shown = fromManual('resources show /mail')
     expect(shown).toMatch(/^waiting +4$[^]*^active +1$/m)
+
     const [worker, session] = /^worker +20\S+Z +(\d+) +mailer +jobs .*/m.exec(shown)!
     expect(fromManual('resources show /mail')).toContain(worker)
+
     const [, id] = new RegExp(`^ *(\\d+) +20\\S+Z +1 +${session} +mailer `, 'm').exec(fromManual('jobs active /mail'))!
     expect(fromManual(`jobs requeue /mail ${id}`)).toContain('Requeued 1 job.')
   })
@@ -139,8 +154,11 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
         const input = cluster.runAlone(['status', '--json', '--members', cluster.members]).output
         return spawnSync('jq', ['--exit-status', filter!], { input }).status === 0
       }
+
       cluster.servers.get(3)!.kill('SIGKILL')
+
       expect(isReady()).toBe(false)
+
       return vi.waitFor(() => {
         cluster.runAlone(['members', 'remove', '3', '--yes'])
         expect(isReady()).toBe(true)

@@ -17,6 +17,7 @@ afterEach(async () => {
 it('a client that was stopped until its session ended learns this before any of its calls settles', async () => {
   cluster = await ProcessCluster.start({ stateMachine: 'append' })
   program = startProgram(new URL('../src/client-process.ts', import.meta.url), { members: cluster.addresses, sessionTimeout })
+
   const heard: FromClient[] = []
   const { process: child } = program
   const wrote = new Promise<void>((resolve) => {
@@ -25,20 +26,25 @@ it('a client that was stopped until its session ended learns this before any of 
       if (message.type === 'succeeded') resolve()
     })
   })
+
   await wrote
   child.send('stop')
   await expect.poll(() => heard.at(-1)).toEqual({ type: 'stopping' })
+
   const before = heard.length
   await expect.poll(() => cluster!.hasSession('appender'), { timeout: 30_000 }).toBe(false)
+
   const over = new Promise<void>((resolve) => {
     child.on('message', (message: FromClient) => {
       if (message.type === 'over') resolve()
     })
   })
+
   child.kill('SIGCONT')
   await over
   const after = heard.slice(before)
   expect(after[0]).toEqual({ type: 'state', state: 'SUSPENDED' })
+
   const expired = after.findIndex((message) => message.type === 'state' && message.state === 'EXPIRED')
   expect(expired).toBeGreaterThan(0)
   // The answer to the one call that was under way may have lain in the socket: it was applied before. None that was made

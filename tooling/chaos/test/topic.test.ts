@@ -59,6 +59,7 @@ it(`${subscriberCount} subscribers of ${publisherCount} publishers get each mess
   const open = (count: number): Promise<Party[]> => Promise.all(Array.from({ length: count }, () => Party.open(addresses)))
   const subscribers = await open(subscriberCount)
   const publishers = await open(publisherCount)
+
   await Promise.all(subscribers.map(({ topic, heard }) => topic.onMessage((message) => heard.push(message))))
   let isOver = false
   let cuts = 0
@@ -68,23 +69,28 @@ it(`${subscriberCount} subscribers of ${publisherCount} publishers get each mess
       await delay(25)
     }
   }
+
   const killing = async (): Promise<void> => {
     await delay(300)
     await cluster!.kill(await cluster!.leader())
   }
+
   const switched = switching()
   await Promise.all([...publishers.map((publisher, at) => publish(publisher, `publisher ${at}`)), killing()])
   isOver = true
   await switched
+
   const count = publisherCount * messagesEach
   for (const end = Date.now() + 5_000; Date.now() < end && subscribers.some(({ heard }) => heard.length < count);) await delay(10)
   console.log(
     `topic: ${count} messages to ${subscriberCount} subscribers through ${cuts} cut connections and a kill of the leader`,
   )
   const [{ heard: order }] = subscribers as [Party]
+
   expect(order).toHaveLength(count)
   expect(new Set(order).size).toBe(count)
   for (const { heard } of subscribers) expect(heard).toEqual(order)
+
   // What one session publishes commits in its order.
   for (let at = 0; at < publisherCount; at++) {
     const own = order.filter((message) => message.startsWith(`publisher ${at} `)).map((message) => Number(message.split(' ')[2]))

@@ -27,19 +27,24 @@ it('a cluster is upgraded under load, one member after the other, to a version w
   const members = (cluster = await ProcessCluster.start({ stateMachine: 'append' }))
   const earlier = members.program
   const writers = await Writers.start(members.addresses)
+
   await takeSnapshots(members)
   members.program = await laterProgram()
+
   const gaps: string[] = []
   for (const { id } of members.members) {
     await members.replace(id)
     gaps.push(writers.takeGap())
   }
+
   await takeSnapshots(members)
+
   // What the later version has written stays readable for it.
   await members.replace(1)
   const count = await writers.stop()
   console.log(`${count} lines; longest gaps between two writes: ${gaps.join(', ')}`)
   expect(count).toBeGreaterThan(100)
+
   // The way back is a backup, or an empty directory while the others have the earlier version.
   await members.kill(1)
   members.program = earlier

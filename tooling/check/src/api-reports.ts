@@ -15,6 +15,7 @@ function configsOf(folder: string): ExtractorConfig[] {
   const packageJsonFullPath = path.join(projectFolder, 'package.json')
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8')) as { exports: Record<string, unknown> }
   const compilerOptions = { target: 'esnext', module: 'nodenext', strict: true, skipLibCheck: true, types: ['node'] }
+
   return entryPoints(exports)
     .filter(({ output }) => !/^internal\b/.test(output))
     .map(({ output }) =>
@@ -45,12 +46,14 @@ const compilerState = CompilerState.create(configs[0]!, {
 })
 const reportOf = (config: ExtractorConfig): string => path.join(config.reportFolder, config.reportConfigs[0]!.fileName)
 const outdated: string[] = []
+
 for (const folder of new Set(configs.map((config) => config.reportFolder))) {
   if (!isCheck) rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const files = readdirSync(folder).map((name) => path.join(folder, name))
   outdated.push(...files.filter((file) => !configs.map(reportOf).includes(file)))
 }
+
 for (const config of configs) {
   const { succeeded } = Extractor.invoke(config, {
     compilerState,
@@ -59,6 +62,7 @@ for (const config of configs) {
   })
   if (!succeeded) outdated.push(reportOf(config))
 }
+
 for (const file of outdated) console.log(`${path.relative(root, file)} does not match the code. Run \`pnpm api\`.`)
 console.log(`${configs.length} API reports, ${outdated.length} out of date`)
 process.exitCode = outdated.length === 0 ? 0 : 1

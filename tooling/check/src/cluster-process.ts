@@ -15,6 +15,7 @@ const closeTimeout = 15_000
 export function startCluster(file: string, directory: string): Promise<ClusterProcess> {
   const child = spawn(process.execPath, [file], { cwd: directory, stdio: ['pipe', 'pipe', 'inherit'] })
   const ended = new Promise<number | null>((resolve) => child.on('close', resolve))
+
   const within = (timeout: number, what: string): { readonly late: Promise<never>; readonly stop: () => void } => {
     let stop = (): void => {}
     const late = new Promise<never>((_resolve, reject) => {
@@ -26,12 +27,14 @@ export function startCluster(file: string, directory: string): Promise<ClusterPr
     })
     return { late, stop }
   }
+
   const close = async (): Promise<void> => {
     child.stdin.end()
     const limit = within(closeTimeout, 'end')
     const code = await Promise.race([ended, limit.late]).finally(limit.stop)
     if (code !== 0) throw new Error(`the cluster ended with exit code ${code}`)
   }
+
   const ready = new Promise<ClusterProcess>((resolve, reject) => {
     let output = ''
     child.stdout.on('data', (chunk: Buffer) => {
@@ -39,6 +42,7 @@ export function startCluster(file: string, directory: string): Promise<ClusterPr
       const line = /^ready (.*)\n/m.exec(output)
       if (line !== null) resolve({ members: line[1]!.split(','), close })
     })
+
     child.on('error', reject)
     void ended.then((code) => reject(new Error(`the cluster ended with exit code ${code} before it was ready`)))
   })

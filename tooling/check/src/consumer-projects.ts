@@ -79,11 +79,13 @@ export function installProject(
   others: Readonly<Record<string, string>> = {},
 ): void {
   mkdirSync(directory, { recursive: true })
+
   const spec = (folder: string): [string, string] => {
     const tarball = tarballs.get(folder)
     if (tarball === undefined) throw new Error(`there is no tarball of ${folder}`)
     return [`@copycat/${folder}`, `file:${tarball}`]
   }
+
   writeFileSync(
     path.join(directory, 'package.json'),
     JSON.stringify(
@@ -115,6 +117,7 @@ export function compileClient(directory: string): void {
   mkdirSync(path.join(directory, 'src'), { recursive: true })
   writeFileSync(path.join(directory, 'src/client.ts'), clientProgram)
   writeFileSync(path.join(directory, 'src/wrong.ts'), wrongProgram)
+
   for (const [name, options] of Object.entries(compilerOptions)) {
     const file = path.join(directory, `tsconfig.${name}.json`)
     writeFileSync(
@@ -132,6 +135,7 @@ export function compileClient(directory: string): void {
         include: ['src'],
       }),
     )
+
     execFileSync(process.execPath, [path.join(directory, 'node_modules/typescript/bin/tsc'), '-p', file], {
       cwd: directory,
       stdio: ['ignore', 'inherit', 'inherit'],

@@ -27,6 +27,7 @@ async function main(chosen: string): Promise<void> {
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
+
   process.exitCode = report.end() ? 0 : 1
 }
 

@@ -34,6 +34,7 @@ async function main(): Promise<void> {
   const root = path.resolve(import.meta.dirname, '../../..')
   const directory = mkdtempSync(path.join(tmpdir(), 'copycat-pack-'))
   let faults = 0
+
   try {
     const tarballs = pack(root, directory)
     for (const [folder, file] of tarballs) {
@@ -48,9 +49,11 @@ async function main(): Promise<void> {
           .map((name) => `has no ${name}`),
         ...unreachedDeclarations(files).map((file) => `no entry point reaches ${file}`),
       ]
+
       for (const fault of found) console.log(`${folder}  ${fault}`)
       faults += found.length
     }
+
     for (const [folder, limit] of Object.entries(maxMegabytes)) {
       const size = await measureInstall(root, path.join(directory, folder), folder)
       console.log(`@copycat/${folder} installs ${size.toFixed(2)} MB of at most ${limit}`)
@@ -58,11 +61,13 @@ async function main(): Promise<void> {
       for (const fault of found) console.log(`${folder}  ${fault}`)
       faults += found.length
     }
+
     console.log(`${tarballs.size} packages: ${faults} faults`)
     if (tarballs.size === 0) faults += 1
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
+
   process.exitCode = faults === 0 ? 0 : 1
 }
 

@@ -83,6 +83,7 @@ export class PnpmProjects {
     mkdirSync(project, { recursive: true })
     writeJson(project, 'package.json', { private: true, type: 'module' })
     writeFileSync(path.join(project, '.npmrc'), `@copycat:registry=${this.registry}\n`)
+
     // Without hoisting, our packages cannot import what they forgot to declare either.
     writeFileSync(path.join(project, 'pnpm-workspace.yaml'), 'hoist: false\n')
     execFileSync(
@@ -100,6 +101,7 @@ export class PnpmProjects {
         stdio: ['ignore', 'inherit', 'inherit'],
       },
     )
+
     return project
   }
 }
@@ -114,13 +116,16 @@ function runExample(project: string, language: string, code: string): void {
       stdio: ['ignore', args.includes('example.js') ? 'pipe' : 'inherit', 'inherit'],
       encoding: 'utf8',
     })
+
   writeFileSync(path.join(project, `example.${language}`), code)
   if (language === 'ts') {
     writeJson(project, 'tsconfig.json', { compilerOptions, files: ['example.ts'] })
     node('node_modules/typescript/bin/tsc')
   }
+
   // Node.js 20 has the `WebSocket` of browsers only with an option.
   const output = node(...('WebSocket' in globalThis ? [] : ['--experimental-websocket']), 'example.js')
+
   // A remark in parentheses may follow the promised output.
   for (const [, promised] of code.matchAll(/console\.log\(.*\) \/\/ (.+?)(?: \(.*\))?$/gm))
     if (!output.includes(promised!)) throw new Error(`the example printed ${output}, but its README promises ${promised}`)

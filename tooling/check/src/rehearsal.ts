@@ -30,12 +30,15 @@ process.stdin.resume().on('end', () => process.exit())
 async function publish(address: string): Promise<void> {
   const url = `http://${address}/`
   const npmrc = path.join(directory, 'npmrc')
+
   // This file replaces the user's own, so no real token is within reach.
   writeFileSync(npmrc, `registry=${url}\n@copycat:registry=${url}\n//${address}/:_authToken=rehearsal\n`)
+
   const env = { PATH: process.env['PATH']!, HOME: directory, npm_config_userconfig: npmrc, npm_config_registry: url }
   const run = execa({ cwd: root, env, extendEnv: false, preferLocal: true })
   const { stdout } = await run`pnpm config get @copycat:registry`
   if (stdout !== url) throw new Error(`pnpm would publish to ${stdout} instead of ${url}`)
+
   await run({ stdio: 'inherit' })`changeset publish --no-git-tag`
 }
 
@@ -43,6 +46,7 @@ try {
   // Installed here, so that not every clone has to download it. Later versions need Node.js 22.
   await execa`npm install --prefix ${directory} --ignore-scripts --no-audit --prefer-offline verdaccio@6.2.4`
   writeFileSync(path.join(directory, 'registry.cjs'), registryProgram)
+
   const registry = await startCluster('registry.cjs', directory)
   try {
     await publish(registry.members[0]!)

@@ -59,9 +59,11 @@ export class ToolConsumers {
     for (const [name, setting] of Object.entries(settings))
       await this.report.try(`TypeScript, ${name}`, () => this.expectSuccess(process.execPath, [this.compile(name, setting)]))
     for (const version of ['20', '22']) await this.report.try(`Jest on Node.js ${version}`, () => this.runJest(version))
+
     await this.report.try('NestJS', () => this.runNest())
     for (const format of ['esm', 'cjs'])
       await this.report.try(`esbuild, ${format}`, () => this.expectSuccess(process.execPath, [this.bundle(format)]))
+
     await this.report.try('esbuild, without node_modules', () => this.runBundleAlone())
     await this.report.try('Vite, server', () => this.runViteServer())
     await this.report.try('Vite, browser', () => this.runViteBrowser())
@@ -111,6 +113,7 @@ export class ToolConsumers {
   private runJest(version: string): void {
     this.compile('jest', settings['commonjs']!)
     this.write('jest/copycat.test.js', [jestTest])
+
     const cwd = path.join(this.directory, 'jest')
     const recipe = 'reserve.test.cjs'
     cpSync(path.join(import.meta.dirname, '../../../packages/examples/recipes/jest', recipe), path.join(cwd, recipe))
@@ -120,6 +123,7 @@ export class ToolConsumers {
   private runNest(): void {
     this.write('nest/package.json', ['{ "type": "module" }'])
     this.write('nest/src/main.ts', [nestProgram])
+
     // The declarations of Nest itself do not pass a check of libraries.
     const decorators = { experimentalDecorators: true, emitDecoratorMetadata: true, skipLibCheck: true }
     this.compileWith('nest', { ...settings['nodenext, ES modules']!.options, ...decorators })
@@ -132,6 +136,7 @@ export class ToolConsumers {
     const type = format === 'esm' ? 'module' : 'commonjs'
     this.writeSources(folder, type)
     this.write(`${folder}/dist/package.json`, [JSON.stringify({ type })])
+
     const dist = path.join(this.directory, folder, 'dist')
     const main = path.join(this.directory, folder, 'src/main.ts')
     const options = ['--bundle', '--platform=node', '--log-level=error', `--format=${format}`, `--outdir=${dist}`]
@@ -158,11 +163,13 @@ export class ToolConsumers {
     this.write('vite-browser/package.json', ['{ "type": "module" }'])
     this.write('vite-browser/main.js', [browserProgram])
     this.vite('vite-browser', { build: { lib: { entry: 'main.js', formats: ['es'], fileName: 'main' } } })
+
     const dist = path.join(this.directory, 'vite-browser/dist')
     const [file] = readdirSync(dist)
     const text = readFileSync(path.join(dist, file!), 'utf8')
     const found = /browser-external|from ?["']node:/.exec(text)
     if (found !== null) throw new Error(`the bundle contains ${found[0]}`)
+
     this.expectSuccess(process.execPath, [path.join(dist, file!)])
   }
 
@@ -176,12 +183,14 @@ export class ToolConsumers {
   private runRuntime(name: string, args: readonly string[]): void {
     const project = path.join(this.directory, 'runtimes', name)
     this.write(`runtimes/${name}/package.json`, ['{ "private": true }'])
+
     const install = ['install', '--no-audit', '--no-fund', '--loglevel=error', `${name}@${runtimes[name]!}`]
     const binary = path.join(project, 'node_modules/.bin', name)
     const isInstalled =
       spawnSync('npm', install, { cwd: project, stdio: 'ignore' }).status === 0
       && spawnSync(binary, ['--version'], { cwd: project, stdio: 'ignore' }).status === 0
     if (!isInstalled) throw new Skipped('npm cannot install it here')
+
     this.expectSuccess(binary, [...args, this.compile(name, settings['nodenext, ES modules']!)])
   }
 
@@ -206,6 +215,7 @@ export class ToolConsumers {
     const settled = { cwd: this.directory, timeout: runTimeout, encoding: 'utf8', ...options } as const
     const { status, stdout, stderr, error } = spawnSync(command, args, settled)
     if (error !== undefined || status !== 0) throw new Error(`${error?.message ?? `exit code ${status}`}\n${stdout}${stderr}`)
+
     return stdout + stderr
   }
 }

@@ -10,11 +10,13 @@ export function unreachedDeclarations(files: Pick<Package, 'packageName' | 'list
   const declarations = files.listFiles().filter((file) => declarationFile.test(file))
   const { exports } = JSON.parse(files.readFile(`${root}/package.json`)) as { exports?: unknown }
   const reached = new Set(targetsOf(exports).map((target) => path.posix.join(root, target)))
+
   for (const file of reached) {
     if (!declarations.includes(file)) continue
     for (const [, specifier] of files.readFile(file).matchAll(relativeImport))
       reached.add(path.posix.join(path.posix.dirname(file), specifier!.replace(/\.([cm]?)js$/, '.d.$1ts')))
   }
+
   return declarations.filter((file) => !reached.has(file))
 }
 

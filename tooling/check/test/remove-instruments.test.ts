@@ -27,9 +27,11 @@ describe('removeInstruments', () => {
       if (!existsSync(folder)) return []
       return readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => path.join(folder, file))
     })
+
     const instrumented = sources.filter(
       (file) => file.endsWith('.ts') && readFileSync(file, 'utf8').includes('@copycat/utils/instruments'),
     )
+
     expect(instrumented.length).toBeGreaterThan(0)
     for (const file of instrumented) expect(() => removeInstruments(readFileSync(file, 'utf8'), file)).not.toThrow()
   })

@@ -19,6 +19,7 @@ describe('withBundled', () => {
     ['core', 'serializer'],
   ])('names the library and its licence in the list of %s', (folder, dependency) => {
     const { components, dependencies } = withBundled(sbomOf(folder, dependency), '@copycat/serializer', library)
+
     expect(components.at(-1)).toMatchObject({ name: 'msgpackr', purl, licenses: [{ license: { id: 'MIT' } }] })
     expect(dependencies.filter(({ dependsOn }) => dependsOn?.includes(purl)).map(({ ref }) => ref)).toEqual([refOf('serializer')])
   })

@@ -19,6 +19,7 @@ it.each(rows)('a program that %s is tried with exactly the packages of its row',
   const isFreeChoice = (folder: string): boolean =>
     (folder.startsWith('transport-') && cell.includes('a transport'))
     || (folder.startsWith('resources-') && cell.includes('the resources'))
+
   expect(packages.filter((folder) => !isFreeChoice(folder))).toEqual(packagesIn(cell))
 })
 
@@ -32,12 +33,14 @@ it.each(folders)('the README of %s installs every package that its first example
   const readme = read(`${folder}/README.md`)
   const { packages, libraries = [] } = readmeInstall(folder, readme)
   const installed = [...packages.map((name) => `@copycat/${name}`), ...libraries]
+
   for (const [, name] of exampleOf(readme).code.matchAll(/ from '(?!node:)((?:@[^/]+\/)?[^/']+)/g))
     expect(installed).toContain(name)
 })
 
 it.each(lonePackages)('the README of %s shows it alone, in an example that is read at a glance', (folder) => {
   const readme = read(`${folder}/README.md`)
+
   expect(readmeInstall(folder, readme).packages).toEqual([folder])
   expect(exampleOf(readme).code.trimEnd().split('\n').length).toBeLessThan(15)
 })

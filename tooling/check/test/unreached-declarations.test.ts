@@ -16,6 +16,7 @@ it('finds the declarations that no entry point reaches, also through others', ()
     'dist/c.d.cts': '',
   }
   const packed = Object.entries(files).map(([name, text]) => [`/node_modules/x/${name}`, text] as const)
+
   expect(unreachedDeclarations(new Package(Object.fromEntries(packed), 'x', '1.0.0'))).toEqual([
     '/node_modules/x/dist/a.d.cts',
     '/node_modules/x/dist/c.d.cts',

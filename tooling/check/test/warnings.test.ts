@@ -6,6 +6,7 @@ describe('the shared settings of vitest', () => {
     process.emitWarning('one')
     console.warn('two', 2)
     console.error('three')
+
     expect(takeWarnings()).toEqual(['one', 'two 2', 'three'])
   })
 

@@ -59,6 +59,7 @@ export class Calls {
     const expected = await this.get(key)
     const value = freshValue()
     if (expected === undefined || expected === 0) return
+
     await this.journal.record('map', { Key: key, Op: 'compareAndSet', Args: [expected, value] }, async () => [
       Number(await this.resources.map.compareAndSet(key, expected, value)),
     ])
@@ -102,6 +103,7 @@ export class Calls {
       await delay(20)
       isHeld = await this.journal.record('lock', { Key: 'lock', Op: 'use', Args: [] }, () => [hold!.token])
     }
+
     // After an error the client goes on releasing by itself.
     await hold?.release().catch(() => {})
   }

@@ -27,6 +27,7 @@ async function main(start: ClientStart): Promise<void> {
   const repeat = async (maxPause: number, call: () => Promise<unknown>): Promise<void> => {
     for (; !isResting; await delay(randomInt(maxPause))) await call()
   }
+
   const loops = Promise.all([
     repeat(20, () => writer.put(key())),
     repeat(20, () => writer.replace(key())),
@@ -36,6 +37,7 @@ async function main(start: ClientStart): Promise<void> {
     repeat(20, () => writer.hold()),
     repeat(40, () => writer.addJob()),
   ])
+
   process.on('message', (message: ToClient) => {
     if (message === 'rest') isResting = true
     else round = message

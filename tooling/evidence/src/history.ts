@@ -51,8 +51,10 @@ export function historyOf(calls: readonly Call[], workload: Workload): Operation
   return calls.flatMap(({ workload: own, input, time, end }) => {
     const isAnswered = end?.outcome === 'answered'
     if (own !== workload || end?.outcome === 'not-applied' || !(isAnswered || changes.has(input.Op))) return []
+
     const rows = rowsOfKey.get(input.Key) ?? []
     rowsOfKey.set(input.Key, rows)
+
     const free = rows.findIndex((until) => until < time)
     const row = free < 0 ? rows.length : free
     rows[row] = isAnswered ? end.time : never

@@ -54,6 +54,7 @@ export class Journal {
   ): Promise<readonly number[] | undefined> {
     const id = ++this.lastId
     this.write({ id, time: this.now(), workload, input })
+
     try {
       const values = await call()
       this.write({ id, time: this.now(), outcome: 'answered', values })

@@ -26,8 +26,10 @@ function parseOptions(args: string[]): Omit<Plan, 'journals'> {
   const times = Number(values.times)
   const names = values.faults?.split(',') ?? Object.keys(faults)
   if (!Number.isInteger(times) || times < 1) throw new Error(`--times must be a positive integer, not '${values.times}'`)
+
   for (const name of names) if (!Object.hasOwn(faults, name)) throw new Error(`there is no fault '${name}'`)
   if (mutant !== undefined && !mutants.some(({ name }) => name === mutant)) throw new Error(`there is no mutant '${mutant}'`)
+
   const rounds = Array.from({ length: times }, () => names)
     .flat()
     .map((name) => ({ name, place: Math.random() }))
@@ -39,6 +41,7 @@ function parseOptions(args: string[]): Omit<Plan, 'journals'> {
 async function main({ rounds, mutant }: Omit<Plan, 'journals'>): Promise<number> {
   const reports = path.resolve(import.meta.dirname, '../../../.reports')
   mkdirSync(reports, { recursive: true })
+
   const folder = mkdtempSync(path.join(reports, 'evidence-'))
   const journals = path.join(folder, 'journals')
   const check = buildChecker(folder)
@@ -56,13 +59,16 @@ async function main({ rounds, mutant }: Omit<Plan, 'journals'>): Promise<number>
     writeFileSync(file, lines.join(''))
     return { workload, calls: all.filter((call) => call.workload === workload), judgement: check?.(workload, file) }
   })
+
   const extent = trouble === undefined ? `${rounds.length} faults in` : 'ended early, after'
   const machine = `Node.js ${process.version} on ${type()}, ${cpus().length} × ${cpus()[0]?.model}`
   console.log(`\n${new Date().toISOString().slice(0, 10)}, ${machine}: ${extent} ${seconds} seconds\n`)
   console.log(`${tableOf(findings)}\n\nThe histories are in ${path.relative('', folder)}`)
+
   for (const { judgement } of findings)
     if (judgement?.Illegal[0] !== undefined)
       console.log(`Porcupine's picture of ${judgement.Illegal[0]} is in ${path.relative('', judgement.Picture)}`)
+
   const { text, exitCode } = verdictOf(findings, trouble)
   console.log(text)
   return exitCode

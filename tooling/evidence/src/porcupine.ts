@@ -28,5 +28,6 @@ export function buildChecker(folder: string): Checker | undefined {
   const program = path.join(folder, 'checker')
   const cwd = path.resolve(import.meta.dirname, '../checker')
   if (spawnSync('go', ['build', '-buildvcs=false', '-o', program], { cwd, stdio: 'inherit' }).status !== 0) return undefined
+
   return (workload, file) => JSON.parse(execFileSync(program, [workload, file], { encoding: 'utf8' })) as Judgement
 }

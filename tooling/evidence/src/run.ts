@@ -33,22 +33,27 @@ export async function run({ rounds, mutant, journals }: Plan, log: (line: string
   mkdirSync(journals, { recursive: true })
   const stage = await Stage.prepare(journals, mutant)
   const { cluster } = stage
+
   try {
     await stage.start()
     for (const [at, name] of rounds.entries()) {
       await stage.nextRound()
       if (at % 2 === 1) await takeSnapshots(stage, log)
       await delay(calm)
+
       const leader = await cluster.leader(patience)
       const follower = anyOf(ids.filter((id) => id !== leader))
       await faults[name]!(stage, { leader, follower, any: anyOf(ids) })
       await cluster.caughtUp(patience)
       await delay(calm)
+
       const ended = ids.find((id) => !cluster.isRunning(id))
       if (ended !== undefined) throw new Error(`member ${ended} has ended by itself`)
+
       const report = await cluster.report(await cluster.leader(patience))
       log(`round ${at + 1} of ${rounds.length}: ${name}; then term ${report?.term}, snapshot at entry ${report?.snapshotIndex}`)
     }
+
     await stage.rest()
     await kill(stage, ids)
     await readEverything(stage, journals)
@@ -69,10 +74,12 @@ async function readEverything({ cluster, origin }: Stage, journals: string): Pro
   const calls = await Calls.open(client, new Journal(path.join(journals, 'last-reads.jsonl'), origin))
   for (const end = performance.now() + patience; (await calls.openJobs()) > 0; await delay(100))
     if (performance.now() > end) throw new Error(`some jobs are not done after ${patience} ms`)
+
   const readAll = async (workload: Workload, read: (key: string) => Promise<unknown>): Promise<void> => {
     for (const key of new Set(earlier.filter((call) => call.workload === workload).map(({ input }) => input.Key)))
       if ((await read(key)) === undefined) throw new Error(`the last read of ${key} has failed`)
   }
+
   await readAll('map', (key) => calls.get(key))
   await readAll('transactions', (bank) => calls.audit(bank))
   await readAll('jobs', (job) => calls.effects(job))

@@ -96,6 +96,7 @@ export class Stage {
 
   private async tell(message: ToClient): Promise<void> {
     const clients = [...this.clients.values()]
+
     // If a client has ended, `answerOf` tells why.
     for (const client of clients) client.process.send(message, () => {})
     await Promise.all(clients.map(answerOf))

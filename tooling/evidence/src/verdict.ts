@@ -39,15 +39,19 @@ export function verdictOf(findings: readonly Finding[], trouble: string | undefi
       .filter(test)
       .map(({ workload }) => workload)
       .join(', ')
+
   const illegal = names(({ judgement }) => judgement !== undefined && judgement.Illegal.length > 0)
   if (illegal !== '') return { text: `VIOLATION: these histories are not linearizable: ${illegal}`, exitCode: 1 }
   if (trouble !== undefined) return { text: `FAILED: the run ended early: ${trouble}`, exitCode: 1 }
+
   const thin = names(({ calls }) => count(calls, 'answered') < minAnswers)
   if (thin !== '') return { text: `FAILED: these histories have fewer than ${minAnswers} answered calls: ${thin}`, exitCode: 1 }
   if (findings.some(({ judgement }) => judgement === undefined))
     return { text: 'NOT CHECKED: the checker needs Go 1.18 or newer, which must be able to download Porcupine', exitCode: 2 }
+
   const open = names(({ judgement }) => judgement!.Unknown.length > 0)
   if (open !== '') return { text: `UNDECIDED: Porcupine ran out of time for: ${open}`, exitCode: 2 }
+
   return { text: `PASSED: Porcupine ${findings[0]!.judgement!.Version} finds all histories linearizable`, exitCode: 0 }
 }
 
@@ -57,9 +61,11 @@ function count(calls: readonly Call[], outcome: string): number {
 
 function describe(judgement: Judgement | undefined): string {
   if (judgement === undefined) return 'not checked'
+
   const { Ok, Illegal, Unknown } = judgement
   const of = (some: number): string =>
     `${some.toLocaleString('en')} of ${(Ok + Illegal.length + Unknown.length).toLocaleString('en')} keys`
   if (Illegal.length > 0) return `NOT linearizable: ${of(Illegal.length)}`
+
   return Unknown.length > 0 ? `undecided: ${of(Unknown.length)}` : `linearizable: ${of(Ok)}`
 }

@@ -20,6 +20,7 @@ afterEach(() => rmSync(folder, { recursive: true }))
 
 it('a history has the calls of all processes in the order of their beginning, with times around each call', async () => {
   let during = 0
+
   await journal('b').record('map', put, () => {
     during = Number(process.hrtime.bigint())
     return []
@@ -27,6 +28,7 @@ it('a history has the calls of all processes in the order of their beginning, wi
   await journal('a').record('map', get, () => [1])
   await journal('c').record('lock', { Key: 'lock', Op: 'acquire', Args: [] }, () => [7])
   const history = historyOf(readCalls(folder), 'map')
+
   expect(history).toMatchObject([
     { ClientId: 0, Input: put, Output: { Values: [] } },
     { ClientId: 0, Input: get, Output: { Values: [1] } },
@@ -39,6 +41,7 @@ it('a write without an answer stays open for ever, also if its process was kille
   await journal('a').record('map', put, failing('unknown'))
   void journal('b').record('map', put, () => new Promise(() => {}))
   appendFileSync(path.join(folder, 'b'), '{"id":1,"ti')
+
   expect(historyOf(readCalls(folder), 'map')).toMatchObject([
     { ClientId: 0, Output: { Unknown: true }, Return: never },
     { ClientId: 1, Output: { Unknown: true }, Return: never },
@@ -48,6 +51,7 @@ it('a write without an answer stays open for ever, also if its process was kille
 it('a write that was not applied is left out, and so is a read without an answer', async () => {
   await journal('a').record('map', put, failing('not-applied'))
   await journal('b').record('map', get, failing('unknown'))
+
   expect(readCalls(folder)).toHaveLength(2)
   expect(historyOf(readCalls(folder), 'map')).toEqual([])
 })

@@ -20,6 +20,7 @@ function operationsOf(text: string): Operation[] {
     const Input = { Key: 'k', Op: name as Input['Op'], Args: args.map(Number) }
     const begun = { ClientId: at, Input, Call: 2 * at }
     if (answer === '?') return { ...begun, Output: { Unknown: true }, Return: never }
+
     return { ...begun, Output: { Values: answer?.split(' ').map(Number) ?? [] }, Return: 2 * at + 1 }
   })
 }
@@ -49,10 +50,12 @@ describe.skipIf(check === undefined)('with Go and Porcupine', () => {
     ['jobs', 'finish', false],
   ])('the model of %s judges "%s" as %s', (workload, calls, isRight) => {
     const file = path.join(folder, 'history.jsonl')
+
     writeFileSync(
       file,
       operationsOf(calls).reduce((text, operation) => `${text}${JSON.stringify(operation)}\n`, ''),
     )
+
     expect(check!(workload, file)).toMatchObject(isRight ? { Ok: 1, Illegal: [] } : { Ok: 0, Illegal: ['k'] })
   })
 
@@ -61,7 +64,9 @@ describe.skipIf(check === undefined)('with Go and Porcupine', () => {
     ['--times 2 --faults cut-off-follower --mutant L12', 1, 'VIOLATION'],
   ])('pnpm evidence %s ends with %i and %s', { timeout: 600_000 }, (args, exitCode, word) => {
     const cwd = path.resolve(import.meta.dirname, '../../..')
+
     const { status, stdout } = spawnSync('pnpm', ['run', '--silent', 'evidence', ...args.split(' ')], { cwd, encoding: 'utf8' })
+
     expect(status, stdout).toEqual(exitCode)
     expect(stdout.trim().split('\n').at(-1)!.split(':')[0], stdout).toEqual(word)
   })

@@ -19,6 +19,7 @@ it.each<[string, number, Finding, string?]>([
   ['UNDECIDED', 2, { ...good, judgement: { ...judgement, Unknown: ['k'] } }],
 ])('one history decides the verdict %s, with exit code %i (%#)', (word, exitCode, finding, trouble?: string) => {
   const verdict = verdictOf([good, finding], trouble)
+
   expect(verdict.text.split(':')[0]).toEqual(word)
   expect(verdict.exitCode).toEqual(exitCode)
 })

@@ -46,6 +46,7 @@ export class ClusterModel {
     const state = Int32Array.of(...this.#world.servers.map((id) => this.#situations.initial(id)), beginning, 0)
     for (const code of codesOf(this.#world.start)) this.move(state, ...this.find(state, code))
     state[this.#history + 1] = 0
+
     const lost = this.#world.servers.indexOf(this.#world.lost ?? 0)
     if (lost >= 0) state[lost] = this.#situations.end(state[lost]!)
     return state
@@ -61,6 +62,7 @@ export class ClusterModel {
         codes.push(other)
       }
     }
+
     throw new Error(`${code} cannot happen here, only ${codes.join(' ')}`)
   }
 
@@ -80,12 +82,14 @@ export class ClusterModel {
     const { sent, facts } = move.reaction
     state[server] = move.after
     state[this.#history + 1]! += costOf(move)
+
     for (const { to, message } of sent) state[to] = this.#situations.receive(state[to]!, message)
     for (const fact of facts) {
       const history = this.promises.add(state[this.#history]!, fact)
       if (typeof history === 'string') return history
       state[this.#history] = history
     }
+
     this.#answer(state)
     if (!this.#world.hasRepeats)
       for (let position = 0; position < this.#history; position++) state[position] = this.#situations.forget(state[position]!)
@@ -115,6 +119,7 @@ export class ClusterModel {
     const id = this.#world.servers[server]!
     const end = event.isCutShort ? '!' : ''
     if (event.message === undefined) return `${id}:${event.kind}${end}`
+
     const message = this.#states.messages[event.message]!
     const alike = this.moves(state, server)
       .flatMap(({ reaction }) => (reaction.event.message === undefined ? [] : [this.#states.messages[reaction.event.message]!]))

@@ -19,8 +19,10 @@ export class Logs {
         this.#length.push(this.#length[log]! + 1)
         this.#term.push(term)
       }
+
       log = next
     }
+
     return log
   }
 
@@ -38,6 +40,7 @@ export class Logs {
   /** Log matching: where two logs have the same term at an index, they are the same up to there. */
   areMatching(one: LogId, other: LogId): boolean {
     if (one === other) return true
+
     const length = Math.min(this.#length[one]!, this.#length[other]!)
     let left = this.prefix(one, length)
     let right = this.prefix(other, length)
@@ -45,6 +48,7 @@ export class Logs {
       left = this.#parent[left]!
       right = this.#parent[right]!
     }
+
     return left === right
   }
 }

@@ -52,6 +52,7 @@ export function parseOptions(args: readonly string[]): Options {
   if (chosen.length === 0) throw new Error(`there is no world '${world!}'`)
   if (mutant !== undefined && !mutants.some(({ name }) => name === mutant)) throw new Error(`there is no mutant '${mutant}'`)
   if (steps !== undefined && world === undefined) throw new Error('--steps needs --world')
+
   return {
     worlds: chosen.map((one) => ({ ...one, limits: limitsOf(one, values) })),
     depth: positive('depth', values.depth),
@@ -68,6 +69,7 @@ function limitsOf({ limits: usual }: World, values: Partial<Record<OwnEvent, str
     const limit = Number(text ?? usual[kind])
     if (!Number.isInteger(limit) || limit < 0 || limit > 7)
       throw new Error(`--${kind} must be an integer from 0 to 7, not '${text!}'`)
+
     return limit
   }
   return Object.fromEntries(ownEvents.map((kind) => [kind, limitOf(kind)])) as World['limits']

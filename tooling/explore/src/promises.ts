@@ -56,6 +56,7 @@ export class Promises {
       this.#factIds.set(key, (id = this.#facts.length))
       this.#facts.push(fact)
     }
+
     return id
   }
 
@@ -69,6 +70,7 @@ export class Promises {
       else judged = next.startsWith(this.#only) ? next : history
       this.#judged.set(key, judged)
     }
+
     return judged
   }
 
@@ -94,8 +96,10 @@ export class Promises {
   #lead(history: History, { server, term, log }: Extract<Fact, { type: 'leads' }>): History | string {
     const { leaders, committed, commitTerms } = history
     if (leaders.has(term)) return `one leader per term: ${leaders.get(term)!.server} and ${server} lead term ${term}`
+
     const known = commitTerms.findLastIndex((commitTerm) => commitTerm < term) + 1
     if (!this.#areEqual(log, committed, known)) return unsupported(server, term)
+
     return { ...history, leaders: new Map(leaders).set(term, { server, log }) }
   }
 
@@ -105,6 +109,7 @@ export class Promises {
     const before = commitTerms.length
     if (!this.#areEqual(log, committed, Math.min(length, before))) return `committed entries never change: ${server} has others`
     if (length <= before) return history
+
     for (const [later, leader] of leaders)
       if (later > term && !this.#areEqual(leader.log, log, length)) return unsupported(leader.server, later)
     return { ...history, committed: log, commitTerms: [...commitTerms, ...new Array<Term>(length - before).fill(term)] }
@@ -123,6 +128,7 @@ export class Promises {
       this.#historyIds.set(key, (id = this.#histories.length))
       this.#histories.push(history)
     }
+
     return id
   }
 }
@@ -137,6 +143,7 @@ function vote(history: History, { server, term, candidate }: Extract<Fact, { typ
   const earlier = history.votes.get(key)
   if (earlier === candidate) return history
   if (earlier !== undefined) return `one vote per term: ${server} votes for ${earlier} and ${candidate} in term ${term}`
+
   return { ...history, votes: new Map(history.votes).set(key, candidate) }
 }
 

@@ -25,5 +25,6 @@ export function replay(
     const promise = model.move(state, server, move)
     if (promise !== undefined) return promise
   }
+
   return undefined
 }

@@ -32,6 +32,7 @@ export class RowTable {
       while (column < this.#keyLength && this.#rows[start + column] === row[column]) column++
       if (column === this.#keyLength) return
     }
+
     const start = this.#count * this.#width
     if (start + this.#width > this.#rows.length) this.#rows = grown(this.#rows)
     this.#rows.set(row, start)
@@ -47,6 +48,7 @@ export class RowTable {
       while (places[place] !== 0) place = (place + 1) & mask
       places[place] = row + 1
     }
+
     this.#places = places
   }
 
@@ -56,6 +58,7 @@ export class RowTable {
       hash = Math.imul(hash ^ from[start + column]!, 0x9e3779b1)
       hash ^= hash >>> 15
     }
+
     return hash
   }
 }

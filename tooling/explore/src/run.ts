@@ -12,6 +12,7 @@ type Print = (line: string) => void
 export function run(options: Options, print: Print): boolean {
   const { worlds, steps } = options
   if (steps === undefined) return worlds.map((world) => explore(world, options, print)).every((isSound) => isSound)
+
   const promise = replay(worlds[0]!, steps, (told) => tell(told, print), options.only)
   print(promise === undefined ? 'No promise is broken.' : `BROKEN: ${promise}`)
   return promise === undefined
@@ -24,9 +25,11 @@ function explore(world: World, { depth: maxDepth, minutes, only, mutant }: Optio
     const seconds = (Date.now() - started) / 1_000
     const found = `${states} states, ${transitions} transitions, up to ${committed} committed entries`
     print(`${world.name}: depth ${depth}, ${found}, ${seconds.toFixed(1)} s${isComplete ? ', complete' : ''}`)
+
     if (violation !== undefined) {
       print(`\nBROKEN: ${violation.promise}\n`)
       for (const told of violation.steps) tell(told, print)
+
       const codes = violation.steps.map(({ code }) => code).join(' ')
       const choices = [mutant === undefined ? '' : ` --mutant ${mutant}`, only === undefined ? '' : ` --only '${only}'`].join('')
       print(`\npnpm -F explore start --world ${world.name}${choices} --steps '${codes}'`)
@@ -34,6 +37,7 @@ function explore(world: World, { depth: maxDepth, minutes, only, mutant }: Optio
     }
     if (depth >= maxDepth || seconds > minutes * 60) break
   }
+
   return true
 }
 

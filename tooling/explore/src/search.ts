@@ -30,14 +30,17 @@ export function* search(world: World, only?: string): Generator<Found, void> {
   const model = new ClusterModel(world, only)
   const visited = new Visited(model)
   let from = 0
+
   for (let depth = 1; ; depth++) {
     const to = visited.count
     let violation: Violation | undefined
     for (let row = from; row < to && violation === undefined; row++) violation = visited.leave(row)
+
     const isComplete = visited.count === to && violation === undefined
     const { count: states, transitions } = visited
     yield { depth, states, transitions, committed: model.promises.committedMost, isComplete, violation }
     if (isComplete || violation !== undefined) return
+
     from = to
   }
 }
@@ -58,6 +61,7 @@ class Visited {
     this.#length = this.#state.length
     this.#table = new RowTable(this.#length, 3)
     this.#row = new Int32Array(this.#length + 3)
+
     this.#row.set(this.#state)
     this.#table.add(this.#row)
   }
@@ -70,21 +74,25 @@ class Visited {
   leave(from: number): Violation | undefined {
     const state = this.#state
     state.set(this.#table.get(from).subarray(0, this.#length))
+
     for (let server = 0; server < this.#length - 2; server++) {
       const moves = this.#model.moves(state, server)
       for (let number = 0; number < moves.length; number++) {
         const move = moves[number]!
         if (!this.#model.isAllowed(state, move)) continue
+
         this.transitions++
         this.#row.set(state)
         const promise = this.#model.move(this.#row, server, move)
         if (promise !== undefined) return { promise, steps: [...this.#pathTo(from), this.#model.tell(state, server, move)] }
+
         this.#row[this.#length] = from
         this.#row[this.#length + 1] = server
         this.#row[this.#length + 2] = number
         this.#table.add(this.#row)
       }
     }
+
     return undefined
   }
 
@@ -95,6 +103,7 @@ class Visited {
       const state = this.#table.get(before!).slice(0, this.#length)
       steps.push(this.#model.tell(state, server!, this.#model.moves(state, server!)[number!]!))
     }
+
     return steps.reverse()
   }
 }

@@ -77,16 +77,19 @@ export class ServerStates {
     const { cluster, core } = server
     const { commitIndex } = core
     const facts: Fact[] = []
+
     cluster.queue = []
     cluster.onPost = (_from, message) => {
       const promise = brokenPromise(server, message)
       if (promise !== undefined) facts.push({ type: 'breaks', server: server.id, promise })
     }
+
     try {
       if (!this.#happen(server, event)) return { state, sent: [], facts: [] }
     } catch (error) {
       return { state, sent: [], facts: [{ type: 'breaks', server: server.id, promise: (error as Error).message }] }
     }
+
     cluster.queue = cluster.queue.filter((envelope) => envelope.message.type !== 'AckReport')
     const next = this.#stateId(server, { state, event })
     if (next === state) this.#idle = { state, server }
@@ -99,11 +102,13 @@ export class ServerStates {
     const lines: string[] = []
     const server = this.#rebuild(state, new Cluster({ ...this.#world.cluster, trace: (line) => lines.push(line) }))
     lines.length = 0
+
     try {
       this.#happen(server, event)
     } catch (error) {
       lines.push((error as Error).message)
     }
+
     return lines
   }
 
@@ -115,6 +120,7 @@ export class ServerStates {
       news.push({ type: 'leads', server: server.id, term, log })
     if (server.core.commitIndex > commitIndex)
       news.push({ type: 'commits', server: server.id, term, log: this.logs.prefix(log, server.core.commitIndex) })
+
     return news
   }
 
@@ -153,6 +159,7 @@ export class ServerStates {
       case 'crash':
         restart(server)
     }
+
     const isPointless = isCutShort && server.writes.length === 0
     if (isCutShort) restart(server)
     settle(server)
@@ -177,6 +184,7 @@ export class ServerStates {
         log,
       })
     }
+
     return id
   }
 
@@ -196,6 +204,7 @@ export class ServerStates {
       this.#messageIds.set(key, (id = this.messages.length))
       this.messages.push(envelope)
     }
+
     return id
   }
 }
@@ -239,6 +248,7 @@ function settle(server: Server): void {
     server.flush()
     server.store()
   }
+
   const { cluster, core } = server
   if (core.role !== 'leader')
     cluster.now = core.nextTick === Infinity ? cluster.now + electionTimeout : Math.max(cluster.now, core.nextTick)
@@ -252,6 +262,7 @@ function brokenPromise({ disk: { hardState, log } }: Server, message: RaftMessag
   if (!isVote && !isMatch) return undefined
   if (hardState.currentTerm < term) return 'a term is durable when it is told'
   if (isVote && hardState.currentTerm === term && hardState.votedFor === undefined) return 'a vote is durable when it is told'
+
   return isMatch && log.length < message.matchIndex ? 'entries are durable when that is told' : undefined
 }
 

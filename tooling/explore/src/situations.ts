@@ -87,6 +87,7 @@ export class Situations {
   receive(situation: SituationId, message: MessageId): SituationId {
     const { state, inbox, isLast } = this.#situations[situation]!
     if (isLast || this.#isSpent(state, message)) return situation
+
     const key = pair(inbox, message)
     let next = this.#added.get(key)
     if (next === undefined) {
@@ -94,6 +95,7 @@ export class Situations {
       next = messages.includes(message) ? inbox : this.#inboxId([...messages, message].sort((one, other) => one - other))
       this.#added.set(key, next)
     }
+
     return next === inbox ? situation : this.#situationId(state, next)
   }
 
@@ -128,6 +130,7 @@ export class Situations {
       const rest = this.#inboxes[inbox]!.filter((message) => !this.#isDone(state, message))
       situation.rest = this.#situationId(state, this.#inboxId(rest))
     }
+
     return situation.rest
   }
 
@@ -142,22 +145,27 @@ export class Situations {
     if (message.term > term || (reaction !== null && reaction.state !== state)) return false
     if (message.type in awaitedBy) return 'success' in message && message.success
     if (message.term < term || message.type === 'PreVoteRequest') return true
+
     const answer = reaction === null ? undefined : this.#states.messages[reaction.sent[0]!.message]!.message
     if (answer === undefined) return message.type === 'AppendEntriesRequest' && message.commitIndex <= commitIndex
+
     return ('granted' in answer && answer.granted) || ('success' in answer && answer.success)
   }
 
   #explore(situation: Situation): Situation {
     const { state, inbox } = situation
     const moves: Move[] = []
+
     const answers: Delivery[] = []
     for (const event of this.#events(state, inbox)) {
       const reaction = this.#react(state, event)
       if (reaction === null) continue
+
       const isAnswer = reaction.state === state && reaction.facts.length === 0 && event >= firstMessage && event % 2 === 0
       if (isAnswer) answers.push(...reaction.sent)
       else moves.push({ reaction, after: this.#situationId(reaction.state, this.#keep(reaction.state, inbox)) })
     }
+
     situation.moves = moves
     situation.answers = answers
     return situation
@@ -174,6 +182,7 @@ export class Situations {
       propose: isServing,
       change: mayChange,
     }
+
     const events = this.#ownEvents.filter((kind) => isPossible[kind]).map((kind) => 2 * ownEvents.indexOf(kind))
     for (const message of this.#inboxes[inbox]!) events.push(firstMessage + 2 * message)
     return this.#world.limits.crash > 0 ? events.flatMap((event) => [event, event + 1]) : events
@@ -201,6 +210,7 @@ export class Situations {
   #isSpent(state: StateId, id: MessageId): boolean {
     const { message } = this.#states.messages[id]!
     if (!(message.type in awaitedBy)) return false
+
     const { term, role } = this.#states.get(state)
     const isRefusal = 'granted' in message && !message.granted
     const isAwaited = message.term > term || (message.term === term && role === awaitedBy[message.type] && !isRefusal)
@@ -214,6 +224,7 @@ export class Situations {
       kept = this.#inboxId(this.#inboxes[inbox]!.filter((message) => !this.#isSpent(state, message)))
       this.#kept.set(key, kept)
     }
+
     return kept
   }
 
@@ -224,6 +235,7 @@ export class Situations {
       this.#situationIds.set(key, (id = this.#situations.length))
       this.#situations.push({ state, inbox, moves: undefined, answers: [], rest: undefined, isLast: false })
     }
+
     return id
   }
 
@@ -234,6 +246,7 @@ export class Situations {
       this.#inboxIds.set(key, (id = this.#inboxes.length))
       this.#inboxes.push(messages)
     }
+
     return id
   }
 }

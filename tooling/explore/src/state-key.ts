@@ -74,16 +74,20 @@ function textOf(value: unknown, now: number): string {
     return `[${Array.from(value, (item) => textOf(item, now))
       .sort()
       .join()}]`
+
   if (value instanceof Map || value instanceof Float64Array || Array.isArray(value))
     return `[${Array.from(value as Iterable<unknown>, (item) => textOf(item, now)).join()}]`
+
   let text = '{'
   for (const name in value) {
     const part = parts.get(name) ?? learn(name)
     if (part === 'nothing') continue
+
     const field = (value as Readonly<Record<string, unknown>>)[name]
     text += part === 'value' ? textOf(field, now) : Math.max((field as number) - now, -electionTimeout)
     text += ','
   }
+
   return `${text}}`
 }
 

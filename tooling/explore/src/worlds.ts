@@ -102,6 +102,7 @@ export function goalOf({ changes }: World, leader: MemberId, present: readonly S
   const staying = present.filter(({ incarnation }) => incarnation !== removes)
   const isThere = adds === undefined || present.some(({ incarnation }) => incarnation === adds.incarnation)
   if (isThere && staying.length === present.length) return undefined
+
   return isThere ? staying : [...staying, adds]
 }
 

@@ -10,6 +10,7 @@ describe('the explorer', { timeout: 300_000 }, () => {
   it('finds the lost entry where a wiped member keeps its incarnation (M8)', async () => {
     const { search } = await explorer()
     const world = worldOf('election', { wipe: 1, crash: 0 })
+
     expect([...search(world, 'leader completeness')].at(-1)!.violation?.promise).toMatch('leader completeness')
   })
 

@@ -22,6 +22,7 @@ describe('the promises of Raft', () => {
 
   it('allow a repeated vote, and no other one in the same term', () => {
     const vote = { type: 'votes', server: 3, term: 1, candidate: 1 } as const
+
     expect(judge(vote, vote, { ...vote, term: 2, candidate: 2 })).toBeTypeOf('number')
     expect(judge(vote, { ...vote, candidate: 2 })).toBe('one vote per term: 3 votes for 1 and 2 in term 1')
   })
@@ -34,6 +35,7 @@ describe('the promises of Raft', () => {
   it('require that a leader has what was committed in earlier terms, in whatever order that becomes known', () => {
     const commit = { type: 'commits', server: 1, term: 2, log: log(1, 2) } as const
     const leader = { type: 'leads', server: 2, term: 3, log: log(1) } as const
+
     expect(judge(commit, leader)).toMatch('leader completeness: 2 leads term 3')
     expect(judge(leader, commit)).toMatch('leader completeness: 2 leads term 3')
     expect(judge(commit, { ...leader, log: log(1, 2, 2) })).toBeTypeOf('number')
@@ -46,6 +48,7 @@ describe('the promises of Raft', () => {
 
   it('forbid that a committed entry changes', () => {
     const commit = { type: 'commits', server: 1, term: 2, log: log(1, 2) } as const
+
     expect(judge(commit, { ...commit, server: 2, log: log(1) })).toBeTypeOf('number')
     expect(judge(commit, { ...commit, server: 2, log: log(2) })).toMatch('committed entries never change')
   })
@@ -56,6 +59,7 @@ describe('the promises of Raft', () => {
       { term: 1, value: 'other' },
       { term: 2, value: '2.1' },
     ])
+
     expect(promises.judgeLogs([log(1, 2), log(1, 3), log(1)])).toBeUndefined()
     expect(promises.judgeLogs([log(1, 2), other])).toBe('log matching')
   })

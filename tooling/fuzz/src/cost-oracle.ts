@@ -29,14 +29,17 @@ export class CostOracle {
     const name = `${target} ${Math.ceil(Math.log2(size + 1))}`
     let found = this.#classes.get(name)
     if (found === undefined) this.#classes.set(name, (found = { times: [], next: 0, median: 0 }))
+
     const { times, median } = found
     if (times.length >= minKept && time > median * costlyFactor) {
       const fastest = Math.min(...Array.from({ length: repetitions }, repeat))
       if (fastest > median * costlyFactor)
         return `an input of ${size} bytes took ${fastest.toFixed(2)} ms, others of its size ${median.toFixed(4)} ms`
     }
+
     times[found.next] = time
     found.next = (found.next + 1) % maxKept
+
     // Sorting for each input would take longer than most inputs.
     if (found.next % minKept === 0) found.median = [...times].sort((a, b) => a - b)[times.length >> 1]!
     return undefined

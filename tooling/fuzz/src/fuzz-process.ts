@@ -12,22 +12,28 @@ async function work({ kind, seed, time = Infinity, inputs = Infinity }: Job): Pr
   const growth = new ProcessGrowth()
   const start = performance.now()
   let reported = start
+
   let measured = start
   const tell = (progress: Omit<Progress, 'seed' | 'counts' | 'growth'>): void =>
     void process.send!({ seed: run.seed, counts: run.counts, growth: growth.bytes, ...progress } satisfies Progress)
   tell({ failure: undefined, isOver: false })
+
   for (;;) {
     const left = inputs - run.counts.inputs
     const failure = run.runBatch(Math.min(left, 2000))
+
     // Promises that the inputs have created are released only in the next turn.
     await nextTurn()
+
     const now = performance.now()
     const isOver = failure !== undefined || run.counts.inputs >= inputs || now - start >= time
     if (isOver || now - measured >= growthInterval) {
       growth.measure()
       measured = performance.now()
     }
+
     if (isOver) return tell({ failure, isOver })
+
     if (now - reported >= reportInterval) {
       reported = now
       tell({ failure: undefined, isOver: false })

@@ -44,8 +44,10 @@ export class FuzzRun {
   runBatch(count: number = batch): Failure | undefined {
     const first = this.#seed
     const { stackTraceLimit } = Error
+
     // Most inputs end with an error, and its stack trace would take most of the time.
     Error.stackTraceLimit = 0
+
     try {
       for (let left = count; left > 0; left--) this.#runInput()
       Error.stackTraceLimit = stackTraceLimit
@@ -54,6 +56,7 @@ export class FuzzRun {
       Error.stackTraceLimit = stackTraceLimit
       return this.#seed < first + count ? this.#again(this.#seed, error) : failureOf(first, error)
     }
+
     return undefined
   }
 
@@ -72,6 +75,7 @@ export class FuzzRun {
     const repeat = (): number => this.#timed(new Tally()).time
     const fault = this.#costs.judge(target, size, time, repeat)
     if (fault !== undefined) throw new ViolationError(fault)
+
     this.#tally.counts.inputs++
     this.#seed++
   }

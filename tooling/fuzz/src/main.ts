@@ -21,9 +21,11 @@ async function fuzz({ kinds, seed, ...limits }: FuzzOptions): Promise<number> {
     }),
   )
   for (const line of results.flatMap(formatResult)) console.log(line)
+
   const found = results.flatMap(violations)
   for (const violation of found) console.log(`VIOLATION: ${violation}`)
   if (found.length > 0) return exits.violation
+
   const weak = results.flatMap(weaknesses)
   for (const reason of weak) console.log(`WEAK: ${reason}`)
   return weak.length > 0 ? exits.weak : exits.ok

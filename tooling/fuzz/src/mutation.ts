@@ -34,6 +34,7 @@ export class Mutator {
     const span = this.#length - from
     const at = from + random.integer(span + 1)
     const kind = random.integer(10)
+
     if (kind === 0 && span > 0) this.#length = from + random.integer(span)
     else if (kind === 1) this.#insert(at, 1 + random.integer(4))
     else if (kind === 2) this.#remove(at, 1 + random.integer(4))
@@ -60,6 +61,7 @@ export class Mutator {
 
   #open(at: number, count: number): boolean {
     if (this.#length + count > this.#scratch.length) return false
+
     this.#scratch.copyWithin(at + count, at, this.#length)
     this.#length += count
     return true

@@ -31,8 +31,10 @@ export function parseOptions(args: readonly string[]): FuzzOptions {
   const isRepeat = minutes === undefined && inputs === undefined
   if (isRepeat && (kind === undefined || seed === undefined))
     throw new Error('use --minutes, or use --kind and --seed to repeat one input')
+
   const chosen = kindNames.find((name) => name === kind)
   if (kind !== undefined && chosen === undefined) throw new Error(`--kind must be one of ${kindNames.join(', ')}, not '${kind}'`)
+
   return {
     kinds: chosen === undefined ? kindNames : [chosen],
     seed: seed === undefined ? Math.floor(Math.random() * 2 ** 40) : number('seed', seed, 0, true),
@@ -47,5 +49,6 @@ function number(name: string, text: string, least: number, isInteger: boolean): 
   if (text.trim() === '' || !(value >= least) || value > Number.MAX_SAFE_INTEGER || (isInteger && !Number.isInteger(value))) {
     throw new Error(`--${name} must be ${isInteger ? 'an integer' : 'a number'} from ${least}, not '${text}'`)
   }
+
   return value
 }

@@ -19,6 +19,7 @@ const guarded: readonly object[] = [
   Object,
   Array,
 ]
+
 const empty = {}
 
 /** Notices when a decoder has changed a prototype. */

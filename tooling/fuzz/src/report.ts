@@ -23,6 +23,7 @@ export function formatResult({ job, counts, growth, time }: JobResult): string[]
 export function violations({ job, failure, crash, growth, seed, counts }: JobResult): string[] {
   const found: string[] = []
   if (failure !== undefined) found.push(`${repeatLine(job.kind, failure.seed)}   ${failure.message}\n${failure.stack}`)
+
   // The seed of the last report is at most a second old.
   if (crash !== undefined) found.push(`${repeatLine(job.kind, seed)} --inputs 1000000   ${crash}`)
   if (growth > maxGrowth)
@@ -34,14 +35,17 @@ export function violations({ job, failure, crash, growth, seed, counts }: JobRes
 export function weaknesses({ job, counts }: JobResult): string[] {
   if (counts.inputs === 0) return [`no input of ${job.kind} was run`]
   if (counts.inputs < judgedFrom) return []
+
   const reasons: string[] = []
   if (job.kind === 'frames' && counts.repaired * 2 < counts.inputs)
     reasons.push(`only ${percent(counts.repaired, counts.inputs)} of the frames had a repaired checksum`)
+
   for (const [name, { accepted, refused }] of Object.entries(counts.decoders)) {
     const all = accepted + refusals(refused)
     if (all * 1000 < counts.inputs) reasons.push(`${name} was reached by ${all} inputs only`)
     else if (accepted === 0) reasons.push(`${name} accepted nothing`)
   }
+
   return reasons
 }
 

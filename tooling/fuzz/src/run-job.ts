@@ -22,6 +22,7 @@ export function runJob(job: Job, told: (progress: Progress) => void): Promise<Jo
       execArgv: ['--expose-gc', '--import', import.meta.resolve('tsx'), '--conditions=@copycat/source'],
       env: { ...process.env, NODE_ENV: 'production' },
     })
+
     let last: Progress = {
       seed: job.seed,
       counts: { inputs: 0, repaired: 0, decoders: {} },
@@ -29,11 +30,13 @@ export function runJob(job: Job, told: (progress: Progress) => void): Promise<Jo
       failure: undefined,
       isOver: false,
     }
+
     let isHanging = false
     const give = (): void => {
       isHanging = true
       child.kill('SIGKILL')
     }
+
     let watch = setTimeout(give, maxSilence)
     child.on('message', (message) => {
       clearTimeout(watch)
@@ -41,6 +44,7 @@ export function runJob(job: Job, told: (progress: Progress) => void): Promise<Jo
       told(last)
       if (!last.isOver) watch = setTimeout(give, maxSilence)
     })
+
     child.on('error', reject)
     child.on('exit', (code, signal) => {
       clearTimeout(watch)

@@ -45,6 +45,7 @@ export class Tally {
       this.refuse(decoder, codes, error)
       return false
     }
+
     this.of(decoder).accepted++
     return true
   }
@@ -58,6 +59,7 @@ export class Tally {
         { cause: error },
       )
     }
+
     const { refused } = this.of(decoder)
     refused[code] = (refused[code] ?? 0) + 1
   }

@@ -8,6 +8,7 @@ const never = (): number => {
 /** An oracle that has seen inputs of 1000 bytes, which took 1 ms each. */
 function experienced(): CostOracle {
   const oracle = new CostOracle()
+
   for (let i = 0; i < 62; i++) expect(oracle.judge('a', 1000, 1, never)).toBe(undefined)
   return oracle
 }
@@ -15,6 +16,7 @@ function experienced(): CostOracle {
 describe('CostOracle', () => {
   it('finds an input that always takes more than 50 times the median of its size', () => {
     const times = [90, 51, 60, 70, 80]
+
     expect(experienced().judge('a', 900, 100, () => times.pop()!)).toBe(
       'an input of 900 bytes took 51.00 ms, others of its size 1.0000 ms',
     )
@@ -28,6 +30,7 @@ describe('CostOracle', () => {
 
   it('does not repeat ordinary inputs, or compare inputs of other sizes or targets', () => {
     const oracle = experienced()
+
     expect(oracle.judge('a', 1000, 50, never)).toBe(undefined)
     expect(oracle.judge('a', 10_000, 1000, never)).toBe(undefined)
     expect(oracle.judge('b', 1000, 1000, never)).toBe(undefined)

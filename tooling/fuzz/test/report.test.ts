@@ -28,6 +28,7 @@ describe('the report', () => {
 
   it('shows the command that repeats a failure', () => {
     const [first] = violations(result({ failure: { seed: 99, message: 'boom', stack: 'Error: boom' } }))
+
     expect(first!.split('\n')[0]).toBe('pnpm -F fuzz start --kind frames --seed 99   boom')
     expect(violations(result({ crash: 'no input ended for 30 s' }))).toEqual([
       'pnpm -F fuzz start --kind frames --seed 200007 --inputs 1000000   no input ended for 30 s',
@@ -39,6 +40,7 @@ describe('the report', () => {
 
   it('calls a run weak if few checksums were correct, or if a decoder got few inputs or accepted none', () => {
     const decoders = { rare: { accepted: 1, refused: {} }, closed: { accepted: 0, refused: { COPYCAT_PROTOCOL: 5000 } } }
+
     expect(weaknesses(result({ counts: { inputs: 200_000, repaired: 90_000, decoders } }))).toEqual([
       'only 45 % of the frames had a repaired checksum',
       'rare was reached by 1 inputs only',
@@ -54,6 +56,7 @@ describe('Tally', () => {
     const fail = (): never => {
       throw new RangeError('offset')
     }
+
     expect(() => tally.decode('one', ['COPYCAT_PROTOCOL'], fail)).toThrow(new ViolationError('one ended with RangeError: offset'))
     expect(() => tally.decode('one', [carriedError], fail)).toThrow(ViolationError)
     expect(tally.decode('one', [], () => 1)).toBe(true)

@@ -74,21 +74,26 @@ export function checkWith<State, Input, Output>(
 ): CheckResult<Input, Output> {
   const maxSteps = options.maxSteps ?? stepsMaxDefault
   if (!(maxSteps > 0)) throw new RangeError(`maxSteps must be a positive number, but is ${maxSteps}`)
+
   const partitions = partition(history, model)
   const undecided: string[] = []
   let steps = 0
   let failure: Failure<Input, Output> | undefined
+
   for (const part of partitions) {
     const result = judge(part, model, maxSteps, memos)
     steps += result.steps
     if (result.verdict === 'unknown') undecided.push(part.key)
     if (result.verdict !== 'illegal' || result.best === undefined) continue
+
     failure = describeFailure(part, model, result.best)
     break
   }
+
   const operations = partitions.reduce((sum, { definite, uncertain }) => sum + definite.length + uncertain.length, 0)
   const counts = { partitions: partitions.length, operations, steps }
   if (failure !== undefined) return { verdict: 'illegal', ...counts, failure }
+
   return undecided.length > 0 ? { verdict: 'unknown', ...counts, undecided } : { verdict: 'linearizable', ...counts }
 }
 
@@ -105,16 +110,20 @@ function judge<State, Input, Output>(
     // Two positions of the search with the same hash may have hidden a valid order.
     return quick.verdict === 'illegal' ? confirmed(quick, new Search(model, part, memos.exact(), maxSteps).run()) : quick
   }
+
   const turns = (): Turns =>
     new Turns(
       simpler.definite.map((operation) => simpler.turnOf(operation)),
       simpler.maxExceptions,
     )
+
   const quick = new Search(simpler.model, simpler, memos.quick(), maxSteps, turns()).run()
   if (quick.verdict !== 'illegal') return quick
+
   // The original operations make the better report, so the failure comes from a search of these whenever possible.
   const plain = confirmed(quick, new Search(model, part, memos.exact(), maxSteps).run())
   if (plain.verdict !== 'unknown') return plain
+
   const exact = confirmed(plain, new Search(simpler.model, simpler, memos.exact(), maxSteps, turns()).run())
   return plain.best === undefined ? exact : { ...exact, best: plain.best }
 }

@@ -31,6 +31,7 @@ export class EventList {
     this.operation = new Int32Array(events + 2)
     this.returnOf = new Int32Array(events + 2)
     this.isReturn = new Uint8Array(events + 2)
+
     this.isAlone = new Uint8Array(definite.length)
     this.#next = new Int32Array(events + 2)
     this.#previous = new Int32Array(events + 2)
@@ -86,21 +87,25 @@ export class EventList {
     let calls = 0
     let uncertainCalls = 0
     let entry = 0
+
     for (const returning of returns) {
       const time = definite[returning]!.return!
       for (;;) {
         const call = definite[calls]?.call ?? Infinity
         const uncertainCall = uncertain[uncertainCalls]?.call ?? Infinity
         if (Math.min(call, uncertainCall) > time) break
+
         entry++
         this.operation[entry] = uncertainCall < call ? definite.length + uncertainCalls++ : calls
         if (uncertainCall >= call) callEntries[calls++] = entry
       }
+
       entry++
       this.operation[entry] = returning
       this.isReturn[entry] = 1
       this.returnOf[callEntries[returning]!] = entry
     }
+
     while (uncertainCalls < uncertain.length) this.operation[++entry] = definite.length + uncertainCalls++
   }
 
@@ -111,8 +116,10 @@ export class EventList {
         open--
         continue
       }
+
       // An uncertain operation overlaps everything that comes later.
       if (this.returnOf[entry] === 0) return
+
       if (open === 0 && this.returnOf[entry] === entry + 1) this.isAlone[this.operation[entry]!] = 1
       open++
     }
@@ -129,6 +136,7 @@ export class EventList {
       if (isUncertain) lastUncertain = entry
       else last = entry
     }
+
     for (const [end, start] of [
       [last, head],
       [lastUncertain, this.uncertainHead],

@@ -51,10 +51,12 @@ export function describeFailure<State, Input, Output>(
       }
     },
   )
+
   const blocked = described[best.blocked]!
   const overlapsBlocked = (operation: RecordedOperation): boolean =>
     operation !== blocked && operation.call <= blocked.return! && (operation.return ?? Infinity) >= blocked.call
   const operations = [...described].sort((a, b) => a.call - b.call)
+
   return {
     key: partition.key,
     model: model.name,

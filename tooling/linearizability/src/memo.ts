@@ -64,6 +64,7 @@ export class HashMemo implements Memo {
     const old = this.#slots
     this.#slots = new Int32Array(old.length * 2)
     this.#mask = this.#mask * 2 + 1
+
     for (let at = 0; at < old.length; at += wordsPerSlot) {
       if (old[at + 2] !== 0) this.#insert(old[at]!, old[at + 1]!, old[at + 2]!)
     }

@@ -24,10 +24,12 @@ export function partition<State, Input, Output>(
   for (const operation of history.operations) {
     const { key, input, outcome } = operation
     if (outcome === 'failed' || (outcome === 'unknown' && model.isRead(input, unknownOutput))) continue
+
     let part = parts.get(key)
     if (part === undefined) parts.set(key, (part = { definite: [], uncertain: [] }))
     const list = outcome === 'ok' ? part.definite : part.uncertain
     list.push(operation)
   }
+
   return [...parts].map(([key, part]) => ({ key, ...part }))
 }

@@ -54,10 +54,12 @@ export class PlacedSet {
     for (let operation = frontier + 1; frontier + after.length < this.#placed; operation++) {
       if (this.#has[operation] === 1) after.push(operation)
     }
+
     const uncertain: number[] = []
     for (let operation = this.#definiteCount; uncertain.length < this.#uncertainPlaced; operation++) {
       if (this.#has[operation] === 1) uncertain.push(operation)
     }
+
     return `${frontier}:${after.join()}:${uncertain.join()}`
   }
 }

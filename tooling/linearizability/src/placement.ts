@@ -32,11 +32,13 @@ export class Placement<State, Input, Output> {
   constructor(model: Model<State, Input, Output>, partition: JudgedOperations<Input, Output>, turns: Turns | undefined) {
     const { definite, uncertain } = partition
     const count = definite.length + uncertain.length
+
     this.#model = model
     this.#partition = partition
     this.events = new EventList(definite, uncertain)
     this.#placed = new PlacedSet(definite.length, uncertain.length)
     this.#states = new StateTable(model)
+
     this.#isRead = Uint8Array.from(definite, ({ input, output }) => Number(model.isRead(input, output as Output)))
     this.#turns = turns
     this.#order = new Int32Array(count)
@@ -112,6 +114,7 @@ export class Placement<State, Input, Output> {
     this.#order[this.#depth] = entry
     this.#statesBefore[this.#depth] = this.#state
     this.#depth++
+
     this.#state = state
     this.events.remove(entry)
     this.#placed.toggle(this.events.operation[entry]!)
@@ -122,6 +125,7 @@ export class Placement<State, Input, Output> {
   undo(): void {
     this.#depth--
     const entry = this.#order[this.#depth]!
+
     this.#state = this.#statesBefore[this.#depth]!
     this.#placed.toggle(this.events.operation[entry]!)
     this.#turns?.undo(this.events.operation[entry]!)
@@ -143,8 +147,10 @@ export class Placement<State, Input, Output> {
   canEnable(entry: number, blocked: number, isHere: boolean): boolean {
     if (isHere) return true
     if (!this.isUncertain(entry) && this.isRead(entry)) return false
+
     const after = this.#stateAfter(entry)
     if (after !== undefined) return this.stepTo(blocked, this.#states.number(after)) !== illegal
+
     return !this.#isOverwriting(entry)
   }
 

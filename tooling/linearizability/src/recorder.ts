@@ -39,6 +39,7 @@ export class HistoryRecorder<Input = unknown, Output = unknown> {
   invoke(client: ClientId, key: string, input: Input, at?: number): PendingOperation<Output> {
     const position = this.#operations.length
     const call = ++this.#now
+
     // All records have the same fields in the same order, which makes the many reads of the checker fast.
     const record = (
       outcome: OperationOutcome,
@@ -48,6 +49,7 @@ export class HistoryRecorder<Input = unknown, Output = unknown> {
     ): void => {
       this.#operations[position] = { client, key, input, outcome, output, call, return: end, calledAt: at, returnedAt }
     }
+
     record('unknown', undefined, undefined, undefined)
     let isSettled = false
     const settle = (outcome: OperationOutcome, output: Output | undefined, returnedAt: number | undefined): void => {
@@ -55,6 +57,7 @@ export class HistoryRecorder<Input = unknown, Output = unknown> {
       isSettled = true
       record(outcome, output, outcome === 'unknown' ? undefined : ++this.#now, returnedAt)
     }
+
     return {
       ok: (output, returnedAt) => settle('ok', output, returnedAt),
       failed: (returnedAt) => settle('failed', undefined, returnedAt),

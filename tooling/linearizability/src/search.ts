@@ -83,6 +83,7 @@ export class Search<State, Input, Output> {
   #search(): Verdict {
     this.#placeReads()
     if (this.#at.isComplete) return 'linearizable'
+
     let choice = this.#choose()
     while (this.#at.steps < this.#maxSteps) {
       if (this.#placeNext(choice)) {
@@ -94,10 +95,12 @@ export class Search<State, Input, Output> {
         this.#choices.pop()
         const last = this.#choices.at(-1)
         if (last === undefined) return 'illegal'
+
         while (this.#at.depth > last.depth) this.#at.undo()
         choice = last
       }
     }
+
     return 'unknown'
   }
 
@@ -116,6 +119,7 @@ export class Search<State, Input, Output> {
         this.#at.place(entry, this.#at.state)
         if (this.#at.isSettling(entry)) this.#settle()
       }
+
       entry = next
     }
   }
@@ -127,6 +131,7 @@ export class Search<State, Input, Output> {
     let entry = events.next(head)
     for (; events.isReturn[entry] === 0; entry = events.next(entry)) calls.push(entry)
     if (calls.length > 1) calls.sort((a, b) => events.returnOf[a]! - events.returnOf[b]!)
+
     const isUrgentLegal = this.#at.isDue(calls[0]!) && this.#at.stepTo(calls[0]!) !== illegal
     const choice = {
       depth: this.#at.depth,
@@ -135,6 +140,7 @@ export class Search<State, Input, Output> {
       uncertain: events.next(events.uncertainHead),
     }
     this.#choices.push(choice)
+
     return choice
   }
 
@@ -146,6 +152,7 @@ export class Search<State, Input, Output> {
     const { events } = this.#at
     const urgent = calls[0]!
     const enablers: number[] = []
+
     const others: number[] = []
     let isHopeless = true
     const sort = (entry: number): boolean => {
@@ -155,6 +162,7 @@ export class Search<State, Input, Output> {
       isHopeless &&= !this.#at.canEnable(entry, urgent, isEnabler)
       return isEnabler
     }
+
     for (const call of calls) if (call !== urgent && !sort(call)) others.push(call)
     for (let entry = events.next(events.uncertainHead); entry < firstReturn; entry = events.next(entry)) sort(entry)
     return isHopeless ? [] : [...enablers, ...others]
@@ -164,12 +172,14 @@ export class Search<State, Input, Output> {
   #placeNext(choice: Choice): boolean {
     const { events } = this.#at
     while (choice.tried < choice.calls.length) if (this.#tryPlace(choice.calls[choice.tried++]!)) return true
+
     const firstReturn = events.firstReturn()
     while (choice.uncertain < firstReturn && this.#at.steps < this.#maxSteps) {
       const entry = choice.uncertain
       choice.uncertain = events.next(entry)
       if (this.#tryPlace(entry)) return true
     }
+
     return false
   }
 
@@ -177,13 +187,16 @@ export class Search<State, Input, Output> {
   #tryPlace(entry: number): boolean {
     if (!this.#at.isDue(entry) || this.#at.isOverwriting(entry)) return false
     const state = this.#at.stepTo(entry)
+
     // An uncertain operation without effect is not needed here, and may have an effect later.
     if (state === illegal || (state === this.#at.state && this.#at.isUncertain(entry))) return false
+
     this.#at.place(entry, state)
     if (!this.#at.isNewTo(this.#memo)) {
       this.#at.undo()
       return false
     }
+
     if (this.#at.isSettling(entry)) this.#settle()
     return true
   }
@@ -197,6 +210,7 @@ export class Search<State, Input, Output> {
   /** Keeps the current order when it is the longest so far. */
   #remember(): void {
     if (this.#at.definitePlaced <= this.#bestPlaced) return
+
     this.#bestPlaced = this.#at.definitePlaced
     const { events } = this.#at
     this.#best = { ...this.#at.usefulOrder(), blocked: events.operation[events.firstReturn()]! }

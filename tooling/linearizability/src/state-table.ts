@@ -17,6 +17,7 @@ export class StateTable<State> {
       number = this.#states.push(state) - 1
       this.#numbers.set(key, number)
     }
+
     return number
   }
 

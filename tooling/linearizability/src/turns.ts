@@ -21,6 +21,7 @@ export class Turns {
   constructor(turns: readonly (Turn | undefined)[], maxExceptions: number) {
     this.#turns = turns
     this.#maxExceptions = maxExceptions
+
     const ranked = [...turns.keys()].filter((operation) => turns[operation] !== undefined)
     this.#byEnd = Int32Array.from(ranked.sort((a, b) => turns[a]!.to - turns[b]!.to))
     this.#rank = new Int32Array(turns.length).fill(-1)
@@ -33,6 +34,7 @@ export class Turns {
   isDue(operation: number): boolean {
     const turn = this.#turns[operation]
     if (turn === undefined) return true
+
     const { first } = this
     return first >= turn.from && (this.#exceptions < this.#maxExceptions || first >= (turn.usualFrom ?? turn.from))
   }
@@ -40,11 +42,13 @@ export class Turns {
   place(operation: number): void {
     const rank = this.#rankOf(operation)
     if (rank === -1) return
+
     const { usualFrom } = this.#turns[operation]!
     if (usualFrom !== undefined && usualFrom > this.first) {
       this.#isException[rank] = 1
       this.#exceptions++
     }
+
     this.#isPlaced[rank] = 1
     while (this.#isPlaced[this.#placed] === 1) this.#placed++
   }
@@ -52,6 +56,7 @@ export class Turns {
   undo(operation: number): void {
     const rank = this.#rankOf(operation)
     if (rank === -1) return
+
     this.#exceptions -= this.#isException[rank]!
     this.#isException[rank] = 0
     this.#isPlaced[rank] = 0

@@ -59,6 +59,7 @@ const register: AtomicObject<RegisterInput, RegisterOutput, Scalar> = {
     return (input) => {
       const before = value
       if (input.type === 'read') return before
+
       if (input.type !== 'compareAndSet' || before === input.expected) value = input.value
       return input.type === 'write' ? undefined : input.type === 'exchange' ? before : before === input.expected
     }
@@ -85,11 +86,13 @@ const versionedRegister: AtomicObject<VersionedRegisterInput, VersionedRegisterO
       const told = ++calls % 2 === 0
       const seen = (): { version?: number } => (told ? { version: at } : {})
       if (input.type === 'get') return { value, ...seen() }
+
       const isSet = input.type === 'set' || input.expected === (input.type === 'compareAndSet' ? value : at)
       if (isSet) {
         value = input.value
         at = at + 1
       }
+
       return { ...(input.type === 'set' ? {} : { isSet }), ...seen() }
     }
   },
@@ -161,6 +164,7 @@ const lock: AtomicObject<LockInput, LockOutput> = {
         return isHeld
       }
       if (owner !== undefined) return null
+
       owner = input.owner
       token = token + 1
       return token % 2 === 0 ? {} : { token }
@@ -195,10 +199,12 @@ const semaphore: AtomicObject<SemaphoreInput, SemaphoreOutput> = {
         total = input.permits
         return null
       }
+
       const available = total - [...held.values()].reduce((sum, permits) => sum + permits, 0)
       if (input.type === 'available') return Math.max(0, available)
       if (input.type === 'release') return held.delete(input.owner)
       if (held.has(input.owner) || input.permits > available) return null
+
       held.set(input.owner, input.permits)
       return ++token % 2 === 0 ? {} : { token }
     }

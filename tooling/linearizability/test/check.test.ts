@@ -24,6 +24,7 @@ import { simulatedRegisterHistory } from './simulated-register.ts'
 describe('memo', () => {
   it('gives the right verdict even when hash collisions mislead the quick search', () => {
     let misled = 0
+
     for (const object of atomicObjects) {
       for (const hashMask of [0, 1, 5]) {
         fc.assert(
@@ -31,10 +32,12 @@ describe('memo', () => {
             const expected = isLinearizable(history, object.model) ? 'linearizable' : 'illegal'
             const memos = { quick: () => new HashMemo(hashMask), exact: () => new ExactMemo() }
             expect(checkWith(history, object.model, {}, memos).verdict).toBe(expected)
+
             const quick = partition(history, object.model).map(
               (part) => new Search(object.model, part, new HashMemo(hashMask), Infinity).run().verdict,
             )
             if (expected === 'linearizable' && quick.includes('illegal')) misled++
+
             // A search that succeeds has found a valid order, whatever its memo missed.
             if (expected === 'illegal') expect(quick).toContain('illegal')
           }),
@@ -42,6 +45,7 @@ describe('memo', () => {
         )
       }
     }
+
     expect(misled).toBeGreaterThan(0)
   })
 
@@ -55,6 +59,7 @@ describe('memo', () => {
             : operation,
         ),
       )
+
       for (const each of [history, broken]) {
         const [part] = partition(each, registerModel())
         const quick = new Search(registerModel(), part!, new HashMemo(), 1_000_000).run()
@@ -70,6 +75,7 @@ describe('versions that no output shows', () => {
       readonly value: unknown
       readonly version: number
     }
+
     const maxVersion = 13
     const steps = (
       state: Concrete,
@@ -81,23 +87,29 @@ describe('versions that no output shows', () => {
       if (input.type === 'get')
         return (seen.value === undefined || seen.value === state.value) && isSeen(state.version) ? [state] : []
       if (input.type === 'set' && seen.previous !== undefined && seen.previous !== state.value) return []
+
       const isSet = input.type === 'set' || input.expected === (input.type === 'compareAndSet' ? state.value : state.version)
       if (input.type !== 'set' && isSet !== (seen.isSet ?? isSet)) return []
       if (!isSet) return isSeen(state.version) ? [state] : []
+
       const versions = Array.from({ length: maxVersion - state.version }, (_, above) => state.version + 1 + above)
       return versions.filter(isSeen).map((version) => ({ value: input.value, version }))
     }
+
     const object = atomicObjects.find(({ model }) => model.name === 'versioned register')!
     const seen = { linearizable: 0, illegal: 0, unknown: 0 }
     fc.assert(
       fc.property(mutatedHistories(object, 6), (history) => {
         const { verdict } = check(history, object.model)
+
         seen[verdict]++
         const isLegal = hasOrder<Concrete, unknown, unknown>(history, { value: null, version: 0 }, steps as never)
+
         expect(verdict, JSON.stringify(history)).toBe(isLegal ? 'linearizable' : 'illegal')
       }),
       { numRuns: 500 },
     )
+
     expect(Math.min(seen.linearizable, seen.illegal)).toBeGreaterThan(50)
   })
 })
@@ -105,7 +117,9 @@ describe('versions that no output shows', () => {
 describe('check', () => {
   it('returns unknown with the undecided keys when maxSteps is reached', () => {
     const history = simulatedRegisterHistory({ operations: 400, keys: 2, clients: 8, unknownPercent: 0, seed: 3 })
+
     const result = check(history, registerModel(), { maxSteps: 20 })
+
     expect(result).toMatchObject({ verdict: 'unknown', partitions: 2, operations: 399, undecided: ['key-0', 'key-1'] })
     expect(report(result)).toContain('Not decided, because maxSteps was reached for "key-0", "key-1"')
   })
@@ -121,6 +135,7 @@ describe('check', () => {
       call: 0,
       return: 1,
     }
+
     expect(check(new History([...operations, illegal]), registerModel(), { maxSteps: 20 }).failure?.key).toBe('other')
   })
 
@@ -136,6 +151,7 @@ describe('check', () => {
         { ...write, call: 0, return: 5 },
         { ...read, output: null, call: readAt, return: 6 },
       ])
+
     expect(check(historyWith(5), registerModel()).verdict).toBe('linearizable')
     expect(check(historyWith(5.5), registerModel()).verdict).toBe('illegal')
   })

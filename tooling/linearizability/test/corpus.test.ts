@@ -25,6 +25,7 @@ function judges<State, Input, Output>(model: Model<State, Input, Output>, cases:
       it(`${verdict}: ${claim}`, () => {
         const history = historyOf(events)
         const result = check(history, model)
+
         expect(result.verdict, report(result)).toBe(verdict)
         expect(isLinearizable(history, model)).toBe(verdict === 'linearizable')
         if (blocked !== undefined) expect(result.failure?.blocked.text).toBe(blocked)

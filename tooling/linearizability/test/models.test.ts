@@ -34,6 +34,7 @@ describe('each model satisfies the rules of Model', () => {
         fc.property(world, ([state, one]) => {
           const before = JSON.stringify(state)
           step(state, one)
+
           expect(JSON.stringify(state)).toBe(before)
         }),
       )
@@ -44,6 +45,7 @@ describe('each model satisfies the rules of Model', () => {
         fc.property(world, ([state, read, other]) => {
           if (!model.isRead(read.input, read.output)) return
           const after = step(state, read)
+
           if (step(after, other) !== undefined) expect(step(state, other)).toBeDefined()
         }),
         { numRuns: runCount(2000) },
@@ -55,6 +57,7 @@ describe('each model satisfies the rules of Model', () => {
         fc.property(world, ([state, one]) => {
           const told = model.stateAfter?.(one.input, one.output)
           const next = step(state, one)
+
           if (told !== undefined && next !== undefined) expect(model.key(next)).toBe(model.key(told))
         }),
         { numRuns: runCount(2000) },
@@ -65,9 +68,12 @@ describe('each model satisfies the rules of Model', () => {
       fc.assert(
         fc.property(fc.tuple(world, steps), ([[state, other, one], probe]) => {
           if (model.overwrites?.(one.input, one.output) !== true) return
+
           const both = step(step(state, other), one)
           if (both === undefined) return
+
           const alone = step(state, one)
+
           expect(alone).toBeDefined()
           if (step(both, probe) !== undefined) expect(step(alone, probe)).toBeDefined()
         }),

@@ -39,6 +39,7 @@ function play(each: readonly Drawn[]): RecordedOperation<QueueInput, QueueOutput
     if (each[at]!.isPut) items.push(at)
     else outputs.set(at, items.shift() ?? null)
   }
+
   return each.map(({ isPut, call, delay, rest, fate }, at) => {
     const open = {
       client: at,
@@ -58,15 +59,19 @@ describe('a queue in which each item is enqueued once', () => {
       fc.record({ kind: fc.constantFrom('swap', 'peek', 'empty', 'lose', 'size', 'shrink'), at: fc.nat(), other: fc.nat() }),
       { minLength: 1, maxLength: 4 },
     )
+
     fc.assert(
       fc.property(queueHistories(8, 20, 20), changes, ({ operations }, changed) => {
         const history = new History(changed.reduce(withChange, operations))
         const result = check(history, queueModel())
+
         seen[result.verdict]++
+
         expect(result.verdict, report(result)).toBe(isLinearizable(history, queueModel()) ? 'linearizable' : 'illegal')
       }),
       { numRuns: 1_000 },
     )
+
     expect(seen.linearizable).toBeGreaterThan(100)
     expect(seen.illegal).toBeGreaterThan(100)
   })
@@ -103,6 +108,7 @@ describe('a queue in which each item is enqueued once', () => {
       return: times[1],
       ...(output === undefined ? {} : { output }),
     })
+
     const result = check(
       new History([
         operation(1, { type: 'enqueue', value: 1 }, [1, 2]),
@@ -112,6 +118,7 @@ describe('a queue in which each item is enqueued once', () => {
       ]),
       queueModel(),
     )
+
     expect(result.failure).toMatchObject({ state: '1 2 3', blocked: { text: 'dequeue -> 2', call: 6, return: 7 } })
   })
 })
@@ -127,10 +134,12 @@ function withChange(
     (each) => changed[each]!.outcome === 'ok' && (kind === 'shrink' || changed[each]!.input.type !== 'enqueue'),
   )
   if (known.length === 0) return changed
+
   const first = known[at % known.length]!
   const second = known[other % known.length]!
   const operation = changed[first]!
   const partner = changed[second]!
+
   if (kind === 'swap')
     [changed[first], changed[second]] = [
       { ...operation, output: partner.output },
@@ -144,5 +153,6 @@ function withChange(
     const { return: _, output: __, ...open } = operation
     changed[first] = { ...open, outcome: 'unknown' }
   }
+
   return changed
 }

@@ -46,6 +46,7 @@ export function mutatedHistories(object: AtomicObject, maxOperations: number): f
         const index = at % Math.max(operations.length, 1)
         const operation = operations[index]
         if (operation?.outcome !== 'ok') continue
+
         const { return: returned, output: _, ...open } = operation
         if (kind === 'output') operations[index] = { ...operation, output }
         if (kind === 'input') operations[index] = { ...operation, input, output }
@@ -53,6 +54,7 @@ export function mutatedHistories(object: AtomicObject, maxOperations: number): f
         if (kind === 'later') operations[index] = { ...operation, return: returned! + shift }
         if (kind === 'unknown') operations[index] = { ...open, outcome: 'unknown' }
       }
+
       return new History(operations)
     })
 }
@@ -64,6 +66,7 @@ function play(object: AtomicObject, turns: readonly Turn[], maxOperations: numbe
     number,
     { readonly turn: Turn; readonly pending: PendingOperation<unknown>; applied?: { readonly output: unknown } }
   >()
+
   const late: Turn[] = []
   for (const turn of turns) {
     const call = calls.get(turn.client)
@@ -80,5 +83,6 @@ function play(object: AtomicObject, turns: readonly Turn[], maxOperations: numbe
       if (call.turn.fate === 'late') late.push(call.turn)
     }
   }
+
   return recorder.history()
 }

@@ -53,6 +53,7 @@ The longest possible order of operations:
 
   it('has the longest possible order, the impossible operation and the operations that overlap it', () => {
     const { failure } = staleRead()
+
     expect(failure?.prefix.map(({ text }) => text)).toEqual(['write 1 -> ok', 'read -> 1', 'write 2 -> ok', 'read -> 2'])
     expect(failure?.state).toBe('2')
     expect(failure?.blocked).toMatchObject({ client: 'dave', text: 'read -> 1' })
@@ -61,9 +62,11 @@ The longest possible order of operations:
 
   it('shows only the relevant part of a long history, with the recorded times', () => {
     const recorder = new HistoryRecorder<RegisterInput, RegisterOutput>()
+
     for (let at = 0; at < 200; at++) recorder.invoke(at % 3, 'x', write(at), at * 10).ok(undefined, at * 10 + 5)
     recorder.invoke(3, 'x', read, 2000).ok(7, 2005)
     const text = report(check(recorder.history(), registerModel()))
+
     expect(text.split('\n').length).toBeLessThan(25)
     expect(text).toContain('"read -> 7" of client 3 at 2000 to 2005 ms')
     expect(text).toContain('(192 other operations of this key are not shown)')

@@ -51,6 +51,7 @@ export function simulatedRegisterHistory({
   const registers = new Map<string, Scalar>()
   const calls: (Call | undefined)[] = Array.from({ length: clients }, () => undefined)
   const stragglers: Call[] = []
+
   const apply = (call: Call): void => {
     const before = registers.get(call.key) ?? null
     const { input } = call
@@ -58,10 +59,12 @@ export function simulatedRegisterHistory({
     call.output = input.type === 'read' ? before : input.type === 'compareAndSet' ? before === input.expected : undefined
     if (input.type === 'write' || call.output === true) registers.set(call.key, (input as { value: Scalar }).value)
   }
+
   const invoke = (client: number): void => {
     const key = `key-${random(keys)}`
     const type = random(10)
     const value = recorder.size
+
     const input: RegisterInput =
       type < 5
         ? { type: 'read' }
@@ -71,6 +74,7 @@ export function simulatedRegisterHistory({
     const pending = recorder.invoke(client, key, input)
     calls[client] = { input, key, pending, isLost: random(100) < unknownPercent, isApplied: false, output: undefined }
   }
+
   const advance = (client: number, call: Call): void => {
     if (call.isLost) {
       call.pending.unknown()
@@ -79,13 +83,16 @@ export function simulatedRegisterHistory({
     else return apply(call)
     calls[client] = undefined
   }
+
   while (recorder.size < operations) {
     const client = random(clients)
     const call = calls[client]
     if (call === undefined) invoke(client)
     else advance(client, call)
+
     // About half of the calls of unknown outcome take effect, at some later time.
     if (random(200) < unknownPercent && stragglers.length > 0) apply(stragglers.splice(random(stragglers.length), 1)[0]!)
   }
+
   return recorder.history()
 }

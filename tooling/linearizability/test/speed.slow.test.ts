@@ -20,6 +20,7 @@ describe('speed of check', () => {
     const history = simulatedRegisterHistory({ operations: 100_000, keys: 500, clients: 20, unknownPercent: 1, seed: 1 })
     const result = check(history, registerModel())
     expect(result.verdict, report(result)).toBe('linearizable')
+
     const millis = millisOf(() => check(history, registerModel()))
     console.log(`${Math.round(millis)} ms: ${report(result).trim()}`)
     expect(millis).toBeLessThan(maxMillis)
@@ -28,6 +29,7 @@ describe('speed of check', () => {
   it('checks 10 000 operations of 10 clients on one key', () => {
     const history = simulatedRegisterHistory({ operations: 10_000, keys: 1, clients: 10, unknownPercent: 0, seed: 1 })
     expect(check(history, registerModel()).verdict).toBe('linearizable')
+
     const operations = history.operations.map((operation, at) =>
       at === 9000 ? { ...operation, input: { type: 'read' as const }, output: -1 } : operation,
     )

@@ -18,6 +18,7 @@ export const layers: Linter.Config[] = Object.entries(map).flatMap(([folder, { b
     `^@copycat/(?!(${allowed})(/|$))`,
     `${folder} must not import this package: see tooling/tidy/map.json.`,
   )
+
   const forNode = restrictedImport(
     `^(${['node:.*', ...entryPointsForNode, ...nodeOnly.map((part) => `[./]+${part}/.*`)].join('|')})$`,
     `This module is for Node.js only, but browsers load ${folder}.`,
@@ -26,10 +27,12 @@ export const layers: Linter.Config[] = Object.entries(map).flatMap(([folder, { b
     `^@copycat/${folder}(/|$)`,
     'A conformance suite imports files of its own package by relative paths.',
   )
+
   const below = (part: string, ...more: RestrictedSyntax[]): Linter.Config => ({
     files: [`packages/${folder}/${part}/**/*.ts`],
     rules: { 'no-restricted-syntax': ['error', ...restrictedInProducts, higherLayers, ...more] },
   })
+
   return [
     browser ? below('src', forNode, ...unsyncedNames) : below('src', ...unsyncedNames),
     ...nodeOnly.map((part) => below(`src/${part}`, ...unsyncedNames)),

@@ -133,19 +133,23 @@ describe('the lint rules', () => {
       mkdirSync(path.dirname(path.join(directory, file)), { recursive: true })
       writeFileSync(path.join(directory, file), text)
     }
+
     copyFileSync(path.join(root, '.oxlintrc.json'), path.join(directory, '.oxlintrc.json'))
     symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'), 'junction')
     write('package.json', JSON.stringify({ type: 'module' }))
+
     const base = path.join(root, 'tooling/build-config/tsconfig.base.json')
     write(
       'tsconfig.json',
       JSON.stringify({ extends: base, compilerOptions: { isolatedDeclarations: false }, include: ['packages'] }),
     )
     write(`${product}/types.ts`, 'export interface Socket { readonly a: number }\n')
+
     const eslint = new ESLint({ cwd: root })
     for (const [at, [, folder, text]] of [...refused, ...accepted].entries()) {
       const filePath = `${folder}/planted-${at}.ts`
       write(filePath, `${text}\n`)
+
       const [result] = await eslint.lintText(`${text}\n`, { filePath })
       rulesByFile.set(
         filePath,

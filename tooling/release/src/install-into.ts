@@ -15,6 +15,7 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
   // All packages of a project must come from one build.
   const named = new Set([...installedIn(project), ...names.map((name) => name.replace(/^(@copycat\/)?/, '@copycat/'))])
   if (named.size === 0) named.add('@copycat/all')
+
   // The `copycat` command depends on `all`, so `all` cannot bring it along as a dependency.
   if (named.has('@copycat/all')) named.add('@copycat/cli')
   const wanted = [...named]

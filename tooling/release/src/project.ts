@@ -51,14 +51,18 @@ export async function installInto(
 ): Promise<string> {
   const needed = withDependencies(root, wanted)
   mkdirSync(project, { recursive: true })
+
   // Without it, the package manager would look for a project in the folders above.
   if (!existsSync(path.join(project, 'package.json')))
     editManifest(project, (manifest) => Object.assign(manifest, { private: true, type: 'module' }))
+
   const workspace = workspaceOf(project)
   const manager = (await detect({ cwd: workspace, stopDir: workspace }))?.name ?? 'npm'
   if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
     throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
+
   const overrides = { npm: undefined, pnpm: pnpmOverrides, yarn: yarnResolutions }[manager]?.(workspace)
+
   // The projects of a workspace share their overrides, and all of those must come from one build.
   const overridden = publishedFolders(root).filter((folder) => overrides?.current?.[`@copycat/${folder}`] !== undefined)
   const folders = withDependencies(root, [...needed, ...overridden])
@@ -69,12 +73,14 @@ export async function installInto(
   const specOf = (folder: string, from: string): string =>
     `file:${path.relative(from, path.join(vendor, name, tarballName(root, folder))).replaceAll(path.sep, '/')}`
   overrides?.add(Object.fromEntries(folders.map((folder) => [`@copycat/${folder}`, specOf(folder, workspace)])))
+
   editManifest(project, (manifest) => {
     for (const folder of wanted.map(folderOf)) {
       const kind = manifest.devDependencies?.[`@copycat/${folder}`] === undefined ? 'dependencies' : 'devDependencies'
       manifest[kind] = { ...manifest[kind], [`@copycat/${folder}`]: specOf(folder, project) }
     }
   })
+
   run(manager, ['install', ...installFlags[manager]], { cwd: workspace, stdio: 'inherit' })
   for (const old of readdirSync(vendor))
     if (old !== name && /^copycat-[\da-f]{8}$/.test(old)) rmSync(path.join(vendor, old), { recursive: true })
@@ -87,11 +93,13 @@ function packInto(root: string, vendor: string, folders: readonly string[], link
   const packing = path.join(vendor, `.copycat-${randomUUID()}`)
   mkdirSync(packing, { recursive: true })
   const tarballs = pack(root, packing, { folders, linked })
+
   // Other contents need another path, or the package manager would keep the old ones from its lockfile and cache.
   const hash = [...tarballs.values()].reduce((sum, file) => sum.update(readFileSync(file)), createHash('sha256')).digest('hex')
   const name = `copycat-${hash.slice(0, 8)}`
   rmSync(path.join(vendor, name), { recursive: true, force: true })
   renameSync(packing, path.join(vendor, name))
+
   return name
 }
 
@@ -118,6 +126,7 @@ function pnpmOverrides(workspace: string): Overrides {
       current: manifestIn(workspace).pnpm?.overrides,
       add: (ranges) => editManifest(workspace, (manifest) => Object.assign(((manifest.pnpm ??= {}).overrides ??= {}), ranges)),
     }
+
   return {
     current: (settings.toJS() as { overrides?: Ranges } | null)?.overrides,
     add(ranges) {

@@ -6,6 +6,7 @@ import { versionOf } from './tarballs.ts'
 
 const root = path.resolve(import.meta.dirname, '../../..')
 const constant = path.join(root, 'packages/raft/src/base/version.ts')
+
 const others = [
   'packages/docs/manual/operations/kubernetes.md',
   'packages/examples/starters/resource/package.json',

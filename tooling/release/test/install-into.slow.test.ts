@@ -13,6 +13,7 @@ function folderWith(files: Readonly<Record<string, string | object>>): string {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true })
     writeFileSync(path.join(folder, name), typeof content === 'string' ? content : JSON.stringify(content))
   }
+
   return folder
 }
 
@@ -56,6 +57,7 @@ it.each([
   ['a project below a workspace that excludes it', 'npm', { 'package.json': {}, 'pnpm-workspace.yaml': 'packages: [other]' }],
 ])('%s is installed and updated with %s', async (_what, manager, files) => {
   const project = path.join(folderWith({ ...files, 'shop/package.json': { name: 'shop', version: '1.0.0' } }), 'shop')
+
   for (const text of ['first', 'second']) {
     expect(await installInto(cloneWith(text), project, ['all'])).toBe(manager)
     expect(execaSync({ cwd: project })`node --print ${"require('@copycat/all')"}`.stdout).toBe(text)

@@ -30,6 +30,7 @@ it('a packed package asks for peers of its own version, and leaves the ranges of
 it('a package that a workflow packs names the repository of that workflow', () => {
   onTestFinished(() => void vi.unstubAllEnvs())
   vi.stubEnv('GITHUB_SERVER_URL', 'https://example.org').stubEnv('GITHUB_REPOSITORY', 'owner/copycat')
+
   expect(hooks.beforePacking({ name: '@copycat/all' })).toMatchObject({
     repository: { url: 'git+https://example.org/owner/copycat.git', directory: 'packages/all' },
   })

@@ -24,6 +24,7 @@ async function seeds(command: SeedsCommand): Promise<number> {
   const totals = await runSeeds(command, print)
   for (const line of ['', ...formatTotals(totals, command.profile)]) print(line)
   if (totals.failures.length > 0) return exits.violation
+
   const reasons = weaknesses(totals, pointsOf(command.profile))
   for (const reason of reasons) print(`WEAK: ${reason}`)
   return reasons.length > 0 ? exits.weak : exits.ok
@@ -35,6 +36,7 @@ async function search(command: SearchCommand): Promise<number> {
   const rows = totals.map(({ profile, passed, failed, unfinished }) => [profile, passed, failed, unfinished].map(String))
   for (const line of ['', ...align([['profile', 'passed', 'failed', 'unfinished'], ...rows])]) print(line)
   if (totals.some(({ failed }) => failed > 0)) return exits.violation
+
   return totals.some(({ passed }) => passed > 0) ? exits.ok : exits.weak
 }
 

@@ -126,6 +126,7 @@ export function parseCommand(args: readonly string[]): Command {
   const command = commandOf(positionals, values)
   for (const flag of Object.keys(values) as Flag[])
     if (!taken[command].includes(flag)) throw new Error(`--${flag} does not go with ${nameOf(command)}`)
+
   // Profile `speed` measures the work itself: a second process would compile everything once more.
   const jobs = integer('jobs', values, 1, values.profile === 'speed' ? 1 : availableParallelism())
   switch (command) {
@@ -169,8 +170,10 @@ function commandOf(positionals: readonly string[], values: Values): Command['com
   if (rest.length > 0) throw new Error(`'${rest[0]!}' is one word too many`)
   if (word === 'search' || word === 'mutants' || word === 'determinism') return word
   if (word !== undefined) throw new Error(`there is no command '${word}'`)
+
   const given = (['seeds', 'replay', 'shrink', 'case'] as const).filter((command) => values[taken[command][0]!] !== undefined)
   if (given.length !== 1) throw new Error('give one of --seeds, --seed, --shrink and --case')
+
   return given[0]!
 }
 
@@ -192,9 +195,11 @@ function choice(flag: 'seed' | 'shrink', values: Values): Choice {
 function integer(flag: Flag, values: Values, least: number, otherwise?: number): number {
   const text = values[flag]
   if (text === undefined && otherwise !== undefined) return otherwise
+
   const value = Number(text)
   if (text === undefined || text.trim() === '' || !Number.isSafeInteger(value) || value < least)
     throw new Error(`--${flag} must be an integer from ${least}, not '${text ?? ''}'`)
+
   return value
 }
 
@@ -209,6 +214,7 @@ function chosenMutants(text: string | undefined): readonly string[] {
   const chosen = text?.split(',') ?? names
   const unknown = chosen.find((name) => !names.includes(name))
   if (unknown !== undefined) throw new Error(`there is no mutant '${unknown}', only ${names.join(', ')}`)
+
   return chosen
 }
 
@@ -222,5 +228,6 @@ function nodes(text = '22,24,26'): readonly string[] {
   const versions = text === '' ? [] : text.split(',')
   const wrong = versions.find((version) => !/^\d+(\.\d+){0,2}$/.test(version))
   if (wrong !== undefined) throw new Error(`--nodes takes versions of Node.js such as 24, not '${wrong}'`)
+
   return versions
 }

@@ -21,6 +21,7 @@ describe('ddmin', () => {
         const whole = items.slice(0, length)
         const fails = async (part: readonly number[]): Promise<boolean> => part.length === length || verdict(salt, part)
         const found = await ddmin(whole, fails)
+
         expect(await fails(found)).toBe(true)
         for (const item of found) if (found.length > 1) expect(await fails(found.filter((kept) => kept !== item))).toBe(false)
         expect(found).toEqual(whole.filter((item) => found.includes(item)))
@@ -30,16 +31,20 @@ describe('ddmin', () => {
 
   it('needs few runs to find one item among many', async () => {
     let runs = 0
+
     await ddmin(items, async (part) => {
       runs += 1
       return part.includes(17)
     })
+
     expect(runs).toBeLessThan(25)
   })
 
   it('returns its best result when no further part is judged', async () => {
     let runs = 0
+
     const found = await ddmin(items, async (part) => ++runs < 3 && part.includes(0))
+
     expect(found).toContain(0)
     expect(found.length).toBeLessThan(items.length)
   })

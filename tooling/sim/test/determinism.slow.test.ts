@@ -36,8 +36,10 @@ describe('a seed', () => {
       jobs.map((job) => ({ ...job, repeat: 2 })),
       runJob,
     )
+
     expect(here.map((hashes) => hashes?.length)).toEqual(jobs.map(() => 2))
     expect(here.map((hashes) => hashes?.[1])).toEqual(here.map((hashes) => hashes?.[0]))
+
     const pool = new WorkerPool({ workers: 1 })
     try {
       expect(await hashesOf(jobs, (job) => pool.run(job))).toEqual(here.map((hashes) => [hashes?.[0]]))
@@ -66,11 +68,13 @@ describe('a seed', () => {
   it('is not repeated when its clients use Math.random()', { timeout: 60_000 }, async () => {
     const planted = { ...jobs[0]!, hasPlantedRandomness: true }
     const hashes = await hashesOf([jobs[0]!, planted, planted], runJob)
+
     expect(new Set(hashes.map((of) => of?.[0])).size).toBe(3)
   })
 
   it('fails when its clients use Math.random() and the traps are set', async () => {
     const { options } = jobs[0]!
+
     const { violation } = await runOnce(options, {
       workload: (ports) => {
         const workload: Workload = new StoreWorkload(options, ports)
@@ -82,6 +86,7 @@ describe('a seed', () => {
         }
       },
     })
+
     expect(violation).toMatchObject({ invariant: 'determinism', message: expect.stringContaining('random was used') })
     expect(Math.random()).toBeLessThan(1)
   })

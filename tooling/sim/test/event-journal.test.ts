@@ -13,6 +13,7 @@ class Bench {
   constructor(mayLose: boolean, ...indexes: readonly number[]) {
     this.journal = new EventJournal({ mayLose, fail: (invariant) => void this.broken.push(invariant) })
     for (const [at, index] of indexes.entries()) this.journal.told(5, at + 1, index)
+
     const { session } = this
     Object.assign(session, {
       onReceive: (callback: (event: unknown) => void) => {
@@ -43,8 +44,10 @@ describe('EventJournal', () => {
 
   it('accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers (I37)', () => {
     const bench = new Bench(false, 10, 20).hears(1, 2)
+
     for (const [number, index] of [10, 20].entries()) bench.journal.told(9, number + 1, index)
     bench.session.id = 9
+
     expect(bench.hears(0, 1, 2).broken).toEqual([])
     expect(bench.hears(0).broken).toEqual(['I37'])
   })
@@ -53,6 +56,7 @@ describe('EventJournal', () => {
     const silent = new Bench(false, 10, 20).hears(1)
     silent.session.id = 9
     expect(silent.hears(1).broken).toEqual(['I36'])
+
     const bench = new Bench(false, 10, 20).hears(1)
     bench.journal.told(9, 1, 10)
     bench.journal.told(9, 2, 20)
@@ -76,6 +80,7 @@ describe('EventJournal', () => {
     bench.journal.answered(5, 15, 'get')
     bench.journal.counted(5, 1)
     expect(bench.broken).toEqual([])
+
     bench.journal.answered(5, 20, 'get')
     bench.journal.counted(5, 2)
     expect(bench.broken).toEqual(['I38', 'I38'])

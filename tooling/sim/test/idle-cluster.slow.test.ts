@@ -14,9 +14,11 @@ it('an idle cluster with one far timer writes an entry a minute, and its files s
     await map.set('code', 4711, { ttl: 1_000 * hour })
     await client.close()
   }
+
   // The run ends with I29, which allows a member about 50 KB of files.
   const smallLog = { always: ['snapshotter.small-log'], maxSegmentSize: 4_096 }
   const options = { ...drawOptions(1, 'quiet'), ...smallLog, servers: 3, faultMillis: hour - 30_000, healedMillis: 30_000 }
+
   const result = await runOnce(options, {
     plan: [],
     instrument: connect,
@@ -29,6 +31,7 @@ it('an idle cluster with one far timer writes an entry a minute, and its files s
       return { counts, machine: (label, id) => replicas.add(label, id), program, end: () => void replicas.settled() }
     },
   })
+
   expect(result.violation).toBeUndefined()
   expect(result.committed).toBeGreaterThan(58)
   expect(result.committed).toBeLessThan(80)

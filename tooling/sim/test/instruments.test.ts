@@ -44,12 +44,14 @@ describe('coverage points', () => {
 describe('rare choices', () => {
   it('that a profile takes throughout a run exist', () => {
     const always = profileNames.flatMap((profile) => Array.from({ length: 50 }, (_, seed) => drawOptions(seed, profile).always))
+
     expect(distinct(always.flat()).length).toBeGreaterThan(2)
     expect(namesOf('buggify')).toEqual(expect.arrayContaining(distinct(always.flat())))
   })
 
   it('are named after their file', () => {
     const places = markedPlaces(root, 'buggify')
+
     expect(distinct(places.map(({ name }) => name)).length).toBeGreaterThanOrEqual(15)
     for (const { name, file } of places) expect(path.basename(file, '.ts')).toBe(name.split('.')[0])
   })

@@ -32,6 +32,7 @@ const found = (of: Mutant, seeds: number): Hunt => ({ mutant: of, seeds, invaria
 describe('hunt', () => {
   it('ends with the first seed in which an invariant names the bug', async () => {
     const { jobs, run } = failing(undefined, undefined, 'I9')
+
     expect(await hunt(mutant, 300, run)).toMatchObject({ mutant, seeds: 3, invariant: 'I9', otherwise: new Map() })
     expect(jobs.map(({ options: { seed }, mutant: name }) => [seed, name])).toEqual([
       [1, 'R4'],
@@ -48,11 +49,13 @@ describe('hunt', () => {
       ['crash', 1],
       ['I33', 1],
     ])
+
     expect(await hunt(mutant, 300, run)).toMatchObject({ seeds: 6, invariant: 'I8', otherwise })
   })
 
   it('stops at the given number of seeds', async () => {
     const { jobs, run } = failing('uncaught')
+
     expect(await hunt(mutant, 5, run)).toMatchObject({ seeds: 5, invariant: undefined })
     expect(jobs).toHaveLength(5)
   })
@@ -62,11 +65,13 @@ describe('control runs', () => {
   it('repeat the runs with mutants, once for all mutants with the same hints', () => {
     const alike: Mutant = { ...mutant, name: 'L9' }
     const other: Mutant = { ...mutant, name: 'D4', profile: [] }
+
     const runs = cleanRunsOf([found(mutant, 4), found(alike, 2), found(other, 3)], 0)
     expect(runs).toEqual([
       { hints: [], seeds: 3 },
       { hints: ['partition'], seeds: 4 },
     ])
+
     const jobs = cleanJobs(runs, 'control')
     expect(jobs).toHaveLength(7)
     expect(jobs.at(-1)).toEqual({ options: mutantOptions(4, ['partition']), mutant: 'control' })
@@ -96,6 +101,7 @@ describe('mutantOptions', () => {
         const { depth, faults, rates } = mutantOptions(seed, profile)
         expect(faults.includes('loss') && depth === 'stream').toBe(false)
         expect(faults.includes('corruptChunk') && depth === 'message').toBe(false)
+
         // The faults of a quiet run, and the deploy of an edit, come at planned times, not at rates.
         const drawn = faults.filter((fault) => fault !== 'edit' && fault !== 'handover')
         expect(Object.keys(rates).sort()).toEqual(profile.includes('quiet') ? [] : drawn.sort())

@@ -10,6 +10,7 @@ describe('mutants', () => {
   it.each(historical)('$name changes sources, which still parse', async ({ edits }) => {
     expect(edits.length).toBeGreaterThan(0)
     for (const { replace, by } of edits) expect(by.trim()).not.toBe(replace.trim())
+
     for (const file of new Set(edits.map(pathOf))) {
       const own = edits.filter((edit) => pathOf(edit) === file)
       await transform(editSource(readFileSync(file, 'utf8'), own), { loader: 'ts' })
@@ -30,6 +31,7 @@ describe('mutants', () => {
 
   it('can be named by an invariant or a test, except for one that the explorer finds', () => {
     const unnamed = historical.filter(({ caughtBy, test }) => caughtBy.length === 0 && test === undefined)
+
     expect(unnamed.map(({ name }) => name)).toEqual(['M1'])
     for (const id of historical.flatMap(({ caughtBy }) => caughtBy))
       expect(id).toMatch(/^(I([1-9]|[1-4]\d|5[0-3]|6[015]|[7-9][0-3]|8[5-7]|9[4-7]|10[0-5]|110)|V([1-9]|1[01]))$/)

@@ -14,6 +14,7 @@ describe('parseCommand', () => {
 
   it('starts at seed 1 of the default profile with a process per processor', () => {
     const command = parseCommand(['--seeds', '5'])
+
     expect(command).toMatchObject({ command: 'seeds', from: 1, profile: 'default' })
     expect(command).toHaveProperty(
       'jobs',
@@ -35,6 +36,7 @@ describe('parseCommand', () => {
   it('searches for 30 minutes from a fresh seed, or for a time and a shard', () => {
     expect(parseCommand(['search'])).toMatchObject({ command: 'search', minutes: 30, shard: { index: 1, count: 1 } })
     expect(parseCommand(['search'])).not.toEqual(parseCommand(['search']))
+
     const command = parseCommand(['search', '--minutes', '5', '--shard', '2/4', '--from', '9'])
     expect(command).toMatchObject({ minutes: 5, from: 9, shard: { index: 2, count: 4 } })
     for (const shard of ['0/4', '5/4', '2']) expect(() => parseCommand(['search', '--shard', shard])).toThrow('--shard')

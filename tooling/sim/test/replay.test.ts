@@ -21,6 +21,7 @@ describe('caseOf', () => {
 describe('formatResult', () => {
   it('shows messages, options and servers, and the violation last', { timeout: 60_000 }, async () => {
     const lines = formatResult(await repeat(caseOf({ seed: 1, profile: 'default', mutant: 'R4' })))
+
     expect(lines.filter((line) => /^ +\d+\.\d{3} {2}server-\d -> server-\d {2}message/.test(line)).length).toBeGreaterThan(2)
     expect(lines.indexOf('')).toBeLessThanOrEqual(200)
     expect(lines).toContain('faultMillis         20000')

@@ -10,6 +10,7 @@ import { Tally } from '../src/seeds/tally.ts'
 import { totals } from './totals.ts'
 
 const options = drawOptions(7, 'default')
+
 const failed: Outcome = {
   job: { options },
   failure: { invariant: 'I30', text: 'I30 at 72.132 ms: applied twice\nat 2951', at: 72.132 },
@@ -18,6 +19,7 @@ const failed: Outcome = {
 describe('formatTotals', () => {
   it('shows speed, operations, leader changes, faults and coverage', () => {
     const lines = formatTotals(totals(), 'default')
+
     expect(lines[0]).toBe(
       '2,000 seeds of profile default: 50.00 cluster-hours in 25.00 CPU-minutes, 2.00 cluster-hours per CPU-minute',
     )
@@ -26,6 +28,7 @@ describe('formatTotals', () => {
         + '5.0 acknowledged per virtual second',
     )
     expect(lines[2]).toBe('leader changes: median 8, least 1, most 90; events: 1,234,567')
+
     expect(lines.slice(4, 7)).toEqual([
       'faults  happened  enabled in seeds',
       'loss     123,456               900',
@@ -75,8 +78,10 @@ describe('Tally', () => {
 
   it('adds up runs, and counts a class of faults only in runs that had it', () => {
     const tally = new Tally()
+
     tally.add({ job: { options: { ...options, faults: ['kill', 'loss'] } }, summary })
     tally.add({ job: { options: { ...options, faults: ['kill'] } }, summary: { ...summary, leaderChanges: 8, faults: {} } })
+
     expect(tally.totals()).toMatchObject({
       seeds: 2,
       millis: 180_000,
@@ -96,8 +101,10 @@ describe('Tally', () => {
 
   it('keeps failed runs in the order of their seeds, also those without a summary', () => {
     const tally = new Tally()
+
     tally.add(failed)
     tally.add({ ...failed, job: { options: drawOptions(3, 'default') } })
+
     expect(tally.totals().failures.map(({ job }) => job.options.seed)).toEqual([3, 7])
     expect(tally.totals().seeds).toBe(2)
   })
@@ -112,6 +119,7 @@ describe('formatMutants', () => {
 
   it('shows seeds, invariant and time of each mutant, and the shortcomings', () => {
     const result = { hunts, clean: [{ job: { options } }, failed], millis: 120_000 }
+
     expect(formatMutants(result)).toEqual([
       'mutant          seeds  caught by  seconds  other failures before',
       'E1                  3         I3      1.5          assertion × 2',
@@ -141,6 +149,7 @@ describe('formatComparisons', () => {
       { way: 'planted', seeds: 8, differing: [1], mustDiffer: true },
       { way: 'planted', seeds: 1, differing: [1], mustDiffer: true },
     ]
+
     expect(comparisons.map(isAsItMustBe)).toEqual([true, false, false, true])
     expect(formatComparisons(comparisons).map((line) => line.split(/ {2,}/).at(-1))).toEqual([
       'differ',

@@ -14,7 +14,9 @@ function model(file: string, check: string): (mutant?: string) => Promise<Check>
 async function notices(checkWith: (mutant?: string) => Promise<Check>, mutant: string): Promise<void> {
   const intact = await checkWith()
   const broken = await checkWith(mutant)
+
   await intact({ numRuns: 10, endOnFailure: true })
+
   await expect(broken({ numRuns: 2_000, endOnFailure: true })).rejects.toThrow('Property failed')
 }
 

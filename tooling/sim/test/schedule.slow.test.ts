@@ -37,10 +37,12 @@ it('a schedule follows the clocks through a change of the leader, an outage and 
   const ran: string[] = []
   const instances = new Set<string>()
   const counts = { acknowledged: 0, failed: 0, unknown: 0, submitted: 0 }
+
   const program: Workload['program'] = async (world) => {
     const client = await world.open()
     const queue = await new ResourceClient(client).create('/reports', DistributedJobQueue)
     await queue.schedule('report', { cron: '* * * * *' }, 'all')
+
     await queue.work(({ schedule }) => {
       ran.push(clock(schedule!.scheduledAt))
       instances.add(world.name)
@@ -48,9 +50,11 @@ it('a schedule follows the clocks through a change of the leader, an outage and 
     while (world.mayStart) await world.sleep(2_000)
     await client.close()
   }
+
   const timing = { electionTimeout: 3_000, heartbeatInterval: 1_000, sessionTimeout: minute, requestTimeout: 20_000 }
   const phases = { faultMillis: at('23:37:00'), healedMillis: 30_000, healing: 'all' } as const
   const options = { ...drawOptions(1, 'jobs'), ...timing, ...phases, servers: 3, clients: 4, recovery: 'recover' } as const
+
   const result = await runOnce(options, {
     plan,
     workload: (ports) => {
@@ -62,9 +66,11 @@ it('a schedule follows the clocks through a change of the leader, an outage and 
       return { counts, machine: (label, id) => replicas.add(label, id), program, end: () => void replicas.settled() }
     },
   })
+
   expect(result.violation).toBeUndefined()
   expect(result.faults.get('kill')).toBe(4)
   expect(result.faults.get('wallJump')).toBe(8)
+
   expect(instances.size).toBe(4)
   expect(result.leaderChanges).toBeGreaterThanOrEqual(3)
   expect(ran).toEqual([

@@ -20,11 +20,13 @@ describe('simulated clusters', () => {
       ...Array.from({ length: seedsOfThisTest }, (_, at) => drawOptions(at + 1, 'default')),
     ]
     const pool = new WorkerPool({ workers: 2 })
+
     try {
       // A run with an overload takes most of a minute. Beside another one it could be taken for a run that never ends.
       const outcomes: Outcome[] = []
       const heavy = options.filter(({ profile }) => profile === 'overload')
       for (const drawn of heavy) outcomes.push(await pool.run({ options: drawn }))
+
       const light = options.filter((drawn) => !heavy.includes(drawn))
       outcomes.push(...(await Promise.all(light.map((drawn) => pool.run({ options: drawn })))))
       expect(linesOf(outcomes)).toEqual([])
@@ -49,6 +51,7 @@ describe('simulated clusters', () => {
 describe('the list of seeds that failed before', () => {
   it('names each once, and says why', () => {
     const regressions = readRegressions()
+
     expect(new Set(regressions.map(({ seed, profile }) => `${seed} ${profile}`)).size).toBe(regressions.length)
     for (const { seed, why } of regressions) {
       expect(Number.isSafeInteger(seed)).toBe(true)

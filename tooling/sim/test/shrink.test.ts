@@ -31,7 +31,9 @@ describe('shrink', () => {
   it('keeps the necessary faults, and as little else as possible', async () => {
     const run = breaksBy(needed)
     const { failure } = await run(original)
+
     const shrunk = await shrink(original, failure!, budget, run)
+
     expect(shrunk).toMatchObject({ failure, isUnfinished: false })
     expect(shrunk.case.plan).toEqual(needed)
     expect(shrunk.case.options).toMatchObject({
@@ -47,19 +49,24 @@ describe('shrink', () => {
   it('does not accept another failure as the same', async () => {
     const run = breaksBy(needed)
     const shrunk = await shrink(original, { invariant: 'I33', text: 'I33: stale', at: 5 }, budget, run)
+
     expect(shrunk.case).toEqual(original)
   })
 
   it('returns its best result when it has no runs left', async () => {
     const run = breaksBy(needed)
+
     const shrunk = await shrink(original, (await run(original)).failure!, { ...budget, runs: 4 }, run)
+
     expect(shrunk).toMatchObject({ runs: 4, isUnfinished: true })
     expect(shrunk.case.plan).toEqual(expect.arrayContaining(needed))
   })
 
   it('shows the options that differ and the faults that are left', async () => {
     const run = breaksBy(needed)
+
     const lines = formatShrunk(original, await shrink(original, (await run(original)).failure!, budget, run))
+
     expect(lines[1]).toMatch(new RegExp(`^2 of ${original.plan.length} faults are left after \\d+ runs$`))
     expect(lines.some((line) => /^loops +2 +1$/.test(line))).toBe(true)
     expect(lines.some((line) => /^electionTimeout/.test(line))).toBe(false)
@@ -75,6 +82,7 @@ describe('shrink', () => {
       try {
         const { failure } = await pool.run(broken)
         expect(failure).toBeDefined()
+
         const shrunk = await shrink(broken, failure!, { runs: 25, millis: 30_000 }, (job) => pool.run(job))
         expect(shrunk.failure.invariant).toBe(failure!.invariant)
         expect(shrunk.case.plan.length).toBeLessThanOrEqual(3)

@@ -25,6 +25,7 @@ async function failuresWith(mutant: string, file: string, title: string): Promis
       resolve(stdout),
     )
   })
+
   const { testResults } = JSON.parse(output.slice(output.indexOf('{"'))) as Report
   const results = testResults.flatMap(({ assertionResults }) => assertionResults)
   return results.filter(({ status }) => status === 'failed').map((result) => result.title)

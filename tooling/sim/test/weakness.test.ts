@@ -51,6 +51,7 @@ describe('weaknesses', () => {
 
   it('does not judge fewer than 1000 seeds', () => {
     const nothing = { acknowledged: 0, failed: 9, coverage: new Map<string, number>() }
+
     expect(weaknesses(totals({ ...nothing, seeds: 999 }))).toEqual([])
     expect(weaknesses(totals({ ...nothing, seeds: 1_000 }))).not.toEqual([])
   })

@@ -24,6 +24,7 @@ describe('WorkerPool', () => {
   it('runs more jobs than it has processes, with the instruments of product code', { timeout: 60_000 }, async () => {
     const pool = open({ workers: 2 })
     const outcomes = await Promise.all([1, 2, 3].map((seed) => pool.run(brief(seed))))
+
     expect(outcomes.map(({ job, failure }) => [job.options.seed, failure])).toEqual([
       [1, undefined],
       [2, undefined],
@@ -37,6 +38,7 @@ describe('WorkerPool', () => {
   it('fails a job that does not end in time, and goes on with the next', { timeout: 60_000 }, async () => {
     const pool = open({ workers: 1, limit: 1_500 })
     const endless = { options: { ...drawOptions(1, 'overload'), faultMillis: 600_000 } }
+
     expect(await pool.run(endless)).toMatchObject({ failure: { invariant: 'no-end', text: 'did not end within 1.5 s' } })
     expect(await open({ workers: 1 }).run(brief(4))).not.toHaveProperty('failure')
     expect(await pool.run(endless)).toMatchObject({ failure: { invariant: 'no-end' } })

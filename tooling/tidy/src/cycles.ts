@@ -14,6 +14,7 @@ type Graph = ReadonlyMap<string, readonly string[]>
 export function checkFolderCycles(workspace: Workspace): Finding[] {
   const needs = new Map<string, string[]>()
   const examples = new Map<string, string>()
+
   // An entry point gathers names from its whole package, and no module of the package imports it.
   const sources = workspace.packages.flatMap((one) => one.sources).filter((file) => /(?<!\/index)\.(ts|js)$/.test(file.path))
   for (const file of sources) {
@@ -21,13 +22,16 @@ export function checkFolderCycles(workspace: Workspace): Finding[] {
       const from = branchOf(file.path, target)
       const to = branchOf(target, file.path)
       if (examples.has(`${from} ${to}`)) continue
+
       examples.set(`${from} ${to}`, `${file.path} imports ${target}`)
       needs.set(from, [...(needs.get(from) ?? []), to])
     }
   }
+
   return cyclesOf(needs).flatMap((cycle) => {
     const folder = cycle.find((name) => name.endsWith('/'))
     if (folder === undefined) return []
+
     const steps = cycle.slice(1).map((to, at) => examples.get(`${cycle[at]!} ${to}`)!)
     return [fault(folder, `is in a cycle of folders: ${steps.join('; ')}`)]
   })
@@ -55,15 +59,18 @@ function cyclesOf(needs: Graph): string[][] {
   const cycles: string[][] = []
   const way: string[] = []
   const done = new Set<string>()
+
   const visit = (name: string): void => {
     const at = way.indexOf(name)
     if (at >= 0) cycles.push([...way.slice(at), name])
     if (at >= 0 || done.has(name)) return
+
     way.push(name)
     for (const next of needs.get(name) ?? []) visit(next)
     way.pop()
     done.add(name)
   }
+
   for (const name of needs.keys()) visit(name)
   return cycles
 }

@@ -20,6 +20,7 @@ export function checkEmbeddedCode({ files }: Workspace): Finding[] {
     if (text === undefined) throw new Error(`there is no file ${file}`)
     return text
   }
+
   return files
     .filter(({ path: file }) => file.endsWith('.md'))
     .flatMap(({ path: page, text }) => {
@@ -46,6 +47,7 @@ function regionOf(source: string, region: string | undefined, file: string): str
   const begin = region === undefined ? -1 : lines.findIndex((line) => line.trim() === `// #region ${region}`)
   const end = region === undefined ? lines.length : lines.findIndex((line) => line.trim() === `// #endregion ${region}`)
   if (end < begin || (region !== undefined && begin === -1)) throw new Error(`${file} has no region ${region}`)
+
   const shown = lines.slice(begin + 1, end).filter((line) => !/^\s*\/\/ #(end)?region /.test(line))
   const indentation = Math.min(...shown.filter((line) => line !== '').map((line) => line.search(/\S/)))
   return shown.map((line) => `${line.slice(indentation)}\n`).join('')

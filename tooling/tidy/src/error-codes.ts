@@ -19,6 +19,7 @@ export function checkErrorCodes(workspace: Workspace): Finding[] {
     const known = new Set(
       [one.folder, ...importable(workspace.map, one.folder)].flatMap((folder) => [...(codes.get(folder) ?? [])]),
     )
+
     return [
       ...[...own].filter((code) => !rows.includes(code)).map((code) => fault(readme, `the errors table has no row for ${code}`)),
       ...rows

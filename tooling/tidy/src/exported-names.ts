@@ -13,6 +13,7 @@ export function checkExportedNames(workspace: Workspace): Finding[] {
   for (const { folder, sources } of workspace.packages) {
     const index = sources.find((file) => file.path === `packages/${folder}/src/index.ts`)
     if (index === undefined) continue
+
     for (const { name, line } of ownExports(index)) {
       // This is the function of `open`, with the built-in resources as a default.
       if (folder === 'all' && name === 'openCopycat') continue
@@ -21,6 +22,7 @@ export function checkExportedNames(workspace: Workspace): Finding[] {
       else findings.push(fault(`${index.path}:${line}`, `exports ${name}, as ${owner} does: give one of them another name`))
     }
   }
+
   return findings
 }
 
@@ -29,9 +31,11 @@ function ownExports(index: TextFile): { readonly name: string; readonly line: nu
   const source = ts.createSourceFile(index.path, index.text, ts.ScriptTarget.Latest, false)
   return source.statements.flatMap((statement) => {
     if (!ts.isExportDeclaration(statement)) return []
+
     const { exportClause, moduleSpecifier } = statement
     if (exportClause === undefined || !ts.isNamedExports(exportClause)) return []
     if (moduleSpecifier !== undefined && ts.isStringLiteral(moduleSpecifier) && !moduleSpecifier.text.startsWith('.')) return []
+
     return exportClause.elements
       .map(({ name }) => ({ name: name.text, line: source.getLineAndCharacterOfPosition(name.getStart(source)).line + 1 }))
       .filter(({ name }) => name !== 'default')

@@ -21,10 +21,12 @@ export interface FaultTest {
 export function checkFaultCatalogue(workspace: Workspace): Finding[] {
   const catalogue = workspace.files.find((file) => file.path === cataloguePath)
   if (catalogue === undefined) return [fault(cataloguePath, 'is missing')]
+
   const tests = faultTests(workspace)
   const rows = [...catalogue.text.matchAll(row)].map((match) => ({ id: match[1]!, path: fromDocs(match[3]!) }))
   const dead = rows.filter(({ id, path }) => !tests.some((test) => test.id === id && test.path === path))
   const missing = tests.filter(({ id, path }) => !rows.some((one) => one.id === id && one.path === path))
+
   return [
     ...dead.map(({ id, path }) => fault(cataloguePath, `${id}: there is no such test in ${path}; run \`pnpm tidy --fix\``)),
     ...missing.map(({ id, path }) => note(cataloguePath, `${id} of ${path} has no row; run \`pnpm tidy --fix\``)),
@@ -35,6 +37,7 @@ export function checkFaultCatalogue(workspace: Workspace): Finding[] {
 export function withFaultTable(catalogue: string, workspace: Workspace): string {
   const from = catalogue.indexOf(heading)
   if (from < 0) return catalogue
+
   const rows = faultTests(workspace).map(
     ({ id, claim, path }) => `| ${id} | ${claim.replaceAll('|', '\\|')} | [${shortName(path)}](../../${path}) |`,
   )

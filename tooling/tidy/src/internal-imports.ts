@@ -29,6 +29,7 @@ export function checkInternalImports({ files, map, packages }: Workspace): Findi
 function forbidden(file: TextFile, map: PackageMap): Finding[] {
   const isExtension = extensions.test(file.path) && !file.path.endsWith('.api.md')
   if (!isExtension && !documentation.test(file.path)) return []
+
   const isShipped = isExtension && file.path.split('/')[2] === 'src'
   return importsOf(file)
     .filter((name) => isInternal(name) || (isShipped && isBuildingBlock(name, map)))

@@ -39,6 +39,7 @@ function main(): void {
   const workspace = readWorkspace(root)
   const findings = checks.flatMap((check) => check(workspace))
   const errors = findings.filter((finding) => finding.level === 'error')
+
   for (const { level, place, message } of findings) console.log(`${level}  ${place}  ${message}`)
   console.log(`${workspace.files.length} files: ${errors.length} errors, ${findings.length - errors.length} notes`)
   process.exitCode = errors.length === 0 ? 0 : 1
@@ -51,6 +52,7 @@ function fix(root: string): void {
   rewrite(path.join(root, packagesReadmePath), (text) => withPackageTable(text, workspace, packagesReadmePath))
   rewrite(path.join(root, cataloguePath), (text) => withFaultTable(text, workspace))
   rewrite(path.join(root, recordListPath), (text) => withRecordTable(text, workspace))
+
   const read = (source: string): string => readFileSync(path.join(root, source), 'utf8')
   for (const { path: page } of workspace.files.filter(({ path: file }) => file.endsWith('.md')))
     rewrite(path.join(root, page), (text) => withCode(text, page, read))

@@ -26,23 +26,29 @@ function packageFindings(one: Package): Finding[] {
   const { manifest, folder } = one
   const place = `packages/${folder}`
   const index = one.sources.find((file) => file.path === `${place}/src/index.ts`)
+
   const findings: Finding[] = []
   if (manifest.name !== `@copycat/${folder}`)
     findings.push(fault(`${place}/package.json`, `is called ${manifest.name}, not @copycat/${folder}`))
   if (manifest.license !== 'Apache-2.0') findings.push(fault(`${place}/package.json`, 'license must be Apache-2.0'))
   if ((manifest.description ?? '') === '') findings.push(fault(`${place}/package.json`, 'has no description'))
+
   const node = replicaPackages.has(folder) ? engines.replica : engines.other
   if (manifest.engines?.node !== node) findings.push(fault(`${place}/package.json`, `engines.node must be '${node}'`))
+
   // turbo reports success where the script is missing.
   for (const script of ['build', 'test', 'lint', 'typecheck'])
     if (manifest.scripts?.[script] === undefined) findings.push(fault(`${place}/package.json`, `has no script ${script}`))
+
   // With an exact version, a security fix in the library would reach users only through a release of ours.
   for (const [name, range] of Object.entries(manifest.dependencies ?? {}))
     if (!name.startsWith('@copycat/') && !range.startsWith('^'))
       findings.push(fault(`${place}/package.json`, `the dependency ${name} needs a version range that starts with ^`))
+
   if (one.readme === undefined) findings.push(fault(place, 'has no README.md'))
   if (index === undefined) findings.push(fault(place, 'has no src/index.ts'))
   else if (!/^\/\*\*[^]*?@packageDocumentation[^]*?\*\//.test(index.text))
     findings.push(fault(index.path, 'does not begin with a comment that describes the package (@packageDocumentation)'))
+
   return findings
 }

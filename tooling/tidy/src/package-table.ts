@@ -102,12 +102,14 @@ export function packageTable({ map, packages }: Workspace): string {
   const layers = Object.keys(map)
   const inOrder = (folders: readonly string[]): Package[] =>
     folders.flatMap((name) => packages.filter(({ folder }) => folder === name))
+
   const row = ({ folder, manifest }: Package): string => {
     const lower = layers.filter((name) => manifest.dependencies?.[`@copycat/${name}`] !== undefined)
     const buildsOn = lower.map((name) => `\`${name}\``).join(', ')
     const status = map[folder]?.status ?? 'stable'
     return `| [\`${manifest.name}\`](../../../${folder}) | ${status} | ${manifest.description ?? ''} | ${buildsOn} |`
   }
+
   const table = (title: string, folders: readonly string[]): string[] => [
     '',
     `## ${title}`,
@@ -116,6 +118,7 @@ export function packageTable({ map, packages }: Workspace): string {
     '|---|---|---|---|',
     ...inOrder(folders).map(row),
   ]
+
   const others = layers.filter((name) => !installed.includes(name))
   return ['', ...table('Top-level packages', installed), ...table('All other packages', others), '', ''].join('\n')
 }

@@ -62,6 +62,7 @@ export function readWorkspace(root: string): Workspace {
   const folders = readdirSync(path.join(root, 'packages')).filter((name) =>
     existsSync(path.join(root, 'packages', name, 'package.json')),
   )
+
   const packages = folders.sort().map((folder) => ({
     folder,
     manifest: JSON.parse(readFileSync(path.join(root, 'packages', folder, 'package.json'), 'utf8')) as Manifest,
@@ -86,6 +87,7 @@ export function importable(map: PackageMap, folder: string): ReadonlySet<string>
       visit(lower)
     }
   }
+
   visit(folder)
   return found
 }
@@ -102,6 +104,7 @@ function textFiles(root: string): TextFile[] {
       }
     }
   }
+
   walk('')
   return found.sort((a, b) => (a.path < b.path ? -1 : 1))
 }

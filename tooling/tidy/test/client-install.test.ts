@@ -14,7 +14,9 @@ function installedWith(folder: string): string[] {
 it('a client with all resources and transports installs no package that only servers run', () => {
   const resources = ['define-resource', 'resources-atomic', 'resources-collections', 'resources-coordination', 'resources-jobs']
   const chosen = [...resources, 'transport-tcp', 'transport-ws']
+
   const others = new Set(chosen.flatMap(installedWith).filter((folder) => !chosen.includes(folder)))
+
   expect(others).toEqual(
     new Set([
       'buffer',

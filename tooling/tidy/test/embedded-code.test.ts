@@ -11,6 +11,7 @@ function f() {
   // #endregion inside
 }
 `
+
 const read = (file: string): string => {
   expect(file).toBe('docs/snippets/f.ts')
   return source
@@ -18,7 +19,9 @@ const read = (file: string): string => {
 
 it('a page gets the code of the region that it names, in place of older code', () => {
   const page = 'Before\n\n<!-- code: ./snippets/f.ts#inside -->\n\nAfter\n'
+
   const filled = withCode(page, 'docs/page.md', read)
+
   expect(filled).toBe(
     'Before\n\n<!-- code: ./snippets/f.ts#inside -->\n```ts\nconst b = 2\nif (b > a) {\n  f()\n}\n```\n\nAfter\n',
   )

@@ -45,6 +45,7 @@ describe('checkEntryPoints', () => {
 
   it('finds a package.json that differs from what its sources say, also in the order of conditions', () => {
     const right = withEntryPoints(text({ name: 'one', exports: sources }))
+
     expect(found(right)).toBe(0)
     expect(found(right.replace('./dist/file.cjs', './dist/files.cjs'))).toBe(1)
     expect(found(right.replaceAll('"module-sync"', '"import"'))).toBe(1)

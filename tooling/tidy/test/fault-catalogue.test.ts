@@ -4,6 +4,7 @@ import type { Workspace } from '../src/workspace.ts'
 import { plantedWorkspace } from './planted.ts'
 
 const empty = '# Faults\n\n| id | what holds | test |\n|---|---|---|\n'
+
 const testFile = {
   path: 'packages/lower/test/log.test.ts',
   text: `it('b (D10)', () => {})\n  it('a torn tail is cut (D9)', () => {})\nit('other', () => {})\n`,

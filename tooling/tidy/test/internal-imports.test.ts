@@ -54,6 +54,7 @@ describe('checkInternalImports', () => {
       plantedPackage('upper', sources, ranged),
       plantedPackage('raft', sources, pinned),
     ]
+
     expect(checkInternalImports({ ...plantedWorkspace(packages), map }).map(({ place }) => place)).toEqual([
       'packages/keyv/src/a.ts',
       'packages/upper/package.json',
@@ -67,6 +68,7 @@ describe('checkInternalImports', () => {
 
   it('allows public entry points with a range of versions', () => {
     const sources = { 'a.ts': "// Not '@copycat/lower/internal'.\nimport { a } from '@copycat/lower/kit'\n" }
+
     expect(places(plantedPackage('upper', sources, ranged))).toEqual([])
     expect(places(plantedPackage('resources-jobs', sources, ranged))).toEqual([])
   })

@@ -11,6 +11,7 @@ const messages = (page: string): string[] =>
 describe('the table of packages', () => {
   it('is accepted after it was generated', () => {
     const generated = withPackageTable(frame(''), plantedWorkspace([]))
+
     expect(generated).toContain('| [`@copycat/upper`](../../../upper) | stable | About upper. |  |')
     expect(generated).toMatch(/The end\.\n$/)
     expect(messages(generated)).toEqual([])
@@ -19,6 +20,7 @@ describe('the table of packages', () => {
   it('lists what people install before the other packages, each with the dependencies of its manifest', () => {
     const all = plantedPackage('all', {}, { dependencies: { '@copycat/lower': 'workspace:^', ws: '8.0.0' } })
     const lines = withPackageTable(frame(''), plantedWorkspace([plantedPackage('lower'), all])).split('\n')
+
     expect(lines.filter((line) => /^(## |\| \[)/.test(line))).toEqual([
       '## Top-level packages',
       '| [`@copycat/all`](../../../all) | stable | About all. | `lower` |',

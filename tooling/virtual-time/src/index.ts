@@ -24,6 +24,7 @@ export class VirtualTime {
 
   private constructor(lifetime: number) {
     const scheduler = new Scheduler()
+
     // It keeps its channels alive. Once Node.js 20 has collected a channel, it may drop later subscribers to the same name.
     const system = new SystemContext()
     this.process = new SimProcess(scheduler, 1, 'test', 1, {
@@ -34,9 +35,11 @@ export class VirtualTime {
       hasSubscribers: (name) => system.channel(name).hasSubscribers,
     })
     this.context = SimContext.start(this.process, silentLogger)
+
     // Without any timer, the scheduler would jump to the end at once.
     const tick = (): void => void this.context.timer(this.now() + 100, tick)
     tick()
+
     void scheduler.run(lifetime * 1_000)
     onTestFinished(() => {
       scheduler.stop()

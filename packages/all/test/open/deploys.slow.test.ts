@@ -26,8 +26,10 @@ it(
 
     async function start(id: number, release: number): Promise<void> {
       const program = project.run('orders.mjs', { ...deployed(ports, id), RELEASE: String(release) })
+
       all.push(program)
       running.set(id, { program, release })
+
       await expect.poll(() => placed([program]).length, patiently).toBeGreaterThan(5)
     }
 
@@ -43,6 +45,7 @@ it(
           await member(leader)
             .ask('lead', id)
             .catch(() => undefined)
+
         return leader === id
       }
       await expect.poll(isLeading, patiently).toBe(true)
@@ -52,24 +55,30 @@ it(
     async function killLeader(id: number): Promise<void> {
       await lead(id)
       const before = placed().length
+
       await expect.poll(() => placed().length, patiently).toBeGreaterThan(before + 20)
+
       await member(id).kill('SIGKILL')
       await start(id, running.get(id)!.release)
     }
 
     await Promise.all([1, 2, 3].map((id) => start(id, 1)))
+
     // A rolling deploy with an edited handler.
     await deploy(3, 2)
     await killLeader(3)
     await deploy(2, 2)
     await deploy(1, 2)
+
     // A release with a migration is rolled back before it has led. It is down for the election, which it might win.
     await lead(1)
     await deploy(3, 3)
+
     await member(3).kill('SIGTERM')
     await member(1).kill('SIGKILL')
     await Promise.all([start(1, 2), start(3, 2)])
     expect(await member(1).ask('total')).toMatchObject({ hasCents: false })
+
     // The same release is deployed for good.
     await deploy(3, 3)
     await deploy(2, 3)
@@ -82,12 +91,15 @@ it(
       size = rows.size
       for (const [id, order] of await member(1).ask<[string, Order][]>('page', [...rows.keys()].at(-1) ?? '')) rows.set(id, order)
     }
+
     const acknowledged = placed()
     expect(acknowledged.map(([id]) => [id, String(rows.get(id!)?.price), rows.get(id!)?.receipt])).toEqual(acknowledged)
     expect(new Set(acknowledged.map(([, price]) => price))).toEqual(new Set(['1', '2']))
     expect([...rows.values()].filter(({ times }) => times !== 1)).toEqual([])
+
     const rejected = all.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^failed (\S+) not-applied/gm), (match) => match[1]!))
     expect(rejected.filter((id) => rows.has(id))).toEqual([])
+
     const cents = [...rows.values()].reduce((sum, { price }) => sum + 100 * price, 0)
     expect(await member(1).ask('total')).toEqual({ cents, hasCents: true })
   },

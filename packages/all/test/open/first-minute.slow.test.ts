@@ -19,7 +19,9 @@ async function resumeAfterSignal(program: Program): Promise<void> {
 describe('a file of six lines', { timeout }, () => {
   it('runs a job without any variable, prints one calm line, and ends by Ctrl+C', async () => {
     const project = newProject()
+
     expect(readFileSync(join(project.folder, 'first-job.mjs'), 'utf8').trimEnd().split('\n')).toHaveLength(6)
+
     for (let start = 1; start <= 2; start++) {
       const program = project.run('first-job.mjs')
       await program.prints(/sending/)
@@ -31,8 +33,10 @@ describe('a file of six lines', { timeout }, () => {
 
   it('does not warn in development when a compiler blocks the event loop', async () => {
     const program = await newProject().open()
+
     await program.ask('block', 1_500)
     await program.ask('put', 'a', 1)
+
     expect(await program.kill('SIGINT')).toBe('SIGINT')
     expect(program.stderr).not.toContain('Warning')
   })
@@ -40,6 +44,7 @@ describe('a file of six lines', { timeout }, () => {
   it('refuses to run alone in production, and makes no directory', async () => {
     const project = newProject()
     const program = project.run('first-job.mjs', { NODE_ENV: 'production' })
+
     expect(await program.ended).toBe(1)
     expect(existsSync(join(project.folder, '.copycat'))).toBe(false)
     expect(program.stderr).toContain('COPYCAT_MEMBERS must list the voters because NODE_ENV is production')
@@ -51,6 +56,7 @@ describe('a file of six lines', { timeout }, () => {
     const programs = [undefined, 1, 2, 3, undefined].map((id) => project.run('first-job.mjs', deployed(ports, id)))
     const mails = (): number => programs.flatMap(({ stdout }) => stdout.match(/sending/g) ?? []).length
     await expect.poll(mails, { timeout }).toBe(5)
+
     for (const program of programs) await program.prints(/^Copycat is/m)
     expect(programs.map(({ stderr }) => /^Copycat is (a client|member \d), because/m.exec(stderr)?.[1])).toEqual([
       'a client',
@@ -70,11 +76,14 @@ describe('a mistake in the variables', { timeout }, () => {
     const [, second] = await Promise.all([project.open(deployed(ports, 1)), project.open(deployed(ports, 2))])
     const mistaken = { ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' }
     const beside = project.start(mistaken)
+
     await beside.prints(
       /belongs to member 2, not to member 1\. Check COPYCAT_ID and COPYCAT_DATA_DIR.*Process \d+ is running member 2/,
     )
+
     expect(await beside.ended).toBe(1)
     expect(beside.stderr).not.toContain('is a client')
+
     await second.kill('SIGKILL')
     await project.start(mistaken).prints(/belongs to member 2, not to member 1.*Do not delete it/)
   })
@@ -83,13 +92,16 @@ describe('a mistake in the variables', { timeout }, () => {
     const project = newProject()
     const ports = await freePorts(2)
     const first = project.start(deployed(ports, 1))
+
     await first.prints(/^Copycat is still opening; member 1 is waiting for member 2 to bootstrap the cluster$/m)
     await project
       .start(deployed(ports, 1))
       .prints(/is a client, because process \d+ is running member 1 in .*; it does not add a member/)
     const twice = project.start({ ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' })
+
     expect(await twice.ended).toBe(1)
     expect(twice.stderr).toMatch(/Is another process running with COPYCAT_ID=1\?.*EADDRINUSE/)
+
     await project.start(deployed(ports, 2)).prints(/belongs to member 1, not to member 2.*has never been part of a cluster/)
     project.loseDisk(2)
     await project.open(deployed(ports, 2))
@@ -100,14 +112,17 @@ describe('SIGTERM', { timeout }, () => {
   it('waits for the running job, begins no other, and then ends the process without a stack trace', async () => {
     const project = newProject()
     const program = await project.open()
+
     for (const [command, argument] of [['holdJobs'], ['add', 500], ['add', 0], ['work'], ['loop']] as const)
       await program.ask(command, argument)
     await program.prints(/job began/)
     program.child.kill('SIGTERM')
     await resumeAfterSignal(program)
+
     expect(await program.ended).toBe('SIGTERM')
     expect(program.stdout).toBe('ready\njob began\njob ended\n')
     expect(program.stderr.split('\n')).toHaveLength(2)
+
     const restarted = await project.open()
     expect(await restarted.ask('counts')).toMatchObject({ waiting: 1, active: 0 })
   })
@@ -116,11 +131,13 @@ describe('SIGTERM', { timeout }, () => {
     const program = await newProject().open()
     for (const [command, argument] of [['listen'], ['holdJobs'], ['add', 1_000], ['work']] as const)
       await program.ask(command, argument)
+
     await program.prints(/job began/)
     program.child.kill('SIGTERM')
     await program.prints(/own listener/)
     await program.ask('add', 0)
     expect(await program.ask('health')).toMatchObject({ isLive: true, isReady: false })
+
     await program.ask('resumeJobs')
     await program.ask('close')
     expect(await program.ended).toBe(0)
@@ -129,7 +146,9 @@ describe('SIGTERM', { timeout }, () => {
 
   it('ends a process that still waits for its cluster, without a stack trace', async () => {
     const program = newProject().start(deployed(await freePorts(2), 1))
+
     await program.prints(/is member 1/)
+
     expect(await program.kill('SIGTERM')).toBe('SIGTERM')
     expect(program.stderr).not.toMatch(/Error|^\s+at /m)
   })
@@ -138,13 +157,16 @@ describe('SIGTERM', { timeout }, () => {
     const project = newProject()
     const member = await project.open()
     const client = await project.open()
+
     for (const [command, argument] of [['holdJobs'], ['add', 1_000], ['work']] as const) await client.ask(command, argument)
     await client.prints(/job began/)
     for (const { child } of [member, client]) child.kill('SIGTERM')
     await resumeAfterSignal(client)
+
     expect(await Promise.all([member.ended, client.ended])).toEqual(['SIGTERM', 'SIGTERM'])
     expect(client.stdout).toBe('ready\njob began\njob ended\n')
     expect(client.stderr).toEqual(expect.not.stringContaining('Warning'))
+
     const restarted = await project.open()
     expect(await restarted.ask('counts')).toMatchObject({ waiting: 0, active: 0 })
   })
@@ -156,6 +178,7 @@ describe("thread: 'worker'", { timeout }, () => {
     const member = await project.open({}, { thread: 'worker', hasTickets: true })
     const client = await project.open({}, { role: 'client' })
     expect(await member.ask('ticket')).toBe(1)
+
     const blocked = member.ask('block', 60_000).catch(() => undefined)
     for (const ticket of [2, 3, 4]) expect(await client.ask('ticket')).toBe(ticket)
     expect(await Promise.race([blocked.then(() => 'free'), client.ask('role')])).toBe('client')
@@ -164,6 +187,7 @@ describe("thread: 'worker'", { timeout }, () => {
   it('runs from a bundle without node_modules, by the recipe of the manual', async () => {
     const outdir = mkdtempSync(join(tmpdir(), 'copycat-bundle-'))
     onTestFinished(() => rmSync(outdir, { recursive: true }))
+
     await build({
       absWorkingDir: join(import.meta.dirname, 'programs'),
       entryPoints: { app: 'remote.mjs', tickets: 'tickets.mjs', 'replica-thread': '@copycat/all/replica-thread' },
@@ -176,9 +200,11 @@ describe("thread: 'worker'", { timeout }, () => {
       conditions: ['@copycat/source'],
       target: 'node20',
     })
+
     const app = new Program(outdir, 'app.mjs', { OPTIONS: JSON.stringify({ thread: 'worker', hasTickets: true }) })
     await app.prints(/^ready$/m)
     await app.ask('put', 'a', 1)
+
     expect(await app.ask('ticket')).toBe(1)
     expect(await app.ask('ticket')).toBe(2)
     expect(await app.ask('get', 'a')).toBe(1)

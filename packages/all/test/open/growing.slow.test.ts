@@ -70,6 +70,7 @@ class Site {
   /** Starts to join, and is killed as soon as it has its id. @returns with the machine still down. */
   async crashWhileJoining(box: number, token: string): Promise<void> {
     const program = this.spawn(box, { COPYCAT_JOIN: token })
+
     await expect.poll(() => this.fileOf(box), { ...patiently, interval: 2 }).toBeDefined()
     await program.kill('SIGKILL')
   }
@@ -77,6 +78,7 @@ class Site {
   /** Kills the leader, as this machine knows it, and starts it again. Member ids and machine numbers are the same here. */
   async killLeader(asked: number): Promise<void> {
     let leader: number | undefined
+
     await expect.poll(async () => (leader = await this.box(asked).ask('leader')), patiently).toBeTypeOf('number')
     await this.restart(leader!, 'SIGKILL')
   }
@@ -88,6 +90,7 @@ class Site {
   /** The acknowledged writes that this machine does not have. */
   missingAt(box: number): Promise<string[]> {
     const keys = this.all.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^wrote (\S+)\n/gm), ([, key]) => key))
+
     expect(keys.length).toBeGreaterThan(10)
     return this.box(box).ask('missing', keys)
   }
@@ -108,6 +111,7 @@ it(
     await site.killLeader(1)
     await site.start(2, { COPYCAT_JOIN: token })
     await site.killLeader(2)
+
     await site.box(2).kill('SIGKILL')
     await site.writes(1)
     await site.restart(1, 'SIGTERM')
@@ -126,6 +130,7 @@ it(
     await site.box(1).kill('SIGKILL')
     project.loseDisk(1)
     expect(await site.spawn(1).ended).toBe(1)
+
     await site.writes(2)
     await site.crashWhileJoining(1, token)
     await site.start(1, { COPYCAT_JOIN: token })
@@ -155,13 +160,16 @@ it(
 
 it('a member in a worker thread removes a lost voter by force while it is still opening', { timeout: 120_000 }, async () => {
   const site = new Site(newProject(), await freePorts(2))
+
   await site.start(1, { COPYCAT_BOOTSTRAP: 'single' })
   await site.start(2, { COPYCAT_JOIN: await site.box(1).ask<string>('token') })
   await site.box(1).ask('promote', 2)
   await Promise.all([1, 2].map((box) => site.box(box).kill('SIGKILL')))
+
   const survivor = site.spawn(1, {}, { thread: 'worker', waitForCluster: false })
   await survivor.prints(/^ready$/m)
   await survivor.ask('remove', 2, { force: true })
+
   expect(await site.missingAt(1)).toEqual([])
   await expect.poll(() => site.fileOf(1), patiently).toMatchObject({ members: [{ id: 1 }] })
 })

@@ -16,8 +16,10 @@ describe('on a laptop', { timeout }, () => {
   it('tests do not reach the development server', async () => {
     const project = newProject()
     const server = await project.open()
+
     await server.ask('work')
     await promisify(execFile)(process.execPath, ['--test', 'mails.node-test.mjs'], { cwd: project.folder, env: {} })
+
     expect(server.stdout).toBe('ready\n')
   })
 
@@ -25,14 +27,18 @@ describe('on a laptop', { timeout }, () => {
     const original = newProject()
     const copy = newProject()
     const first = await original.open()
+
     await first.ask('put', 'who', 'original')
     const filter = (path: string): boolean => !/lock\.\w+$/.test(path)
     cpSync(join(original.folder, '.copycat'), join(copy.folder, '.copycat'), { recursive: true, filter })
+
     const script = copy.start({}, { role: 'client' })
     expect(await script.ended).toBe(1)
     expect(script.stderr).toMatch(/no process is running the local cluster in .*Start your application/)
+
     const patient = copy.start({}, { role: 'client', waitForCluster: false })
     await patient.prints(/^ready$/m)
+
     const written = patient.ask('put', 'who', 'copy')
     const second = await copy.open()
     await written
@@ -45,23 +51,28 @@ describe('on a laptop', { timeout }, () => {
     const first = await project.open()
     const script = await project.open({}, { role: 'client' })
     const port = await first.ask<number>('port')
+
     await first.kill('SIGKILL')
     const stranger = createServer((connection) => connection.destroy()).listen(port, '127.0.0.1')
     onTestFinished(() => void stranger.close())
     await once(stranger, 'listening')
+
     const second = await project.open()
     await script.ask('put', 'a', 1)
+
     expect(await script.ask('port')).toBe(await second.ask('port'))
   })
 
   it("a script in a subfolder joins the project's cluster, and says which process runs its handlers", async () => {
     const project = newProject()
     const subfolder = join(project.folder, 'scripts')
+
     mkdirSync(subfolder)
     writeFileSync(join(project.folder, 'package.json'), '{}')
     const server = await project.open({}, { hasTickets: true })
     const script = new Program(subfolder, '../remote.mjs', { OPTIONS: '{ "hasTickets": true }' })
     await script.prints(/^ready$/m)
+
     expect(await server.ask('ticket')).toBe(1)
     expect(await script.ask('ticket')).toBe(2)
     expect(existsSync(join(subfolder, '.copycat'))).toBe(false)
@@ -71,8 +82,10 @@ describe('on a laptop', { timeout }, () => {
   it('a second container on the same folder fails instead of waiting', async () => {
     const project = newProject()
     const server = await project.open()
+
     // Stop the owner, so that it does not notice that its lock now places it in another network.
     server.child.kill('SIGSTOP')
+
     const lock = join(project.folder, '.copycat/lock')
     const owner = JSON.stringify({
       ...(JSON.parse(readFileSync(lock, 'utf8').slice(0, -9)) as object),
@@ -80,6 +93,7 @@ describe('on a laptop', { timeout }, () => {
     })
     writeFileSync(lock, `${owner} ${crc32(owner).toString(16).padStart(8, '0')}`)
     const second = project.start()
+
     expect(await second.ended).toBe(1)
     expect(second.stderr).toContain(`process ${server.child.pid} is running the local cluster in ${project.folder}`)
     expect(second.stderr).toContain('from another container or machine')
@@ -93,10 +107,12 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
   ])('lets the running job finish %s', async (_name, first, end) => {
     const project = newProject()
     const program = await project.open({}, { drainTimeout: 60_000 })
+
     for (const [command, argument] of [[first], ['holdJobs'], ['add', 0], ['work']] as const) await program.ask(command, argument)
     await program.prints(/job began/)
     program.child.kill(signal)
     await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
+
     await program.ask('resumeJobs')
     expect(await program.ended).toEqual(end)
     expect(program.stdout).toBe('ready\njob began\njob ended\n')
@@ -105,12 +121,14 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
 
   it('is left to an application that listens for it', async () => {
     const program = await newProject().open()
+
     for (const [command, argument] of [['drainOnSignals'], ['listen', signal], ['work']] as const)
       await program.ask(command, argument)
     program.child.kill(signal)
     await program.prints(/own listener/)
     await program.ask('add', 0)
     await program.prints(/job ended/)
+
     expect(await program.ask('health')).toMatchObject({ isReady: true })
   })
 })

@@ -15,8 +15,11 @@ function openAll(project: Project, ports: readonly number[], ids: readonly numbe
 /** Starts members that must not open, and waits until each has said why. */
 async function refused(project: Project, ports: readonly number[], ids: readonly number[], env: object): Promise<Program[]> {
   const programs = ids.map((id) => project.start({ ...deployed(ports, id), ...env }))
+
   for (const program of programs) await program.prints(refusal)
+
   expect(programs.filter(({ stdout, stderr }) => /ready|bootstrapped/.test(stdout + stderr))).toEqual([])
+
   return programs
 }
 
@@ -28,19 +31,23 @@ describe('a cluster of one grows to three by a longer list', { timeout }, () => 
     const project = newProject()
     const ports = await freePorts(3)
     const [alone] = await openAll(project, ports.slice(0, 1), [1], single)
+
     await alone!.ask('put', 'order', 'paid')
     const clusterId = await alone!.ask('clusterId')
     const add = (): Promise<Program[]> => openAll(project, ports, [2, 3], single)
     let added = order === 'the new members first' ? await add() : undefined
     await alone!.kill('SIGTERM')
+
     if (order === 'the new members while the old one is down') {
       added = [2, 3].map((id) => project.start({ ...deployed(ports, id), ...single }))
       for (const program of added) await program.prints(/Copycat is member/)
     }
+
     const [first] = await openAll(project, ports, [1], single)
     added ??= await add()
     for (const program of added) await program.prints(/^ready$/m)
     await expect.poll(() => first!.ask('voters')).toEqual([1, 2, 3])
+
     await first!.kill('SIGKILL')
     for (const program of added) {
       expect(await program.ask('get', 'order')).toBe('paid')
@@ -55,12 +62,14 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const ports = await freePorts(3)
     const old = await openAll(project, ports, [1, 2, 3])
     const pinned = { COPYCAT_CLUSTER_ID: await old[0]!.ask<string>('clusterId') }
+
     await killAll(old)
     for (const id of [1, 2, 3]) project.loseDisk(id)
     await killAll(await refused(project, ports, [1, 2, 3], pinned))
 
     const [other] = await openAll(project, ports, [1, 2, 3])
     expect(await other!.ask('clusterId')).not.toBe(pinned.COPYCAT_CLUSTER_ID)
+
     const client = project.start({ ...deployed(ports), ...pinned }, { openTimeout: 5_000 })
     expect(await client.ended).toBe(1)
     expect(client.stderr).toMatch("must be the id of the server's cluster")
@@ -72,12 +81,15 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const initial = await openAll(project, ports.slice(0, 3), [1, 2, 3])
     const pinned = { COPYCAT_CLUSTER_ID: await initial[0]!.ask<string>('clusterId') }
     const later = await openAll(project, ports, [4, 5, 6, 7], pinned)
+
     await later[0]!.ask('put', 'order', 'paid')
     await expect.poll(async () => JSON.stringify(await initial[0]!.ask('health'))).toContain('set COPYCAT_CLUSTER_ID')
+
     // Stopped processes neither dial nor answer.
     for (const { child } of later) child.kill('SIGSTOP')
     await killAll(initial)
     for (const id of [1, 2, 3]) project.loseDisk(id)
+
     const back = await refused(project, ports.slice(0, 3), [1, 2, 3], pinned)
     for (const { child } of later) child.kill('SIGCONT')
     for (const program of back) await program.prints(/^ready$/m)
@@ -93,11 +105,13 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const [first] = await openAll(project, ports.slice(0, 1), [1])
     const pinned = { COPYCAT_CLUSTER_ID: await first!.ask<string>('clusterId'), COPYCAT_BOOTSTRAP: 'single' }
     await openAll(project, ports, [2, 3], pinned)
+
     await first!.ask('put', 'order', 'paid')
     await first!.kill('SIGKILL')
     project.loseDisk(1)
     await refused(project, [newPort!], [1], pinned)
     const client = await project.open({ ...deployed([newPort!, ...ports.slice(1)]), ...pinned })
+
     expect(await client.ask('get', 'order')).toBe('paid')
   })
 })

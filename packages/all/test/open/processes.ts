@@ -25,6 +25,7 @@ export async function install(): Promise<string> {
     format: 'esm',
     outdir,
   })
+
   writeFileSync(join(outdir, 'package.json'), '{ "type": "module", "exports": "./index.js" }')
   return root
 }
@@ -67,6 +68,7 @@ export class Program {
         if (answer.error === undefined) resolve(answer.value)
         else reject(new Error(answer.error))
       }
+
       this.child.on('message', listener).send({ id, command, args }, () => {})
       void this.ended.then((end) => reject(new Error(`the process has ended with ${end}: ${this.stderr}`)))
     })

@@ -85,6 +85,7 @@ export const builtInSamples: Readonly<Record<string, Sample>> = {
     async write(barrier) {
       await barrier.initialize(3)
       leaveWaiting(barrier.await())
+
       await expect.poll(() => barrier.waiting()).toBe(1)
     },
     async check(barrier, hasSession) {
@@ -129,6 +130,7 @@ export const builtInSamples: Readonly<Record<string, Sample>> = {
       await semaphore.initialize(5)
       await semaphore.acquire(2)
       leaveWaiting(semaphore.acquire(4))
+
       await expect.poll(() => semaphore.waiting()).toBe(1)
     },
     async check(semaphore, hasSession) {
@@ -149,8 +151,10 @@ export const builtInSamples: Readonly<Record<string, Sample>> = {
     },
     async check(topic) {
       const messages: string[] = []
+
       await topic.onMessage((message) => messages.push(message))
       await topic.publish('later')
+
       await expect.poll(() => messages).toEqual(['later'])
     },
   }),

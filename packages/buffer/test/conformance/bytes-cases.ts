@@ -37,12 +37,14 @@ export const bytesCases: readonly BytesCase[] = [
     name: 'reports position, limit and length when an access passes the size',
     run(create) {
       const bytes = create(10)
+
       assert.deepEqual(accessOf(thrownBy(() => bytes.writeInt32(1, 7))), {
         code: 'COPYCAT_BUFFER_OVERFLOW',
         position: 7,
         limit: 10,
         length: 4,
       })
+
       assert.deepEqual(accessOf(thrownBy(() => bytes.readInt32(7))), {
         code: 'COPYCAT_BUFFER_UNDERFLOW',
         position: 7,
@@ -60,6 +62,7 @@ export const bytesCases: readonly BytesCase[] = [
     run(create) {
       const bytes = create(10)
       const buffer = asBuffer(bytes)
+
       assert.equal((thrownBy(() => buffer.readUint8()) as { code?: unknown }).code, 'COPYCAT_BUFFER_UNDERFLOW')
       assert.equal((thrownBy(() => buffer.writeUint8(1)) as { code?: unknown }).code, 'COPYCAT_BUFFER_OVERFLOW')
     },
@@ -68,6 +71,7 @@ export const bytesCases: readonly BytesCase[] = [
     name: 'resize keeps the remaining bytes and adds zeros, also after a smaller size',
     run(create) {
       const bytes = create(4).writeBytes(Uint8Array.of(1, 2, 3, 4), 0)
+
       assert.deepEqual([...bytes.resize(2).readBytes(2, 0)], [1, 2])
       assert.equal((thrownBy(() => bytes.readUint8(2)) as { code?: unknown }).code, 'COPYCAT_BUFFER_UNDERFLOW')
       assert.deepEqual([...bytes.resize(6).readBytes(6, 0)], [1, 2, 0, 0, 0, 0])
@@ -81,6 +85,7 @@ export const bytesCases: readonly BytesCase[] = [
     run(create) {
       const bytes = create(90_000).writeUint8(7, 10_000).writeUint8(8, 80_000)
       bytes.writeUint8(9, 100).resize(5000).resize(90_000)
+
       assert.deepEqual([bytes.readUint8(100), bytes.readUint8(10_000), bytes.readUint8(80_000)], [9, 0, 0])
     },
   },
@@ -96,6 +101,7 @@ export const bytesCases: readonly BytesCase[] = [
     run(create) {
       const bytes = create(64).acquire()
       assert.deepEqual([bytes.references, bytes.release(), bytes.release(), bytes.references], [2, false, true, 0])
+
       bytes.close()
       const calls = [
         () => bytes.resize(1),

@@ -13,12 +13,16 @@ const maxRoom = 200_000
 export function checkRoundTrip(field: BufferField, value: unknown, create: BufferFactory, endian: Endian): void {
   const length = field.length(value)
   const buffer = create(0, maxRoom).order(endian)
+
   assert.equal(field.write(buffer, value), buffer)
   assert.equal(buffer.position, length)
+
   field.write(buffer, value, length + 5)
   assert.equal(buffer.position, length)
+
   buffer.limit = 2 * length + 5
   buffer.rewind()
+
   assert.deepEqual(field.read(buffer, length, length + 5), value)
   assert.equal(buffer.position, 0)
   assert.deepEqual(field.read(buffer, length), value)
@@ -76,6 +80,7 @@ function checkOverflow(field: BufferField, create: BufferFactory): void {
     for (const room of roomsBelow(length)) {
       const buffer = create(64, maxRoom).writeBytes(new Uint8Array(64).fill(7)).clear()
       buffer.skip(3).limit = 3 + room
+
       const overflow = { code: 'COPYCAT_BUFFER_OVERFLOW', position: 3, limit: 3 + room, length }
       assert.deepEqual(accessOf(thrownBy(() => field.write(buffer, value))), overflow)
       assert.equal(buffer.position, 3)
@@ -89,6 +94,7 @@ function checkUnderflow(field: BufferField, create: BufferFactory): void {
     const length = field.length(value)
     const buffer: Buffer = create(length, maxRoom)
     field.write(buffer, value)
+
     for (const cut of roomsBelow(length)) {
       buffer.rewind()
       buffer.limit = cut

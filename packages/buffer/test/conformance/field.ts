@@ -26,6 +26,7 @@ type Write<T> = (buffer: Buffer, value: T, at?: number) => Buffer
 type Read<T> = (buffer: Buffer, length: number, at?: number) => T
 
 const maxSafe = Number.MAX_SAFE_INTEGER
+
 /** Values at which fields of 7 to 53 bits and the bit operations of JavaScript overflow. */
 const wraps = [
   0,
@@ -34,6 +35,7 @@ const wraps = [
   maxSafe - 1,
   maxSafe,
 ]
+
 /** Texts with one to four bytes per character. Some lengths need a longer varint, or a longer one than the writer expects. */
 const texts = [
   '',
@@ -54,6 +56,7 @@ const texts = [
   'x'.repeat(128),
   '€'.repeat(6000),
 ]
+
 const loneSurrogates = ['\ud800', 'a\udc00b', `${'x'.repeat(100)}\ud800`]
 
 function field<T>(

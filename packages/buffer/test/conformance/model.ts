@@ -15,6 +15,7 @@ export type BufferStep =
  */
 export function checkAgainstModel(buffer: Buffer, steps: readonly BufferStep[]): void {
   const model = new Uint8Array(buffer.maxCapacity)
+
   for (const step of steps) {
     switch (step.kind) {
       case 'write':
@@ -37,6 +38,7 @@ export function checkAgainstModel(buffer: Buffer, steps: readonly BufferStep[]):
       }
     }
   }
+
   assert.deepEqual(buffer.readBytes(buffer.capacity, 0), model.slice(0, buffer.capacity))
 }
 
@@ -44,6 +46,7 @@ function compactBoth(buffer: Buffer, model: Uint8Array, from: number, to: number
   buffer.clear()
   buffer.limit = to
   buffer.position = from
+
   const length = Math.max(0, Math.min(to, buffer.capacity) - from)
   buffer.compact().clear()
   model.copyWithin(0, from, from + length)

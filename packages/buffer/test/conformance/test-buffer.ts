@@ -34,6 +34,7 @@ export interface BytesSuiteOptions {
 export function testBuffer(options: BufferSuiteOptions): void {
   checkOptions(options, { test: true, name: true, create: true } satisfies OptionRules<BufferSuiteOptions>)
   const { test, name, create } = options
+
   test.describe(`${name} conforms to the buffer contract`, () => {
     for (const one of [...fieldCases, ...pointerCases, ...viewCases]) {
       test.it(one.name, () => closing<Buffer>((keep) => one.run((initial, max) => keep(create(initial, max)))))
@@ -45,6 +46,7 @@ export function testBuffer(options: BufferSuiteOptions): void {
 export function testBytes(options: BytesSuiteOptions): void {
   checkOptions(options, { test: true, name: true, create: true } satisfies OptionRules<BytesSuiteOptions>)
   const { test, name, create } = options
+
   test.describe(`${name} conform to the contract of bytes`, () => {
     for (const one of bytesCases) test.it(one.name, () => closing<Bytes>((keep) => one.run((size) => keep(create(size)))))
   })

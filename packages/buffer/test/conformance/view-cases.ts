@@ -15,12 +15,14 @@ export const viewCases: readonly BufferCase[] = [
       buffer.rewind().skip(1).limit = 3
       const slice = buffer.slice()
       assert.deepEqual([slice.position, slice.capacity, slice.maxCapacity, slice.limit, slice.readUint8()], [0, 2, 2, 2, 2])
+
       slice.writeUint8(77)
       assert.equal(buffer.readUint8(2), 77)
       assert.equal(
         codeOf(() => slice.writeUint8(1)),
         'COPYCAT_BUFFER_OVERFLOW',
       )
+
       assert.equal(slice.rewind().skip(1).slice().readUint8(), 77)
       assert.equal(buffer.slice(1).capacity, 1)
       assert.equal(
@@ -35,6 +37,7 @@ export const viewCases: readonly BufferCase[] = [
       const buffer = create(8, 8).order('big').writeUint16(1).mark()
       const twin = buffer.duplicate()
       assert.deepEqual([twin.position, twin.limit, twin.endian], [2, 8, 'big'])
+
       twin.order('little').writeUint16(2).reset()
       assert.equal(twin.position, 2)
       assert.deepEqual([buffer.position, buffer.endian], [2, 'big'])
@@ -47,8 +50,10 @@ export const viewCases: readonly BufferCase[] = [
       const buffer = create(4, 100_000).writeUint32(1)
       const slice = buffer.rewind().slice(2)
       const twin = buffer.duplicate()
+
       twin.writeUint8(9, 90_000)
       slice.writeUint16(513)
+
       assert.deepEqual([buffer.readUint8(90_000), buffer.readUint16(0), buffer.capacity], [9, 513, twin.capacity])
     },
   },
@@ -57,7 +62,9 @@ export const viewCases: readonly BufferCase[] = [
     run(create) {
       const buffer = create(8, 8)
       const view = buffer.asReadOnly()
+
       buffer.writeUint8(3)
+
       assert.deepEqual(
         [buffer.isReadOnly, view.isReadOnly, view.slice().isReadOnly, view.duplicate().isReadOnly],
         [false, true, true, true],
@@ -77,6 +84,7 @@ export const viewCases: readonly BufferCase[] = [
         .flip()
       const copy = buffer.readBytes(3, 0)
       assert.deepEqual([...buffer.readView(2, 1)], [2, 3])
+
       copy[0] = 9
       assert.equal(buffer.readUint8(), 1)
     },
@@ -107,11 +115,13 @@ export const viewCases: readonly BufferCase[] = [
     name: 'the last of several references releases it, and a further release fails (C9)',
     run(create) {
       const buffer = create(8, 8)
+
       assert.equal(buffer.references, 1)
       assert.equal(buffer.acquire(), buffer)
       assert.equal(buffer.duplicate().references, 2)
       assert.equal(buffer.release(), false)
       assert.equal(buffer.writeUint8(1).references, 1)
+
       assert.equal(buffer.release(), true)
       assert.equal(buffer.references, 0)
       assert.equal(
@@ -128,8 +138,10 @@ export const viewCases: readonly BufferCase[] = [
     name: 'close releases it regardless of the count, and can be repeated (C9)',
     run(create) {
       const buffer = create(8, 8).acquire().acquire()
+
       buffer.close()
       buffer.close()
+
       assert.deepEqual([buffer.references, buffer.capacity], [0, 0])
     },
   },
@@ -139,6 +151,7 @@ export const viewCases: readonly BufferCase[] = [
       const buffer = create(64, 100_000)
       const views = [buffer.duplicate(), buffer.slice(), buffer.asReadOnly()]
       buffer.close()
+
       for (const one of [buffer, ...views]) {
         for (const field of bufferFields) {
           assert.equal(
@@ -153,6 +166,7 @@ export const viewCases: readonly BufferCase[] = [
               `write${field.name}`,
             )
         }
+
         const calls = [() => one.readView(0), () => one.flush(), () => one.slice(), () => one.duplicate(), () => one.asReadOnly()]
         for (const call of calls) assert.equal(codeOf(call), released)
         if (!one.isReadOnly)

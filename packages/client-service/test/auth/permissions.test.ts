@@ -12,6 +12,7 @@ it('a client that guesses the id of a resource does not learn its path', () => {
   const caller = permissions.of({ role: 'client', name: 'web' }, 'host:1')
   const refusalOf = (needed: AccessNeeded): string | undefined =>
     caller.refusalOf({ accessOf: () => needed }, new Uint8Array(0), 0, 0, 1)?.message
+
   expect(refusalOf({ access: 'write', path: '/plans/merger', byId: true })).toContain('may not write this resource')
   expect(refusalOf({ access: 'write', path: '/news', byId: true })).toContain("may not write '/news'")
   expect(refusalOf({ access: 'read', path: '/plans/merger' })).toContain("may not read '/plans/merger'")
@@ -26,11 +27,13 @@ it('a permission for one resource does not show the paths that begin like its ow
       { path: '/orders/', access: ['read'] },
     ],
   })
+
   const caller = permissions.of({ role: 'client', name: 'web' }, 'host:1')
   const allows = (path: string, lists: boolean): boolean => {
     const runtime = { accessOf: () => ({ access: 'read', path, lists }) as const }
     return caller.refusalOf(runtime, new Uint8Array(0), 0, 0, 1) === undefined
   }
+
   expect(allows('/carts', false)).toBe(true)
   expect(allows('/carts', true)).toBe(false)
   expect(allows('/orders/', true)).toBe(true)
@@ -45,13 +48,16 @@ it('a flood of refused calls makes few and short audit events, which count the r
     channel: () => ({ hasSubscribers: true, publish: (event: unknown) => events.push(event) }),
   }
   const permissions = new Permissions({ memberId: 1, permissions: [{ access: ['read'] }], context })
+
   const runtime = { accessOf: () => ({ access: 'write', path: '/'.repeat(5_000) }) as const }
   const refuse = (name: string): void =>
     expect(permissions.of({ role: 'client', name }, 'host:1').refusalOf(runtime, new Uint8Array(), 0, 0, 7)).toBeDefined()
+
   for (let count = 0; count < 1_000; count++) refuse('web')
   refuse('other')
   now += 10_000
   refuse('web')
   refuse('web')
+
   expect(events.slice(100)).toMatchObject([{ client: 'other' }, { client: 'web', omitted: 900, path: '/'.repeat(1_024) }])
 })

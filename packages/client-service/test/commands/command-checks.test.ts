@@ -20,12 +20,14 @@ function frameOf(session: number, firstSequence: number, count: number, payloadB
   const size = recordHeaderBytes + payloadBytes
   const frame = new Uint8Array(commandFrameHeaderBytes + count * size)
   frame.set(encodeCommandFrameHeader({ session, firstSequence, count }))
+
   const view = new DataView(frame.buffer)
   for (let record = 0; record < count; record++) {
     const at = commandFrameHeaderBytes + record * size
     writeRecordHeader(view, at, session, firstSequence + record, undefined)
     finishRecord(view, at, at + size)
   }
+
   return frame
 }
 
@@ -39,6 +41,7 @@ describe('a frame of commands for a defined resource', () => {
       accessOf: () => ({ access: 'write', path: '/a', needsAdmin }),
       preparer: { prepare: () => prepare(++seen.prepared) ?? outcome },
     }
+
     const log = fake<ReplicatedLog>({
       maxBlockBytes: 1_024,
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
@@ -46,6 +49,7 @@ describe('a frame of commands for a defined resource', () => {
     const gate = { checkReserve: () => {}, growthCheck: () => undefined }
     const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared })
     const frame = frameOf(1, 1, 3, 1)
+
     return {
       seen,
       run: (caller: Caller = memberCaller) => checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, caller),
@@ -63,6 +67,7 @@ describe('a frame of commands for a defined resource', () => {
     const client = permissions.of({ role: 'client', name: 'web' }, 'host:1')
     const refuses = (caller: Caller, needsAdmin: boolean): boolean =>
       isRefused(check(() => undefined, 0, needsAdmin).run(caller).body, 0)
+
     expect(refuses(client, true)).toBe(true)
     expect(refuses(client, false)).toBe(false)
     expect(refuses(memberCaller, true)).toBe(false)
@@ -70,6 +75,7 @@ describe('a frame of commands for a defined resource', () => {
 
   it('gives up its earlier outcomes if an unexpected error keeps them from being logged', () => {
     const { seen, run } = check((count) => (count === 3 ? (JSON.parse('') as never) : undefined))
+
     expect(run).toThrow(SyntaxError)
     expect(seen.settled).toBe(2)
   })
@@ -79,6 +85,7 @@ describe('a frame of commands that takes more than a block', () => {
   it('is taken in parts when the reasons why its commands are refused are long', () => {
     const denied = new ForbiddenError('no'.repeat(500))
     const state = { admit: () => denied, accessOf: () => undefined }
+
     const maxBlockBytes = 256 * 1024
     const log = fake<ReplicatedLog>({
       maxBlockBytes,
@@ -86,9 +93,11 @@ describe('a frame of commands that takes more than a block', () => {
     })
     const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}))
     const frame = frameOf(1, 1, 16_000, 1)
+
     const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)
     expect(body.length).toBeGreaterThan(maxBlockBytes - 2_000)
+
     let records = 0
     let at = 0
     for (const view = new DataView(body.buffer, body.byteOffset); at < body.length; records++) at = recordEnd(view, at)

@@ -32,13 +32,16 @@ class Bench extends SchedulerBench {
       receive: (bytes, respond) => {
         if (this.refusal !== undefined) throw this.refusal
         const { firstSequence, count } = checkCommandFrame(bytes, new DataView(bytes.buffer))
+
         expect(firstSequence).toBeLessThanOrEqual(this.next)
+
         const left = firstSequence + count - this.next
         const taken = Math.min(left, this.maxCount)
         this.logged.push(taken)
         this.next += taken
         this.pending.push(() => respond(encodeOk(new Uint8Array(count))))
         if (taken === left) return 'handled'
+
         return taken > 0 ? 'partly-logged' : 'blocked'
       },
     }),
@@ -53,6 +56,7 @@ class Bench extends SchedulerBench {
       finishRecord(view, 0, writeRecordHeader(view, 0, 1, 1 + at, undefined))
       return new Uint8Array(view.buffer)
     })
+
     const respond = (parts: readonly Uint8Array[]): void => {
       try {
         this.answers.push(`${decodeResponse(joinBytes(parts)).length} results`)
@@ -60,6 +64,7 @@ class Bench extends SchedulerBench {
         this.answers.push((error as CopycatError).outcome)
       }
     }
+
     this.throttle.receiveCommands(
       joinBytes([encodeCommandFrameHeader({ session: 1, firstSequence: 1, count }), ...records]),
       respond,
@@ -78,9 +83,11 @@ describe('CommandThrottle', () => {
   it('answers a frame that is logged in parts once, and lets no query overtake it', () => {
     const bench = new Bench()
     bench.maxCount = 400
+
     bench.send(1_000)
     bench.throttle.receiveQueries(new Uint8Array(8), () => {}, bench.caller)
     for (let round = 0; round < 3; round++) bench.apply()
+
     expect(bench.logged).toHaveLength(3)
     expect(bench.answers).toEqual(['a query after 1000', '1000 results'])
   })
@@ -89,12 +96,14 @@ describe('CommandThrottle', () => {
     const bench = new Bench()
     bench.caller = callerOf(isNamed)
     bench.hasMemory = false
+
     bench.send(5)
     bench.throttle.receiveQueries(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), () => {}, bench.caller)
     bench.throttle.resume()
     bench.turn()
     expect(bench.logged).toEqual([])
     expect(bench.answers).toEqual([])
+
     bench.hasMemory = true
     bench.throttle.resume()
     bench.turn()
@@ -105,6 +114,7 @@ describe('CommandThrottle', () => {
   it("logs a named client's frame at once", () => {
     const bench = new Bench()
     bench.send(1_000)
+
     expect(bench.logged).toEqual([1_000])
   })
 
@@ -112,13 +122,16 @@ describe('CommandThrottle', () => {
     const whole = new Bench()
     const split = new Bench()
     split.maxCount = 10
+
     split.send(200)
     whole.refusal = split.refusal = new OverloadedError('too much')
     whole.hasMemory = false
+
     whole.send(200)
     whole.hasMemory = true
     whole.apply()
     split.apply()
+
     expect(whole.answers).toEqual(['not-applied'])
     expect(split.answers).toEqual(['unknown'])
   })

@@ -7,10 +7,12 @@ it('answers frames in order, and does not grow under a load that never lets it r
   const ended = new SessionExpiredError('ended')
   const pending = new PendingCommands(fake({ get: () => undefined, endOf: () => ended }))
   const answered: number[] = []
+
   for (let index = 0; index <= 3_000; index++) {
     pending.add(fake({ session: 1, lastIndex: index, respond: () => void answered.push(index), onSettled() {} }))
     pending.answerThrough(index - 1)
   }
+
   expect(answered).toEqual(Array.from({ length: 3_000 }, (_, index) => index))
   expect(pending.size).toBe(1)
   expect(pending['frames'].length).toBeLessThan(2_000)

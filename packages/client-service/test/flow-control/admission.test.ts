@@ -29,6 +29,7 @@ class Bench {
       expect(error).toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
       return false
     }
+
     this.admission.take(sessionOf(session), commands, bytes)
     return true
   }
@@ -39,6 +40,7 @@ describe('Admission', () => {
     const bench = new Bench(40, 1_000)
     for (let session = 1; session <= 4; session++) expect(bench.offer(session, 10, 1)).toBe(true)
     expect(bench.offer(5, 1, 1)).toBe(false)
+
     bench.admission.release(sessionOf(1), 10, 1)
     expect(bench.offer(5, 10, 1)).toBe(true)
     expect(bench.offer(1, 1, 1)).toBe(false)
@@ -48,6 +50,7 @@ describe('Admission', () => {
     const bench = new Bench(1_000, 40)
     for (let session = 1; session <= 4; session++) expect(bench.offer(session, 1, 10)).toBe(true)
     expect(bench.offer(5, 1, 1)).toBe(false)
+
     bench.admission.release(sessionOf(3), 1, 10)
     expect(bench.offer(5, 1, 10)).toBe(true)
   })
@@ -56,6 +59,7 @@ describe('Admission', () => {
     const bench = new Bench(40, 1_000)
     expect(bench.offer(1, 10, 1)).toBe(true)
     expect(bench.offer(1, 1, 1)).toBe(false)
+
     bench.admission.release(sessionOf(1), 10, 1)
     expect(bench.offer(1, 500, 9_000)).toBe(true)
     expect(bench.offer(2, 1, 1)).toBe(false)
@@ -69,12 +73,15 @@ describe('Admission', () => {
   it('reports an overload until a second after the last rejection, and logs at most every ten seconds', () => {
     const bench = new Bench(1, 1_000)
     expect(bench.admission.refusingSince).toBe(undefined)
+
     bench.offer(1, 1, 1)
     for (bench.now = 100; bench.now < 5_000; bench.now += 500) expect(bench.offer(2, 1, 1)).toBe(false)
     expect(bench.admission.refusingSince).toBe(100)
     expect(bench.lines).toHaveLength(1)
+
     bench.now = 6_000
     expect(bench.admission.refusingSince).toBe(undefined)
+
     bench.now = 20_000
     bench.offer(2, 1, 1)
     expect(bench.admission.refusingSince).toBe(20_000)
@@ -83,8 +90,10 @@ describe('Admission', () => {
 
   it('resets its counts when a term begins', () => {
     const bench = new Bench(1, 1_000)
+
     bench.offer(1, 1, 1)
     bench.admission.clear()
+
     expect(bench.offer(2, 1, 1)).toBe(true)
   })
 })

@@ -44,17 +44,21 @@ describe('ClientTraffic', () => {
     const first = traffic.connect('a')
     const second = traffic.connect('a')
     const answer = ask(first)
+
     for (let count = 1; count < 24_576; count++) ask(first)
     expect(() => ask(first)).toThrow(overload)
+
     for (let count = 0; count < 24_576; count++) ask(second)
     expect(() => ask(traffic.connect('a'))).toThrow(overload)
     expect(traffic.alarms).toHaveLength(1)
     expect(bench.lines).toHaveLength(1)
+
     ask(first, 'keepAlive')([])
     answer([])
     answer([])
     ask(first)
     expect(() => ask(first)).toThrow(overload)
+
     ask(traffic.connect('b'))
     bench.now = 11_000
     expect(traffic.alarms).toEqual([])
@@ -64,6 +68,7 @@ describe('ClientTraffic', () => {
     const bench = new Bench()
     const share = bench.traffic.connect('a', true)
     const served: Respond[] = []
+
     for (let count = 0; count < 100; count++)
       share.serve(
         'register',
@@ -73,6 +78,7 @@ describe('ClientTraffic', () => {
       )
     expect(served).toHaveLength(32)
     expect(ask(share, 'keepAlive')).toBeDefined()
+
     served[0]!([])
     bench.turns.shift()!()
     expect(served).toHaveLength(33)
@@ -82,6 +88,7 @@ describe('ClientTraffic', () => {
     const share = new Bench().traffic.connect('a')
     const answer = ask(share, 'commands', 50 * mebibyte)
     expect(() => ask(share)).toThrow(overload)
+
     answer([])
     ask(share, 'commands', 24 * mebibyte)
     expect(() => ask(share)).toThrow(overload)
@@ -90,6 +97,7 @@ describe('ClientTraffic', () => {
   it('holds a client to its rate, also if it connects anew for each frame, and keeps its sessions alive', () => {
     const bench = new Bench()
     const frame = encodeCommandFrameHeader({ session: 1, firstSequence: 1, count: 10 })
+
     for (; bench.now < 20_000; bench.now += 50) {
       const share = bench.traffic.connect('slow')
       try {
@@ -102,9 +110,11 @@ describe('ClientTraffic', () => {
       } catch (error) {
         expect(error).toEqual(overload)
       }
+
       ask(share, 'keepAlive')
       share.close()
     }
+
     expect(bench.traffic.byAccount.get('slow')!.rate.perSecond).toBeCloseTo(100, -1)
   })
 
@@ -113,6 +123,7 @@ describe('ClientTraffic', () => {
     const flooding = traffic.connect('a')
     const honest = traffic.connect('a')
     const other = traffic.connect('b')
+
     const served: string[] = []
     const answers: Respond[] = []
     const renew = (share: ConnectionTraffic, name: string): void =>
@@ -125,14 +136,18 @@ describe('ClientTraffic', () => {
           answers.push(respond!)
         },
       )
+
     for (let count = 0; count < 2_000; count++) renew(flooding, 'flood')
     expect(served).toHaveLength(512)
+
     renew(honest, 'honest')
     renew(other, 'other')
     expect(served.slice(512)).toEqual(['other'])
+
     for (const answer of answers.slice(0, 100)) answer([])
     turns.shift()!()
     expect(served).toHaveLength(613)
+
     flooding.close()
     while (turns.length > 0) turns.shift()!()
     expect(served).toHaveLength(614)
@@ -142,6 +157,7 @@ describe('ClientTraffic', () => {
   it('forgets a client that has no connection', () => {
     const { traffic } = new Bench()
     traffic.connect('a').close()
+
     expect(traffic.byAccount.size).toBe(0)
   })
 })

@@ -20,9 +20,11 @@ describe('FairScheduler', () => {
   it('runs one slice in a turn, and lets sessions without a name take turns', () => {
     const bench = new Bench()
     const caller = callerOf(false)
+
     bench.add(caller, 1, 4, 100)
     bench.add(caller, 2, 0)
     expect(bench.done.splice(0)).toEqual([1, 1, 1])
+
     bench.turn()
     expect(bench.done).toEqual([1, 2, 1, 1])
   })
@@ -53,6 +55,7 @@ describe('FairScheduler', () => {
     const bench = new Bench()
     bench.add(callerOf(false), 1, 10, 4, 40e6)
     expect(bench.done.splice(0)).toEqual([1, 'COPYCAT_OVERLOADED'])
+
     bench.now += 5_000
     bench.turn()
     expect(bench.done).toEqual(['COPYCAT_OVERLOADED', 'COPYCAT_OVERLOADED'])
@@ -60,9 +63,11 @@ describe('FairScheduler', () => {
 
   it('runs nothing that waited when the role of the server changed', () => {
     const bench = new Bench()
+
     bench.add(callerOf(false), 1, 10, 2)
     bench.scheduler.failAll()
     bench.turn()
+
     expect(bench.done).toEqual([1, 'COPYCAT_NOT_LEADER'])
   })
 })

@@ -66,8 +66,10 @@ describe('FollowerReads', () => {
     const bench = new Bench()
     for (const name of ['a', 'b', 'c']) expect(bench.ask(name)).toBe(true)
     expect(bench.asked).toHaveLength(0)
+
     bench.turn()
     expect(bench.asked).toHaveLength(1)
+
     await bench.confirm(10)
     expect(bench.answers).toEqual(['a at 10', 'b at 10', 'c at 10'])
   })
@@ -76,9 +78,11 @@ describe('FollowerReads', () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
+
     bench.ask('b')
     await bench.confirm(10)
     expect(bench.answers).toEqual(['a at 10'])
+
     bench.turn()
     await bench.confirm(10)
     expect(bench.answers).toEqual(['a at 10', 'b at 10'])
@@ -86,11 +90,13 @@ describe('FollowerReads', () => {
 
   it('sends its term as of after the queries, because the leader takes that as a confirmation', () => {
     const bench = new Bench()
+
     for (const term of [2, 3]) {
       bench.ask('a')
       bench.core.currentTerm = term
       bench.turn()
     }
+
     expect(bench.terms).toEqual([2, 3])
   })
 
@@ -98,10 +104,12 @@ describe('FollowerReads', () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
+
     await bench.confirm(12)
     bench.state.lastApplied = 11
     bench.reads.applied(11)
     expect(bench.answers).toEqual([])
+
     bench.state.lastApplied = 12
     bench.reads.applied(12)
     expect(bench.answers).toEqual(['a at 12'])
@@ -109,10 +117,12 @@ describe('FollowerReads', () => {
 
   it('forwards a query if the leader has given the same client a newer answer', async () => {
     const bench = new Bench()
+
     bench.ask('a')
     bench.turn()
     bench.seen.index = 11
     await bench.confirm(10)
+
     expect(bench.answers).toEqual(['a is handed on'])
     expect(bench.ask('b')).toBe(false)
     expect(bench.ask('c', 'SERIALIZABLE')).toBe(false)
@@ -128,6 +138,7 @@ describe('FollowerReads', () => {
       maxStaleness: undefined,
       count: 1,
     })
+
     const frame = new Uint8Array(Buffer.concat([header, Uint8Array.of(0, 0, 0, 0)]))
     const passOn = (index: number): string => {
       const writer = new ResultsWriter(64)
@@ -136,10 +147,12 @@ describe('FollowerReads', () => {
       const [seen] = bench.reads.answered(frame, answer, { seen: bench.seen, caller: memberCaller })
       return seen === answer ? 'passed on' : seen![0] === 0 ? `answered at ${seen![1]}` : 'failed'
     }
+
     expect(passOn(7)).toBe('passed on')
     expect(bench.seen.index).toBe(7)
     expect(passOn(6)).toBe('answered at 10')
     expect(bench.seen.index).toBe(10)
+
     // Of a newer leader, which is ahead of this server.
     expect(passOn(12)).toBe('passed on')
     expect(passOn(11)).toBe('failed')
@@ -149,6 +162,7 @@ describe('FollowerReads', () => {
     const bench = new Bench()
     expect(bench.ask('a', 'LINEARIZABLE_LEASE')).toBe(false)
     expect(bench.ask('b', 'SERIALIZABLE')).toBe(false)
+
     bench.isInStep = false
     expect(bench.ask('c')).toBe(false)
     expect(bench.turns).toEqual([])
@@ -158,23 +172,28 @@ describe('FollowerReads', () => {
     const bench = new Bench()
     for (let at = 0; at < 4_096; at++) bench.ask('kept')
     expect(bench.ask('more')).toBe(false)
+
     bench.reads.failAll()
     expect(bench.ask('again')).toBe(true)
   })
 
   it('notifies waiting queries once when the leader changes or does not answer (E16)', async () => {
     const bench = new Bench()
+
     bench.ask('a')
     bench.turn()
+
     bench.asked.shift()!.reject(new Error('gone'))
     await Promise.resolve()
     await Promise.resolve()
     bench.ask('b')
     bench.turn()
+
     bench.ask('c')
     bench.reads.failAll()
     await bench.confirm(1)
     bench.turn()
+
     expect(bench.answers).toEqual(['a failed', 'b failed', 'c failed'])
     expect(bench.asked).toEqual([])
   })

@@ -26,14 +26,17 @@ class Bench {
       this.now += this.cost
       return 'value'
     }
+
     const live = (id: number): never => {
       if (this.sessions.has(id)) return { eventIndex: 0 } as never
       throw new SessionExpiredError(`session ${id} has ended`)
     }
+
     const monotonic = (): number => {
       this.looks += 1
       return this.now
     }
+
     const context = {
       monotonic,
       channel: () => ({ hasSubscribers: true, publish: (event: unknown) => void this.told.push(event) }),
@@ -75,7 +78,9 @@ function frameOf(header: QueryFrame): { bytes: Uint8Array; frame: QueryFrame } {
 describe('QueryRunner', () => {
   it('never answers a linearizable query at once, even with a lease', () => {
     const bench = new Bench()
+
     Object.assign(bench.core, { leaseUntil: 9_999, freshAt: 1_000 })
+
     expect(bench.ask('LINEARIZABLE')).toBeUndefined()
     expect(bench.ran).toBe(0)
   })
@@ -83,6 +88,7 @@ describe('QueryRunner', () => {
   it('answers as many queries of a frame as fit in a turn, and at least one', () => {
     const bench = new Bench()
     bench.cost = 9
+
     const counts = [5, 1].map((count) => {
       const { bytes, frame } = frameOf({
         session: 5,
@@ -94,6 +100,7 @@ describe('QueryRunner', () => {
       })
       return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     })
+
     expect(counts).toEqual([3, 1])
   })
 
@@ -109,9 +116,11 @@ describe('QueryRunner', () => {
         maxStaleness: undefined,
         count: 500,
       })
+
       bench.looks = 0
       return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     }
+
     expect(answered(0)).toBe(500)
     expect(answered(0)).toBe(500)
     expect(bench.looks).toBeLessThan(20)
@@ -122,10 +131,12 @@ describe('QueryRunner', () => {
   it('answers lease reads while the lease is valid', () => {
     const bench = new Bench()
     bench.core.leaseUntil = 1_001
+
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeDefined()
     expect(bench.told).toEqual([
       { type: 'answered', member: 1, consistency: 'LINEARIZABLE_LEASE', through: 10, maxStaleness: 500 },
     ])
+
     bench.now = 1_001
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
@@ -134,6 +145,7 @@ describe('QueryRunner', () => {
     const bench = new Bench()
     bench.core.leaseUntil = 1_400
     bench.cost = 10_000
+
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
     expect(bench.ran).toBe(1)
   })
@@ -141,6 +153,7 @@ describe('QueryRunner', () => {
   it('gives no answer by the lease while something that is committed is not applied: a follower may have shown it', () => {
     const bench = new Bench()
     Object.assign(bench.core, { leaseUntil: 2_000, commitIndex: 11 })
+
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
@@ -155,6 +168,7 @@ describe('QueryRunner', () => {
   ])('checks the staleness of a serializable query when the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
     const bench = new Bench()
     bench.core.freshAt = freshAt
+
     expect(bench.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)
   })
 
@@ -162,15 +176,19 @@ describe('QueryRunner', () => {
     const bench = new Bench()
     bench.core.freshAt = 1_000
     expect(bench.ask('SERIALIZABLE', { index: 11 })).toBeUndefined()
+
     bench.sessions.add(11)
     expect(bench.ask('SERIALIZABLE', { session: 11, index: 0 })).toBeUndefined()
+
     bench.state.lastApplied = 11
     expect(bench.ask('SERIALIZABLE', { session: 11, index: 11 })).toBeDefined()
   })
 
   it.each(['LINEARIZABLE_LEASE', 'SERIALIZABLE'] as const)('gives no %s answer without the commands before it', (consistency) => {
     const bench = new Bench()
+
     Object.assign(bench.core, { leaseUntil: 9_999, freshAt: 1_000 })
+
     expect(bench.ask(consistency, { sequence: 3 })).toBeDefined()
     expect(bench.ask(consistency, { sequence: 4 })).toBeUndefined()
   })
@@ -185,13 +203,16 @@ describe('QueryRunner', () => {
       maxStaleness: undefined,
       count: 1,
     })
+
     const values: string[] = []
     const header = decodeResults(new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!)), 1, {
       value: (_, value) => values.push(Buffer.from(value!).toString()),
       error: (_, error) => values.push(error.code),
     })
+
     expect(header.appliedIndex).toBe(10)
     expect(values).toEqual(['value'])
+
     bench.sessions.clear()
     const refusal = new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!))
     expect(() => decodeResults(refusal, 1, { value: () => {}, error: () => {} })).toThrow(

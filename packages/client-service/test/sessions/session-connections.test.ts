@@ -13,6 +13,7 @@ function memberWith(...bindings: number[]) {
   const sessions = [1, 2, 3, 4].map((id) => fake<Session>({ id, isConnected: true }))
   const bound = new Set(bindings)
   const logged: string[] = []
+
   const reports: ConnectionReport[] = []
   const leader = { isServing: true }
   const connections = new SessionConnections(
@@ -26,6 +27,7 @@ function memberWith(...bindings: number[]) {
       add: (_, body) => logged.push(Object.values(decodeSessionRecord(body, new DataView(body.buffer), 0)).join(' ')),
     }),
   )
+
   const receive = (from: string, kind: ConnectionReport['kind'], ...ids: number[]): void =>
     connections.receive(from, encodeConnectionReport({ kind, sessions: ids }))
   return { connections, sessions, bound, logged, reports, leader, receive }
@@ -34,27 +36,33 @@ function memberWith(...bindings: number[]) {
 describe('a leader', () => {
   it('starts by disconnecting the watched sessions that no member has, and reconnects them at their next contact', () => {
     const { connections, logged, receive } = memberWith(1)
+
     receive('a', 'all', 2)
     connections.leadershipStarted()
     receive('b', 'connected', 3, 4)
+
     expect(logged).toEqual(['disconnect 3', 'reconnect 3'])
   })
 
   it('reconnects a session that its predecessor disconnected', () => {
     const { connections, sessions, logged } = memberWith(1, 2, 3)
+
     sessions[1]!.isConnected = false
     connections.leadershipStarted()
+
     expect(logged).toEqual(['reconnect 2'])
   })
 
   it('disconnects the clients of a follower that is lost or has restarted, unless they have moved', () => {
     const { connections, logged, receive } = memberWith()
+
     receive('a', 'all', 1, 2, 3)
     connections.leadershipStarted()
     receive('b', 'connected', 2)
     receive('a', 'disconnected', 2, 3)
     connections.peerDisconnected('a')
     receive('b', 'all')
+
     expect(logged).toEqual(['disconnect 3', 'disconnect 1', 'disconnect 2'])
   })
 
@@ -65,6 +73,7 @@ describe('a leader', () => {
     bound.delete(1)
     connections.bindingChanged(1)
     expect(logged).toEqual([])
+
     leader.isServing = true
     for (let second = 0; second < 2; second++) connections.everySecond()
     expect(logged).toEqual(['disconnect 1'])
@@ -75,14 +84,17 @@ describe('a follower', () => {
   it('reports all its clients to a new leader, in messages of limited size', () => {
     const { connections, reports } = memberWith(...Array(9_000).keys())
     connections.roleChanged()
+
     expect(reports.map(({ kind, sessions }) => `${kind} ${sessions.length}`)).toEqual(['all 8000', 'connected 1000'])
   })
 
   it('repeats its report of a client that the log calls disconnected', () => {
     const { connections, sessions, reports } = memberWith(1, 2)
+
     connections.everySecond()
     sessions[1]!.isConnected = false
     connections.everySecond()
+
     expect(reports).toEqual([{ kind: 'connected', sessions: [2] }])
   })
 })

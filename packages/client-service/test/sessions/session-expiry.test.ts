@@ -32,6 +32,7 @@ class Bench {
         return { cancel: () => {} }
       },
     } as unknown as Context
+
     const sessions = new SessionRegistry(new ClientAccounts(defaultLimits), fake({ sessionRegistered() {}, sessionEnded() {} }))
     sessions.apply(
       {
@@ -43,8 +44,10 @@ class Bench {
       },
       { index: 7, time: 0 },
     )
+
     this.leases = new SessionLeases(context)
     this.leases.start(sessions.all())
+
     // As in a server, entries reach the log when their block is closed, or else at the end of the turn.
     const close = (): void => void this.blocks.push(...this.open.splice(0))
     const openBlock = fake<EntryAppender>({
@@ -54,6 +57,7 @@ class Bench {
       },
       close,
     })
+
     const reads = fake<ReadBarrier>({ add: (read) => void this.reads.push(read) })
     this.expiry = new SessionExpiry(
       context,
@@ -87,10 +91,13 @@ describe('SessionExpiry', () => {
   it('ends a session in the turn in which a majority confirms the leader, before anything can come between', () => {
     const bench = new Bench()
     bench.now = 1_300
+
     bench.look()
     expect(bench.blocks).toEqual([])
+
     bench.confirm()
     expect(bench.blocks.map(({ kind, count }) => ({ kind, count }))).toEqual([{ kind: 'session', count: 1 }])
+
     bench.endTurn()
     expect(bench.blocks).toHaveLength(1)
   })
@@ -98,9 +105,11 @@ describe('SessionExpiry', () => {
   it('leaves a session alone that was renewed before the majority answered', () => {
     const bench = new Bench()
     bench.now = 1_300
+
     bench.look()
     bench.leases.renew(7)
     bench.confirm()
+
     expect(bench.blocks).toEqual([])
   })
 
@@ -108,12 +117,15 @@ describe('SessionExpiry', () => {
     const bench = new Bench()
     const told: string[] = []
     expect(bench.expiry.afterPendingExpiry(7, () => void told.push('too early'))).toBe(false)
+
     bench.now = 1_300
     bench.look()
     bench.confirm()
     expect(bench.expiry.afterPendingExpiry(7, () => void told.push('judged'))).toBe(true)
+
     bench.blocks[0]!.placed(9)
     expect(told).toEqual([])
+
     bench.applied[0]!()
     expect(told).toEqual(['judged'])
     expect(bench.expiry.afterPendingExpiry(7, () => {})).toBe(false)
@@ -123,12 +135,14 @@ describe('SessionExpiry', () => {
     const bench = new Bench()
     const told: string[] = []
     bench.now = 1_300
+
     bench.look()
     bench.confirm()
     bench.expiry.afterPendingExpiry(7, () => void told.push('goes on'))
     bench.leases.clear()
     bench.expiry.stop()
     expect(told).toEqual(['goes on'])
+
     bench.blocks[0]!.placed(undefined)
     expect(told).toEqual(['goes on'])
   })

@@ -23,6 +23,7 @@ describe('TermRuns', () => {
           const runs = new TermRuns()
           const terms: number[] = []
           let start = 0
+
           for (const { kind, count, rise } of actions) {
             if (kind === 'truncate' && terms.length > start) {
               const from = Math.max(start + 1, terms.length - count)
@@ -37,14 +38,18 @@ describe('TermRuns', () => {
               for (let added = 0; added < count; added++) terms.push(next)
             }
           }
+
           expect(runs.startIndex).toEqual(start)
           expect(runs.lastIndex).toBe(terms.length)
           expect(runs.lastTerm).toEqual(terms.at(-1) ?? 0)
           for (let at = Math.max(start, 1); at <= terms.length; at++) expect(runs.term(at)).toBe(terms[at - 1])
+
           const notAbove = terms.slice(0, index).findLastIndex((each) => each <= term) + 1
+
           // Nothing is known below the start. That an entry of a lower term lies there is known if the start has a higher one.
           const last = Math.min(index, terms.length)
           expect(runs.lastIndexNotAbove(index, term)).toBe(last < start ? last : notAbove < start ? 0 : notAbove)
+
           const first = index + 1
           let difference = first
           while (difference < first + span && (difference < start || terms[difference - 1] === term)) difference++
@@ -62,8 +67,10 @@ describe('TermRuns', () => {
       expect(runs.term(count)).toBe(count)
       expect(runs.lastIndexNotAbove(count, count)).toBe(count)
     }
+
     const full = new TermRuns()
     full.append(Number.MAX_SAFE_INTEGER, 1)
+
     expect(() => {
       full.append(1, 1)
     }).toThrow('indexes are safe integers')
@@ -72,6 +79,7 @@ describe('TermRuns', () => {
   it('refuses a falling term, an empty append and a truncation of nothing', () => {
     const runs = new TermRuns()
     runs.append(2, 3)
+
     expect(() => {
       runs.append(1, 2)
     }).toThrow('terms never fall along a log')
@@ -82,6 +90,7 @@ describe('TermRuns', () => {
       runs.truncateFrom(3)
     }).toThrow('truncation removes at least one entry, and none that is gone')
     expect(() => runs.term(3)).toThrow('a term is asked of an entry that the log has')
+
     runs.startAfter(2)
     expect(runs.term(2)).toBe(3)
     expect(() => runs.term(1)).toThrow('a term is asked of an entry that the log has')
@@ -99,12 +108,14 @@ describe('RaftLog', () => {
 
   it('opens with what is durable', () => {
     const log = new RaftLog(beforeAll, twoTerms, 5)
+
     expect([0, 1, 3, 4, 5].map((index) => log.term(index))).toEqual([0, 1, 1, 3, 3])
     expect(log).toMatchObject({ lastIndex: 5, lastTerm: 3, durableIndex: 5 })
   })
 
   it('opens after a snapshot', () => {
     const log = new RaftLog({ index: 7, term: 3 }, [{ firstIndex: 8, term: 3 }], 9)
+
     expect([7, 8, 9].map((index) => log.term(index))).toEqual([3, 3, 3])
     expect(log).toMatchObject({ startIndex: 7, lastIndex: 9, lastTerm: 3, durableIndex: 9 })
     expect(new RaftLog({ index: 7, term: 3 }, [], 7)).toMatchObject({ startIndex: 7, lastIndex: 7, lastTerm: 3 })
@@ -116,6 +127,7 @@ describe('RaftLog', () => {
     log.reset({ index: 9, term: 4 })
     expect(log).toMatchObject({ startIndex: 9, lastIndex: 9, lastTerm: 4, durableIndex: 0 })
     expect(log.tail.epoch).toBe(1)
+
     const id = log.tail.start(9)
     expect(log.tail.persistOf(3)).toBe(id)
     expect(log.tail.complete(id, 1)).toBe(true)
@@ -140,6 +152,7 @@ describe('RaftLog', () => {
 
   it('refuses a block that leaves a gap or overlaps', () => {
     const log = new RaftLog(beforeAll, twoTerms, 5)
+
     expect(() => {
       log.append({ kind: 'commands', firstIndex: 7, count: 1, term: 3 })
     }).toThrow('blocks are contiguous')
@@ -163,10 +176,13 @@ describe('RaftLog', () => {
 describe('UnstableTail', () => {
   it('moves durableIndex in order; one completion covers all before it', () => {
     const { tail } = new RaftLog(beforeAll, [], 0)
+
     const ids = [2, 4, 6].map((through) => tail.start(through))
+
     expect(ids).toEqual([1, 2, 3])
     expect(tail.complete(2, 0)).toBe(true)
     expect(tail.durableIndex).toBe(4)
+
     expect(tail.complete(1, 0)).toBe(false)
     expect(tail.durableIndex).toBe(4)
     expect(tail.isDurable(3)).toBe(false)
@@ -176,9 +192,11 @@ describe('UnstableTail', () => {
 
   it('ignores a completion from before a truncation (R8)', () => {
     const { tail } = new RaftLog(beforeAll, [], 0)
+
     tail.start(6)
     tail.truncateFrom(3)
     tail.start(5)
+
     expect(tail.epoch).toBe(1)
     expect(tail.complete(1, 0)).toBe(false)
     expect(tail.durableIndex).toBe(0)
@@ -189,12 +207,15 @@ describe('UnstableTail', () => {
   it('lowers durableIndex when durable entries are truncated', () => {
     const { tail } = new RaftLog(beforeAll, [{ firstIndex: 1, term: 1 }], 6)
     tail.truncateFrom(4)
+
     expect(tail.durableIndex).toBe(3)
   })
 
   it('names the persist that covers an index', () => {
     const { tail } = new RaftLog(beforeAll, [{ firstIndex: 1, term: 1 }], 2)
+
     for (const through of [4, 6]) tail.start(through)
+
     expect([1, 2, 3, 4, 5, 6].map((index) => tail.persistOf(index))).toEqual([undefined, undefined, 1, 1, 2, 2])
     expect(() => tail.persistOf(7)).toThrow('every entry of the log is durable or handed to the disk')
   })

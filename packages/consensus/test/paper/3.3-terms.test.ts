@@ -15,20 +15,25 @@ describe('§3.3 Raft basics', () => {
   ] as const)('§3.3: takes over a higher term from a message: %s', (_, message) => {
     const fixture = new Fixture()
     fixture.receive(2, message)
+
     expect(fixture.core.currentTerm).toBe(7)
   })
 
   it('§3.3: a candidate that learns of a higher term becomes follower', () => {
     const fixture = new Fixture()
+
     fixture.becomeCandidate()
     fixture.receive(3, { type: 'RequestVoteResponse', term: 5, granted: false })
+
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 5, votedFor: undefined })
   })
 
   it('§3.3: a leader that learns of a higher term becomes follower', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     const effects = fixture.receive(3, { ...fixture.success(1), term: 5 })
+
     expect(effects).toEqual([
       { type: 'persist', id: 3, epoch: 0, hardState: { currentTerm: 5, votedFor: undefined }, blocks: [] },
       { type: 'role', role: 'follower', term: 5, leader: undefined },
@@ -37,6 +42,7 @@ describe('§3.3 Raft basics', () => {
 
   it('§3.3: refuses requests of a stale term', () => {
     const fixture = new Fixture({ terms: [1, 4] })
+
     expect(fixture.receive(2, append(3, 2, 4))).toEqual([
       {
         type: 'send',

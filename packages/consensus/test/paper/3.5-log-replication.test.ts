@@ -5,7 +5,9 @@ describe('§3.5 Log replication', () => {
   it('§3.5: a leader appends a command and sends it to all in parallel', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     const replicate = { type: 'replicate', term: 1, fromIndex: 2, prevLogTerm: 1, maxBytes: 1_000, commitIndex: 1, round: 0 }
+
     expect(fixture.step({ type: 'propose', kind: 'commands', count: 5 })).toEqual([
       { type: 'persist', id: 3, epoch: 0, blocks: [commands(2, 5, 1)] },
       { ...replicate, to: 's2' },
@@ -16,7 +18,9 @@ describe('§3.5 Log replication', () => {
   it('§3.5: an entry is committed when a majority has stored it, and then applied', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 5 }))
+
     expect(fixture.persisted(3)).toEqual([])
     expect(fixture.receive(2, fixture.success(6)).at(-1)).toEqual({ type: 'apply', through: 6 })
     expect(fixture.core.commitIndex).toBe(6)
@@ -25,6 +29,7 @@ describe('§3.5 Log replication', () => {
   it('§3.5: committing an entry commits all before it', () => {
     const fixture = new Fixture({ terms: [1, 1, 2] })
     fixture.serve()
+
     expect(fixture.core).toMatchObject({ commitIndex: 4, lastApplied: 4 })
   })
 
@@ -38,6 +43,7 @@ describe('§3.5 Log replication', () => {
 
   it('§3.5: a follower that lacks the entry before refuses', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1] })
+
     expect(fixture.receive(2, append(1, 9, 1, [1]))[0]).toEqual({
       type: 'send',
       to: 's2',
@@ -67,6 +73,7 @@ describe('§3.5 Log replication', () => {
 
   it('§3.5: a follower removes what conflicts with the leader and takes its entries', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2, 2] })
+
     expect(fixture.receive(2, append(3, 2, 1, [3, 3]))).toEqual([
       {
         type: 'persist',
@@ -85,14 +92,17 @@ describe('§3.5 Log replication', () => {
   it('§3.5: a follower keeps what comes after matching entries', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1, 1] })
     const effects = fixture.receive(2, append(1, 1, 1, [1, 1]))
+
     expect(effects.some((effect) => effect.type === 'persist')).toBe(false)
     expect(fixture.core.lastIndex).toBe(5)
   })
 
   it('§3.5: after a refusal the leader goes back and tries again', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 4, 4] })
+
     fixture.sendAll(fixture.becomeLeader())
     const effects = fixture.receive(2, fixture.refusal(5, 4, 2))
+
     expect(effects).toEqual([
       {
         type: 'replicate',
@@ -109,8 +119,10 @@ describe('§3.5 Log replication', () => {
 
   it('§3.5: the leader skips a whole term of conflicting entries per refusal', () => {
     const fixture = new Fixture({ terms: [1, 2, 2, 2, 2, 2, 3] })
+
     fixture.sendAll(fixture.becomeLeader())
     const effects = fixture.receive(2, fixture.refusal(7, 7, 1))
+
     expect(effects.find((effect) => effect.type === 'replicate')?.fromIndex).toBe(2)
   })
 
@@ -127,6 +139,7 @@ describe('§3.5 Log replication', () => {
   it('§3.5: a leader never removes or changes an entry of its own log', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     fixture.becomeLeader()
+
     expect(() => fixture.receive(2, append(2, 2, 1, [2]))).toThrow('one leader per term')
     expect(fixture.core.lastIndex).toBe(4)
   })
@@ -134,8 +147,10 @@ describe('§3.5 Log replication', () => {
   it('§3.5: an answer is given to a repeated request as to the first one', () => {
     const fixture = new Fixture()
     const request = append(1, 0, 0, [1, 1])
+
     fixture.receive(2, request)
     fixture.persisted(1)
+
     expect(fixture.receive(2, request)).toEqual([{ type: 'send', to: 's2', message: fixture.success(2) }])
   })
 })

@@ -16,6 +16,7 @@ describe('§3.8 Persisted state and server restarts', () => {
     fixture.becomeCandidate()
     fixture.receive(2, { type: 'RequestVoteResponse', term: 1, granted: true })
     expect(fixture.core.role).toBe('candidate')
+
     fixture.persisted(1)
     expect(fixture.core.role).toBe('leader')
   })
@@ -32,12 +33,14 @@ describe('§3.8 Persisted state and server restarts', () => {
   it('§3.8: a restarted server keeps its vote for the term', () => {
     const fixture = new Fixture({ hardState: { currentTerm: 4, votedFor: 's3' } })
     const effects = fixture.receive(2, { type: 'RequestVoteRequest', term: 4, lastLogIndex: 9, lastLogTerm: 4 })
+
     expect(effects).toEqual([{ type: 'send', to: 's2', message: { type: 'RequestVoteResponse', term: 4, granted: false } }])
   })
 
   it('§3.8: the commit index starts at zero and is learned anew', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     expect(fixture.core).toMatchObject({ commitIndex: 0, lastApplied: 0, lastIndex: 3, durableIndex: 3 })
+
     fixture.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
     expect(fixture.core.commitIndex).toBe(3)
   })

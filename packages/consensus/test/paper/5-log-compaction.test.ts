@@ -8,6 +8,7 @@ const position = { index: 9, term: 2 }
 describe('§5 Log compaction', () => {
   it('§5.1: the term of the last discarded entry stays known for the consistency check', () => {
     const fixture = new Fixture({ start: position })
+
     expect(sends(fixture.receive(2, append(2, 9, 2, [2])), 'AppendEntriesResponse')).toMatchObject([
       { message: { success: true, matchIndex: 10 } },
     ])
@@ -17,7 +18,9 @@ describe('§5 Log compaction', () => {
   it('§5.1: the leader sends its snapshot when it has discarded the next entry for a follower', () => {
     const fixture = new Fixture({ start: position })
     fixture.becomeLeader()
+
     fixture.step({ type: 'sent', to: 's2', through: 10, bytes: 1 })
+
     expect(fixture.receive(2, fixture.refusal(9, 8, 2))).toEqual([
       { type: 'sendSnapshot', to: 's2', term: 3, lastIndex: 0, offset: 0, round: 0 },
     ])
@@ -34,23 +37,28 @@ describe('§5 Log compaction', () => {
 
   it('§5.1: a snapshot with new information takes the place of the whole log', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
+
     fixture.receive(2, chunk(2, 9, 2, 2))
     const effects = fixture.step({ type: 'snapshotInstalled', position, configuration: bootstrap })
+
     expect(effects).toEqual([{ type: 'persist', id: 2, epoch: 1, resetTo: position, blocks: [] }])
     expect(fixture.core).toMatchObject({ lastIndex: 9, lastTerm: 2, lastApplied: 9 })
   })
 
   it('§5.1: entries after a snapshot that covers a prefix of the log are kept', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
+
     expect(fixture.receive(2, chunk(2, 3, 2, 0))[0]).toMatchObject({ type: 'send', message: { offset: 3 } })
     expect(fixture.core).toMatchObject({ commitIndex: 3, lastIndex: 4 })
   })
 
   it('§5.1: a snapshot brings the configuration that was current at its last entry', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, chunk(2, 9, 2, 2))
     const configuration = configurationOf([1, 2, 3], [4])
     fixture.step({ type: 'snapshotInstalled', position, configuration: { index: 5, configuration } })
+
     expect(fixture.core.configuration).toBe(configuration)
   })
 })

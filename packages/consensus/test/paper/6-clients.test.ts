@@ -5,7 +5,9 @@ describe('§6 Client interaction', () => {
   it('§6.2: a leader without a majority for an election timeout steps down', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     const end = fixture.now + 500
+
     while (fixture.core.nextTick < end) expect(sends(fixture.tick(), 'AppendEntriesRequest')).toHaveLength(2)
     expect(fixture.tick()).toEqual([{ type: 'role', role: 'follower', term: 1, leader: undefined }])
     expect(fixture.now).toBe(end)
@@ -14,10 +16,12 @@ describe('§6 Client interaction', () => {
   it('§6.2: a leader that a majority answers stays', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     for (let beat = 0; beat < 30; beat++) {
       fixture.tick()
       fixture.receive(3, fixture.success(1))
     }
+
     expect(fixture.core.role).toBe('leader')
   })
 
@@ -29,9 +33,11 @@ describe('§6 Client interaction', () => {
       epoch: 0,
       blocks: [{ kind: 'noop', firstIndex: 2, count: 1, term: 2 }],
     })
+
     fixture.persisted(2)
     fixture.receive(3, fixture.success(2))
     expect(fixture.core.isServing).toBe(false)
+
     fixture.step({ type: 'applied', index: 2 })
     expect(fixture.core.isServing).toBe(true)
   })
@@ -39,7 +45,9 @@ describe('§6 Client interaction', () => {
   it('§6.4: a read waits for a round of heartbeats answered by a majority', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     const round = append(1, 1, 1, [], { commitIndex: 1, round: 1 })
+
     expect(fixture.step({ type: 'readRequest', request: 1 })).toEqual([
       { type: 'send', to: 's2', message: round },
       { type: 'send', to: 's3', message: round },
@@ -50,10 +58,12 @@ describe('§6 Client interaction', () => {
   it('§6.4: a read waits until what was committed when it came is applied', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 3 }))
     fixture.receive(2, fixture.success(4))
     fixture.receive(3, fixture.success(4))
     expect(fixture.core.commitIndex).toBe(4)
+
     fixture.step({ type: 'readRequest', request: 1 })
     expect(fixture.receive(3, fixture.success(4, 1))).toEqual([])
     expect(fixture.step({ type: 'applied', index: 4 })).toEqual([{ type: 'readReady', through: 1 }])
@@ -63,6 +73,7 @@ describe('§6 Client interaction', () => {
     const fixture = new Fixture()
     fixture.sendAll(fixture.becomeLeader())
     expect(fixture.step({ type: 'readRequest', request: 1 })).toEqual([])
+
     fixture.persisted(2)
     fixture.receive(2, fixture.success(1))
     expect(sends(fixture.step({ type: 'applied', index: 1 }), 'AppendEntriesRequest').map(({ message }) => message)).toEqual([
@@ -75,9 +86,11 @@ describe('§6 Client interaction', () => {
   it('§6.4: many reads share one round', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1 })
     expect(fixture.step({ type: 'readRequest', request: 2 })).toEqual([])
     expect(fixture.step({ type: 'readRequest', request: 3 })).toEqual([])
+
     const effects = fixture.receive(2, fixture.success(1, 1))
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'send', 'readReady'])
     expect(fixture.receive(2, fixture.success(1, 2))).toEqual([{ type: 'readReady', through: 3 }])

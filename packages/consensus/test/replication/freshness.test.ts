@@ -7,6 +7,7 @@ describe('Freshness', () => {
   it('is unknown until a leader has been heard (L11)', () => {
     const freshness = new Freshness()
     freshness.handleApplied(10)
+
     expect(freshness.time).toBe(-Infinity)
   })
 
@@ -14,18 +15,22 @@ describe('Freshness', () => {
     const freshness = new Freshness()
     freshness.handleLeaderCommit(100, 5, 5)
     expect(freshness.time).toBe(100)
+
     freshness.handleLeaderCommit(200, 6, 5)
     expect(freshness.time).toBe(100)
+
     freshness.handleApplied(6)
     expect(freshness.time).toBe(200)
   })
 
   it('advances even if applying always lags', () => {
     const freshness = new Freshness()
+
     for (let now = 1; now <= 100; now++) {
       freshness.handleLeaderCommit(now, now, now - 3)
       freshness.handleApplied(now - 2)
     }
+
     expect(freshness.time).toBeGreaterThanOrEqual(93)
   })
 
@@ -35,6 +40,7 @@ describe('Freshness', () => {
         const freshness = new Freshness()
         const heard: { at: number; commit: number }[] = []
         let commit = 0
+
         let applied = 0
         steps.forEach((step, now) => {
           commit += step.commit
@@ -43,6 +49,7 @@ describe('Freshness', () => {
           applied = Math.min(commit, applied + step.apply)
           freshness.handleApplied(applied)
           const exact = heard.findLast((each) => each.commit <= applied)?.at ?? -Infinity
+
           expect(freshness.time).toBeLessThanOrEqual(exact)
           // The last two promises are kept in mind: one that is applied by now and was heard after the one before that is not
           // lost.

@@ -16,11 +16,14 @@ describe('Progress', () => {
     const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 4, maxInFlightBytes: 100 })
     progress.startTerm(10, 0)
     expect(progress.canSend(20)).toBe(true)
+
     progress.ask(0)
     expect(progress.canSend(20)).toBe(false)
+
     progress.handleSent(12, 1)
     expect(progress.nextIndex).toBe(11)
     expect(progress.canSend(20)).toBe(false)
+
     progress.succeed(12)
     expect(progress).toMatchObject({ state: 'replicate', matchIndex: 12, nextIndex: 13 })
     expect(progress.canSend(20)).toBe(true)
@@ -30,8 +33,10 @@ describe('Progress', () => {
     const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 4, maxInFlightBytes: 100 })
     progress.startTerm(3_800, 0)
     expect(progress.presumedIndex).toBe(3_800)
+
     progress.refuse(3_800, 100)
     expect(progress.presumedIndex).toBe(100)
+
     progress.succeed(200)
     expect(progress.presumedIndex).toBe(200)
   })
@@ -40,10 +45,12 @@ describe('Progress', () => {
     const progress = replicating(10)
     progress.ask(0)
     progress.handleSent(12, 1)
+
     progress.ask(0)
     progress.handleSent(15, 1)
     expect(progress).toMatchObject({ nextIndex: 16, matchIndex: 10 })
     expect(progress.canSend(20)).toBe(false)
+
     progress.succeed(12)
     expect(progress.canSend(20)).toBe(true)
     expect(progress.window.count).toBe(1)
@@ -54,6 +61,7 @@ describe('Progress', () => {
     progress.ask(0)
     progress.loseStream()
     expect(progress.canSend(20)).toBe(false)
+
     progress.handleSent(15, 1)
     expect(progress).toMatchObject({ state: 'probe', nextIndex: 11, isProbeOut: false })
     expect(progress.canSend(20)).toBe(true)
@@ -66,6 +74,7 @@ describe('Progress', () => {
       progress.handleSent(through, 1)
     }
     expect(progress.isRefusalCurrent(14)).toBe(true)
+
     progress.refuse(14, 12)
     expect(progress).toMatchObject({ state: 'probe', nextIndex: 13 })
     expect(progress.window.count).toBe(0)
@@ -74,9 +83,11 @@ describe('Progress', () => {
   it('distinguishes a stale rejection from a new one', () => {
     const progress = replicating(10)
     expect(progress.isRefusalCurrent(10)).toBe(false)
+
     progress.ask(0)
     progress.handleSent(15, 1)
     expect(progress.isRefusalCurrent(16)).toBe(false)
+
     progress.refuse(15, 12)
     expect(progress.nextIndex).toBe(13)
     expect(progress.isRefusalCurrent(15)).toBe(false)
@@ -89,6 +100,7 @@ describe('Progress', () => {
     progress.handleSent(10, 1)
     expect(progress).toMatchObject({ isBlocked: true, sentCommitIndex: 0, nextIndex: 11 })
     expect(progress.canSend(20)).toBe(false)
+
     progress.succeed(10)
     expect(progress.canSend(20)).toBe(true)
   })
@@ -97,16 +109,21 @@ describe('Progress', () => {
     const progress = replicating(10)
     progress.settle(10, 20)
     expect(progress.state).toBe('replicate')
+
     progress.settle(11, 20)
     expect(progress).toMatchObject({ state: 'snapshot', canSendSnapshot: true, neededFrom: Infinity })
     expect(progress.canSend(30)).toBe(false)
+
     progress.askSnapshot(0)
     expect(progress.canSendSnapshot).toBe(false)
+
     progress.handleSnapshotSent({ index: 15, term: 1, size: 3 })
     expect(progress.neededFrom).toBe(16)
+
     progress.succeed(15)
     progress.settle(11, 20)
     expect(progress).toMatchObject({ state: 'replicate', nextIndex: 16, neededFrom: 16, snapshot: undefined })
+
     progress.succeed(20)
     progress.settle(11, 20)
     expect(progress.neededFrom).toBe(Infinity)
@@ -115,10 +132,12 @@ describe('Progress', () => {
   it('needs another snapshot when the log was cut beyond the first', () => {
     const progress = replicating(10)
     progress.settle(11, 20)
+
     progress.askSnapshot(0)
     progress.handleSnapshotSent({ index: 15, term: 1, size: 3 })
     progress.settle(15, 20)
     expect(progress.canSendSnapshot).toBe(false)
+
     progress.settle(16, 20)
     expect(progress).toMatchObject({ canSendSnapshot: true, neededFrom: Infinity })
   })
@@ -126,10 +145,12 @@ describe('Progress', () => {
   it('ignores the report of a sent snapshot that is no longer needed (R9)', () => {
     const progress = replicating(10)
     progress.settle(11, 20)
+
     progress.askSnapshot(0)
     progress.succeed(12)
     progress.settle(11, 20)
     expect(progress.canSend(30)).toBe(false)
+
     progress.handleSnapshotSent({ index: 15, term: 1, size: 3 })
     expect(progress.canSend(30)).toBe(true)
   })
@@ -145,6 +166,7 @@ describe('Progress', () => {
         const lastIndex = 30
         const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 3, maxInFlightBytes: 100 })
         progress.startTerm(20, 0)
+
         let match = 0
         let start = 0
         for (const { kind, index, hint } of actions) {
@@ -159,6 +181,7 @@ describe('Progress', () => {
           else if (kind === 'success') progress.succeed(index)
           else if (kind === 'refusal' && progress.isRefusalCurrent(index)) progress.refuse(index, hint)
           else if (kind === 'stream') progress.loseStream()
+
           progress.settle(start, lastIndex)
           expect(progress.state === 'snapshot').toBe(progress.nextIndex <= start)
           expect(progress.snapshot !== undefined).toBe(progress.state === 'snapshot')
@@ -166,6 +189,7 @@ describe('Progress', () => {
           expect(progress.nextIndex).toBeGreaterThanOrEqual(1)
           expect(progress.nextIndex).toBeLessThanOrEqual(lastIndex + 1)
           expect(progress.matchIndex).toBeGreaterThanOrEqual(match)
+
           match = progress.matchIndex
         }
       }),
@@ -182,6 +206,7 @@ describe('InFlightWindow', () => {
       if (window.isFull) window.freeThrough(through - 1)
     }
     expect(window.count).toBe(2)
+
     window.freeThrough(100)
     expect(window.count).toBe(0)
   })
@@ -189,6 +214,7 @@ describe('InFlightWindow', () => {
   it('refuses more than it holds', () => {
     const window = new InFlightWindow({ maxInFlight: 1, maxInFlightBytes: 100 })
     window.add(1, 1)
+
     expect(() => {
       window.add(2, 1)
     }).toThrow('no more messages are in flight than the window holds')

@@ -25,6 +25,7 @@ describe('quorumMatchIndex', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 9 }), (values) => {
         const before = [...values]
+
         expect(quorumMatchIndex(values)).toBe(bruteForce(values))
         expect(values).toEqual(before)
       }),
@@ -61,6 +62,7 @@ describe('hasVoteQuorum', () => {
         const voters = Array.from({ length: count }, (_, position) => `s${position + 1}`)
         const granted = new Set(grants.map((grant) => `s${grant}`))
         const granting = voters.filter((voter) => granted.has(voter)).length
+
         expect(hasVoteQuorum(voters, granted)).toBe(granting * 2 > count)
       }),
       { numRuns: runCount(2_000) },
@@ -104,13 +106,16 @@ describe('the quorum of a state', () => {
           const voters = Array.from({ length: count }, (_, position) => position + (isVoter ? 1 : 2))
           const learners = Array.from({ length: learnerCount }, (_, position) => count + 5 + position)
           const state = stateOf(voters, learners)
+
           for (const follower of state.followers)
             follower.matchIndex = follower.confirmedRound = follower.heardAt = values[follower.id - 1] ?? 99
           const others = voters.filter((voter) => voter !== 1).map((voter) => values[voter - 1]!)
           const counted = isVoter ? [values[0]!, ...others] : others
           expect(state.voters.reached(values[0]!, ({ matchIndex }) => matchIndex)).toBe(bruteForce(counted))
+
           state.now = values[0]!
           expect(quorumContactAt(state)).toBe(bruteForce(counted))
+
           state.reads.round = values[0]!
           expect(quorumRound(state)).toBe(bruteForce(counted))
         },

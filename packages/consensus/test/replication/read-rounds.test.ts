@@ -9,8 +9,10 @@ describe('ReadRounds', () => {
     reads.request(2)
     reads.request(3)
     expect(reads).toMatchObject({ round: 1, isOut: true, isWaiting: true })
+
     reads.confirm(1, 0)
     expect(reads.takeReady(5)).toBe(1)
+
     reads.start(6, 0)
     reads.confirm(2, 0)
     expect(reads.takeReady(5)).toBe(0)
@@ -19,21 +21,25 @@ describe('ReadRounds', () => {
 
   it('never uses a round number twice, not after losing leadership either', () => {
     const reads = new ReadRounds()
+
     reads.request(1)
     reads.start(5, 0)
     reads.clear()
     reads.request(2)
     reads.start(5, 0)
+
     expect(reads.round).toBe(2)
   })
 
   it('keeps a bounded number of confirmed rounds, the younger ones sharing the last place', () => {
     const reads = new ReadRounds()
+
     for (let request = 1; request <= 100; request++) {
       reads.request(request)
       reads.start(request, 0)
       reads.confirm(request, 0)
     }
+
     expect(reads.takeReady(63)).toBe(63)
     expect(reads.takeReady(99)).toBe(0)
     expect(reads.takeReady(100)).toBe(100)
@@ -41,7 +47,9 @@ describe('ReadRounds', () => {
 
   it('remembers when recent rounds started, and forgets old ones (L5)', () => {
     const reads = new ReadRounds()
+
     for (let now = 10; now <= 1_000; now += 10) reads.beat(now)
+
     expect(reads.round).toBe(100)
     expect([100, 99, 37].map((round) => reads.startedAt(round))).toEqual([1_000, 990, 370])
     expect(reads.startedAt(36)).toBe(-Infinity)
@@ -49,21 +57,26 @@ describe('ReadRounds', () => {
 
   it('does not delay reads for a heartbeat that is sent during their round (L3)', () => {
     const reads = new ReadRounds()
+
     reads.request(1)
     reads.start(5, 0)
     reads.beat(100)
     reads.confirm(1, 100)
+
     expect(reads).toMatchObject({ round: 2, isOut: false })
     expect(reads.takeReady(5)).toBe(1)
   })
 
   it('lets an answer confirm its own round and earlier ones, but no later one (L3)', () => {
     const reads = new ReadRounds()
+
     for (const request of [1, 2, 3]) {
       reads.request(request)
       reads.start(request, 10 * request)
     }
+
     reads.confirm(2, 40)
+
     expect(reads.isOut).toBe(true)
     expect(reads.takeReady(9)).toBe(2)
   })
@@ -76,11 +89,13 @@ describe('ReadRounds', () => {
     const reads = new ReadRounds()
     reads.request(1)
     expect(reads.due).toBe(-Infinity)
+
     reads.start(5, 0)
     reads.confirm(1, duration)
     reads.request(2)
     reads.start(5, 100)
     expect(reads.due).toBe(Infinity)
+
     reads.request(3)
     expect(reads.due).toBe(100 + spacing)
   })
@@ -88,14 +103,17 @@ describe('ReadRounds', () => {
   it('limits the number of rounds in flight', () => {
     const reads = new ReadRounds()
     let rounds = 0
+
     for (let now = 0; now < 1_000; now++) {
       reads.request(now + 1)
       if (reads.due > now) continue
+
       reads.start(5, now)
       rounds += 1
     }
     expect(rounds).toBe(16)
     expect(reads).toMatchObject({ isFull: true, due: Infinity })
+
     reads.confirm(1, 1_000)
     expect(reads.due).toBeLessThan(1_000)
   })

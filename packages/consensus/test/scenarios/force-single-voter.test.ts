@@ -9,12 +9,15 @@ import { Fixture } from '../fixture.ts'
 function bereaved(options: ClusterOptions): { cluster: Cluster; remainingVoter: Server; value: string } {
   const cluster = new Cluster(options)
   const lost = cluster.elect(2)
+
   lost.propose()
   cluster.settle()
   const { value } = lost.applied.at(-1)!
   lost.crash()
   cluster.run(2_000)
+
   expect(cluster.leaders).toEqual([])
+
   return { cluster, remainingVoter: cluster.server(1), value }
 }
 
@@ -32,6 +35,7 @@ describe('the remaining one of two voters', () => {
     remainingVoter.step(continueWithout(2))
     expect(cluster.leader).toBe(remainingVoter)
     expect(remainingVoter.core.configuration).toEqual({ ...configurationOf([1]), removedIds: [2] })
+
     remainingVoter.propose()
     cluster.run(2_000)
     expect(remainingVoter.core.commitIndex).toBe(remainingVoter.core.lastIndex)
@@ -42,13 +46,16 @@ describe('the remaining one of two voters', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     const leader = cluster.elect(2)
     const follower = cluster.server(1)
+
     expect(leader.core.singleVoterRefusalOf(1)).toBe('leader-heard')
     expect(follower.core.singleVoterRefusalOf(2)).toBe('leader-heard')
     expect(follower.step(continueWithout(2))).toEqual([])
+
     leader.crash()
     cluster.now += 499
     expect(follower.core.step({ type: 'met', members: [] }, cluster.now)).toEqual([])
     expect(follower.core.singleVoterRefusalOf(2)).toBe('leader-heard')
+
     cluster.now += 1
     follower.core.step({ type: 'met', members: [] }, cluster.now)
     expect(follower.core.singleVoterRefusalOf(2)).toBeUndefined()
@@ -61,6 +68,7 @@ describe('the remaining one of two voters', () => {
     ['a voter that lacks a stranger', { voters: [1, 2] }, 7],
   ])('is the only server that can be forced, not %s', (_, options, without) => {
     const { core } = new Cluster(options).server(1)
+
     expect(core.singleVoterRefusalOf(without)).toBe('not-of-two')
     expect(core.step(continueWithout(without), 0)).toEqual([])
   })
@@ -69,19 +77,24 @@ describe('the remaining one of two voters', () => {
     const acknowledged = [{ server: 's1', index: 2, term: 1 }]
     const fixture = new Fixture({ voters: [1, 2], terms: [1], acknowledged, isRestart: true })
     fixture.now = 10_000
+
     fixture.step({ type: 'met', members: [] })
+
     expect(fixture.core.singleVoterRefusalOf(2)).toBe('lost-writes')
   })
 
   it('takes the lost member in again when that comes back with an empty disk', () => {
     const { cluster, remainingVoter, value } = bereaved({ voters: [1, 2], joiners: [12] })
+
     remainingVoter.step(continueWithout(2))
     cluster.run(1_000)
     remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
+
     cluster.run(3_000)
     remainingVoter.crash()
     remainingVoter.restart()
     cluster.run(3_000)
+
     expect(cluster.leader.core.configuration.servers.map(({ incarnation }) => incarnation)).toEqual([1, 12].map(incarnationOf))
     expect(cluster.server(12).applied.map((entry) => entry.value)).toContain(value)
   })
@@ -92,13 +105,16 @@ describe('the remaining one of two voters', () => {
     cluster.run(1_000)
     remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
     cluster.run(3_000)
+
     // By the configuration that it knows, the former member 2 needs the vote of 1. Its new self does not stand in for either.
     cluster.server(2).restart()
     cluster.run(3_000)
     expect(cluster.leaders.map(({ id }) => id)).not.toContain(2)
+
     remainingVoter.crash()
     cluster.run(5_000)
     expect(cluster.leaders).toEqual([])
+
     remainingVoter.restart()
     cluster.run(3_000)
     expect([1, 12]).toContain(cluster.leader.id)
@@ -111,11 +127,13 @@ describe('the remaining one of two voters', () => {
         const { cluster, remainingVoter, value } = bereaved(options)
         options.isDiskInstant = false
         remainingVoter.step(continueWithout(2))
+
         remainingVoter.flush(writes)
         remainingVoter.crash()
         options.isDiskInstant = true
         remainingVoter.restart()
         if (isBack) cluster.server(2).restart()
+
         cluster.run(3_000)
         if (!isBack) remainingVoter.step(continueWithout(2))
         cluster.run(3_000)
@@ -128,6 +146,7 @@ describe('the remaining one of two voters', () => {
   it('aborts a change that needs the lost one', () => {
     const cluster = new Cluster({ voters: [1, 2], joiners: [3] })
     const leader = cluster.elect(1)
+
     leader.changeMembers([1, 3])
     for (let steps = 0; leader.core.configuration.isJoint !== true && steps < 500; steps++) {
       if (cluster.queue.length > 0) cluster.deliver(cluster.queue.shift()!)
@@ -137,14 +156,17 @@ describe('the remaining one of two voters', () => {
       }
     }
     expect(leader.core.configuration.isJoint).toBe(true)
+
     cluster.server(2).crash()
     cluster.run(2_000)
     expect(cluster.leaders).toEqual([])
+
     leader.step(continueWithout(2))
     expect(cluster.leader.core.configuration.servers).toMatchObject([
       { id: 1 },
       { id: 3, role: 'learner', isPromotionDeferred: true },
     ])
+
     leader.changeMembers([1, 3])
     cluster.run(2_000)
     expect(leader.core.configuration).toEqual({ ...configurationOf([1, 3]), removedIds: [2] })

@@ -14,6 +14,7 @@ function withLeases(electionTimeout = 500): Fixture {
   fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
   for (const from of [2, 3]) fixture.receive(from, fixture.success(2))
   fixture.step({ type: 'applied', index: 2 })
+
   return fixture
 }
 
@@ -30,14 +31,17 @@ describe('the lease of a leader', () => {
   it('does not exist unless the cluster has enabled leases', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1 })
     fixture.receive(2, fixture.success(1, 1))
+
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
   })
 
   it('starts when the heartbeat was sent, and lasts an election timeout minus twice the clock drift (L5, L6)', () => {
     const fixture = withLeases()
     expect(fixture.core.leaseUntil).toBe(-Infinity)
+
     const sentAt = beat(fixture, 60)
     expect(fixture.core.leaseUntil).toBe(sentAt + 400)
   })
@@ -45,22 +49,26 @@ describe('the lease of a leader', () => {
   it('is that of the majority, not of the server that answered last (L7)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4, 5] })
     fixture.tick()
+
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
     fixture.persisted(1)
     for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
     fixture.persisted(2)
     for (const from of [2, 3]) fixture.receive(from, fixture.success(1))
+
     fixture.step({ type: 'applied', index: 1 })
     fixture.step({ type: 'configure', settings: { leases: true } })
     fixture.persisted(3)
     for (const from of [2, 3, 4]) fixture.receive(from, fixture.success(2))
     fixture.step({ type: 'applied', index: 2 })
     fixture.tick()
+
     const first = fixture.now
     for (const from of [2, 3]) fixture.receive(from, fixture.success(2, 1))
     fixture.tick()
     fixture.receive(2, fixture.success(2, 2))
     expect(fixture.core.leaseUntil).toBe(first + 400)
+
     fixture.receive(4, fixture.success(2, 2))
     expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
   })
@@ -68,13 +76,16 @@ describe('the lease of a leader', () => {
   it('counts only members whose logs have the entry that enables leases (L9)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     fixture.persisted(3)
     fixture.receive(2, fixture.success(2))
     fixture.step({ type: 'applied', index: 2 })
     fixture.tick()
+
     fixture.receive(3, fixture.success(1, 1))
     expect(fixture.core.leaseUntil).toBe(-Infinity)
+
     fixture.receive(3, fixture.success(2))
     expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
   })
@@ -83,6 +94,7 @@ describe('the lease of a leader', () => {
     const fixture = withLeases()
     beat(fixture)
     expect(fixture.core.leaseUntil).toBeGreaterThan(fixture.now)
+
     fixture.step({ type: 'configure', settings: { leases: false } })
     expect(fixture.core.leaseUntil).toBe(-Infinity)
     // It is not committed yet, so that the others still keep their promises.
@@ -92,13 +104,16 @@ describe('the lease of a leader', () => {
   it('does not begin until enabling leases is committed', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     const { round } = sends(fixture.tick(), 'AppendEntriesRequest')[0]!.message as { round: number }
     for (const from of [2, 3]) fixture.receive(from, fixture.success(1, round))
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
+
     // The leader's own disk is slow: one follower is no majority.
     fixture.receive(2, fixture.success(2, round))
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
+
     fixture.persisted(3)
     expect(fixture.core).toMatchObject({ leaseReadsEnabled: true })
   })
@@ -109,8 +124,10 @@ describe('the lease of a leader', () => {
     fixture.receive(3, fixture.success(2))
     expect(sends(fixture.step({ type: 'transferLeadership', to: 3 }), 'TimeoutNowRequest')).toHaveLength(1)
     expect(fixture.core.leaseUntil).toBe(-Infinity)
+
     while (fixture.core.successor !== undefined) beat(fixture)
     expect(fixture.core.isServing).toBe(true)
+
     beat(fixture)
     expect(fixture.core.leaseUntil).toBe(-Infinity)
   })
@@ -119,16 +136,20 @@ describe('the lease of a leader', () => {
     const cluster = new Cluster({ voters: [1] })
     const server = cluster.server(1)
     server.tick()
+
     server.setLeaseReads(true)
+
     expect(server.core).toMatchObject({ leaseReadsEnabled: true, leaseUntil: Infinity })
   })
 
   it('does not delay reads that ask for a round', () => {
     const fixture = withLeases()
+
     const round = sends(fixture.step({ type: 'readRequest', request: 1 }), 'AppendEntriesRequest')[0]!.message as {
       round: number
     }
     fixture.tick()
+
     expect(fixture.receive(2, fixture.success(2, round.round))).toContainEqual({ type: 'readReady', through: 1 })
   })
 })
@@ -151,8 +172,10 @@ describe('leases: what a follower promises', () => {
   ])('a closed connection is ignored where lease reads are %s', (_, isCommitted) => {
     const fixture = promising(isCommitted)
     const due = fixture.core.nextTick
+
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toEqual([])
     expect(fixture.core).toMatchObject({ leader: 2, nextTick: due })
+
     fixture.now = 499
     fixture.receive(3, voteRequest)
     expect(fixture.core.currentTerm).toBe(1)
@@ -163,6 +186,7 @@ describe('leases: what a follower promises', () => {
     fixture.receive(2, append(1, 1, 1, [], { blocks: [switchOff], commitIndex: 1 }))
     fixture.step({ type: 'disconnected', server: 's2' })
     expect(fixture.core.leader).toBe(2)
+
     fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2 }))
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toContainEqual({
       type: 'role',
@@ -181,9 +205,11 @@ describe('leases: what a follower promises', () => {
         { index: 2, configuration: withLeasesOff },
       ],
     })
+
     fixture.receive(2, append(1, 2, 1, [], { commitIndex: 1 }))
     expect(fixture.core.leaseReadsEnabled).toBe(true)
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toEqual([])
+
     fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2 }))
     expect(fixture.core.leaseReadsEnabled).toBe(false)
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
@@ -192,30 +218,36 @@ describe('leases: what a follower promises', () => {
   it('after a restart, there is no promise if leases were never enabled', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.receive(2, append(1, 2, 1))
+
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
   })
 
   it('a truncated entry that enabled leases creates no promise', () => {
     const fixture = promising(false)
     fixture.receive(3, append(2, 0, 0, [2]))
+
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toHaveLength(1)
   })
 
   it('a truncated entry that disabled leases ends no promise', () => {
     const fixture = promising()
+
     fixture.receive(2, append(1, 1, 1, [], { blocks: [switchOff], commitIndex: 1 }))
     fixture.receive(3, append(2, 1, 1, [2], { commitIndex: 2 }))
+
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
   })
 
   it('the promise holds even after the follower learns of a newer term', () => {
     const fixture = promising()
     fixture.now = 100
+
     fixture.receive(3, { type: 'PreVoteResponse', term: 4, granted: false, round: 0 })
     expect(fixture.core).toMatchObject({ currentTerm: 4, leader: undefined })
     expect(sends(fixture.receive(3, voteRequest), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
       { type: 'RequestVoteResponse', term: 4, granted: false },
     ])
+
     fixture.now = 500
     expect(sends(fixture.receive(3, voteRequest), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
       { type: 'RequestVoteResponse', term: 5, granted: true },
@@ -227,8 +259,10 @@ describe('leases: what a follower promises', () => {
     const fixture = new Fixture({ random: () => -0.99 })
     fixture.receive(2, append(1, 0, 0))
     expect(fixture.core.nextTick).toBeLessThan(10)
+
     fixture.receive(2, append(1, 0, 0, [], { blocks: [switchOn] }))
     expect(fixture.core.nextTick).toBe(500)
+
     fixture.now = 100
     fixture.receive(2, append(1, 1, 1))
     expect(fixture.core.nextTick).toBe(600)
@@ -269,18 +303,22 @@ describe('how fresh a server is', () => {
   it('a follower is as fresh as the last message from the leader whose commit index it has applied', () => {
     const fixture = new Fixture()
     expect(fixture.core.freshAt).toBe(-Infinity)
+
     fixture.now = 50
     fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 1 }))
     expect(fixture.core.freshAt).toBe(-Infinity)
+
     fixture.step({ type: 'applied', index: 1 })
     expect(fixture.core.freshAt).toBe(50)
   })
 
   it('a follower gets no fresher while its log lacks committed entries', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, append(1, 0, 0))
     fixture.now = 100
     fixture.receive(2, append(1, 5, 1, [], { commitIndex: 5 }))
+
     expect(fixture.core.freshAt).toBe(0)
   })
 
@@ -288,8 +326,10 @@ describe('how fresh a server is', () => {
     const fixture = new Fixture()
     fixture.serve()
     const { now } = fixture
+
     fixture.now += 200
     expect(fixture.core.freshAt).toBe(now)
+
     fixture.receive(3, fixture.success(1))
     expect(fixture.core.freshAt).toBe(fixture.now)
   })

@@ -43,10 +43,12 @@ describe('a leader whose followers receive a long message', () => {
   it('stays, but confirms no read, extends no lease and gets no fresher', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     for (const from of [2, 3]) fixture.receive(from, fixture.success(2))
     fixture.step({ type: 'applied', index: 2 })
     fixture.tick()
+
     fixture.receive(2, fixture.success(2, 1))
     const { leaseUntil, freshAt } = fixture.core
     expect(leaseUntil).toBeGreaterThan(fixture.now)

@@ -26,6 +26,7 @@ const has = (server: Server, value: string): boolean => server.applied.some((ent
 
 describe('changes of members: the leader ends', () => {
   const counts = [2, 3, 4, 5, 6]
+
   it.each([
     ...counts.map((count) => ['a follower', count, count] as const),
     ...counts.map((count) => ['the leader itself', count, 1] as const),
@@ -33,25 +34,31 @@ describe('changes of members: the leader ends', () => {
     const joining = count + 1
     const goal = [...upTo(count).filter((id) => id !== replaced), joining]
     let finished = 0
+
     for (let messages = 0; finished < 2; messages++) {
       const { cluster, value } = started(upTo(count), [joining])
       const leader = cluster.server(1)
       leader.changeMembers(goal)
       for (let sent = 0; sent < messages && cluster.queue.length > 0; sent++) cluster.deliver(cluster.queue.shift()!)
+
       // Twice, so that the last message is among them.
       if (cluster.queue.length === 0) finished++
       leader.crash()
       cluster.run(5_000)
+
       // Two voters cannot miss one.
       if (count > 2) {
         expect(messages).toEqual(messages)
         expect(has(cluster.leader, value)).toBe(true)
       }
+
       leader.restart()
       cluster.run(5_000)
       const voters = votersOf(cluster.leader)
+
       // The change may have ended with the leader that alone knew of it.
       expect([goal.toString(), upTo(count).toString()]).toContain(voters.toString())
+
       for (const id of voters) {
         expect(messages).toEqual(messages)
         expect(id).toEqual(id)
@@ -64,9 +71,11 @@ describe('changes of members: the leader ends', () => {
 it('a second change of members waits until the first one is committed (M2)', () => {
   const { cluster } = started([1, 2, 3], [4])
   const { leader } = cluster
+
   leader.changeMembers([1, 2, 4])
   const goal = configurationOf([1, 2]).servers
   expect(leader.core.refusalOf(goal)).toBe('too-early')
+
   cluster.run(1_000)
   expect(leader.core.refusalOf(goal)).toBeUndefined()
 })
@@ -75,13 +84,16 @@ describe('changes of members: joining members that do not answer', () => {
   it('one that never answers gets no vote, and its change can be aborted while others write (M15)', () => {
     const { cluster } = started([1, 2, 3], [4])
     const { leader } = cluster
+
     cluster.server(4).crash()
     leader.changeMembers([1, 2, 4])
     cluster.run(10_000)
+
     leader.propose()
     cluster.settle()
     expect(leader.core.commitIndex).toBe(leader.core.lastIndex)
     expect(leader.core.configuration.servers.find(({ id }) => id === 4)).toMatchObject({ role: 'learner' })
+
     leader.changeMembers([1, 2, 3])
     cluster.run(1_000)
     expect(votersOf(leader)).toEqual([1, 2, 3])
@@ -90,16 +102,19 @@ describe('changes of members: joining members that do not answer', () => {
   it('members that catch up and then fall silent are not promoted until they return, so the only voter goes on (M10)', () => {
     const { cluster } = started([1], [2, 3, 4])
     const { leader } = cluster
+
     cluster.cut(1, 4)
     leader.changeMembers([1, 2, 3, 4])
     cluster.run(1_000)
     for (const id of [2, 3]) cluster.server(id).crash()
     cluster.run(1_000)
+
     cluster.heal()
     cluster.run(3_000)
     leader.propose()
     cluster.settle()
     expect(cluster.leader.core.commitIndex).toBe(leader.core.lastIndex)
+
     for (const id of [2, 3]) cluster.server(id).restart()
     cluster.run(3_000)
     expect(votersOf(leader)).toEqual([1, 2, 3, 4])
@@ -110,8 +125,10 @@ describe('changes of members: nothing that is committed is lost', () => {
   it('the network parts in the middle of a replacement, and each part has a majority of some voters (M9)', () => {
     const { cluster, value } = started([1, 2, 3], [4])
     const { leader } = cluster
+
     leader.changeMembers([1, 2, 4])
     const { configurationIndex: begun } = leader.core
+
     // What the leader sends with its next configuration reaches only the newcomer.
     cluster.afterStep = () => {
       if (leader.core.configurationIndex > begun) for (const id of [1, 4]) for (const other of [2, 3]) cluster.cut(id, other)
@@ -119,13 +136,16 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(300)
     leader.propose()
     cluster.run(3_000)
+
     const other = cluster.leaders.find(({ id }) => id !== 1)!
     other.propose()
     cluster.run(3_000)
     cluster.afterStep = undefined
+
     const committed = [...cluster.servers.values()].flatMap(({ applied }) => applied.map((entry) => entry.value))
     cluster.heal()
     cluster.run(5_000)
+
     expect(committed).toContain(value)
     for (const each of committed) expect(has(cluster.leader, each)).toBe(true)
   })
@@ -133,12 +153,14 @@ describe('changes of members: nothing that is committed is lost', () => {
   it('a crashed leader that alone knows of its demotion campaigns again, because nobody else can win (M12)', () => {
     const { cluster, value } = started([1, 2], [])
     const { leader } = cluster
+
     leader.changeMembers([2])
     while (leader.core.configuration.servers.length > 1) cluster.deliver(cluster.queue.shift()!)
     leader.crash()
     leader.restart()
     cluster.queue = []
     cluster.run(5_000)
+
     expect(cluster.leader.id).toBe(2)
     expect(votersOf(cluster.leader)).toEqual([2])
     expect(has(cluster.leader, value)).toBe(true)
@@ -147,27 +169,32 @@ describe('changes of members: nothing that is committed is lost', () => {
   it.each([0, 100, 200, 300, 400])('a leader steps down in time if a change needs a silent member (+%i ms) (E11)', (offset) => {
     const { cluster } = started([1, 2, 3], [])
     const { leader } = cluster
+
     // The offset moves the silence relative to the leader's quorum checks.
     cluster.run(offset)
     cluster.isolate(3)
     cluster.run(350)
     leader.changeMembers([1, 3])
     cluster.run(160)
+
     expect(leader.core.configuration.isJoint).toBe(true)
     expect(leader.core.role).toBe('follower')
   })
 
   it('a removed member that comes back with the longest log disturbs no leader (M5)', () => {
     const { cluster, value } = started([1, 2, 3], [])
+
     cluster.isolate(1)
     cluster.server(1).propose(50)
     cluster.run(2_000)
     cluster.leader.changeMembers([2, 3])
     cluster.run(2_000)
+
     const { leader } = cluster
     const { currentTerm } = leader.core
     cluster.heal()
     cluster.run(5_000)
+
     expect(cluster.leaders).toEqual([leader])
     expect(leader.core.currentTerm).toBe(currentTerm)
     expect(votersOf(leader)).toEqual([2, 3])
@@ -176,6 +203,7 @@ describe('changes of members: nothing that is committed is lost', () => {
 
   it('a member returns after all others were replaced, and finds the new ones (M13)', () => {
     const { cluster, value } = started([1, 2, 3], [4, 5])
+
     cluster.server(3).crash()
     for (const voters of [
       [2, 3, 4],
@@ -185,9 +213,11 @@ describe('changes of members: nothing that is committed is lost', () => {
       cluster.leader.changeMembers(voters)
       cluster.run(3_000)
     }
+
     for (const id of [1, 2]) cluster.server(id).crash()
     cluster.server(3).restart()
     cluster.run(3_000)
+
     expect(votersOf(cluster.server(3))).toEqual([3, 4, 5])
     expect(has(cluster.server(3), value)).toBe(true)
   })
@@ -195,13 +225,16 @@ describe('changes of members: nothing that is committed is lost', () => {
   it('the first initial member loses its disk after the cluster has grown (M8)', () => {
     // Server 11 is the new incarnation of member 1.
     const { cluster, value } = started([1], [2, 3, 11])
+
     cluster.server(1).changeMembers([1, 2, 3])
     cluster.run(1_000)
     cluster.server(1).crash()
     cluster.run(3_000)
+
     const { leader } = cluster
     leader.step({ type: 'configure', servers: [...configurationOf([2, 3]).servers, returned(1, 11)] })
     cluster.run(3_000)
+
     expect(votersOf(leader)).toEqual([1, 2, 3])
     expect(has(cluster.server(11), value)).toBe(true)
   })
@@ -212,11 +245,13 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.server(1).step({ type: 'configure', servers: [...configurationOf([1, 3]).servers, returned(2, 12)] })
     cluster.run(3_000)
     cluster.heal()
+
     // Server 3 and the former member 2 would have been a majority once.
     cluster.isolate(1)
     cluster.cut(3, 12)
     cluster.run(5_000)
     expect(cluster.leaders.filter(({ id }) => id !== 1)).toEqual([])
+
     cluster.heal()
     cluster.run(3_000)
     expect([1, 3, 12]).toContain(cluster.leader.id)

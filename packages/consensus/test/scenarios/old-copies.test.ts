@@ -25,21 +25,26 @@ const ackReport: AckReport = {
 function store(isDown: boolean, isTold: boolean = true): { readonly cluster: Cluster; readonly copy: Disk } {
   const cluster = new Cluster({ voters: three })
   const leader = cluster.elect(1)
+
   cluster.run(100)
   const copy = cluster.server(3).disk.copy()
   if (isDown) cluster.server(2).crash()
   leader.propose()
+
   const settle = (): void => {
     cluster.take(({ to, message }) => to === 2 && message.type !== 'AckReport')
     cluster.settle()
   }
   settle()
+
   expect(leader.core.commitIndex).toBe(2)
+
   if (isTold) {
     cluster.now = leader.core.nextTick
     leader.tick()
     settle()
   }
+
   cluster.server(3).crash()
   return { cluster, copy }
 }
@@ -47,6 +52,7 @@ function store(isDown: boolean, isTold: boolean = true): { readonly cluster: Clu
 /** Member 1 leads, all have the entry, and 3 comes back as a new server. */
 function expectNothingLost(cluster: Cluster): void {
   const [one, two, three] = [1, 2, 3].map((id) => cluster.server(id)) as [Server, Server, Server]
+
   expect(cluster.leader).toBe(one)
   expect(one.log[1]).toEqual({ term: 1, value: '1.1.0' })
   expect(two.applied).toEqual(one.log)
@@ -64,11 +70,13 @@ describe('old copies: nothing that was acknowledged is lost', () => {
     cluster.server(3).restart(copy)
     cluster.connect(3)
     cluster.run(5_000)
+
     expect(cluster.server(2).core.lastIndex).toBe(1)
     expect(cluster.leaders).toEqual([])
     expect(cluster.server(3).core).toMatchObject({ mayVote: false, lostWrite: { server: 's3', index: 2, term: 1 } })
     // Without a leader, its files may still be needed.
     expect(hasReset(cluster.server(3))).toBe(false)
+
     cluster.server(1).restart()
     cluster.connect(1)
     cluster.run(5_000)
@@ -81,6 +89,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
     cluster.connect(3)
     cluster.run(5_000)
     expect(cluster.leaders).toEqual([])
+
     cluster.server(2).restart()
     cluster.connect(2)
     cluster.run(5_000)
@@ -89,11 +98,13 @@ describe('old copies: nothing that was acknowledged is lost', () => {
 
   it('after all were restarted (D15)', () => {
     const { cluster, copy } = store(true)
+
     cluster.server(1).crash()
     cluster.server(3).restart(copy)
     for (const id of [1, 2]) cluster.server(id).restart()
     for (const id of three) cluster.connect(id)
     cluster.run(5_000)
+
     expectNothingLost(cluster)
   })
 
@@ -105,9 +116,11 @@ describe('old copies: nothing that was acknowledged is lost', () => {
       cluster.server(3).restart(copy)
       cluster.server(2).restart()
       for (const id of [2, 3]) cluster.connect(id)
+
       // The others are the first ones that would campaign.
       cluster.run(later)
       cluster.server(1).restart()
+
       cluster.connect(1)
       cluster.run(5_000)
       expect(cluster.leader.id).toBe(1)
@@ -120,14 +133,17 @@ describe('old copies: the cluster goes on with what is left', () => {
   it('with two members, one of which has an old copy', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     const leader = cluster.elect(1)
+
     cluster.run(100)
     const copy = cluster.server(2).disk.copy()
     leader.propose(5)
+
     cluster.run(100)
     cluster.server(2).crash()
     cluster.server(2).restart(copy)
     cluster.connect(2)
     cluster.run(5_000)
+
     expect(cluster.leader).toBe(leader)
     expect(leader.log.slice(1, 6).map(({ term }) => term)).toEqual([1, 1, 1, 1, 1])
     expect(cluster.server(2).applied).toEqual(leader.log)
@@ -144,10 +160,12 @@ describe('old copies: the cluster goes on with what is left', () => {
       disk.acknowledged = core.acknowledged
       return disk.copy()
     })
+
     cluster.run(200)
     for (const id of three) cluster.server(id).crash()
     for (const id of three) cluster.server(id).restart(copies[id - 1])
     expect(three.map((id) => cluster.server(id).core.lastIndex)).toEqual([6, 11, 16])
+
     for (const id of three) cluster.connect(id)
     cluster.run(5_000)
     expect(cluster.leader.id).toBe(3)
@@ -155,10 +173,12 @@ describe('old copies: the cluster goes on with what is left', () => {
       expect(cluster.server(id).applied).toEqual(cluster.leader.log)
       expect(hasReset(cluster.server(id))).toBe(false)
     }
+
     // The next restart finds nothing wrong.
     for (const id of three) cluster.server(id).crash()
     for (const id of three) cluster.server(id).restart()
     for (const id of three) cluster.connect(id)
+
     cluster.run(5_000)
     expect(cluster.leader.log.length).toBeGreaterThan(16)
     for (const id of three) expect(cluster.server(id).core).toMatchObject({ lostWrite: undefined, mayVote: true })
@@ -167,19 +187,23 @@ describe('old copies: the cluster goes on with what is left', () => {
   it('but not as long as a member is missing that may have more', () => {
     const cluster = new Cluster({ voters: three })
     const leader = cluster.elect(1)
+
     cluster.run(100)
     const copies = [2, 3].map((id) => cluster.server(id).disk.copy())
     leader.propose(5)
     cluster.run(200)
+
     const { acknowledged } = leader.core
     for (const id of three) cluster.server(id).crash()
     copies.forEach((copy, at) => {
       copy.acknowledged = acknowledged
       cluster.server(at + 2).restart(copy)
     })
+
     cluster.connect(3)
     cluster.run(5_000)
     expect(cluster.leaders).toEqual([])
+
     cluster.server(1).restart()
     cluster.connect(1)
     cluster.run(5_000)
@@ -195,10 +219,12 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   it('from each voter that it reaches, for an election timeout (D15)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
+
     fixture.step({ type: 'connected', server: 's2' })
     fixture.now = 899
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: false } }])
     expect(fixture.core.nextTick).toBe(900)
+
     fixture.now = 900
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
@@ -206,10 +232,13 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   it('but for no longer than an election timeout', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
+
     fixture.step({ type: 'connected', server: 's2' })
     fixture.receive(2, ackReport)
+
     // A lease may run for an election timeout after the start.
     fixture.now = 500
+
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 
@@ -221,6 +250,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
       { type: 'send', to: 's3', message: { type: 'PreVoteResponse', term: 9, granted: false, round: 1 } },
     ])
     expect(sends(fixture.receive(3, vote), 'RequestVoteResponse')).toMatchObject([{ message: { granted: false } }])
+
     fixture.receive(3, { ...vote, term: 10 })
     expect(fixture.core.votedFor).toBe('s3')
   })
@@ -229,6 +259,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 9 })
     expect(sends(fixture.tick(), 'PreVoteRequest')).toMatchObject([{ message: { term: 10 } }, { message: { term: 10 } }])
+
     fixture.receive(2, { type: 'PreVoteResponse', term: 10, granted: true, round: 1 })
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 10 })
   })
@@ -236,6 +267,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   it('it repeats a vote that it has not lost (E1)', () => {
     const fixture = new Fixture({ isRestart: true, hardState: { currentTerm: 9, votedFor: 's3' } })
     fixture.now = 500
+
     expect(sends(fixture.receive(3, vote), 'RequestVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 })
@@ -263,6 +295,7 @@ describe('old copies: lost writes of a server', () => {
     fixture.receive(2, append(1, 2, 1, [1]))
     fixture.receive(3, append(3, 1, 1, [2]))
     expect(fixture.core.lastIndex).toBe(2)
+
     fixture.receive(2, { ...ackReport, acknowledged: [{ server: 's1', term: 1, index: 3 }] })
     expect(fixture.core.lostWrite).toBeUndefined()
   })
@@ -272,6 +305,7 @@ describe('old copies: lost writes of a server', () => {
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })
     fixture.now = 999
     expect(fixture.receive(2, append(2, 1, 1, [2]))).toEqual([])
+
     fixture.now = 1_000
     expect(fixture.receive(3, append(0, 1, 0))).toEqual([])
     expect(fixture.receive(2, append(2, 1, 1, [2]))).toEqual([{ type: 'lostWrites', entry: { server: 's1', term: 2, index: 5 } }])
@@ -280,7 +314,9 @@ describe('old copies: lost writes of a server', () => {
   it('end its leadership', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })
+
     expect(fixture.core).toMatchObject({ role: 'follower', nextTick: Infinity, mayVote: false })
   })
 })
@@ -289,7 +325,9 @@ describe('old copies: who knows what', () => {
   it('a leader reports acknowledgements to all followers with its heartbeats, when there is more to report', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     const acknowledged = [1, 2, 3].map((id) => ({ server: `s${id}`, term: 1, index: 1 }))
+
     expect(sends(fixture.tick(), 'AckReport')).toMatchObject([
       { to: 's2', message: { acknowledged } },
       { to: 's3', message: { acknowledged } },
@@ -300,7 +338,9 @@ describe('old copies: who knows what', () => {
   it('a server that led still knows what it heard last', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.receive(2, append(2, 1, 1))
+
     expect(fixture.core.acknowledged).toContainEqual({ server: 's3', term: 1, index: 1 })
   })
 
@@ -308,9 +348,11 @@ describe('old copies: who knows what', () => {
     const cluster = new Cluster({ voters: three })
     const leader = cluster.elect(1)
     const knownTo = (id: MemberId): string[] => cluster.server(id).core.acknowledged.map(({ server }) => server)
+
     cluster.run(200)
     expect(knownTo(1)).toEqual(['s1', 's2', 's3'])
     expect(knownTo(2)).toEqual(['s1', 's2', 's3'])
+
     leader.changeMembers([1, 2])
     cluster.run(1_000)
     expect(knownTo(1)).toEqual(['s1', 's2'])

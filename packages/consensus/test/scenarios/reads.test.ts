@@ -11,10 +11,12 @@ import { append, Fixture } from '../fixture.ts'
 function readSteadily(roundTrip: number, interval: number): { longest: number; rounds: number } {
   const fixture = new Fixture({ heartbeatInterval: 1_000, electionTimeout: 10_000 })
   fixture.serve()
+
   const start = fixture.now
   const asked: number[] = []
   const answers: { at: number; round: number }[] = []
   let longest = 0
+
   let rounds = 0
   let answered = 0
   const carryOut = (effects: readonly Effect[]): void => {
@@ -28,21 +30,25 @@ function readSteadily(roundTrip: number, interval: number): { longest: number; r
       }
     }
   }
+
   while (fixture.now < start + 10 * roundTrip) {
     const next = start + asked.length * interval
     const { nextTick } = fixture.core
     const answer = answers[0]?.at ?? Infinity
     fixture.now = Math.min(next, nextTick, answer)
+
     if (fixture.now === answer) carryOut(fixture.receive(2, fixture.success(1, answers.shift()!.round)))
     else if (fixture.now === next) carryOut(fixture.step({ type: 'readRequest', request: asked.push(next) }))
     else carryOut(fixture.step({ type: 'tick' }))
   }
+
   return { longest, rounds }
 }
 
 describe('reads', () => {
   it('do not wait for the previous round on a slow network', () => {
     const { longest, rounds } = readSteadily(80, 1)
+
     expect(longest).toBeLessThanOrEqual(80 + 10)
     // The first ones are closer together.
     expect(rounds).toBeLessThanOrEqual(10 * 8 + 16)
@@ -50,6 +56,7 @@ describe('reads', () => {
 
   it('have no overlapping rounds on a fast network', () => {
     const { longest, rounds } = readSteadily(1, 0.1)
+
     expect(longest).toBeLessThanOrEqual(2)
     expect(rounds).toBeLessThanOrEqual(11)
   })
@@ -58,10 +65,12 @@ describe('reads', () => {
     const random = SeededRandom.of(1)
     const cluster = new Cluster({ voters: [1, 2, 3], random: () => random.float() })
     const old = cluster.elect(1)
+
     cluster.isolate(1)
     for (const id of [2, 3]) cluster.server(id).step({ type: 'disconnected', server: 's1' })
     cluster.run(100)
     expect(cluster.leaders).toHaveLength(2)
+
     old.step({ type: 'readRequest', request: 1 })
     cluster.run(2_000)
     cluster.heal()
@@ -72,11 +81,14 @@ describe('reads', () => {
 
   it('a new leader serves no read before its no-op is applied (L2)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
+
     fixture.sendAll(fixture.becomeLeader())
     fixture.step({ type: 'readRequest', request: 1 })
     fixture.persisted(2)
+
     // The no-op is committed, not yet applied.
     fixture.receive(2, fixture.success(3))
+
     expect(fixture.core).toMatchObject({ commitIndex: 3, isServing: false })
     expect(fixture.receive(3, fixture.success(3, 0))).not.toContainEqual({ type: 'readReady', through: 1 })
   })
@@ -84,9 +96,11 @@ describe('reads', () => {
   it('a late answer to an older round confirms no newer one (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1 })
     fixture.receive(2, fixture.success(1, 1))
     fixture.step({ type: 'readRequest', request: 2 })
+
     expect(fixture.receive(3, fixture.success(1, 1))).toEqual([])
     expect(fixture.receive(2, fixture.success(1, 1))).toEqual([])
     expect(fixture.receive(3, fixture.success(1, 2))).toEqual([{ type: 'readReady', through: 2 }])
@@ -95,8 +109,10 @@ describe('reads', () => {
   it('a round number that was never sent confirms nothing (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.receive(2, fixture.success(1, 99))
     fixture.step({ type: 'readRequest', request: 1 })
+
     expect(fixture.core.isServing).toBe(true)
     expect(fixture.receive(3, fixture.success(1, 0))).toEqual([])
   })
@@ -104,7 +120,9 @@ describe('reads', () => {
   it('the next heartbeat makes up for a lost round (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1 })
+
     expect(fixture.tick()).toContainEqual({ type: 'send', to: 's2', message: append(1, 1, 1, [], { commitIndex: 1, round: 1 }) })
     expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 1 }])
   })
@@ -112,12 +130,14 @@ describe('reads', () => {
   it('learners, and answers that come twice, do not confirm a round (L9)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 5, 6], learners: [4] })
     fixture.tick()
+
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
     fixture.persisted(1)
     for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
     fixture.persisted(2)
     for (const from of [2, 3]) fixture.receive(from, fixture.success(1))
     fixture.step({ type: 'applied', index: 1 })
+
     expect(
       fixture
         .step({ type: 'readRequest', request: 1 })
@@ -137,6 +157,7 @@ describe('reads', () => {
       const fixture = new Fixture(configuration)
       expect(fixture.step({ type: 'readRequest', request: 1 })).toEqual([])
     }
+
     const candidate = new Fixture()
     candidate.becomeCandidate()
     expect(candidate.step({ type: 'readRequest', request: 1 })).toEqual([])
@@ -144,14 +165,17 @@ describe('reads', () => {
 
   it.each([false, true])('a single voter serves reads at once, whether they may wait or not (%s)', (mayWait) => {
     const cluster = new Cluster({ voters: [1], learners: [2] })
+
     const server = cluster.server(1)
     server.tick()
+
     expect(server.step({ type: 'readRequest', request: 1, mayWait })).toContainEqual({ type: 'readReady', through: 1 })
   })
 
   it('that are not urgent send nothing, and are confirmed by the next heartbeat', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     expect(fixture.step({ type: 'readRequest', request: 1, mayWait: true })).toEqual([])
     // An answer to what was sent before they came is no proof.
     expect(fixture.receive(2, fixture.success(1, 0))).toEqual([])
@@ -162,12 +186,16 @@ describe('reads', () => {
   it('that are not urgent join a round that other reads start', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })
     expect(fixture.step({ type: 'readRequest', request: 2 })).toHaveLength(2)
+
     fixture.step({ type: 'readRequest', request: 3, mayWait: true })
     expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 2 }])
+
     fixture.tick()
     fixture.step({ type: 'readRequest', request: 4, mayWait: true })
+
     // The heartbeat takes them along, although a round is out.
     fixture.tick()
     expect(fixture.receive(2, fixture.success(1, 2))).toContainEqual({ type: 'readReady', through: 3 })
@@ -177,7 +205,9 @@ describe('reads', () => {
   it('that are not urgent are served before a leadership transfer', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })
+
     expect(fixture.step({ type: 'transferLeadership', to: 2 })).toContainEqual({
       type: 'send',
       to: 's2',
@@ -199,21 +229,26 @@ describe('a follower that asks for a read index', () => {
 
   it('gets the commit index without a round where it and the leader are a majority', () => {
     const cluster = elected([1, 2, 3])
+
     cluster.leader.propose(3)
     cluster.settle()
     cluster.leader.propose(1)
+
     expect(askedBy(cluster, 2)).toBe(4)
     expect(askedBy(cluster, 3)).toBe(4)
   })
 
   it('a follower in a newer term does not confirm a deposed leader (L1)', () => {
     const cluster = elected([1, 2, 3])
+
     cluster.isolate(1)
     for (const id of [2, 3]) cluster.server(id).step({ type: 'disconnected', server: 's1' })
     cluster.run(100)
+
     const [old, next] = cluster.leaders
     next!.propose()
     cluster.settle()
+
     // The old leader would name an index before a write that is acknowledged.
     expect(old!.core.isServing).toBe(true)
     expect(old!.core.commitIndex).toBeLessThan(next!.core.commitIndex)
@@ -224,12 +259,14 @@ describe('a follower that asks for a read index', () => {
   it('a follower gets no read index before the no-op of its leader is applied (L2)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.sendAll(fixture.becomeLeader())
+
     expect(fixture.core.readIndexFor('s2', fixture.core.currentTerm)).toBeUndefined()
   })
 
   it('one of four or five voters, a learner and an unknown server confirm no read (L9)', () => {
     expect(askedBy(elected([1, 2, 3, 4]), 2)).toBeUndefined()
     expect(askedBy(elected([1, 2, 3, 4, 5]), 2)).toBeUndefined()
+
     const cluster = elected([1, 2, 3], [4])
     expect(askedBy(cluster, 4)).toBeUndefined()
     expect(cluster.leader.core.readIndexFor('s9', cluster.leader.core.currentTerm)).toBeUndefined()
@@ -237,8 +274,10 @@ describe('a follower that asks for a read index', () => {
 
   it('during a change, leader and follower must be a majority of both sets (L9)', () => {
     const cluster = elected([1, 2, 3], [4])
+
     cluster.leader.changeMembers([1, 2, 4])
     while (cluster.leader.core.configuration.isJoint !== true) cluster.deliver(cluster.queue.shift()!)
+
     expect([2, 3, 4].map((id) => askedBy(cluster, id) !== undefined)).toEqual([true, false, false])
   })
 })

@@ -7,9 +7,11 @@ const three = [1, 2, 3]
 describe('replication: what a follower keeps', () => {
   it('a delayed request with an older prefix removes nothing (R1)', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
     fixture.receive(2, append(1, 3, 1, [1, 1]))
     fixture.persisted(2)
+
     expect(fixture.receive(2, append(1, 0, 0, [1, 1, 1]))).toEqual([{ type: 'send', to: 's2', message: fixture.success(3) }])
     expect(fixture.core).toMatchObject({ lastIndex: 5, durableIndex: 5 })
   })
@@ -37,18 +39,21 @@ describe('replication: what a follower keeps', () => {
   it('a heartbeat to a follower with a divergent tail commits only what it proves (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2, 2] })
     fixture.receive(2, append(3, 2, 1, [], { commitIndex: 5 }))
+
     expect(fixture.core.commitIndex).toBe(2)
   })
 
   it('a request commits no further than its last entry (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1] })
     fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 4 }))
+
     expect(fixture.core.commitIndex).toBe(2)
   })
 
   it('an entry that is known but not durable is acknowledged when it is', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [1, 1]))
+
     expect(sends(fixture.receive(2, append(1, 0, 0, [1])), 'AppendEntriesResponse')).toEqual([
       { type: 'send', to: 's2', message: fixture.success(1), after: 1 },
     ])
@@ -57,6 +62,7 @@ describe('replication: what a follower keeps', () => {
   it('a heartbeat is answered at once, with what is durable', () => {
     const fixture = new Fixture({ terms: [1] })
     fixture.receive(2, append(1, 1, 1, [1, 1]))
+
     expect(fixture.receive(2, append(1, 3, 1, [], { round: 4 }))).toEqual([
       { type: 'send', to: 's2', message: fixture.success(1, 4) },
     ])
@@ -73,7 +79,9 @@ describe('replication: what a follower keeps', () => {
 
   it('a notice of a commit index is not answered', () => {
     const fixture = new Fixture({ terms: [1, 1] })
+
     fixture.receive(2, append(1, 2, 1))
+
     expect(fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2, respond: false }))).toEqual([{ type: 'apply', through: 2 }])
     expect(fixture.receive(2, append(1, 7, 1, [], { commitIndex: 7, respond: false }))).toEqual([])
   })
@@ -81,10 +89,12 @@ describe('replication: what a follower keeps', () => {
   it('a block that repeats a part of a larger one is not written again', () => {
     const fixture = new Fixture()
     const blocks = [commands(1, 1_000_000, 3), commands(1_000_001, 1, 4)]
+
     const effects = fixture.receive(2, { ...append(4, 0, 0), blocks })
     expect(effects[0]).toMatchObject({ type: 'persist', blocks })
     expect(fixture.core.term(1_000_000)).toBe(3)
     expect(fixture.core.term(1_000_001)).toBe(4)
+
     const duplicate = fixture.receive(2, { ...append(4, 0, 0), blocks: [commands(1, 10, 3)] })
     expect(duplicate.some((effect) => effect.type === 'persist')).toBe(false)
   })
@@ -96,6 +106,7 @@ describe('replication: what a follower keeps', () => {
     ['an entry of a later term than the leader', [commands(1, 1, 3)]],
   ])('a malformed request changes nothing: %s', (_, blocks) => {
     const fixture = new Fixture()
+
     expect(fixture.receive(2, { ...append(2, 0, 0), blocks })).toEqual([])
     expect(fixture.core).toMatchObject({ lastIndex: 0, currentTerm: 0 })
   })
@@ -118,29 +129,36 @@ describe('replication: what a leader commits', () => {
       maxAppendBytes: 1,
     })
     const first = cluster.server(1)
+
     cluster.cut(1, 5)
     cluster.cut(1, 4)
     cluster.now = 750
     first.tick()
     while (first.core.role !== 'leader') cluster.deliver(cluster.queue.shift()!)
+
     // The no-op of term 4 reaches nobody; the heartbeat finds that 3 lacks entry 2, which is sent to it.
     cluster.queue = []
     cluster.now = first.core.nextTick
     first.tick()
+
     while (cluster.queue.length > 0) {
       const envelope = cluster.queue.shift()!
       if (envelope.entries.every((entry) => entry.term < 4)) cluster.deliver(envelope)
     }
     expect(cluster.server(3).log.map((entry) => entry.term)).toEqual([1, 2])
     expect(first.core.commitIndex).toBe(0)
+
     first.crash()
     cluster.heal()
     cluster.queue = []
     cluster.now += 800
+
     const fifth = cluster.server(5)
     for (const id of [2, 3, 4]) expect(cluster.server(id).core.commitIndex).toBe(0)
+
     fifth.tick()
     cluster.run(4_000)
+
     const { leader } = cluster
     leader.propose()
     cluster.settle()
@@ -151,12 +169,14 @@ describe('replication: what a leader commits', () => {
   it('two of four are no majority (R4)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4] })
     fixture.tick()
+
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
     fixture.persisted(1)
     for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
     fixture.persisted(2)
     fixture.receive(2, fixture.success(1))
     expect(fixture.core.commitIndex).toBe(0)
+
     fixture.receive(4, fixture.success(1))
     expect(fixture.core.commitIndex).toBe(1)
   })
@@ -164,8 +184,10 @@ describe('replication: what a leader commits', () => {
   it('the leader counts its own copy only when it is durable (R5)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     expect(fixture.receive(2, fixture.success(2))).toEqual([])
+
     const notice = append(1, 2, 1, [], { commitIndex: 2, respond: false })
     expect(fixture.persisted(3)).toEqual([
       { type: 'send', to: 's2', message: notice },
@@ -177,10 +199,13 @@ describe('replication: what a leader commits', () => {
   it('a lone voter commits an entry only when it is durable, so that no crash takes it back (D20)', () => {
     const server = new Cluster({ voters: [1], isDiskInstant: false }).server(1)
     server.tick()
+
     server.flush()
     expect(server.core).toMatchObject({ commitIndex: 1, isServing: true })
+
     server.propose()
     expect(server.core).toMatchObject({ commitIndex: 1, lastIndex: 2 })
+
     server.flush()
     expect(server.core.commitIndex).toBe(2)
   })
@@ -189,6 +214,7 @@ describe('replication: what a leader commits', () => {
     const fixture = new Fixture()
     fixture.serve()
     let lastIndex = 1
+
     /** Commits an entry. @returns who is told at once. */
     const commit = (): string[] => {
       fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
@@ -196,15 +222,20 @@ describe('replication: what a leader commits', () => {
       fixture.receive(2, fixture.success(lastIndex))
       return sends(fixture.receive(3, fixture.success(lastIndex)), 'AppendEntriesRequest').map(({ to }) => to)
     }
+
     // A new leader does not know where clients wait.
     expect(commit()).toEqual(['s2', 's3'])
+
     fixture.now += 1_000
     expect(commit()).toEqual([])
+
     const notice = append(1, 3, 1, [], { commitIndex: 3, respond: false })
     expect(fixture.step({ type: 'clientWaiting', server: 's3' })).toEqual([{ type: 'send', to: 's3', message: notice }])
     expect(commit()).toEqual(['s3'])
+
     fixture.step({ type: 'clientWaiting', server: undefined })
     expect(commit()).toEqual(['s2', 's3'])
+
     fixture.now += 1_000
     expect(commit()).toEqual([])
     // The heartbeat tells the others.
@@ -220,12 +251,14 @@ describe('replication: what a leader commits', () => {
       hardState: { currentTerm: 6, votedFor: undefined },
       blocks: [commands(2, 1, 6)],
     })
+
     const leader = new Fixture({ terms: [1] })
     const all = [
       ...leader.becomeCandidate(),
       ...leader.persisted(1),
       ...leader.receive(2, { type: 'RequestVoteResponse', term: 2, granted: true }),
     ]
+
     const persists = all.filter((effect) => effect.type === 'persist')
     expect(persists.map((effect) => [effect.id, effect.hardState?.currentTerm, effect.blocks.length])).toEqual([
       [1, 2, 0],
@@ -235,15 +268,19 @@ describe('replication: what a leader commits', () => {
 
   it('append-ABA: a completion from before a truncation does not count for what replaced it (R8)', () => {
     const fixture = new Fixture()
+
     // Term 1 writes entries 1 to 3; the disk is slow.
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
+
     // Term 2 replaces 2 and 3; term 3 puts back entries of the same number.
     fixture.receive(3, append(2, 1, 1, [2, 2]))
     fixture.receive(2, append(3, 1, 1, [3, 3]))
     fixture.persisted(1, 0)
     expect(fixture.core.durableIndex).toBe(0)
+
     fixture.persisted(2, 1)
     expect(fixture.core.durableIndex).toBe(0)
+
     fixture.persisted(3, 2)
     expect(fixture.core).toMatchObject({ durableIndex: 3, lastTerm: 3 })
   })
@@ -253,12 +290,14 @@ describe('replication: what a leader commits', () => {
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
     fixture.receive(2, append(2, 0, 0, [2]))
     fixture.tick()
+
     fixture.receive(2, { type: 'PreVoteResponse', term: 3, granted: true, round: 1 })
     fixture.persisted(3, 1)
     fixture.receive(2, { type: 'RequestVoteResponse', term: 3, granted: true })
     fixture.receive(2, fixture.success(2))
     fixture.persisted(1, 0)
     expect(fixture.core).toMatchObject({ role: 'leader', lastIndex: 2, durableIndex: 1, commitIndex: 0 })
+
     fixture.persisted(4, 1)
     expect(fixture.core.commitIndex).toBe(2)
   })
@@ -267,6 +306,7 @@ describe('replication: what a leader commits', () => {
     const lines: string[] = []
     const fixture = new Fixture({ trace: (line) => lines.push(line) })
     fixture.serve()
+
     expect(fixture.receive(2, fixture.success(99))).toEqual([])
     expect(fixture.core.commitIndex).toBe(1)
     expect(lines.at(-1)).toContain('ignores a match of 2 at 99')
@@ -277,8 +317,10 @@ describe('replication: streams, windows and probes', () => {
   it('a new stream is probed at once, from where the logs are known to meet (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 5 }))
     const effects = withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))
+
     expect(effects).toEqual([
       {
         type: 'replicate',
@@ -297,6 +339,7 @@ describe('replication: streams, windows and probes', () => {
   it('with nothing to send a new stream gets a heartbeat (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     expect(withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))).toEqual([
       { type: 'send', to: 's2', message: append(1, 1, 1, [], { commitIndex: 1 }) },
     ])
@@ -305,8 +348,10 @@ describe('replication: streams, windows and probes', () => {
   it('no second replicate is requested until the driver has reported on the first (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'propose', kind: 'commands', count: 5 })
     const effects = withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))
+
     expect(effects.map((effect) => effect.type)).toEqual(['send'])
     expect(fixture.step({ type: 'sent', to: 's2', through: 6, bytes: 1 })).toMatchObject([
       { type: 'replicate', to: 's2', fromIndex: 2 },
@@ -316,9 +361,11 @@ describe('replication: streams, windows and probes', () => {
   it('after a refusal one probe goes out, and nothing more until it is answered (R10)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     for (let block = 0; block < 3; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     const probe = fixture.receive(2, fixture.refusal(3, 1, 1))
     expect(probe).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 2 }])
+
     fixture.step({ type: 'sent', to: 's2', through: 2, bytes: 1 })
     expect(fixture.receive(2, fixture.refusal(3, 1, 1))).toEqual([])
     expect(fixture.receive(2, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 3 }])
@@ -327,7 +374,9 @@ describe('replication: streams, windows and probes', () => {
   it('the window bounds what is unanswered (R20)', () => {
     const fixture = new Fixture({ maxInFlight: 2 })
     fixture.serve()
+
     for (let block = 0; block < 2; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+
     expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 }).map((effect) => effect.type)).toEqual(['persist'])
     expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
   })
@@ -347,6 +396,7 @@ describe('replication: streams, windows and probes', () => {
   it('a refusal at or below the match moves nothing (R11)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     fixture.serve()
+
     for (const rejected of [0, 1, 3, 4]) expect(fixture.receive(2, fixture.refusal(rejected, 0, 0))).toEqual([])
     expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 })).toMatchObject([{}, { fromIndex: 5 }, { fromIndex: 5 }])
   })
@@ -358,16 +408,20 @@ describe('replication: streams, windows and probes', () => {
       1,
       ...Array.from({ length: 10_000 }, (_, position) => of[Math.floor(position / 5_000)]!),
     ]
+
     const initial = {
       1: { terms: terms([3, 5]), hardState: { currentTerm: 6, votedFor: undefined } },
       2: { terms: terms([2, 4]), hardState: { currentTerm: 6, votedFor: undefined } },
     }
     const cluster = new Cluster({ voters: [1, 2], initial, maxAppendBytes: 100_000 })
+
     let refusals = 0
     cluster.onPost = (_, message) => {
       if (message.type === 'AppendEntriesResponse' && !message.success) refusals++
     }
+
     const leader = cluster.elect(1)
+
     expect(refusals).toBeLessThanOrEqual(3)
     expect(cluster.server(2).log).toEqual(leader.log)
   })
@@ -375,8 +429,10 @@ describe('replication: streams, windows and probes', () => {
   it('pages cut by size neither skip nor repeat an entry (R15)', () => {
     const cluster = new Cluster({ voters: three, maxAppendBytes: 3, maxInFlight: 2 })
     const leader = cluster.elect(1)
+
     for (let round = 1; round <= 10; round++) leader.propose(round)
     cluster.settle()
+
     for (const id of [2, 3]) expect(cluster.server(id).applied).toEqual(leader.log)
     expect(leader.applied).toHaveLength(56)
   })
@@ -384,8 +440,10 @@ describe('replication: streams, windows and probes', () => {
   it('what the driver could not send is asked for again at the next heartbeat (R16)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'propose', kind: 'commands', count: 1 })
     expect(fixture.step({ type: 'sent', to: 's2', through: 1, bytes: 1 })).toEqual([])
+
     const effects = withoutAckReports(fixture.tick()).filter((effect) => 'to' in effect && effect.to === 's2')
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'replicate'])
   })
@@ -393,6 +451,7 @@ describe('replication: streams, windows and probes', () => {
   it('a leader stops when it runs out of safe integers (R17)', () => {
     const fixture = new Fixture({ hardState: { currentTerm: Number.MAX_SAFE_INTEGER, votedFor: undefined } })
     fixture.tick()
+
     expect(() =>
       fixture.receive(2, { type: 'PreVoteResponse', term: Number.MAX_SAFE_INTEGER + 1, granted: true, round: 1 }),
     ).toThrow('terms are safe integers')
@@ -401,11 +460,13 @@ describe('replication: streams, windows and probes', () => {
   it('entries that a message network lost are found by the next heartbeat', () => {
     const cluster = new Cluster({ voters: three })
     const leader = cluster.elect(1)
+
     cluster.run(200)
     leader.propose(2)
     leader.propose(3)
     cluster.queue = []
     cluster.run(200)
+
     for (const id of [2, 3]) expect(cluster.server(id).applied).toEqual(leader.log)
     expect(leader.core.currentTerm).toBe(1)
   })
@@ -413,20 +474,24 @@ describe('replication: streams, windows and probes', () => {
   it('a lost first message of several makes the leader send again', () => {
     const cluster = new Cluster({ voters: three })
     const leader = cluster.elect(1)
+
     cluster.run(200)
     leader.propose(2)
     cluster.queue = []
     leader.propose(3)
     cluster.settle()
+
     for (const id of [2, 3]) expect(cluster.server(id).applied).toEqual(leader.log)
   })
 
   it('a commit index with nothing else to send goes out at once, before it is applied', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     fixture.persisted(3)
     const effects = fixture.receive(3, fixture.success(2))
+
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'send', 'apply'])
     expect(fixture.step({ type: 'applied', index: 2 })).toEqual([])
   })

@@ -8,6 +8,7 @@ function lagging(held: number): Cluster {
   const cluster = new Cluster({ voters: [1, 2, 3], maxAppendBytes: 2 })
   const leader = cluster.elect(1)
   while (leader.core.lastIndex < held) leader.propose()
+
   cluster.run(200)
   cluster.isolate(3)
   while (leader.core.lastIndex < entries) leader.propose()
@@ -33,6 +34,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
       leader.takeSnapshot()
       leader.compact(horizon)
       cluster.heal()
+
       leader.propose()
       cluster.run(5_000)
       expect(cluster.leader).toBe(leader)
@@ -48,11 +50,13 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
       const cluster = lagging(held)
       const successor = cluster.server(2)
       successor.takeSnapshot()
+
       successor.compact(horizon)
       cluster.heal()
       cluster.isolate(1)
       cluster.run(5_000)
       expect(cluster.leaders).toContain(successor)
+
       cluster.heal()
       cluster.run(5_000)
       expectTogether(cluster, successor)
@@ -62,17 +66,21 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
   it('with a tail of its own that was never committed', () => {
     const cluster = lagging(3)
     const old = cluster.server(1)
+
     cluster.heal()
     cluster.isolate(1)
     old.propose(5)
     cluster.run(3_000)
+
     const leader = cluster.leaders.find(({ id }) => id !== 1)!
     leader.propose(2)
     cluster.run(200)
+
     leader.takeSnapshot()
     leader.compact()
     cluster.heal()
     cluster.run(5_000)
+
     expectTogether(cluster, leader)
     expect(old.installs).toBe(1)
   })
@@ -81,20 +89,24 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     const cluster = lagging(2)
     const leader = cluster.server(1)
     const follower = cluster.server(3)
+
     // A snapshot of the first 11 entries has 4 chunks.
     leader.propose(3)
     cluster.run(200)
+
     const offsets: number[] = []
     cluster.onPost = (_, message) => {
       if (message.type !== 'InstallSnapshotRequest') return
       offsets.push(message.offset)
       if (offsets.length === 3) follower.crash()
     }
+
     leader.takeSnapshot()
     leader.compact()
     cluster.heal()
     cluster.run(500)
     expect(offsets).toEqual([0, 1, 2])
+
     follower.restart()
     leader.step({ type: 'connected', server: 's3' })
     cluster.run(5_000)
@@ -111,22 +123,27 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
       }
     }
     settle(200)
+
     const leader = cluster.leader
     const follower = [...cluster.servers.values()].find((server) => server !== leader)!
     cluster.isolate(follower.id)
     leader.propose(6)
     settle(20)
+
     leader.takeSnapshot()
     leader.compact()
     cluster.heal()
+
     while (follower.installs === 0) {
       settle(1)
       follower.store()
     }
     expect(follower.writes.length).toBeGreaterThan(0)
+
     follower.crash()
     follower.restart()
     expect(follower.core).toMatchObject({ lastIndex: leader.core.lastIndex, lastApplied: leader.core.lastIndex })
+
     settle(500)
     expectTogether(cluster, cluster.leader)
   })
@@ -135,11 +152,13 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     const cluster = lagging(2)
     const leader = cluster.server(1)
     const follower = cluster.server(3)
+
     leader.takeSnapshot()
     leader.compact()
     cluster.heal()
     while (follower.installs === 0) cluster.queue.splice(0).forEach((envelope) => cluster.deliver(envelope))
     expect(cluster.take(({ message }) => message.type === 'InstallSnapshotResponse')).toHaveLength(1)
+
     cluster.run(5_000)
     expectTogether(cluster, leader)
     expect(follower.installs).toBe(1)
@@ -148,6 +167,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
   it('while the leader takes one snapshot after the other', () => {
     const cluster = lagging(2)
     const leader = cluster.server(1)
+
     cluster.heal()
     for (let round = 0; round < 20; round++) {
       leader.propose()
@@ -155,7 +175,9 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
       leader.takeSnapshot()
       leader.compact(Math.min(leader.core.lastApplied, leader.core.neededFrom - 1))
     }
+
     cluster.run(5_000)
+
     expectTogether(cluster, leader)
     expect(cluster.server(3).installs).toBe(1)
   })

@@ -22,6 +22,7 @@ describe('snapshots: a follower that receives one', () => {
   it('hands each chunk to the driver, and answers with what the driver wants next', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     const first = chunk(1, 9, 1, 0, 4)
+
     expect(fixture.receive(2, first)).toEqual([
       { type: 'receiveSnapshot', from: 's2', request: first },
       { type: 'role', role: 'follower', term: 1, leader: 2 },
@@ -32,7 +33,9 @@ describe('snapshots: a follower that receives one', () => {
   it('takes each chunk as a sign of life of the leader, and of its term', () => {
     const fixture = new Fixture()
     fixture.now = 700
+
     fixture.receive(2, chunk(4, 9, 3, 0))
+
     expect(fixture.core).toMatchObject({ currentTerm: 4, leader: 2, nextTick: 700 + 750 })
     expect(received(fixture, chunk(4, 9, 3, 0), 1)).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1), after: 1 }])
   })
@@ -44,6 +47,7 @@ describe('snapshots: a follower that receives one', () => {
       { type: 'send', to: 's2', message: fixture.wants(9, 3), after: 1 },
     ])
     expect(fixture.core).toMatchObject({ lastIndex: 9, lastTerm: 2, commitIndex: 9, lastApplied: 9, durableIndex: 0 })
+
     fixture.persisted(1, 1)
     expect(fixture.core.durableIndex).toBe(9)
     expect(fixture.receive(2, append(2, 9, 2, [2], { commitIndex: 10 }))).toEqual([
@@ -59,10 +63,13 @@ describe('snapshots: a follower that receives one', () => {
     fixture.step({ type: 'snapshotInstalling', index: 9 })
     expect(fixture.receive(2, append(1, 0, 0, []))).toMatchObject([{ to: 's2', message: { success: true } }])
     expect(fixture.receive(2, { type: 'TimeoutNowRequest', term: 1 })).toEqual([])
+
     fixture.now = 60_000
     expect(fixture.step({ type: 'tick' })).toEqual([])
+
     fixture.receive(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 9, lastLogTerm: 1 })
     expect(fixture.core).toMatchObject({ role: 'follower', votedFor: 's3', nextTick: Infinity })
+
     fixture.step({ type: 'snapshotInstalled', position: { index: 9, term: 1 }, configuration: bootstrap })
     fixture.now = fixture.core.nextTick
     fixture.step({ type: 'tick' })
@@ -75,6 +82,7 @@ describe('snapshots: a follower that receives one', () => {
     fixture.now = fixture.core.nextTick
     fixture.step({ type: 'tick' })
     expect(fixture.core.role).toBe('preCandidate')
+
     fixture.step({ type: 'snapshotInstalling', index: 9 })
     expect(fixture.core).toMatchObject({ role: 'follower', nextTick: Infinity })
   })
@@ -86,24 +94,29 @@ describe('snapshots: a follower that receives one', () => {
     fixture.persisted(1, 0)
     expect(fixture.core.durableIndex).toBe(0)
     expect(fixture.receive(2, append(1, 1, 1, [1]))).toEqual([{ type: 'send', to: 's2', message: fixture.success(2), after: 2 }])
+
     fixture.persisted(2, 1)
     expect(fixture.core.durableIndex).toBe(9)
   })
 
   it('keeps the entries after the snapshot that another leader has sent meanwhile', () => {
     const fixture = new Fixture({ terms: [1] })
+
     fixture.receive(2, chunk(1, 3, 1, 2))
     fixture.receive(3, append(2, 1, 1, [1, 1, 2, 2]))
     const position = { index: 3, term: 1 }
+
     expect(fixture.step({ type: 'snapshotInstalled', position, configuration: bootstrap })).toEqual([])
     expect(fixture.core).toMatchObject({ lastIndex: 5, commitIndex: 3, lastApplied: 3 })
   })
 
   it('installs a snapshot although entries after it are committed and wait to be applied', () => {
     const fixture = new Fixture({ terms: [1] })
+
     fixture.receive(2, chunk(1, 3, 1, 2))
     fixture.receive(2, append(1, 1, 1, [1, 1, 1, 1], { commitIndex: 5 }))
     fixture.step({ type: 'snapshotInstalled', position: { index: 3, term: 1 }, configuration: bootstrap })
+
     expect(fixture.core).toMatchObject({ commitIndex: 5, lastApplied: 3 })
     expect(fixture.step({ type: 'applied', index: 5 })).toEqual([])
   })
@@ -112,6 +125,7 @@ describe('snapshots: a follower that receives one', () => {
     const fixture = new Fixture()
     fixture.receive(2, chunk(1, 9, 1, 0))
     expect(fixture.receive(2, chunk(1, 9, 1, 0))).toEqual([])
+
     received(fixture, chunk(1, 9, 1, 0), 1)
     expect(fixture.receive(2, chunk(1, 9, 1, 1))).toMatchObject([{ type: 'receiveSnapshot' }])
   })
@@ -125,6 +139,7 @@ describe('snapshots: a follower that needs none', () => {
   ])('says that it has %s', (_, options, index, term) => {
     const fixture = new Fixture(options)
     const effects = fixture.receive(2, chunk(2, index, term, 0))
+
     expect(effects[0]).toEqual({ type: 'send', to: 's2', message: fixture.wants(index, 3) })
     expect(fixture.core.commitIndex).toBe(Math.max(index, fixture.core.lastApplied))
   })
@@ -132,6 +147,7 @@ describe('snapshots: a follower that needs none', () => {
   it('says so when its entries are durable', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [1, 1]))
+
     expect(fixture.receive(2, chunk(1, 2, 1, 0))).toEqual([
       { type: 'send', to: 's2', message: fixture.wants(2, 3), after: 1 },
       { type: 'apply', through: 2 },
@@ -142,6 +158,7 @@ describe('snapshots: a follower that needs none', () => {
 describe('snapshots: what a follower refuses', () => {
   it('a chunk of an old leader: it replies with the newer term', () => {
     const fixture = new Fixture({ terms: [3] })
+
     expect(fixture.receive(2, chunk(2, 9, 2, 1))).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1) }])
     expect(fixture.core.leader).toBeUndefined()
   })
@@ -153,6 +170,7 @@ describe('snapshots: what a follower refuses', () => {
     ['no entry', { lastIndex: 0 }],
   ])('a malformed snapshot, with %s', (_, wrong) => {
     const fixture = new Fixture()
+
     expect(fixture.receive(2, { ...chunk(1, 9, 1, 0), ...wrong })).toEqual([])
     expect(fixture.core.currentTerm).toBe(0)
   })
@@ -161,6 +179,7 @@ describe('snapshots: what a follower refuses', () => {
     const committed = new Fixture({ terms: [1, 1, 1] })
     committed.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
     expect(() => committed.receive(3, chunk(5, 2, 2, 0))).toThrow('committed entries are the same everywhere')
+
     const installed = new Fixture({ start: { index: 9, term: 2 } })
     expect(() => installed.receive(3, chunk(5, 9, 3, 0))).toThrow('committed entries are the same everywhere')
   })
@@ -168,12 +187,14 @@ describe('snapshots: what a follower refuses', () => {
   it('a state that is older than what it has applied', () => {
     const fixture = new Fixture({ start: { index: 9, term: 2 } })
     const step = { type: 'snapshotInstalled', position: { index: 9, term: 2 }, configuration: bootstrap } as const
+
     expect(() => fixture.step(step)).toThrow('a snapshot never takes the state back')
   })
 
   it('a driver that reports a complete snapshot without installing it', () => {
     const fixture = new Fixture()
     fixture.receive(2, chunk(1, 9, 1, 2))
+
     expect(() => received(fixture, chunk(1, 9, 1, 2), 3)).toThrow('a whole snapshot is installed before that is told')
   })
 })
@@ -181,16 +202,20 @@ describe('snapshots: what a follower refuses', () => {
 describe('snapshots: leaders that change while a chunk is stored', () => {
   it('the old leader gets no answer, and the new one can send at once', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, chunk(1, 9, 1, 0))
     fixture.receive(3, append(2, 0, 0))
+
     expect(received(fixture, chunk(1, 9, 1, 0), 1)).toEqual([])
     expect(fixture.receive(3, chunk(2, 9, 1, 0))).toMatchObject([{ type: 'receiveSnapshot', from: 's3' }])
   })
 
   it('a leader that was lost in between gets no answer: this server may have helped another one', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, chunk(1, 9, 1, 0))
     fixture.step({ type: 'disconnected', server: 's2' })
+
     expect(received(fixture, chunk(1, 9, 1, 0), 1)).toEqual([])
   })
 })
@@ -198,8 +223,10 @@ describe('snapshots: leaders that change while a chunk is stored', () => {
 describe('snapshots: the configuration in them', () => {
   it('replaces those in the discarded log (M4)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
+
     fixture.receive(2, append(2, 2, 1))
     install(fixture, 9, 2, withLeases)
+
     expect(fixture.core.leaseReadsEnabled).toBe(true)
     expect(fixture.core.configuration).toBe(withLeases.configuration)
   })
@@ -208,15 +235,19 @@ describe('snapshots: the configuration in them', () => {
     const fixture = new Fixture()
     const last = chunk(1, 9, 1, 2)
     fixture.now = 1_000
+
     fixture.receive(2, last)
     fixture.now = 1_200
     fixture.step({ type: 'disconnected', server: 's2' })
     expect(fixture.core.nextTick).toBeLessThan(1_300)
+
     fixture.step({ type: 'snapshotInstalled', position: { index: 9, term: 1 }, configuration: withLeases })
     expect(fixture.core.nextTick).toBe(1_500)
+
     fixture.now = 1_499
     const request = { type: 'RequestVoteRequest', term: 2, lastLogIndex: 9, lastLogTerm: 1 } as const
     expect(sends(fixture.receive(3, request), 'RequestVoteResponse')).toMatchObject([{ message: { granted: false } }])
+
     fixture.now = 1_500
     expect(sends(fixture.receive(3, request), 'RequestVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
@@ -225,6 +256,7 @@ describe('snapshots: the configuration in them', () => {
 describe('snapshots: a log that starts after one', () => {
   it('treats earlier entries as matching, and removes nothing (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 3] })
+
     expect(fixture.receive(2, append(3, 2, 1, [1, 2, 2, 2, 3]))).toMatchObject([
       { type: 'send', message: fixture.success(7) },
       { type: 'role' },
@@ -249,6 +281,7 @@ describe('snapshots: a log that starts after one', () => {
     const vote = (lastLogTerm: number, lastLogIndex: number): unknown =>
       sends(fixture.receive(3, { type: 'RequestVoteRequest', term: 3, lastLogIndex, lastLogTerm }), 'RequestVoteResponse')[0]!
         .message
+
     expect(fixture.core).toMatchObject({ lastIndex: 5, lastTerm: 2, commitIndex: 5, lastApplied: 5 })
     expect(vote(2, 4)).toMatchObject({ granted: false })
     expect(vote(1, 9)).toMatchObject({ granted: false })
@@ -257,6 +290,7 @@ describe('snapshots: a log that starts after one', () => {
 
   it('moves only forward, and only over what is applied', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 2] })
+
     expect(() => fixture.step({ type: 'compacted', through: 6 })).toThrow('only what a snapshot covers goes from the log')
     // The log itself may be compacted less far than the snapshot that a server has started from.
     expect(fixture.step({ type: 'compacted', through: 4 })).toEqual([])

@@ -15,6 +15,7 @@ function leaderWithLaggard(options: FixtureOptions = {}): { fixture: Fixture; ef
   fixture.persisted(2)
   fixture.receive(2, fixture.success(10))
   fixture.step({ type: 'applied', index: 10 })
+
   return { fixture, effects: fixture.receive(3, fixture.refusal(9, 4, 1)) }
 }
 
@@ -35,6 +36,7 @@ function notSent(fixture: Fixture): Effect[] {
 describe('snapshots: a leader whose follower needs compacted entries', () => {
   it('sends the newest snapshot, as soon as it knows (S8)', () => {
     const { fixture, effects } = leaderWithLaggard()
+
     expect(effects).toEqual([ask(0, 0)])
     expect(sent(fixture)).toEqual([])
   })
@@ -43,6 +45,7 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
     const fixture = new Fixture({ start: { index: 9, term: 1 } })
     const effects = fixture.becomeLeader()
     expect(effects).toContainEqual(expect.objectContaining({ type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 }))
+
     fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
     expect(fixture.receive(3, fixture.refusal(9, 0, 0))).toEqual([ask(0, 0)])
   })
@@ -50,10 +53,12 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
   it('does so when the log is cut up to its end under a follower that lags (S8)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 3 }))
     fixture.persisted(3)
     fixture.receive(2, fixture.success(4))
     fixture.step({ type: 'applied', index: 4 })
+
     // Three entries are on their way to server 3. It may still take them.
     expect(fixture.step({ type: 'compacted', through: 4 })).toEqual([])
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([{ ...ask(0, 0), term: 1 }])
@@ -66,13 +71,16 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
     sent(fixture)
     expect(fixture.receive(3, fixture.wants(9, 2))).toEqual([ask(9, 2)])
     expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([])
+
     sent(fixture)
     expect(fixture.step({ type: 'tick' })).toEqual([])
   })
 
   it('sends the entries after the snapshot when it is installed', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
+
     expect(fixture.receive(3, fixture.wants(9, 3))).toMatchObject([
       { type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 },
     ])
@@ -82,7 +90,9 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
   it('counts what a snapshot covers as stored', () => {
     const fixture = new Fixture({ voters: [1, 2, 3], start: { index: 9, term: 1 } })
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+
     expect(fixture.core.matchIndex('s3')).toBe(10)
   })
 })
@@ -90,17 +100,21 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
 describe('snapshots: what is lost, repeated or late', () => {
   it('a transfer resumes at the offset that a follower reports after losing its part (S6)', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 2))
     sent(fixture)
+
     expect(fixture.receive(3, fixture.wants(9, 0))).toEqual([ask(9, 0)])
   })
 
   it('a repeated answer sends nothing twice', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 1))
     sent(fixture)
+
     expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([])
   })
 
@@ -110,28 +124,36 @@ describe('snapshots: what is lost, repeated or late', () => {
     ['more than there is', 9, 4],
   ])('an answer about %s is ignored (S5)', (_, lastIndex, offset) => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
+
     expect(fixture.receive(3, fixture.wants(lastIndex, offset))).toEqual([])
     expect(fixture.core.matchIndex('s3')).toBe(0)
   })
 
   it('an answer from an older term is ignored', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
+
     expect(fixture.receive(3, { ...fixture.wants(9, 3), term: 1 })).toEqual([])
     expect(fixture.core.matchIndex('s3')).toBe(0)
   })
 
   it('the answer of a newer term ends the leadership', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, { ...fixture.wants(9, 3), term: 7 })
+
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 7 })
   })
 
   it('a late refusal, or a match before the start of the log, changes nothing', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
+
     expect(fixture.receive(3, fixture.refusal(9, 4, 1))).toEqual([])
     expect(fixture.receive(3, fixture.success(5))).toEqual([])
     expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([ask(9, 1)])
@@ -139,7 +161,9 @@ describe('snapshots: what is lost, repeated or late', () => {
 
   it('a match from which the log goes on ends the transfer', () => {
     const { fixture } = leaderWithLaggard()
+
     const effects = fixture.receive(3, fixture.success(9))
+
     // The driver still reads the snapshot.
     expect(effects).toEqual([])
     expect(sent(fixture)).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 10 }])
@@ -147,9 +171,11 @@ describe('snapshots: what is lost, repeated or late', () => {
 
   it('a new stream asks for the same chunk again', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 1))
     sent(fixture)
+
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
     expect(fixture.step({ type: 'connected', server: 's3' })).toContainEqual(ask(9, 1))
   })
@@ -158,6 +184,7 @@ describe('snapshots: what is lost, repeated or late', () => {
     const { fixture } = leaderWithLaggard()
     const times: number[] = []
     const start = fixture.now
+
     sent(fixture)
     while (fixture.now < start + 7_000) {
       for (const effect of fixture.tick()) {
@@ -167,12 +194,14 @@ describe('snapshots: what is lost, repeated or late', () => {
       }
       for (const from of [2, 3]) fixture.receive(from, fixture.success(0))
     }
+
     expect(times.map((time) => Math.floor(time / 1_000))).toEqual([2, 6])
   })
 
   it('nothing is sent again to a follower that is silent', () => {
     const { fixture } = leaderWithLaggard()
     notSent(fixture)
+
     const start = fixture.now
     while (fixture.now < start + 20_000) {
       expect(fixture.tick()).not.toContainEqual(expect.objectContaining({ type: 'sendSnapshot' }))
@@ -184,9 +213,11 @@ describe('snapshots: what is lost, repeated or late', () => {
 describe('snapshots: one that is replaced while it is sent', () => {
   it('the newest one is sent from its start when the log has moved past the old one (S5)', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 1))
     sent(fixture)
+
     expect(fixture.step({ type: 'compacted', through: 10 })).toEqual([ask(0, 0)])
     expect(sent(fixture, newer)).toEqual([])
     expect(fixture.receive(3, fixture.wants(9, 3))).toEqual([])
@@ -195,8 +226,10 @@ describe('snapshots: one that is replaced while it is sent', () => {
 
   it('the driver may send another one than it was asked for, from its start', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 2))
+
     expect(sent(fixture, newer)).toEqual([])
     expect(fixture.receive(3, fixture.wants(10, 1))).toEqual([ask(10, 1)])
   })
@@ -211,12 +244,14 @@ describe('snapshots: the leader meanwhile', () => {
   it('sends heartbeats that match every log, and counts each answer for reads and as a sign of life', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
+
     const beats = sends(fixture.step({ type: 'readRequest', request: 7 }), 'AppendEntriesRequest')
     expect(beats.map(({ message }) => message)).toMatchObject([
       { prevLogIndex: 10, prevLogTerm: 2, round: 1 },
       { prevLogIndex: 0, prevLogTerm: 0, commitIndex: 10, round: 1 },
     ])
     expect(fixture.receive(3, fixture.wants(9, 1, 1))).toContainEqual({ type: 'readReady', through: 7 })
+
     const start = fixture.now
     while (fixture.now < start + 3_000) {
       fixture.tick()
@@ -227,6 +262,7 @@ describe('snapshots: the leader meanwhile', () => {
 
   it('sends heartbeats that the follower accepts', () => {
     const fixture = new Fixture({ terms: [1, 1] })
+
     expect(fixture.receive(2, append(1, 0, 0, [], { commitIndex: 10 }))[0]).toMatchObject({
       message: { success: true, matchIndex: 0 },
     })
@@ -236,14 +272,17 @@ describe('snapshots: the leader meanwhile', () => {
   it('does not transfer leadership to a server that needs a snapshot', () => {
     const { fixture } = leaderWithLaggard()
     expect(fixture.step({ type: 'transferLeadership', to: 3 })).toEqual([])
+
     fixture.step({ type: 'transferLeadership', to: undefined })
     expect(fixture.core.successor).toBe(2)
   })
 
   it('steps down without asking a server that needs a snapshot to campaign', () => {
     const { fixture } = leaderWithLaggard()
+
     fixture.now += 600
     fixture.receive(3, fixture.wants(9, 1))
+
     expect(sends(fixture.step({ type: 'unfit' }), 'TimeoutNowRequest')).toEqual([])
   })
 })
@@ -252,10 +291,13 @@ describe('snapshots: what the log must keep', () => {
   it('keeps the entries after the snapshot until the follower has all that is committed', () => {
     const { fixture } = leaderWithLaggard()
     expect(fixture.core.neededFrom).toBe(Infinity)
+
     sent(fixture)
     expect(fixture.core.neededFrom).toBe(10)
+
     fixture.receive(3, fixture.wants(9, 3))
     expect(fixture.core.neededFrom).toBe(10)
+
     fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
     fixture.receive(3, fixture.success(10))
     expect(fixture.core.neededFrom).toBe(Infinity)
@@ -263,6 +305,7 @@ describe('snapshots: what the log must keep', () => {
 
   it('keeps nothing for a follower that was silent for 30 s', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     const heard = fixture.now
     while (fixture.now < heard + 29_900) {
@@ -270,15 +313,19 @@ describe('snapshots: what the log must keep', () => {
       fixture.tick()
       fixture.receive(2, fixture.success(10))
     }
+
     fixture.now = heard + 30_000
     fixture.step({ type: 'tick' })
+
     expect(fixture.core.neededFrom).toBe(Infinity)
   })
 
   it('keeps nothing where this server does not lead', () => {
     const { fixture } = leaderWithLaggard()
+
     sent(fixture)
     fixture.receive(2, append(9, 0, 0))
+
     expect(fixture.core.neededFrom).toBe(Infinity)
   })
 })

@@ -8,6 +8,7 @@ describe('leadership transfer: the leader', () => {
   it('§3.10: asks a successor whose log is as long as its own to campaign at once', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     expect(fixture.step({ type: 'transferLeadership', to: 3 })).toEqual([
       { type: 'send', to: 's3', message: timeoutNow },
       { type: 'transfer', to: 3 },
@@ -17,7 +18,9 @@ describe('leadership transfer: the leader', () => {
   it('waits until the successor has everything, and everything is committed and applied (E15)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
+
     expect(fixture.step({ type: 'transferLeadership', to: 3 })).toEqual([{ type: 'transfer', to: 3 }])
     expect(sends(fixture.receive(2, fixture.success(3)), 'TimeoutNowRequest')).toEqual([])
     expect(sends(fixture.receive(3, fixture.success(3)), 'TimeoutNowRequest')).toEqual([])
@@ -30,10 +33,12 @@ describe('leadership transfer: the leader', () => {
   it('waits for a successor that lacks what the others have (E15)', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
     fixture.step({ type: 'transferLeadership', to: 3 })
     fixture.persisted(3)
     fixture.receive(2, fixture.success(3))
+
     expect(sends(fixture.step({ type: 'applied', index: 3 }), 'TimeoutNowRequest')).toEqual([])
     expect(sends(fixture.receive(3, fixture.success(3)), 'TimeoutNowRequest')).toHaveLength(1)
   })
@@ -41,8 +46,10 @@ describe('leadership transfer: the leader', () => {
   it('picks the voter with the longest log if none is named', () => {
     const fixture = new Fixture({ voters: [1, 2, 3], learners: [4] })
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
     for (const from of [4, 3]) fixture.receive(from, fixture.success(3))
+
     expect(fixture.step({ type: 'transferLeadership', to: undefined })).toContainEqual({ type: 'transfer', to: 3 })
   })
 
@@ -53,6 +60,7 @@ describe('leadership transfer: the leader', () => {
   ])('does not hand over to %s', (_, to) => {
     const fixture = new Fixture({ voters: [1, 2, 3], learners: [4] })
     fixture.serve()
+
     expect(fixture.step({ type: 'transferLeadership', to })).toEqual([])
     expect(fixture.core.successor).toBeUndefined()
   })
@@ -61,12 +69,14 @@ describe('leadership transfer: the leader', () => {
     const fixture = new Fixture()
     fixture.serve()
     const start = fixture.now
+
     fixture.step({ type: 'transferLeadership', to: 3 })
     const effects = []
     while (fixture.core.successor !== undefined) {
       fixture.receive(2, fixture.success(1))
       effects.push(...fixture.tick())
     }
+
     expect(fixture.now).toBe(start + 500)
     expect(effects).toContainEqual({ type: 'transfer', to: undefined })
     expect(fixture.core).toMatchObject({ role: 'leader', isServing: true })
@@ -75,7 +85,9 @@ describe('leadership transfer: the leader', () => {
   it('asks again with each heartbeat, as the message may be lost', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.step({ type: 'transferLeadership', to: 3 })
+
     expect(sends(fixture.tick(), 'TimeoutNowRequest')).toHaveLength(1)
     expect(sends(fixture.receive(2, fixture.success(1)), 'TimeoutNowRequest')).toEqual([])
   })
@@ -83,8 +95,10 @@ describe('leadership transfer: the leader', () => {
   it('an unfit leader asks the best reachable successor, and steps down at once', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     fixture.receive(3, fixture.success(2))
+
     expect(fixture.step({ type: 'unfit' })).toEqual([
       { type: 'send', to: 's3', message: timeoutNow },
       { type: 'role', role: 'follower', term: 1, leader: undefined },
@@ -94,7 +108,9 @@ describe('leadership transfer: the leader', () => {
   it('an unfit leader that reaches nobody just steps down', () => {
     const fixture = new Fixture()
     fixture.serve()
+
     fixture.now += 600
+
     expect(sends(fixture.step({ type: 'unfit' }), 'TimeoutNowRequest')).toEqual([])
     expect(fixture.core.role).toBe('follower')
   })
@@ -103,7 +119,9 @@ describe('leadership transfer: the leader', () => {
     const cluster = new Cluster({ voters: [1] })
     const server = cluster.server(1)
     server.tick()
+
     server.step({ type: 'unfit' })
+
     expect(server.core.role).toBe('leader')
   })
 })
@@ -114,6 +132,7 @@ describe('leadership transfer: the successor', () => {
     fixture.receive(2, append(1, 0, 0))
     const effects = fixture.receive(2, timeoutNow)
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 2 })
+
     const request = { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0, transfer: true }
     expect(sends(effects, 'RequestVoteRequest').map(({ to, message }) => [to, message])).toEqual([
       ['s2', request],
@@ -123,7 +142,9 @@ describe('leadership transfer: the successor', () => {
 
   it('ignores a request from an older term (T1)', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, append(2, 0, 0))
+
     expect(fixture.receive(3, timeoutNow)).toEqual([])
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 2, leader: 2 })
   })
@@ -131,6 +152,7 @@ describe('leadership transfer: the successor', () => {
   it('ignores a request that is not from the current leader', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0))
+
     expect(fixture.receive(3, timeoutNow)).toEqual([])
   })
 
@@ -149,6 +171,7 @@ describe('leadership transfer: the successor', () => {
     fixture.receive(2, timeoutNow)
     fixture.tick()
     expect(fixture.core.role).toBe('preCandidate')
+
     fixture.receive(3, { type: 'PreVoteResponse', term: 3, granted: true, round: 1 })
     expect(sends(fixture.step({ type: 'connected', server: 's2' }), 'RequestVoteRequest').map(({ message }) => message)).toEqual([
       { type: 'RequestVoteRequest', term: 3, lastLogIndex: 0, lastLogTerm: 0 },
@@ -159,8 +182,10 @@ describe('leadership transfer: the successor', () => {
 describe('leadership transfer: the others', () => {
   it('§4.2.3: vote at once where the leader has asked for the election, though they hear it', () => {
     const fixture = new Fixture()
+
     fixture.receive(2, append(1, 0, 0))
     const request = { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const
+
     expect(sends(fixture.receive(3, request), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
       { type: 'RequestVoteResponse', term: 1, granted: false },
     ])
@@ -172,11 +197,13 @@ describe('leadership transfer: the others', () => {
   it('elect the named member without any delay, and lose nothing', () => {
     const cluster = new Cluster({ voters: [1, 2, 3, 4, 5] })
     const leader = cluster.elect(1)
+
     cluster.run(100)
     leader.propose(5)
     leader.step({ type: 'transferLeadership', to: 4 })
     const { now } = cluster
     cluster.settle()
+
     expect(cluster.leader).toMatchObject({ id: 4 })
     expect(cluster.leader.core).toMatchObject({ currentTerm: 2, lastIndex: 7, isServing: true })
     expect(cluster.now).toBe(now)
@@ -185,9 +212,11 @@ describe('leadership transfer: the others', () => {
   it('a leader whose disk stopped is followed by another without an election timeout', () => {
     const cluster = new Cluster({ voters: [1, 2, 3] })
     const leader = cluster.elect(2)
+
     cluster.run(100)
     leader.step({ type: 'unfit' })
     cluster.settle()
+
     expect(cluster.leader.id).not.toBe(2)
     expect(cluster.leader.core.isServing).toBe(true)
   })

@@ -46,6 +46,7 @@ export class Oracle {
       assert(hardState.currentTerm >= message.term, 'a vote leaves when its term is durable')
       if (hardState.currentTerm === message.term) assert(hardState.votedFor !== undefined, 'a vote leaves when it is durable')
     }
+
     if (message.type === 'RequestVoteRequest') this.#vote(server, message.term, server.id)
     if (message.type === 'AppendEntriesResponse' && message.success) {
       assert(log.length >= message.matchIndex, 'a match is durable when it is told')
@@ -64,8 +65,10 @@ export class Oracle {
   #vote(server: Server, term: Term, candidate: MemberId): void {
     const key = `${server.id}.${term}`
     const earlier = this.#voteOf.get(key)
+
     // A server with an old disk may have campaigned in a term of which nobody else heard.
     assert(earlier === undefined || earlier === candidate || server.id === this.restored, 'one vote per term')
+
     this.#voteOf.set(key, candidate)
   }
 
@@ -73,19 +76,24 @@ export class Oracle {
     const { core } = server
     if (core.role === 'leader') this.#checkLeader(server)
     assert(core.lostWrite === undefined || server.id === this.restored, 'a server that has its disk has forgotten nothing')
+
     this.#checkLeases()
     const before = this.#commitOf.get(server.id) ?? 0
     assert(core.commitIndex >= before, 'the commit index never falls')
+
     if (core.commitIndex > before) {
       this.#checkCommit(server, before)
       this.#commitOf.set(server.id, core.commitIndex)
     }
+
     this.#checkConfiguration(server)
     assert(core.lastApplied === server.applied.length, 'entries are applied one by one')
+
     for (const [key, floor] of this.#reads) {
       const [id, request] = key.split('.').map(Number)
       if (id !== server.id || request! > server.readReady) continue
       assert(core.lastApplied >= floor, 'a read sees all that was committed when it came')
+
       this.readsServed++
       this.#reads.delete(key)
     }
@@ -98,6 +106,7 @@ export class Oracle {
   #checkLeases(): void {
     for (const { core, isUp } of this.#cluster.servers.values()) {
       if (!isUp || core.role !== 'leader' || core.leaseUntil <= this.#cluster.now) continue
+
       this.leases++
       for (const other of this.#cluster.leaders)
         assert(other.core.currentTerm <= core.currentTerm, 'nobody else is elected while a lease runs')
@@ -109,6 +118,7 @@ export class Oracle {
   #checkConfiguration({ core, log }: Server): void {
     const newest = log.findLast(({ configuration }) => configuration !== undefined)?.configuration
     assert(newest === undefined || textOf(core.configuration) === textOf(newest), 'the newest configuration is the current one')
+
     const committed = log.slice(0, core.commitIndex).findLast(({ configuration }) => configuration !== undefined)?.configuration
     assert(core.leaseReadsEnabled === (committed?.settings.leases ?? false), 'what is committed says whether leases are on')
   }
@@ -116,10 +126,13 @@ export class Oracle {
   #checkLeader(server: Server): void {
     const { currentTerm } = server.core
     const earlier = this.#leaderOf.get(currentTerm)
+
     assert(earlier === undefined || earlier === server.id, 'election safety: one leader per term')
+
     this.#leaderOf.set(currentTerm, server.id)
     const key = `${server.id}.${currentTerm}`
     if (this.#wasLeader.has(key)) return
+
     this.#wasLeader.add(key)
     this.history.forEach((value, position) => {
       // The last vote may reach a candidate when another server leads a later term.
@@ -133,8 +146,10 @@ export class Oracle {
       const { value } = server.log[index - 1]!
       const known = this.history[index - 1]
       assert(known === undefined || known === value, 'what is committed never changes')
+
       if (known !== undefined) continue
       assert(index === this.history.length + 1, 'the history has no gaps')
+
       const { configuration } = server.commits.find(({ through }) => through >= index)!
       const isDurable = ({ id }: ServerEntry): boolean =>
         id === this.restored || this.#cluster.server(id).disk.holds(index, value)
@@ -144,6 +159,7 @@ export class Oracle {
         const voters = group.filter(({ role }) => role === 'voter')
         assert(voters.filter(isDurable).length > voters.length / 2, 'what is committed is durable on a majority')
       }
+
       this.history.push(value)
       this.#committedIn.push(server.core.currentTerm)
     }
@@ -155,6 +171,7 @@ export class Oracle {
     for (const one of servers) {
       for (const other of servers) {
         if (one.id >= other.id) continue
+
         let index = Math.min(one.log.length, other.log.length)
         while (index > 0 && one.log[index - 1]!.term !== other.log[index - 1]!.term) index--
         for (; index > 0; index--) assert(one.log[index - 1]!.value === other.log[index - 1]!.value, 'log matching')

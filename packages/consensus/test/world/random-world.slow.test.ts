@@ -48,6 +48,7 @@ class World {
     this.#copies = hasCopies ? [] : undefined
     this.#loss = random.pick([0, 0.05, 0.2])
     this.#duplication = random.pick([0, 0.1, 0.3])
+
     this.#compaction = random.pick([0.005, 0.02, 0.1])
     this.#cluster = new Cluster({
       voters: Array.from({ length: size }, (_, position) => position + 1),
@@ -78,6 +79,7 @@ class World {
     const servers = [...this.#cluster.servers.values()]
     const up = servers.filter((server) => server.isUp)
     if (up.length > 0 && random.chance(this.#compaction)) this.#compact(random.pick(up))
+
     const down = servers.filter((server) => !server.isUp)
     if (dice < 0.55) for (let count = 0; count < servers.length / 2; count++) this.#network()
     else if (up.length === 0 || (down.length > 0 && dice < 0.57)) this.#crashOrRestart(random.pick(down))
@@ -97,6 +99,7 @@ class World {
   #network(): void {
     const { queue } = this.#cluster
     if (queue.length === 0) return
+
     // Mostly the oldest messages, so that things move; now and then any.
     const position = this.#random.chance(0.7)
       ? this.#random.integer(Math.min(queue.length, 3))
@@ -104,6 +107,7 @@ class World {
     const envelope = this.#random.chance(this.#duplication) ? queue[position]! : queue.splice(position, 1)[0]!
     if (!this.#random.chance(this.#loss)) this.#deliver(envelope)
     if (envelope.entries.length > 1) this.#replays[this.#random.integer(20)] = envelope
+
     const replay = this.#replays[this.#random.integer(500)]
     if (replay !== undefined) this.#deliver(replay)
     if (queue.length > 200) queue.splice(0, 100)
@@ -114,6 +118,7 @@ class World {
     if (message.type === 'RequestVoteResponse' && message.granted) {
       this.#oracle.voted(this.#cluster.server(envelope.from), message.term, envelope.to)
     }
+
     this.#cluster.deliver(envelope)
   }
 
@@ -122,6 +127,7 @@ class World {
     const up = [...this.#cluster.servers.values()].filter((server) => server.isUp)
     const next = up.reduce((first, server) => (server.core.nextTick < first.core.nextTick ? server : first))
     if (next.core.nextTick === Infinity) return
+
     this.#cluster.now = Math.max(
       this.#cluster.now,
       next.core.nextTick + (this.#random.chance(0.1) ? this.#random.integer(800) : 0),
@@ -132,6 +138,7 @@ class World {
   #client(up: readonly Server[]): void {
     const leaders = up.filter((server) => server.core.role === 'leader')
     if (leaders.length === 0) return
+
     const leader = this.#random.pick(leaders)
     if ((this.#cluster.options.joiners ?? []).length > 0 && this.#random.chance(0.1)) this.#changeMembers(leader)
     else if (this.#random.chance(0.05)) {
@@ -155,6 +162,7 @@ class World {
     const learners = wanted.filter(() => this.#random.chance(0.15))
     const voters = wanted.filter((id) => !learners.includes(id))
     if (voters.length === 0 || leader.core.refusalOf(configurationOf(voters, learners).servers) !== undefined) return
+
     leader.changeMembers(voters, learners)
     this.changes++
   }
@@ -170,6 +178,7 @@ class World {
     if (server.isUp) {
       if (this.#random.chance(0.5)) server.flush(1)
       server.crash()
+
       // The part of a snapshot that has arrived was not synced.
       if (this.#random.chance(0.5)) server.disk.received = undefined
       this.crashes++
@@ -187,16 +196,20 @@ class World {
       cluster.connect(1)
       for (const envelope of cluster.take(({ message }) => message.type === 'AckReport')) cluster.deliver(envelope)
     }
+
     cluster.heal()
     for (const server of cluster.servers.values()) if (!server.isUp) this.#crashOrRestart(server)
+
     // The others know what it did until its last heartbeat, and the copy is older than that.
     sendAckReport()
     this.#crashOrRestart(member)
+
     // Its old connections have ended.
     const isOld = ({ from, to }: Envelope): boolean => from === 1 || to === 1
     cluster.take(isOld)
     this.#replays.length = 0
     this.#oracle.restored = 1
+
     this.#oracle.restarted(member)
     member.restart(copy)
     sendAckReport()
@@ -215,32 +228,39 @@ class World {
 
   peace(): Totals {
     const cluster = this.#cluster
+
     cluster.heal()
     for (const server of cluster.servers.values()) {
       if (!server.isUp) this.#crashOrRestart(server)
       server.meetJoiningMember()
     }
+
     for (const id of cluster.servers.keys()) cluster.connect(id)
     for (let slice = 0; slice < 1_000; slice++) {
       if (slice < 300) this.#interrupt()
       this.#settleDisks()
       cluster.run(10)
     }
+
     const { leader } = cluster
     leader.propose()
     for (let slice = 0; slice < 100; slice++) {
       this.#settleDisks()
       cluster.run(10)
     }
+
     this.#oracle.checkLogs()
     const { configuration } = leader.core
+
     expect(configuration).toEqual({ ...configuration, servers: finishedServers(configuration) })
+
     for (const { id } of configuration.servers) {
       const server = cluster.server(id)
       if (server.core.lostWrite !== undefined) continue
       expect(server.core.lastApplied).toBe(leader.core.lastIndex)
       expect(server.disk.log).toEqual(leader.log)
     }
+
     return {
       committed: this.#oracle.history.length,
       reads: this.#oracle.readsServed,
@@ -259,6 +279,7 @@ class World {
   #interrupt(): void {
     for (const server of this.#cluster.servers.values()) {
       if (server.arriving === undefined || !this.#random.chance(0.2)) continue
+
       this.#crashOrRestart(server)
       server.disk.received = undefined
       this.#crashOrRestart(server)
@@ -288,6 +309,7 @@ function runWorlds(size: number, seeds: number, steps: number, joiners: number =
     joint: 0,
     lostWrites: 0,
   }
+
   const only = process.env['COPYCAT_WORLD_SEED']
   const first = only === undefined ? 1 : Number(only)
   for (let seed = first; seed < first + (only === undefined ? seeds : 1); seed++) {
@@ -302,6 +324,7 @@ function runWorlds(size: number, seeds: number, steps: number, joiners: number =
       })
     }
   }
+
   return totals
 }
 
@@ -312,9 +335,11 @@ describe('random worlds', () => {
   ] as const) {
     it(`keep every promise with ${size} members, and heal`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500)
+
       // A world in which nothing happens proves nothing.
       expect(totals.committed / seeds).toBeGreaterThan(20)
       expect(totals.terms / seeds).toBeGreaterThan(4)
+
       expect(totals.reads / seeds).toBeGreaterThan(1)
       expect(totals.crashes / seeds).toBeGreaterThan(2)
       expect(totals.leases / seeds).toBeGreaterThan(50)
@@ -331,6 +356,7 @@ describe('random worlds', () => {
   ] as const) {
     it(`keep every promise while ${size} members are replaced, and heal (M1, M2, M3, M11)`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500, joiners)
+
       expect(totals.committed / seeds).toBeGreaterThan(20)
       expect(totals.changes / seeds).toBeGreaterThan(1)
       expect(totals.joint / seeds).toBeGreaterThan(0.5)
@@ -344,6 +370,7 @@ describe('random worlds', () => {
   ] as const) {
     it(`keep every promise with ${size} members, one of which gets an old copy of its disk (D15)`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500, 0, true)
+
       expect(totals.committed / seeds).toBeGreaterThan(10)
       // An old copy from which nothing is missing harms nobody.
       expect(totals.lostWrites / seeds).toBeGreaterThan(0.2)

@@ -41,6 +41,7 @@ async function sendMail(job: Job<Mail>): Promise<string> {
   await delay(300)
   if (job.data.to.startsWith('customer-7@')) throw new UnrecoverableError('550 no such mailbox')
   if (job.data.to.startsWith('customer-3') && job.attempt < 3) throw new Error('421 try again later')
+
   return '250 queued'
 }
 
@@ -64,6 +65,7 @@ async function startInstance(memberId: number): Promise<Instance> {
   lock.lock().catch(() => {})
 
   let isRunning = true
+
   async function takeOrders(): Promise<void> {
     for (let count = 0; isRunning; count++) {
       const to = `customer-${count % 70}@example.org`

@@ -34,13 +34,16 @@ globalThis.EventSource = class extends EventTarget {
 
 globalThis.fetch = async (address, { method = 'GET' } = {}) => {
   if (method !== 'GET') return new Response('a recording cannot be changed.', { status: 403 })
+
   // The events that are shown at once come first.
   await Promise.resolve()
+
   const [name, text] = address.split('?')
   const query = Object.fromEntries(new URLSearchParams(text))
   if (name === 'resources') return Response.json((newest.get(name) ?? []).filter(({ path }) => path.startsWith(query.prefix)))
   if (name === 'job') return Response.json(jobOf(query))
   if (name !== 'jobs') return Response.json(newest.get(`${name}?path=${query.path}`))
+
   const { jobs } = newest.get(`jobs?path=${query.path}&state=${query.state}`)
   const found = jobs.filter((job) => JSON.stringify(job).toLowerCase().includes(query.search.toLowerCase()))
   return Response.json({ jobs: found, read: jobs.length })

@@ -78,18 +78,21 @@ export async function writeReference(
   directory: string,
 ): Promise<DocumentedModule[]> {
   const sources = modules.map(({ source }) => source)
+
   // Without readers of configuration files: these would bring in all tests.
   const application = await Application.bootstrapWithPlugins(
     { ...pageOptions, entryPoints: sources, outputs: [{ name: 'markdown', path: directory }] },
     [],
   )
   application.options.setCompilerOptions(sources, compilerOptions(root), undefined)
+
   const entries = (application.getEntryPoints() ?? []).map((entry, at) => ({ ...entry, displayName: modules[at]!.name }))
   application.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }: Context) => {
     // It lets `instanceof` work across copies of a package. Nobody calls it.
     for (const property of project.getReflectionsByKind(ReflectionKind.Property))
       if (property.name === '[hasInstance]') project.removeReflection(property)
   })
+
   const project = application.converter.convert(entries)
   application.validate(project)
   await application.generateOutputs(project)

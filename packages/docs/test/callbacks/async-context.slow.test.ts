@@ -16,7 +16,9 @@ it.each(Object.entries(scenarios).flatMap(([name, all]) => [all].flat().map((sce
   '%s runs in the async context that the manual names',
   async (name, scenario) => {
     const trial = new Trial()
+
     await request.run('stranger', scenario, trial)
+
     await expect.poll(() => trial.seen, { interval: 5, timeout: 10_000 }).not.toEqual([])
     expect(listed.get(name)).toEqual(expect.arrayContaining(trial.seen))
   },

@@ -113,6 +113,7 @@ export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
   'ResourceContext.onEvent(callback)': inContext((own, t) => own.onEvent(t.callback), ping),
   'ResourceContext.onceCreated(register)': async (t) => {
     const type = resourceWith((executor) => executor.register(Ping, ignore))
+
     // The member gets the type only after the registration.
     const client = await t.client()
     const own = (await client.create('/resource', type))['~context']

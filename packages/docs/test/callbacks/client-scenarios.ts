@@ -131,6 +131,7 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
   'SignalDrainOptions.before': async (t) => {
     using listening = vi.spyOn(process, 'prependListener')
     t.closing(t.asOwner(() => drainOnSignals({ drain: async () => undefined }, { before: t.callback, exit: false })))
+
     // A real signal would reach the test runner too.
     const [signal, signalled]: readonly unknown[] = listening.mock.calls[0]!
     Reflect.apply(signalled as NodeJS.SignalsListener, process, [signal])

@@ -16,5 +16,6 @@ export function listedCallbacks(): Map<string, readonly (string | undefined)[]> 
     for (const [, owner, members] of section.matchAll(/^\| `(\w+)` \| (.*) \|$/gm))
       for (const [, member] of members!.matchAll(/`(.*?)`/g)) listed.set(`${owner}.${member}`, allowed)
   }
+
   return listed
 }

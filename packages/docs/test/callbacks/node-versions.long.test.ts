@@ -23,6 +23,7 @@ it.each([
   'the tests of async contexts and of globals pass on Node.js %s %s',
   (version, option) => {
     const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=1', ...files]
+
     const { status, stdout, stderr } = spawnSync(
       'npx',
       ['--yes', '-p', `node@${version}`, 'env', `NODE_OPTIONS=${option}`, 'node', ...vitest],
@@ -32,6 +33,7 @@ it.each([
         env: { ...process.env, NO_COLOR: '1' },
       },
     )
+
     expect(status, stdout + stderr).toBe(0)
     expect(stdout).toContain(`Test Files  ${files.length} passed`)
   },

@@ -62,6 +62,7 @@ class CallbackFinder {
     const { checker } = this
     const symbol = (exported.flags & ts.SymbolFlags.Alias) !== 0 ? checker.getAliasedSymbol(exported) : exported
     const type = checker.getTypeOfSymbol(symbol)
+
     for (const signature of type.getCallSignatures()) this.inSignature(symbol.name, signature)
     for (const signature of type.getConstructSignatures())
       if (isVisible(signature.declaration)) this.inSignature(`new ${symbol.name}`, signature)
@@ -85,6 +86,7 @@ class CallbackFinder {
     for (const variant of type.isUnion() ? type.types : [type]) {
       if (variant.getCallSignatures().length > 0) this.found.add(name)
       if (this.visited.has(variant) || variant.isClass()) continue
+
       this.visited.add(variant)
       for (const option of this.membersOf(variant).filter(({ isField }) => isField)) this.inArgument(option.name, option.type)
     }
@@ -94,6 +96,7 @@ class CallbackFinder {
     return owner.getProperties().flatMap((member) => {
       const [declaration] = member.declarations ?? []
       if (!isVisible(declaration)) return []
+
       const name = `${ts.getNameOfDeclaration(declaration.parent as ts.Declaration)?.getText()}.${member.name}`
       return {
         name,
@@ -119,10 +122,13 @@ it('the manual lists the async context of every callback and signal of the publi
   const program = ts.createProgram(sources, compilerOptions(root))
   const checker = program.getTypeChecker()
   const finder = new CallbackFinder(checker)
+
   for (const source of sources)
     for (const exported of checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(source)!)!))
       finder.inExport(exported)
+
   const found = [...finder.found].filter((name) => !unlisted.some((pattern) => pattern.test(name)))
+
   // A logger is an object with methods, which the search does not take for callbacks. And a defined resource has no class.
   expect([...found, 'RaftClientOptions.logger', 'DefinedResource.on(listener)'].sort()).toEqual(
     [...listedCallbacks().keys()].sort(),

@@ -115,6 +115,7 @@ export class Trial {
   /** A client of a cluster on virtual time. The first call opens both. */
   async client(options: TestClientOptions = {}, size = 1, more: readonly ResourceType[] = []): Promise<CopycatClient> {
     if (this.opened !== undefined) return this.opened.client
+
     const cluster = this.closing(await TestCluster.open({ size, resources: [...allResources, OwnResource, ...more] }))
     this.opened = { cluster, client: await cluster.client(options) }
     return this.opened.client

@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest'
 it('answers probes, and ends by itself after SIGTERM', async () => {
   const cwd = mkdtempSync(path.join(tmpdir(), 'copycat-express-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
+
   const main = path.join(import.meta.dirname, 'main.ts')
   const process = spawn(
     globalThis.process.execPath,
@@ -19,15 +20,19 @@ it('answers probes, and ends by itself after SIGTERM', async () => {
     },
   )
   onTestFinished(() => void process.kill('SIGKILL'))
+
   const [line] = (await once(process.stdout, 'data')) as [Buffer]
   const { port } = JSON.parse(line.toString()) as { port: number }
+
   const get = async (url: string): Promise<[number, string]> => {
     const response = await fetch(`http://127.0.0.1:${port}${url}`, { headers: { connection: 'close' } })
     return [response.status, await response.text()]
   }
+
   expect(await get('/livez')).toEqual([200, 'OK'])
   expect(await get('/readyz')).toEqual([200, 'OK'])
   expect(await get('/')).toEqual([200, '1'])
+
   const exit = once(process, 'exit')
   process.kill('SIGTERM')
   expect(await exit).toEqual([0, null])

@@ -8,6 +8,7 @@ it('an instance that has lost its lock during a write cannot overwrite the next 
   await using cluster = await TestCluster.open({ size: 3, resources: [DistributedLock] })
   const database = await PGlite.create()
   onTestFinished(() => database.close())
+
   await database.query('create table settings (name text primary key, value text, token bigint)')
   const one = await cluster.client()
   const other = await cluster.client()
@@ -23,11 +24,13 @@ it('an instance that has lost its lock during a write cannot overwrite the next 
       return database.query(text, values)
     },
   }
+
   const late = fencedWrite(slow, handle, 'colour', 'green')
   cluster.pause(one)
   const next = await cluster.until((await other.create('/settings/lock', DistributedLock)).lock())
   await fencedWrite(database, next, 'colour', 'blue')
   arrive()
+
   await expect(late).rejects.toThrow('another instance holds the lock')
   expect((await database.query('select value from settings')).rows).toEqual([{ value: 'blue' }])
 })

@@ -8,6 +8,7 @@ it('each migration runs once, and a failed one leaves nothing behind', async () 
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedLock] })
   const postgres = await PGlite.create()
   onTestFinished(() => postgres.close())
+
   const ran: string[] = []
   const database: Database = {
     query(text, values) {
@@ -15,6 +16,7 @@ it('each migration runs once, and a failed one leaves nothing behind', async () 
       return postgres.query(text, values)
     },
   }
+
   const migrations: Migration[] = [
     { name: '1', statement: 'create table users (name text)' },
     { name: '2', statement: `insert into users values ('Ada')` },
@@ -22,7 +24,9 @@ it('each migration runs once, and a failed one leaves nothing behind', async () 
   const instances = [await cluster.client(), await cluster.client()]
   const migrateAll = (list: Migration[]): Promise<void[]> =>
     cluster.until(Promise.all(instances.map((instance) => migrate(instance, database, list))))
+
   await migrateAll(migrations)
+
   expect(ran.filter((text) => migrations.some(({ statement }) => statement === text))).toEqual(
     migrations.map(({ statement }) => statement),
   )

@@ -16,10 +16,12 @@ export async function migrate(copycat: Copycat, database: Database, migrations: 
   const lock = await copycat.create('/migrations', DistributedLock)
   await using handle = await lock.lock()
   await database.query('create table if not exists migrations (name text primary key)')
+
   for (const { name, statement } of migrations) {
     // Without the lock, another instance may be migrating already.
     handle.signal.throwIfAborted()
     if ((await database.query('select 1 from migrations where name = $1', [name])).rows.length > 0) continue
+
     await database.query('begin')
     try {
       // If the lock is lost during a migration, the primary key refuses the second one.

@@ -17,11 +17,14 @@ it('NestJS runs the jobs, and Bull Board shows, retries and cleans them', async 
     await cluster.close()
     setDefaultBackendFactory(undefined)
   })
+
   await once(server, 'listening')
+
   const board = async (path: string, method: string = 'GET'): Promise<unknown> => {
     const response = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/queues/api/queues${path}`, {
       method,
     })
+
     expect(response.ok, `${method} ${path}`).toBe(true)
     return response.status === 204 ? undefined : response.json()
   }
@@ -29,6 +32,7 @@ it('NestJS runs the jobs, and Bull Board shows, retries and cleans them', async 
 
   await mails.addBulk(['ada@example.org', 'nobody'].map((to) => ({ name: 'welcome', data: { to } })))
   const failed = { id: '2', failedReason: 'there is no such address' }
+
   await expect.poll(() => shown('failed')).toMatchObject({ queues: [{ counts: { completed: 1, failed: 1 }, jobs: [failed] }] })
   expect(await board('/mails/1/logs')).toEqual(['writing to ada@example.org'])
   expect(await board('/mails/1')).toMatchObject({ status: 'completed', job: { returnValue: 'sent' } })

@@ -19,9 +19,11 @@ export class Mails extends WorkerHost {
     return 'sent'
   }
 }
+
 Processor('mails', { concurrency: 10 })(Mails)
 
 class AppModule {}
+
 Module({
   // BullMQ demands a `connection`, but does not use it.
   imports: [BullModule.forRoot({ connection: {} }), BullModule.registerQueue({ name: 'mails' })],

@@ -6,6 +6,7 @@ import { Mails, start } from './application.ts'
 
 Mails.prototype.process = async (job) => {
   process.kill(process.pid, 'SIGTERM')
+
   // Nest and Copycat both handle the signal meanwhile. Neither may cut the job off.
   await delay(1_000)
   await job.log('sent after the signal')

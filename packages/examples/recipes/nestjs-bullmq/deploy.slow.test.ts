@@ -9,10 +9,13 @@ it('completes the running job at SIGTERM, and then the process ends', () => {
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const program = path.join(import.meta.dirname, 'deploy-process.ts')
   const args = ['--import', import.meta.resolve('tsx'), '--conditions=@copycat/source', program]
+
   // Without this, each run would get a temporary cluster, as a test file does.
   const env = { ...process.env, VITEST: '' }
+
   const run = (): unknown =>
     spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', timeout: 55_000, killSignal: 'SIGKILL' })
+
   expect(run()).toMatchObject({ signal: 'SIGTERM', stdout: '' })
   expect(run()).toMatchObject({ signal: 'SIGTERM', stdout: 'completed in attempt 1\n' })
 }, 120_000)

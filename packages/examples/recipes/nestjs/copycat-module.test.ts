@@ -27,6 +27,7 @@ it('opens with the application, is injected, and is drained at the end', async (
   const imports = [copycatModule(() => cluster.client())]
   const app = await NestFactory.createApplicationContext({ module: AppModule, imports, providers: [orders] }, { logger: false })
   expect(await app.get(Orders).add(1)).toBe(1)
+
   const { copycat } = app.get(CopycatService)
   await cluster.until(app.close())
   expect(copycat.isOpen).toBe(false)
@@ -38,6 +39,7 @@ it('ends the process of a client that has failed permanently, but not that of a 
   const kept = cluster.replica(1)
   const removed = cluster.replica(3)
   const client = await cluster.client({ recovery: 'close' })
+
   for (const copycat of [kept, removed, client]) void new CopycatService(copycat)
   await cluster.until(kept.server.cluster.remove(3))
   await cluster.advance(3_000)

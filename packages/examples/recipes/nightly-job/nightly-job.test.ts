@@ -31,6 +31,7 @@ beforeEach(async () => {
   runs = []
   await startInstances()
 })
+
 afterEach(async () => {
   for (const run of runs) run.end()
   await cluster.close()
@@ -40,9 +41,11 @@ it('runs at 3 o’clock on one instance, also when the leader of the cluster cha
   await restartAt(night - 10_000)
   await cluster.advance(Math.round(night - 500 - cluster.now()))
   expect(runs).toEqual([])
+
   await cluster.advance(1_000)
   await cluster.kill(await cluster.leader())
   await cluster.advance(5_000)
+
   runs[0]!.end()
   await cluster.advance(5_000)
   expect(runs.map(({ date }) => date)).toEqual([night])
@@ -50,11 +53,14 @@ it('runs at 3 o’clock on one instance, also when the leader of the cluster cha
 
 it('runs late if everything was down at 3 o’clock, and again elsewhere if its instance dies', async () => {
   await restartAt(night + 3_600_000)
+
   // The job may first go to a worker from before the outage, which keeps it for its lockDuration.
   await cluster.advance(40_000)
   await cluster.kill(runs[0]!.instance)
+
   // That may be the job's second interruption, after which it waits up to 30 seconds longer.
   await cluster.advance(70_000)
+
   expect(runs.map(({ date }) => date)).toEqual([night, night])
   expect(runs[1]!.instance).not.toBe(runs[0]!.instance)
 })

@@ -8,9 +8,11 @@ it('finds the instances that are alive', async () => {
   const instances = [await cluster.client(), await cluster.client(), await cluster.client()]
   const addresses = instances.map((_, at) => ({ host: `server-${at}`, port: 80 }))
   const registered = []
+
   for (const [at, instance] of instances.entries()) registered.push(await register(instance, 'shop', addresses[at]!))
   expect(await find(instances[0]!, 'shop')).toEqual(addresses)
   expect(await find(instances[0]!, 'stock')).toEqual([])
+
   await registered[1]!.leave()
   await cluster.kill(instances[2]!)
   await cluster.advance(10_000)

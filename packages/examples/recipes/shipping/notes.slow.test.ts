@@ -21,6 +21,7 @@ class Box {
     this.bundle = bundle
     this.ports = ports
     this.folder = mkdtempSync(path.join(path.dirname(bundle), 'box-'))
+
     const config = { dataDir: 'data', address: `127.0.0.1:${ports[0]}`, join, port: ports[1], consoleToken }
     writeFileSync(path.join(this.folder, 'notes.json'), JSON.stringify(config))
     onTestFinished(() => this.stop('SIGKILL'))
@@ -45,6 +46,7 @@ class Box {
 
   async note(name: string, body?: string): Promise<string> {
     const response = await fetch(`http://127.0.0.1:${this.ports[1]}/${name}`, body === undefined ? {} : { method: 'PUT', body })
+
     expect(response.status).toBe(200)
     return response.text()
   }
@@ -64,6 +66,7 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
   const bundle = path.join(mkdtempSync(path.join(tmpdir(), 'copycat-shipping-')), 'notes.cjs')
   onTestFinished(() => rmSync(path.dirname(bundle), { recursive: true, force: true }))
   const entryPoints = [path.join(import.meta.dirname, 'notes.ts')]
+
   await build({ entryPoints, bundle: true, platform: 'node', target: 'node20', outfile: bundle, logLevel: 'error' })
   const ports = await freePorts(6)
   const boxAt = (at: number, join?: string): Box => new Box(bundle, ports.slice(2 * at, 2 * at + 2), join)
@@ -71,17 +74,21 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
 
   const first = boxAt(0)
   expect(await first.run('start')).toMatch(/^COPYCAT_CONFIGURATION: .* holds no member/)
+
   await first.run('setup')
   const consoleUrl = /http\S+/.exec(await first.start())![0]
   for (const file of ['', 'login.js', 'style.css']) expect((await fetch(consoleUrl + file)).status).toBe(200)
+
   await first.note('list', 'milk')
 
   const token = await first.run('token')
   const second = boxAt(1, token)
   const third = boxAt(2, token)
+
   await second.start()
   expect(await second.note('list')).toBe('milk')
   expect(await typesAt(second)).toEqual(['1 voter', '2 learner'])
+
   await third.start()
   await expect.poll(() => typesAt(third), { timeout: 30_000 }).toEqual(['1 voter', '2 voter', '3 voter'])
 
@@ -95,6 +102,7 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
   await replacement.run('remove', '3')
   await third.stop('SIGTERM')
   expect(await third.run('start')).toContain('COPYCAT_REMOVED')
+
   await second.stop('SIGKILL')
   await replacement.run('remove', '2', '--force')
   await replacement.stop('SIGTERM')
@@ -105,6 +113,7 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
   const backup = path.join(replacement.folder, 'backup')
   const recovered = path.join(replacement.folder, 'recovered')
   expect(await replacement.run('backup', backup)).toBe('')
+
   await replacement.note('list', 'milk, eggs, tea')
   await replacement.stop('SIGKILL')
   expect(await replacement.run('recover', recovered)).toContain('Wrote')
@@ -115,8 +124,10 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
     const restored = boxAt(0)
     expect(await restored.run('restore', `${file}.mistyped`)).toContain('mistyped')
     expect(await restored.run('restore', file)).toBe('')
+
     await restored.start()
     expect(await restored.note('list')).toBe(list)
+
     await restored.stop('SIGKILL')
   }
 })

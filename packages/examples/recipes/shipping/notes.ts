@@ -103,6 +103,7 @@ async function serve(copycat: CopycatInstance): Promise<void> {
       () => response.writeHead(503).end(),
     )
   })
+
   // #region console
   const page = await serveConsole({ ...copycat.connection, token: config.consoleToken })
   // #endregion console

@@ -13,6 +13,7 @@ const copycat = await openCopycat({
 })
 const gate = await copycat.create('/start', Gate)
 void gate.wait().then(() => console.log('passed'))
+
 // Commands keep their order, so the cluster has the request once this one is done.
 await copycat.create('/other', Gate)
 console.log('waiting')

@@ -13,9 +13,12 @@ let folder: string
 /** Installs the packed packages with pnpm, outside of this repository. They must have been built. */
 async function install(name: string, packages?: readonly string[]): Promise<string> {
   const project = join(folder, name)
+
   mkdirSync(project, { recursive: true })
   writeFileSync(join(project, 'pnpm-lock.yaml'), "lockfileVersion: '9.0'\n")
+
   expect(await installInto(root, project, packages ?? installedIn(project))).toBe('pnpm')
+
   return project
 }
 
@@ -25,6 +28,7 @@ beforeAll(async () => {
     cpSync(join(import.meta.dirname, '..', name), join(folder, name), { recursive: true })
     await execa({ cwd: await install(name) })`pnpm pack --out ../${name}.tgz`
   }
+
   const cwd = await install('app', ['open', 'core', 'kit', 'transport', 'transport-stream'])
   await execa({ cwd })`pnpm add ../transport.tgz ../resource.tgz typescript@6 @types/node@20`
   cpSync(join(import.meta.dirname, 'app.mts'), join(cwd, 'src/app.mts'))
@@ -45,6 +49,7 @@ it('the transport takes at most 40 lines', () => {
 
 it('the application installs no built-in resource, and the command no BullMQ backend', () => {
   const installed = (name: string): string => readdirSync(join(folder, name, 'node_modules/.pnpm')).join()
+
   expect(installed('app')).toContain('@copycat+open')
   expect(installed('app')).not.toMatch(/@copycat\+(all|resources-)/)
   expect(installed('operator')).not.toContain('bullmq')
@@ -66,6 +71,7 @@ it('three processes use both starters, keep strangers out, and survive a killed 
       child.kill('SIGKILL')
       await child
     }
+
     const member = { id, output: '', kill, openGate: () => child.stdin.write('\n') }
     child.all.on('data', (chunk) => (member.output += String(chunk)))
     onTestFinished(kill)
@@ -85,8 +91,10 @@ it('three processes use both starters, keep strangers out, and survive a killed 
   const [killed] = members.splice((await leader()) - 1, 1)
   await killed!.kill()
   for (const { output } of members) expect(output).not.toMatch(/^passed$/m)
+
   members[0]!.openGate()
   for (const member of members) await expect.poll(() => member.output, patience).toMatch(/^passed$/m)
+
   await copycat(['backup', 'gate.snap'])
   expect(statSync(join(cwd, 'gate.snap')).size).toBeGreaterThan(0)
   // The command loads its own resources without the BullMQ backend, and finds ours in the backup.

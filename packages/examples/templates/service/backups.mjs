@@ -30,6 +30,7 @@ export async function startBackups(copycat) {
   await backups.work(async () => {
     const time = Date.now()
     const file = join(directory, `shop-${new Date(time).toISOString().replaceAll(':', '')}.backup`)
+
     await mkdir(directory, { recursive: true, mode: 0o700 })
     await copycat.server.cluster.backup(file)
     await last.set({ time, host: hostname(), file })
@@ -45,6 +46,7 @@ async function deleteOldBackups() {
   // A restored cluster catches up on its missed backup at once, while you may still want to try an older file.
   const restored = basename(process.env.COPYCAT_RESTORE ?? '')
   if (restored !== '' && process.uptime() < 24 * 60 * 60) return
+
   const names = (await readdir(directory)).filter((name) => /^shop-[\dT.-]+Z\.backup(\.tmp)?$/.test(name)).sort()
   const oldestKept = names.filter((name) => name.endsWith('.backup')).at(-retention) ?? ''
   for (const name of names) if (name < oldestKept && name !== restored) await rm(join(directory, name), { force: true })

@@ -20,6 +20,7 @@ type Settings = Required<Pick<TcpTransportOptions, 'secrets'> & Pick<CopycatRepl
 const flag = (name: string): string => process.argv[process.argv.indexOf(name) + 1]!
 const { secrets, permissions } = JSON.parse(readFileSync(flag('--config'), 'utf8')) as Settings
 process.chdir(dirname(flag('--config')))
+
 const replica = new CopycatReplica({
   memberId: Number(process.env['COPYCAT_ID']),
   members: readSettings({}, process.env).members!,
@@ -29,6 +30,7 @@ const replica = new CopycatReplica({
   permissions,
   openTimeout: Infinity,
 })
+
 createServer((request, response) => (request.url === '/live' ? livenessHandler : readinessHandler)(replica)(request, response))
   .listen(Number(flag('--probe-port')), '127.0.0.1')
   .unref()

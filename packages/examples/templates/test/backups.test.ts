@@ -15,9 +15,11 @@ it('the service deletes no backup on the day of a restore, and keeps the restore
     rmSync(directory, { recursive: true })
   })
   const old = Array.from({ length: 15 }, (_, day) => `shop-2020-01-${day + 10}T023000.000Z.backup`)
+
   for (const name of old) writeFileSync(path.join(directory, name), '')
   vi.stubEnv('BACKUP_DIR', directory).stubEnv('COPYCAT_RESTORE', path.join(directory, old[0]!))
   vi.spyOn(console, 'log').mockReturnValue()
+
   const work = vi.fn<(job: () => Promise<void>) => void>()
   const { startBackups } = (await import(path.join(import.meta.dirname, '../service/backups.mjs'))) as {
     startBackups: (copycat: object) => Promise<void>
@@ -30,6 +32,7 @@ it('the service deletes no backup on the day of a restore, and keeps the restore
 
   await takeBackup()
   expect(readdirSync(directory)).toEqual(expect.arrayContaining(old))
+
   vi.spyOn(process, 'uptime').mockReturnValue(25 * 60 * 60)
   await takeBackup()
   expect(readdirSync(directory)).toContain(old[0])

@@ -37,12 +37,15 @@ class Project {
   /** Waits until all three instances are ready and vote. */
   async whole(): Promise<Status> {
     for (const id of ids) await expectAnswer(id, 'GET /ready', /^200/)
+
     let status!: Status
     const members = async (): Promise<string[]> => {
       status = JSON.parse(await this.docker('compose exec -T shop-1 copycat status --json --timeout 20000')) as Status
       return status.members.map(({ type, health }) => `${health} ${type}`)
     }
+
     await expect.poll(members, patiently).toEqual(ids.map(() => 'ready voter'))
+
     return status
   }
 
@@ -54,7 +57,9 @@ class Project {
       last = JSON.parse(await this.docker('compose exec -T shop-1 copycat get /last-backup --json')) as typeof last
       return last.time
     }
+
     await expect.poll(time, patiently).toBeGreaterThan(now)
+
     return last.file
   }
 }
@@ -69,6 +74,7 @@ async function startProject(): Promise<Project> {
     try {
       if (task.result?.state === 'fail') process.stderr.write(await project.docker('compose logs --tail 100'))
       await project.docker('compose --profile tools down --volumes --remove-orphans --timeout 1')
+
       // `down --rmi` removes images in parallel, which can fail when they share their layers.
       const images = await project.docker(`image ls --format {{.Repository}} --filter reference=${project.name}-*`)
       for (const image of images.split('\n').filter(Boolean)) await project.docker(`image rm ${image}`)
@@ -77,6 +83,7 @@ async function startProject(): Promise<Project> {
     }
   }, 180_000)
   await installService(project.folder)
+
   // The schedule is the only setting that differs from the README, because the test cannot wait for the night.
   const variables = `COPYCAT_SECRET=${randomBytes(32).toString('hex')}\nBACKUP_CRON='*/20 * * * * *'\n`
   writeFileSync(path.join(project.folder, '.env'), variables)
@@ -108,8 +115,10 @@ it.skipIf(!hasDocker)(
 
     // Wait for a backup that has the next write, and copy it out of the container.
     expect(await ask(8000 + leader, 'PUT /greeting?text=Saved')).toBe('200 changed')
+
     const file = await project.nextBackup()
     expect(await ask(8001, 'PUT /greeting?text=Lost')).toBe('200 changed')
+
     await project.docker('compose cp shop-1:/backups .')
     expect(readdirSync(path.join(project.folder, 'backups'))).toContain(path.basename(file))
 
@@ -117,6 +126,7 @@ it.skipIf(!hasDocker)(
     await project.docker('compose down')
     await project.docker(`volume rm ${ids.map((id) => `${project.name}_data-${id}`).join(' ')}`)
     expect(await project.docker('compose run --rm -T shop-1 ls /backups')).toContain(path.basename(file))
+
     await project.docker('compose up --detach', { COPYCAT_CLUSTER_ID: '', COPYCAT_RESTORE: file })
     const restored = await project.whole()
     expect(restored.clusterId).not.toBe(clusterId)

@@ -14,6 +14,7 @@ export async function installService(project: string): Promise<void> {
 /** Sends a request such as `GET /ready`. @returns the status and the text of the answer. */
 export async function ask(port: number, request: string): Promise<string> {
   const [method, url] = request.split(' ') as [string, string]
+
   // Docker's proxy accepts connections before the service listens, and `fetch` can then wait for ever.
   const response = await fetch(`http://127.0.0.1:${port}${url}`, { method, signal: AbortSignal.timeout(60_000) })
   return `${response.status} ${(await response.text()).trim()}`

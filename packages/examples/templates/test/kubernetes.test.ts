@@ -12,6 +12,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     const last = template === 'cluster' ? settings : new Service(manifest.fourth)
     for (const resource of [service, budget, manifest.set, last, manifest.clients])
       expect(() => resource?.validate()).not.toThrow()
+
     const broken = { ...(set as object), spec: { replicas: 'three' } } as never
     expect(() => new StatefulSet(broken).validate()).toThrow('replicas')
   })
@@ -20,6 +21,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     const selector = spec.selector.matchLabels
     expect(service.spec).toMatchObject({ publishNotReadyAddresses: true, clusterIP: 'None', selector })
     expect(spec).toMatchObject({ podManagementPolicy: 'Parallel', serviceName: service.metadata!.name })
+
     const env = Object.fromEntries(manifest.container.env!.map(({ name, value }) => [name, value ?? '']))
     const pods = Array.from({ length: spec.replicas! + 1 }, (_, at) => `${manifest.set.metadata!.name}-${at}`)
     const members = pods.slice(0, -1).map((pod, at) => ({ id: at + 1, host: `${pod}.${spec.serviceName}`, port: 5001 }))
@@ -42,6 +44,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
   it('never puts two members on one node, and lets only evictions replace them, one at a time', () => {
     // rollout.sh finds the pods by this label.
     const members = { matchLabels: { app: manifest.set.metadata!.name } }
+
     expect(spec.template.metadata!.labels).toMatchObject(members.matchLabels)
     expect(spec.template.spec!.affinity!.podAntiAffinity).toEqual({
       requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'kubernetes.io/hostname', labelSelector: members }],
@@ -58,6 +61,7 @@ describe('The Deployment of service/kubernetes.yaml', () => {
   it('runs the image of the members with their settings, and its pods become clients', () => {
     const { image, env, lifecycle, readinessProbe } = container
     expect(spec!.containers).toMatchObject([{ image, env, lifecycle, readinessProbe }])
+
     const variables = Object.fromEntries(env!.map(({ name, value }) => [name, value ?? '']))
     expect(placeOn(`${clients!.metadata!.name}-5d9c7b6f4-x2x7k`, variables)).toMatchObject({ kind: 'client' })
   })

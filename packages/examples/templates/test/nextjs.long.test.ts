@@ -35,8 +35,10 @@ function run(script: string, variables: object = {}): { child: ChildProcess; out
   const env = { PATH, HOME: project, NEXT_TELEMETRY_DISABLED: '1', NO_COLOR: '1', ...variables }
   const command = `exec ${scripts[script]} ${script === 'build' ? '' : '--hostname 127.0.0.1'}`
   const child = spawn('sh', ['-c', command], { cwd: project, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
+
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)))
+
   const ended = once(child, 'close').then(([code, signal]): unknown => code ?? signal)
   onTestFinished(async ({ task }) => {
     // With the processes that it has started.
@@ -44,6 +46,7 @@ function run(script: string, variables: object = {}): { child: ChildProcess; out
     await ended
     if (task.result?.state === 'fail') process.stderr.write(output)
   })
+
   return { child, output: () => output, ended }
 }
 
@@ -91,6 +94,7 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     expect(await ask(port, 'POST /mails?to=ada')).toMatch(/^202/)
     await expect.poll(first.output, { ...patiently, interval: 20 }).toContain('sending a mail to ada')
     expect(first.output()).not.toContain('sent a mail')
+
     first.child.kill('SIGTERM')
     expect(await first.ended).toBe(0)
     expect(first.output()).toMatch('sent a mail to ada')

@@ -26,6 +26,7 @@ async function copycat(pod: Pod, command: string, name = 'ops', generation = 1):
     COPYCAT_SECRET: secretOf(name, generation),
     COPYCAT_CLIENT: name === 'members' ? undefined : name,
   }
+
   const { signal } = new AbortController()
   await runCli(command.split(' '), {
     env,
@@ -36,6 +37,7 @@ async function copycat(pod: Pod, command: string, name = 'ops', generation = 1):
     writeError: write,
     ask: () => Promise.resolve(''),
   })
+
   return text
 }
 
@@ -51,6 +53,7 @@ async function application(
     logger: {},
   })
   onTestFinished(() => client.close())
+
   const map = await client.create('/counts', DistributedMap<string, number>)
   let count = 0
   let last = Infinity
@@ -60,12 +63,15 @@ async function application(
       await delay(50)
     }
   })()
+
   // `finish` reports the failure.
   writing.catch(() => {})
+
   const finish = (): Promise<void> => {
     last = count + 10
     return writing
   }
+
   return { client, transport, finish }
 }
 
@@ -76,21 +82,26 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
     const added = pods.slice(3)
     const voters = async (): Promise<number | undefined> =>
       (await copycat(pods[0]!, 'members --json')).match(/"type": "voter"/g)?.length
+
     await Promise.all(initialMembers.map((pod) => pod.start()))
     const { finish } = await application(initialMembers)
     const five = { COPYCAT_MEMBERS: 'copycat-{0..4}.copycat' }
     await Promise.all(added.map((pod) => pod.start('current', five)))
+
     await expect.poll(voters, patiently).toBe(5)
     for (const pod of pods) expect(await pod.metrics()).toContain('copycat_member_state{')
     expect(await copycat(pods[0]!, 'members remove 5', 'app')).toContain('may not administer')
     for (const id of [5, 4]) expect(await copycat(pods[0]!, `members remove ${id} --yes`)).toContain('was removed')
+
     for (const pod of added) {
       await expect.poll(() => pod.log, patiently).toContain('was removed from its cluster')
       await pod.stop()
     }
     await expect.poll(voters, patiently).toBe(3)
+
     await Promise.all(added.map((pod) => pod.start('current', { ...five, COPYCAT_JOIN: 'true' })))
     await expect.poll(voters, patiently).toBe(5)
+
     // Now there is no majority without both of those that have returned.
     await Promise.all(initialMembers.slice(1).map((pod) => pod.stop('SIGKILL')))
     await finish()
@@ -98,20 +109,25 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
 
   it('change all secrets, although a pod restarts in the middle of each step', async () => {
     const pods = await Pod.create(3, secretData(1, 0))
+
     await Promise.all(pods.map((pod) => pod.start()))
     const { transport, finish } = await application(pods)
     for (const [step, secret] of [secretData(1, 2), secretData(2, 1), secretData(2, 3)].entries()) {
       const early = pods[step]!
       early.mount(secret)
       await early.replace(pods)
+
       for (const pod of pods.filter((other) => other !== early)) {
         const { length } = pod.log
         pod.mount(secret)
         await expect.poll(() => pod.log.slice(length), patiently).toContain('reloaded its secrets')
       }
+
       if (step === 1) transport.reloadSecrets(appSecrets(2))
     }
+
     await finish()
+
     for (const pod of pods) {
       expect(pod.log).not.toContain('does not know the secret')
       for (const name of names) {
@@ -123,17 +139,22 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
 
   it('get through a rollout that brings a type of resource which the old pods do not know', async () => {
     const pods = await Pod.create(3, secretData(1, 0))
+
     await Promise.all(pods.map((pod) => pod.start('old')))
     const { client, finish } = await application(pods)
     await pods[0]!.replace(pods)
     const creating = client.create('/mails', DistributedQueue<string>)
+
     for (const pod of pods.slice(1)) {
       expect(await client.exists('/mails')).toBe(false)
       await pod.replace(pods)
     }
+
     const queue = await creating
     await queue.add('welcome')
+
     expect(await queue.poll()).toBe('welcome')
+
     await finish()
   })
 })

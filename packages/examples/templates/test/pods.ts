@@ -30,6 +30,7 @@ export class Pod {
     this.address = `127.0.0.1:${port}`
     this.probePort = probePort
     this.metricsPort = metricsPort
+
     onTestFinished(async ({ task }) => {
       await this.stop('SIGKILL')
       if (task.result?.state === 'fail') console.error(`copycat-${all.indexOf(this)}:\n${this.log}`)
@@ -50,11 +51,13 @@ export class Pod {
   mount(secret: SecretData): void {
     const volume = join(this.root, container.volumeMounts!.find(({ name }) => name === 'settings')!.mountPath)
     mkdirSync(volume, { recursive: true })
+
     const version = mkdtempSync(join(volume, '..version-'))
     for (const [name, text] of Object.entries({ ...settings.data, ...secret })) {
       writeFileSync(join(version, name), text)
       if (!existsSync(join(volume, name))) symlinkSync(join('..data', name), join(volume, name))
     }
+
     symlinkSync(version, join(volume, '..next'))
     renameSync(join(volume, '..next'), join(volume, '..data'))
   }
@@ -65,6 +68,7 @@ export class Pod {
     const inPod = { ...variables, ...changed }
     const place = placeOn(`copycat-${this.all.indexOf(this)}`, inPod)
     assert(place.kind === 'member')
+
     const env = {
       ...process.env,
       ...inPod,
@@ -73,6 +77,7 @@ export class Pod {
       COPYCAT_DATA_DIR: this.local(place.dataDir),
       COPYCAT_LISTEN: this.address,
     }
+
     const program = ['--import', 'tsx', '--conditions=@copycat/source', join(import.meta.dirname, images[image])]
     this.process = spawn(process.execPath, [...program, ...args], { env, stdio: ['ignore', 'ignore', 'pipe'] })
     this.process.stderr!.on('data', (chunk) => (this.log += String(chunk)))
@@ -109,6 +114,7 @@ export class Pod {
     if (text.startsWith('/')) return join(this.root, text)
     if (text === '8080') return String(this.probePort)
     if (text === '9464') return String(this.metricsPort)
+
     return text.replaceAll(/copycat-(\d+)\.copycat:5001/g, (_, ordinal: string) => this.all[Number(ordinal)]!.address)
   }
 }

@@ -17,8 +17,11 @@ const image = path.join(scratch, 'image')
 /** Takes the steps of the README, and then those of the Dockerfile. */
 beforeAll(async () => {
   const project = path.join(scratch, 'shop')
+
   await installService(project)
+
   expect(instruction('COPY')).toBe('. .')
+
   const ignored = readFileSync(path.join(project, '.dockerignore'), 'utf8').trim().split('\n')
   cpSync(project, image, { recursive: true, filter: (file) => !ignored.includes(path.relative(project, file)) })
   rmSync(project, { recursive: true })
@@ -37,6 +40,7 @@ function launch([program, ...args]: readonly string[], variables: object, lines:
     if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, 'SIGKILL')
     if (task.result?.state === 'fail') console.error(lines.join('\n'))
   })
+
   return child
 }
 
@@ -64,6 +68,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const first = start(instances[0]!, 0)
     await expectAnswer(0, 'GET /live', /^200/)
     expect(await ask(ports[0]!, 'GET /ready')).toMatch(/^503/)
+
     const others = [1, 2].map((at) => start(instances[at]!, at))
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /ready', /^200/)
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /', `200 Hello from member ${at + 1}`)
@@ -77,6 +82,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     await Promise.all(others.map((child) => once(child, 'exit')))
     const again = instances.map(start)
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /', `200 Ahoy from member ${at + 1}`)
+
     again[0]!.kill('SIGTERM')
     expect(await once(again[0]!, 'exit')).toEqual([0, null])
   })
@@ -90,6 +96,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const members = others.map((other) => `127.0.0.1:${other}`).join()
     const child = launch(['node', 'service.mjs'], { ...variables, COPYCAT_MEMBERS: members, PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /live'), patiently).toMatch(/^200/)
+
     child.kill('SIGTERM')
     expect(await once(child, 'close')).toEqual([0, null])
     expect(lines.filter((line) => /error/i.test(line))).toEqual([])
@@ -100,6 +107,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const backups = mkdtempSync(path.join(scratch, 'backups-'))
     const old = Array.from({ length: 14 }, (_, day) => `shop-2020-01-${day + 10}T023000.000Z.backup`)
     const unfinished = 'shop-2020-01-01T023000.000Z.backup.tmp'
+
     for (const name of [...old, unfinished, 'before-the-upgrade.backup']) writeFileSync(path.join(backups, name), '')
     const variables = {
       COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`,
@@ -109,17 +117,21 @@ describe('The template of a service', { timeout: 300_000 }, () => {
       METRICS_PORT: metricsPort,
       BACKUP_DIR: backups,
     }
+
     const age = async (): Promise<string | undefined> =>
       /^shop_backup_age_seconds (.+)$/m.exec(await ask(metricsPort!, 'GET /metrics'))?.[1]
     const runUntil = async (cron: string, expected: RegExp): Promise<void> => {
       const child = launch(['node', 'service.mjs'], { ...variables, BACKUP_CRON: cron }, [])
       await expect.poll(age, patiently).toMatch(expected)
+
       child.kill('SIGTERM')
       expect(await once(child, 'close')).toEqual([0, null])
     }
+
     await runUntil('0 0 29 2 *', /^\+Inf$/)
     await runUntil('* * * * * *', /^\d\d?(\.|$)/)
     const [other, ...kept] = readdirSync(backups).sort()
+
     expect(other).toBe('before-the-upgrade.backup')
     expect(kept).toHaveLength(14)
     expect(kept).not.toContain(old[0]!)
@@ -131,6 +143,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const lines: string[] = []
     const npm = launch(['npm', 'start'], { PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /'), patiently).toBe('200 Hello from member 1')
+
     process.kill(-npm.pid!, 'SIGINT')
     await once(npm, 'close')
     expect(lines.filter((line) => /warn|error/i.test(line))).toEqual([])
@@ -140,14 +153,18 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const ports = await freePorts(6)
     const file = path.join(image, 'three-instances.mjs')
     const program = readFileSync(file, 'utf8').replace('8000 + id', `[${ports.join()}][id + 2]`)
+
     writeFileSync(
       file,
       program.replaceAll(/:500(\d)/g, (_, id) => `:${ports[Number(id) - 1]}`),
     )
     const npm = launch(['npm', 'run', 'three'], {}, [])
+
     for (const id of [1, 2, 3])
       await expect.poll(() => ask(ports[id + 2]!, 'GET /'), patiently).toBe(`200 Hello from member ${id}`)
+
     process.kill(-npm.pid!, 'SIGINT')
+
     // All processes share the pipes, so these close with the last one.
     await once(npm, 'close')
   })
@@ -156,8 +173,11 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     'has a unit in which systemd finds no fault, and little exposure',
     async () => {
       const unit = path.join(scratch, 'shop@1.service')
+
       cpSync(path.join(template, 'shop@.service'), unit)
+
       expect((await run('systemd-analyze', ['verify', unit])).stderr).not.toContain('shop@')
+
       // Fails above an exposure of 2.0, on a scale to 10.
       await run('systemd-analyze', ['security', '--offline=true', '--threshold=20', unit])
     },

@@ -49,6 +49,7 @@ const image = {
   command: JSON.parse(instruction('CMD')) as string[],
   variables: variablesOf(read('Dockerfile'), /^ENV (?!PATH=)(.+)$/gm),
 }
+
 const secret = 'what the user has made with openssl'
 
 function compose(id: number): Start {
@@ -59,6 +60,7 @@ function compose(id: number): Start {
   const [host, service] = Object.entries(services)[id - 1]!
   const [name, mount] = service.volumes[0].split(':') as [string, string]
   if (!(name in volumes)) throw new Error(`compose.yaml does not declare the volume ${name}`)
+
   return {
     command: image.command,
     variables: { ...image.variables, ...service.environment },
@@ -76,6 +78,7 @@ function systemd(id: number): Start {
   const setting = (name: string): string => new RegExp(`^${name}=(.+)$`, 'm').exec(unit)![1]!
   const [data, backups] = setting('StateDirectory').split(' ') as [string, string]
   const file = { COPYCAT_MEMBERS: 'machine-{1..3}', COPYCAT_SECRET: secret }
+
   return {
     command: setting('ExecStart').replace('/opt/shop/', '').split(' '),
     variables: { ...variablesOf(unit, /^Environment=(.+)$/gm), ...file },
@@ -92,6 +95,7 @@ function kubernetes(id: number): Start {
   const { set, container } = manifestOf('service')
   const spec = set.spec!
   const pod = `${set.metadata!.name}-${id - 1}`
+
   const sources: Variables = { 'shop/members': secret }
   const own = container.env!.map(({ name, value, valueFrom: { secretKeyRef } = {} }): [string, string] => [
     name,
@@ -100,6 +104,7 @@ function kubernetes(id: number): Start {
   const [data, backups] = spec.volumeClaimTemplates!.map((claim) =>
     container.volumeMounts!.find(({ name }) => name === claim.metadata!.name)!,
   )
+
   return {
     command: image.command,
     variables: { ...image.variables, ...Object.fromEntries(own) },

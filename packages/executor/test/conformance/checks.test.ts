@@ -35,6 +35,7 @@ function runWith(check: (room: RoomState) => string | void): void {
       this.state.isTaken = true
     }
   }
+
   runCase(
     stateMachineCases.find(({ name }) => name.includes('transaction'))!,
     {

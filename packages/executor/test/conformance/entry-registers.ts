@@ -102,12 +102,14 @@ export class EntryRegisters extends StateMachine {
     executor.register(Write, this.write)
     executor.register(Erase, (commit) => {
       const { key } = commit.operation
+
       // Of a timer's commit, this has no effect.
       commit.clean()
       this.stopExpiry(key)
       this.tell(`${key} is erased`)
       return this.state.values.delete(key)
     })
+
     executor.register(Note, (commit) => {
       this.state.notes.get(commit.session)?.clean()
       this.state.notes.set(commit.session, commit)
@@ -132,8 +134,10 @@ export class EntryRegisters extends StateMachine {
   override onClose(session: ClientSession): void {
     this.state.notes.get(session)?.clean()
     this.state.notes.delete(session)
+
     for (const [key, { owner }] of [...this.state.values]) {
       if (owner !== session.id) continue
+
       this.stopExpiry(key)
       this.state.values.delete(key)
       this.executor.supersede(key)
@@ -158,5 +162,6 @@ export function randomEntry(random: SeededRandom): Operation<unknown> {
   if (choice < 2) return new Erase(key)
   if (choice < 4) return new Note(random.pick(['x', 'y']))
   if (random.chance(0.03)) return new Count(100 + random.integer(500))
+
   return new Write(key, random.integer(3), random.chance(0.3) ? 1 + random.integer(500) : 0, random.chance(0.3))
 }

@@ -32,9 +32,11 @@ function runWith(clearsFirst: boolean): void {
         this.incoming.push(item!)
         yield
       }
+
       this.items = this.incoming.splice(0)
     }
   }
+
   const setup = { create: () => new Stack(), operation: () => new Push(), probes: [], serializer: new Serializer() }
   runCase(
     stateMachineCases.find(({ name }) => name.includes('unfinished installation'))!,

@@ -19,6 +19,7 @@ function failureOf(create: () => StateMachine): string | undefined {
       return (error as Error).message
     }
   }
+
   return undefined
 }
 

@@ -35,6 +35,7 @@ class Recorder extends StateMachine {
     const record = (asks: boolean): void => {
       if (!asks || !executor.isOverQuota) this.state.samples.push(`sample ${this.state.samples.length}`)
     }
+
     executor.register(Start, () => {
       if (executor.scheduled().length === 0) executor.schedule({ delay: 1, interval: 3_600_000 }, new Sample())
     })
@@ -86,5 +87,6 @@ it('a state machine that is compacted by entries cannot ask whether it is over q
       executor.register(Start, () => void executor.isOverQuota)
     }
   }
+
   expect(() => new StateMachineTester(new Replayed()).register().submit(new Start())).toThrow('cannot use isOverQuota')
 })

@@ -88,6 +88,7 @@ export class Registers extends StateMachine implements Snapshottable {
     executor.register(Put, this.put)
     executor.register(Remove, this.remove)
     executor.register(CompareAndSet, this.compareAndSet)
+
     executor.register(Fail, () => {
       this.values.set('failed', { value: 1 + (this.values.get('failed')?.value ?? 0), owner: 0, expires: false })
       throw new Error('on purpose')
@@ -115,6 +116,7 @@ export class Registers extends StateMachine implements Snapshottable {
   compareAndSet({ operation: { key, expected, value } }: Commit<CompareAndSet>): boolean {
     const present = this.values.get(key)
     if (present?.value !== expected) return false
+
     this.values.set(key, { ...present, value })
     this.tell(key, expected, value)
     return true
@@ -123,6 +125,7 @@ export class Registers extends StateMachine implements Snapshottable {
   override onClose({ id }: ClientSession): void {
     for (const [key, { owner, value }] of [...this.values]) {
       if (owner !== id) continue
+
       this.stopExpiry(key)
       this.values.delete(key)
       this.tell(key, value, undefined)

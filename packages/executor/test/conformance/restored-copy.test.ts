@@ -24,5 +24,6 @@ class Players extends StateMachine {
 it('the suite finds a handler that depends on the identity of a stored object', () => {
   const onCopy = stateMachineCases.find(({ name }) => name.includes('on a copy'))!
   const setup = { create: () => new Players(), operation: () => new IsCurrent(), probes: [], serializer: new Serializer() }
+
   expect(() => runCase(onCopy, { ...setup, logs: 1, entries: 50, seed: 1 })).toThrow('different result or event on a copy')
 })

@@ -14,6 +14,7 @@ export class StateRegisters extends StateMachine {
       state.values.set(key, value)
       return true
     })
+
     executor.register(Fail, () => {
       state.failures += 1
       throw new Error('on purpose')

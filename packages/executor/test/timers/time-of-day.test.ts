@@ -65,10 +65,12 @@ describe('onClockStepBack', () => {
   it('runs for each step back while the state machine has a timer, and not for a step ahead', () => {
     const machine = new WatchfulCalendar()
     const tester = new StateMachineTester(machine)
+
     tester.setTimeOfDay(50_000)
     tester.setTimeOfDay(40_000)
     tester.register().submit(new Plan('date', 60_000))
     for (const date of [70_000, 30_000, 20_000]) tester.setTimeOfDay(date)
+
     expect(machine.stepsBack).toEqual([30_000, 20_000])
   })
 
@@ -89,17 +91,21 @@ describe('the time of day', () => {
   ] as const)('a timer by %s in %i ms fires after a leap of %i ms at %j', (by, millis, leap, expected) => {
     const tester = new StateMachineTester(new Calendar())
     const start = tester.time
+
     tester.register().submit(new Plan(by, millis))
     tester.setTimeOfDay(start + leap)
     const restarted = new StateMachineTester(new Calendar(), { snapshot: tester.snapshot() })
     restarted.advance(1_000)
+
     expect(restarted.machine.state.rung).toEqual([expected.map((each) => start + each)])
   })
 
   it('is given to session hooks', () => {
     const tester = new StateMachineTester(new Calendar())
+
     tester.setTimeOfDay(77)
     tester.register()
+
     expect(tester.machine.state.openedAt).toBe(77)
   })
 

@@ -11,13 +11,16 @@ describe('TimerQueue', () => {
     const queue = new TimerQueue()
     const fired: string[] = []
     const add = (due: number, name: string): QueuedTimer => queue.add(due, 0, (at, index) => fired.push(`${name} ${at} ${index}`))
+
     add(20, 'late')
     add(10, 'first')
     add(10, 'second')
     add(5, 'early')
     expect(queue.nextDue).toBe(5)
+
     queue.fireDue(4, 1, throwIt)
     expect(fired).toEqual([])
+
     queue.fireDue(10, 2, throwIt)
     expect(fired).toEqual(['early 5 2', 'first 10 2', 'second 10 2'])
     expect(queue.nextDue).toBe(20)
@@ -31,7 +34,9 @@ describe('TimerQueue', () => {
       fired.push(due)
       if (fired.length === 3) queue.cancel(timer)
     })
+
     queue.fireDue(100, 1, throwIt)
+
     expect(fired).toEqual([10, 20, 30])
     expect(queue.nextDue).toBe(Infinity)
     expect(queue.size).toBe(0)
@@ -40,12 +45,14 @@ describe('TimerQueue', () => {
   it('fires a timer that another timer adds for the same time, after the older ones', () => {
     const queue = new TimerQueue()
     const fired: string[] = []
+
     queue.add(10, 0, () => {
       fired.push('a')
       queue.add(10, 0, () => fired.push('c'))
     })
     queue.add(10, 0, () => fired.push('b'))
     queue.fireDue(10, 1, throwIt)
+
     expect(fired).toEqual(['a', 'b', 'c'])
   })
 
@@ -53,9 +60,11 @@ describe('TimerQueue', () => {
     const queue = new TimerQueue()
     const fired: string[] = []
     const errors: unknown[] = []
+
     queue.add(1, 0, () => throwIt('failed'))
     queue.add(2, 0, () => fired.push('next'))
     queue.fireDue(2, 1, (error) => errors.push(error))
+
     expect(fired).toEqual(['next'])
     expect(errors).toEqual(['failed'])
   })
@@ -65,12 +74,14 @@ describe('TimerQueue', () => {
     const kept = queue.add(9, 0, () => {})
     const cancelled = queue.add(8, 0, () => {})
     const fired = queue.add(1, 0, () => {})
+
     queue.fireDue(1, 1, throwIt)
     queue.cancel(fired)
     queue.cancel(cancelled)
     queue.cancel(cancelled)
     expect(queue.size).toBe(1)
     expect(queue.nextDue).toBe(9)
+
     queue.cancel(kept)
     expect(queue.size).toBe(0)
     expect(queue.nextDue).toBe(Infinity)
@@ -90,6 +101,7 @@ describe('TimerQueue', () => {
         const fired: [number, number][] = []
         const expected: [number, number][] = []
         let now = 0
+
         for (const each of steps) {
           if (each.kind === 'add') {
             const name = timers.length
@@ -101,11 +113,13 @@ describe('TimerQueue', () => {
           } else {
             now += each.delay
             queue.fireDue(now, 1, throwIt)
+
             for (;;) {
               const next = model
                 .filter(({ due }) => due <= now)
                 .sort((a, b) => (a.due === b.due ? a.name - b.name : a.due - b.due))[0]
               if (next === undefined) break
+
               expected.push([next.name, next.due])
               if (next.interval > 0) next.due += next.interval
               else model = model.filter((other) => other !== next)
@@ -114,6 +128,7 @@ describe('TimerQueue', () => {
           expect(queue.size).toBe(model.length)
           expect(queue.nextDue).toBe(Math.min(Infinity, ...model.map(({ due }) => due)))
         }
+
         expect(fired).toEqual(expected)
       }),
     )

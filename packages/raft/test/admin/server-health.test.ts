@@ -6,6 +6,7 @@ function healthAt(now: number, changes: Partial<HealthFacts>, before: readonly [
   const clock = { now: 1_000 }
   const health = new ServerHealth({ monotonic: () => clock.now, wall: () => 999_000 + clock.now }, 500)
   health.handleLeaderChange(changes.leader)
+
   const evaluate = (at: number, facts: Partial<HealthFacts>) => {
     clock.now = at
     return health.evaluate({
@@ -29,6 +30,7 @@ function healthAt(now: number, changes: Partial<HealthFacts>, before: readonly [
       ...facts,
     })
   }
+
   for (const [at, facts] of before) evaluate(at, facts)
   return evaluate(now, changes)
 }
@@ -63,6 +65,7 @@ describe('ServerHealth', () => {
 
   it('names followers that lack many entries, not those that lack what is in flight', () => {
     const behind = (entries: number) => [{ id: 2, reason: undefined, reachedAt: 0, behind: entries }]
+
     expect(healthAt(9_000, { leader: 1, missingMembers: behind(900) }).problems).toEqual([])
     expect(healthAt(9_000, { leader: 1, missingMembers: behind(90_000) }).problems).toMatchObject([
       { code: 'COPYCAT_MEMBER_BEHIND', message: 'member 2 has yet to confirm that it has stored the last 90000 entries' },
@@ -72,6 +75,7 @@ describe('ServerHealth', () => {
   it('names quotas that are used up, and cannot write while growth is refused for one of them', () => {
     const budget = { code: 'COPYCAT_QUOTA', message: 'the disk of member 1 is nearly full', since: 5_000, refusesWrites: false }
     const problems = [{ code: 'COPYCAT_QUOTA', message: budget.message, since: 1_004_000 }]
+
     expect(healthAt(9_000, { leader: 1, alarms: [budget] })).toMatchObject({ canWrite: true, problems })
     const refusing = { ...budget, refusesWrites: true }
     expect(healthAt(9_000, { leader: 1, alarms: [refusing] })).toMatchObject({ isReady: true, canWrite: false, problems })
@@ -82,10 +86,12 @@ describe('ServerHealth', () => {
       leader: 1,
       alarms: keys.map((key) => ({ code: 'COPYCAT_QUOTA', key, message: key })),
     })
+
     const { problems } = healthAt(9_000, having('disk', 'memory'), [
       [3_000, having('disk', 'memory')],
       [5_000, having('disk')],
     ])
+
     expect(problems.map(({ since }) => since)).toEqual([1_002_000, 1_008_000])
   })
 
@@ -112,6 +118,7 @@ describe('ServerHealth', () => {
 
   it('reports a certificate from 14 days before it expires, and stays ready for the connections that it has', () => {
     const notice = 14 * 86_400_000
+
     expect(healthAt(9_000, { leader: 1, certificateEnd: 1_009_000 + notice }).problems).toEqual([])
     expect(healthAt(9_000, { leader: 1, certificateEnd: 1_007_000 + notice }).problems[0]!.message).toContain('expires at')
     expect(healthAt(9_000, { leader: 1, certificateEnd: 1_007_000 })).toMatchObject({
@@ -132,6 +139,7 @@ describe('ServerHealth', () => {
 
   it('says what an opening server waits for, and since when it opens', () => {
     const waitingFor = 'member 1 is waiting for member 2 to bootstrap the cluster'
+
     expect(healthAt(9_000, { role: undefined, waitingFor })).toMatchObject({
       isLive: true,
       isReady: false,

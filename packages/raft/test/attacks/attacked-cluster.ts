@@ -52,6 +52,7 @@ export class AttackedCluster {
           logger: silentLogger,
           ...serverOptions,
         })
+
         onTestFinished(async () => {
           await server.close()
           await transport.close()
@@ -59,12 +60,14 @@ export class AttackedCluster {
         return server
       }),
     )
+
     const transport = new TcpTransport({ secrets: honestSecrets, ...quiet })
     const client = await RaftClient.open({ members, transport, logger: silentLogger })
     onTestFinished(async () => {
       await client.close()
       await transport.close()
     })
+
     return new AttackedCluster(servers, client)
   }
 
@@ -96,16 +99,19 @@ export class AttackedCluster {
       isOver = true
       took = performance.now() - start
     }
+
     const over = attack.then(end, (error: unknown) => {
       end()
       throw error
     })
+
     let slowest = 0
     while (!isOver) {
       const before = performance.now()
       await this.add()
       slowest = Math.max(slowest, performance.now() - before)
     }
+
     await over
     return { attack: took, slowest }
   }
@@ -117,5 +123,6 @@ async function freePorts(count: number): Promise<number[]> {
   const listeners = await Promise.all(Array.from({ length: count }, () => transport.listen(address, () => {})))
   const ports = listeners.map((listener) => listener.address.port)
   await transport.close()
+
   return ports
 }

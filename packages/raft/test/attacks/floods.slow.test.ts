@@ -54,12 +54,14 @@ describe('A flood', () => {
       const { term } = attacked.server('leader').status
       const victim = attacked.client.session.id
       const waits: Record<string, { readonly attack: number; readonly slowest: number }> = {}
+
       for (const [name, as, count, flood] of floods) {
         const connection = await attacked.dial(attacked.server(role), as)
         const own = await registerRaw(connection)
         const requests = Array.from({ length: count }, (_, at) => flood(at, own, victim))
         waits[name] = await attacked.workDuring(answers(connection, requests))
       }
+
       // A short flood may be over before one command is done. A long one must not hold others up until its end.
       expect(Object.entries(waits).filter(([, { attack, slowest }]) => slowest > Math.max(1_000, attack / 2))).toEqual([])
       expect(attacked.client.session.id).toBe(victim)
@@ -75,8 +77,10 @@ it('An honest client is not treated as a flood: 10,000 commands in one turn succ
   const members = attacked.servers.map(({ address }) => address)
   const client = await RaftClient.open({ members, transport, logger: silentLogger, ...tuned({ maxInFlight: 16_384 }) })
   const sums = await Promise.all(Array.from({ length: 10_000 }, () => client.submit(new Add(1))))
+
   expect(sums).toEqual(Array.from({ length: 10_000 }, (_, at) => at + 1))
   expect(attacked.servers.flatMap(({ health }) => health.problems).filter(({ code }) => code === 'COPYCAT_QUOTA')).toEqual([])
+
   await client.close()
   await transport.close()
 }, 60_000)
@@ -85,12 +89,14 @@ it('A list of all sessions comes in pages, so that no request for it takes long'
   const attacked = await AttackedCluster.open(1)
   const [server] = attacked.servers
   const connection = await attacked.dial(server!)
+
   await answers(
     connection,
     Array.from({ length: 600 }, (_, count) => registration(count, 0, 0)),
   )
   const ids = (await server!.cluster.sessions({ limit: 10_000 })).map(({ id }) => id)
   expect(new Set(ids).size).toBe(601)
+
   const operator = await attacked.dial(server!, 'member')
   const request = encodeSessionListRequest({ after: 0, limit: 10_000 })
   const answer = decodeResponse(await operator.request(ServerMessageType.sessionList, [request], { timeout: 10_000 }))

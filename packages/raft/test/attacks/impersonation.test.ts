@@ -45,8 +45,10 @@ describe('Somebody who is no member', () => {
     const refusal = await acceptHandshake(connection).catch((error: unknown) => error)
     expect(refusal).toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })
     expect((refusal as Error).message).not.toMatch(/cluster |member \d|[0-9a-f]{8}/)
+
     const { type, parts } = encodeRaftMessage({ type: 'RequestVoteRequest', term: 99, lastLogIndex: 99, lastLogTerm: 99 })
     connection.send(type, parts)
+
     for (const request of [
       ServerMessageType.sessionList,
       ServerMessageType.endSession,
@@ -75,6 +77,7 @@ describe('Somebody who is no member', () => {
       )
       return dial(new TcpTransport(quiet), listener.address)
     }
+
     await expect(acceptHandshake(await accept())).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
     await expect(acceptHandshake(await accept({ role: 'client', name: 'web' }))).rejects.toMatchObject({
       code: 'COPYCAT_FORBIDDEN',
@@ -89,6 +92,7 @@ describe('A member', () => {
     expect(await acceptHandshake(await dial(new TcpTransport({ secrets: members, ...quiet }), tcp))).toMatchObject({
       memberId: 1,
     })
+
     const { dialAs } = await serveWithCertificates()
     expect(await acceptHandshake(await dialAs('one.example'))).toMatchObject({ memberId: 1 })
   })
@@ -110,6 +114,7 @@ describe('A member', () => {
   it('cannot make a server store a term after which it could not count any further', async () => {
     const { tcp, server, client } = await serve()
     const connection = await dial(new TcpTransport({ secrets: members, ...quiet }), tcp)
+
     await acceptHandshake(connection)
     const hasEnded = new Promise((resolve) => connection.onClose(resolve))
     const { type, parts } = encodeRaftMessage({
@@ -118,8 +123,10 @@ describe('A member', () => {
       lastLogIndex: 99,
       lastLogTerm: 99,
     })
+
     connection.send(type, parts)
     await hasEnded
+
     expect(await client.submit(new Add(1))).toBe(1)
     expect(server.status.term).toBe(1)
   })
@@ -152,6 +159,7 @@ async function serveWithCertificates(): Promise<{
   const server = await open(
     new TcpTransport({ tls: { ...authority.issue('server'), ca, requestCert: true, members: ['one.example'] }, ...quiet }),
   )
+
   const as = (name: string): TcpTransport => new TcpTransport({ tls: { ...authority.issue('client', name), ca }, ...quiet })
   const client = await clientOf(server, as('app.example'))
   return { attacked: { server, client }, dialAs: (name) => dial(as(name), server.address) }

@@ -32,11 +32,15 @@ describe('Poisoned messages', () => {
     const attacked = await AttackedCluster.open(1)
     const [server] = attacked.servers
     const connection = await attacked.dial(server!)
+
     await registerRaw(connection)
+
     // An empty message of this type is no poison: it asks for the cluster view.
     const expected = (type: number): number => poisons.length - Number(type === MessageType.cluster)
+
     for (let type = 0; type < 256; type++) expect(await refusals(connection, type), `type ${type}`).toBe(expected(type))
     expect(connection.isOpen).toBe(true)
+
     await attacked.add()
   })
 
@@ -44,11 +48,13 @@ describe('Poisoned messages', () => {
     const attacked = await AttackedCluster.open(1)
     const [server] = attacked.servers
     const { term } = server!.status
+
     const requests = [...clientTypes.map((type) => type + forwardedOffset), ServerMessageType.endSession, ServerMessageType.hello]
     for (const type of requests) {
       const connection = await attacked.dial(server!, 'member')
       expect(await refusals(connection, type), `type ${type}`).toBeGreaterThanOrEqual(poisons.length - 1)
     }
+
     for (const type of Object.values(ServerMessageType)) {
       const connection = await attacked.dial(server!, 'member')
       await acceptHandshake(connection)
@@ -79,14 +85,18 @@ describe('Poisoned commands', () => {
     const connection = await attacked.dial(attacked.server('leader'))
     const session = await registerRaw(connection)
     let sequence = 0
+
     for (const [what, payload] of Object.entries(commands)) {
       sequence += 1
       const answer = await connection.request(MessageType.commands, command(session, sequence, payload), { timeout: 10_000 })
+
       // A result of its own, which says that the command failed.
       expect([...answer.subarray(0, 1)], what).toEqual([0])
       expect(Buffer.from(answer).toString('latin1'), what).toMatch(/COPYCAT_[A-Z_]+/)
+
       await attacked.add()
     }
+
     for (const server of attacked.servers) expect(server.status.failure).toBeUndefined()
   })
 })
@@ -105,6 +115,7 @@ function command(session: SessionId, sequence: number, payload: readonly number[
   const start = writeRecordHeader(view, 0, session, sequence, undefined)
   record.set(payload, start)
   finishRecord(view, 0, start + payload.length)
+
   return [encodeCommandFrameHeader({ session, firstSequence: sequence, count: 1 }), record.subarray(0, start + payload.length)]
 }
 

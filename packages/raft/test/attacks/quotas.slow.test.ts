@@ -33,15 +33,18 @@ async function draw(connection: Connection, session: SessionId): Promise<number>
   const records = Array.from({ length: 100 }, (_, at) => {
     const out = HeapBuffer.allocate(64)
     writeOperation(new Draw(), out, new Serializer())
+
     const payload = out.flip().readBytes(out.remaining)
     const record = new Uint8Array(128)
     const view = new DataView(record.buffer)
     const start = writeRecordHeader(view, 0, session, at + 1, undefined)
     record.set(payload, start)
     finishRecord(view, 0, start + payload.length)
+
     return record.subarray(0, start + payload.length)
   })
   const header = encodeCommandFrameHeader({ session, firstSequence: 1, count: records.length })
+
   let tickets = 0
   try {
     const answer = await connection.request(MessageType.commands, [header, ...records], { timeout: 30_000 })
@@ -49,6 +52,7 @@ async function draw(connection: Connection, session: SessionId): Promise<number>
   } catch (error) {
     expect(error).toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
   }
+
   return tickets
 }
 
@@ -56,6 +60,7 @@ it('A client that hoards sessions, results and events through all members leaves
   const limits = { maxSessions: 60, maxUnacknowledgedBytes: 1_000_000, sessionTimeout: 120_000 }
   const attacked = await AttackedCluster.open(3, { machine: () => new Tickets(), ...limits })
   const connections = await Promise.all(attacked.servers.map((server) => attacked.dial(server)))
+
   let sessions = 0
   let tickets = 0
   const hoard = async (): Promise<void> => {
@@ -64,13 +69,16 @@ it('A client that hoards sessions, results and events through all members leaves
       tickets += await draw(connection, await registerRaw(connection, new Uint8Array(16).fill(sessions)))
     }
   }
+
   await expect(hoard()).rejects.toThrow("client 'attacker' has 30 sessions")
 
   const heard: unknown[] = []
   attacked.client.session.onReceive((event) => void heard.push(event))
+
   // No ticket was drawn for a command of the attacker that was refused.
   for (let own = 1; own <= 3; own++) expect(Number(await attacked.client.submit(new Draw()))).toBe(tickets + own)
   expect(heard).toHaveLength(3)
+
   const leader = attacked.server('leader')
   expect(await registerRaw(await attacked.dial(leader, 'member'), new Uint8Array(16).fill(99))).toBeGreaterThan(0)
   expect(leader.health.problems.filter(({ message }) => message.startsWith("client 'attacker'"))).toHaveLength(3)
@@ -80,6 +88,7 @@ it('A client whose results outgrow its share within one frame gets every result,
   const { client } = await AttackedCluster.open(1, { machine: () => new Tickets(), maxUnacknowledgedBytes: 1_000_000 })
   const answers = await Promise.allSettled(Array.from({ length: 100 }, () => client.submit(new Draw())))
   for (const answer of answers) if (answer.status === 'rejected') expect(answer.reason).toMatchObject({ outcome: 'not-applied' })
+
   const tickets = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [Number(answer.value)] : []))
   tickets.push(Number(await client.submit(new Draw())))
   expect(tickets).toEqual(tickets.map((_, at) => at + 1))

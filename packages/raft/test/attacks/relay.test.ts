@@ -13,6 +13,7 @@ it(
     const stopped = cluster.server('follower')
     const leader = cluster.server('leader')
     const { id, host, port } = stopped.address
+
     await stopped.close()
     const stranger = createServer((from) => {
       const to = connect(leader.address.port, host).on('error', () => from.destroy())
@@ -22,9 +23,11 @@ it(
         .pipe(from)
     }).listen(port, host)
     onTestFinished(() => void stranger.close())
+
     await expect
       .poll(() => warnings.join(), { timeout: 10_000 })
       .toContain(`proof is for member ${id}, but this is member ${leader.memberId}`)
+
     await cluster.add()
   },
 )
@@ -34,9 +37,11 @@ it('a proof over a WebSocket counts only for the member that it names', async ()
   const transport = new WebSocketTransport({ secrets, logger: silentLogger, connectTimeout: 10_000, handshakeTimeout: 10_000 })
   onTestFinished(() => transport.close())
   let accepted = 0
+
   const { address } = await transport.listen({ host: '127.0.0.1', port: 0 }, () => (accepted += 1), { memberId: 1 })
   await expect(transport.connect(address, { memberId: 2 })).rejects.toThrow('another member answers at the address of member 2')
   expect(accepted).toBe(0)
+
   await transport.connect(address, { memberId: 1 })
   expect(accepted).toBe(1)
 })

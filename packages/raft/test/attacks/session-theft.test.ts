@@ -23,6 +23,7 @@ describe.each(['leader', 'follower'] as const)('A client at the %s that knows th
   it('cannot send commands in its name, which would make unapplied writes look confirmed', async () => {
     const { client, connection } = await attack(role)
     const { id } = client.session
+
     // The victim's next commands would get the results of these.
     await expect(request(connection, MessageType.commands, ...commands(id, 2, 5))).rejects.toMatchObject(forbidden)
     expect([await client.submit(new Note()), await client.submit(new Note())]).toEqual([1, 2])
@@ -32,8 +33,10 @@ describe.each(['leader', 'follower'] as const)('A client at the %s that knows th
     const { client, connection } = await attack(role)
     const notes: unknown[] = []
     client.session.onReceive((note) => notes.push(note))
+
     const theft = { session: client.session.id, acknowledgedSequence: 1, eventIndex: 1_000, binding: 1_000, key: rawKey }
     await expect(request(connection, MessageType.keepAlive, encodeKeepAliveRequest(theft))).rejects.toMatchObject(forbidden)
+
     await client.submit(new Note())
     expect(notes).toEqual([1])
   })
@@ -42,6 +45,7 @@ describe.each(['leader', 'follower'] as const)('A client at the %s that knows th
     const { client, connection } = await attack(role)
     const { id } = client.session
     await expect(request(connection, MessageType.unregister, encodeUnregisterRequest(id))).rejects.toMatchObject(forbidden)
+
     const replacement = encodeRegisterRequest({ key: new Uint8Array(16), timeout: 0, replaces: id, replacedKey: rawKey })
     await request(connection, MessageType.register, replacement)
     expect(await client.submit(new Note())).toBe(1)
@@ -55,15 +59,18 @@ it('The key of a session is in no list and in no log', async () => {
   onTestFinished(() => cluster.close())
   const server = await cluster.open(1)
   const client = await cluster.client()
+
   await client.submit(new Note())
   const key = Buffer.from(new BorrowedSession(client).key)
   expect((await server.cluster.session(client.session.id))!.client).not.toContain(key.toString('hex'))
+
   const files = await fileSystem.list('data/log')
   for (const name of files) {
     const file = await fileSystem.open(`data/log/${name}`)
     const bytes = Buffer.from(await file.read(0, 64 * 1024))
     expect(bytes.some((byte) => byte !== 0)).toBe(true)
     expect(bytes.includes(key)).toBe(false)
+
     await file.close()
   }
   expect(files.length).toBeGreaterThan(0)
@@ -76,6 +83,7 @@ async function attack(role: 'leader' | 'follower'): Promise<{ readonly client: R
   await cluster.openAll()
   const client = await cluster.clientAt(role)
   await client.submit(new Watch())
+
   const { memberId } = await cluster.leader()
   const member = cluster.members.find(({ id }) => (id === memberId) === (role === 'leader'))!
   const connection = await cluster.transport().connect(member)
@@ -97,5 +105,6 @@ function commands(session: number, firstSequence: number, count: number): Uint8A
     finishRecord(view, at, end)
     at = end
   }
+
   return [encodeCommandFrameHeader({ session, firstSequence, count }), records]
 }

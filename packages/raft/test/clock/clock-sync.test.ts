@@ -23,6 +23,7 @@ describe('medianClock', () => {
       fc.property(wrongClocks, fc.array(fc.nat(8)), (wrong, unknown) => {
         const clocks = [42, ...wrong.flatMap((clock) => [clock, 42])]
         const known = clocks.map((clock, at) => (unknown.includes(at) ? undefined : clock))
+
         expect(medianClock(known, 42)).toBe(42)
       }),
     )

@@ -21,12 +21,14 @@ async function waiting(size: number, delay: number) {
       executor.register(Ring, () => undefined)
     }
   }
+
   const cluster = new Cluster(
     Array.from({ length: size }, () => new MemoryFileSystem()),
     () => new Alarm(),
   )
   onTestFinished(() => cluster.close())
   await cluster.openAll()
+
   const client = await cluster.client()
   await client.submit(new Wait())
   await client.close()
@@ -41,8 +43,10 @@ describe('an idle leader', () => {
     [90_000, 61],
   ])('with a delay of %d ms logs %d ticks in 61 s', async (delay, ticks) => {
     const { cluster, leader } = await waiting(1, delay)
+
     const before = leader.status.lastIndex
     await cluster.time.sleep(61_000)
+
     expect(leader.status.lastIndex - before).toBe(ticks)
   })
 
@@ -53,9 +57,11 @@ describe('an idle leader', () => {
     const { cluster, leader } = await waiting(size, 86_400_000)
     const due = leader.status.nextTimerAt!
     await cluster.time.sleep(20_000)
+
     await leader.drain()
     const back = await cluster.open(leader.memberId)
     await cluster.time.sleep(500)
+
     expect(back.status.nextTimerAt! - due).toBeLessThan(500)
   })
 })

@@ -12,6 +12,7 @@ function box() {
   onTestFinished(() => cluster.close())
   const real = cluster.time.context
   const clock = { error: 0, epoch: -real.wall() }
+
   const warnings: string[] = []
   const context = Object.assign(Object.create(real) as Context, { wall: () => real.wall() + clock.error })
   const logger = { ...silentLogger, warn: (line: string) => void (line.includes('clock') && warnings.push(line)) }
@@ -25,9 +26,11 @@ describe('a member whose clock says 1970', () => {
     const firstRun = await open()
     await firstRun.close()
     clock.error = clock.epoch
+
     const server = await open()
     await cluster.time.sleep(3_000)
     expect(server.health).toMatchObject({ isReady: true, problems: [{ code: 'COPYCAT_CLOCK' }] })
+
     clock.error = 0
     await cluster.time.sleep(3_000)
     expect(server.health.problems).toEqual([])
@@ -38,14 +41,17 @@ describe('a member whose clock says 1970', () => {
     const { cluster, clock, warnings, open } = box()
     clock.error = clock.epoch
     await open()
+
     clock.error = 0
     await cluster.time.sleep(3_000)
+
     expect(warnings.at(-1)).toMatch(/jumped from 1970.* to 2023/)
   })
 
   it('refuses to restore a backup', async () => {
     const { clock, open } = box()
     clock.error = clock.epoch
+
     await expect(open({ restore: 'nightly.backup' })).rejects.toThrow('set the clock')
   })
 })
@@ -55,11 +61,13 @@ it.each([
   [540, [/are due now/, /may have run early/]],
 ])('a member that boots %d days ahead and is then corrected warns of the steps that look wrong', async (days, expected) => {
   const { cluster, clock, warnings, open } = box()
+
   const secondRun = await open()
   await secondRun.close()
   clock.error = days * day
   await open()
   clock.error = 0
   await cluster.time.sleep(3_000)
+
   expect(warnings).toEqual(expected.map((pattern): unknown => expect.stringMatching(pattern)))
 })

@@ -33,19 +33,24 @@ it.each([
     { logger: silentLogger },
   )
   onTestFinished(() => cluster.close())
+
   const checking = new StateMachineExecutor(new Careless(), {
     determinismGuard: new DeterminismGuard(),
     createCopy: () => new Careless(),
   })
+
   await Promise.all([cluster.open(1, 10_000, { stateMachine: checking }), cluster.open(2), cluster.open(3)])
   await cluster.time.sleep(2_000)
   const leader = await cluster.leader()
   if (leader.memberId !== 1) await leader.cluster.transferLeadership(1)
+
   const client = await cluster.client()
   await cluster.time.sleep(2_000)
   await client.submit(new Book('harmless', 1))
   await expect(client.submit(new Book(mistake, 1))).rejects.toThrow(message)
+
   await cluster.time.sleep(1_000)
   expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
+
   await client.submit(new Book('harmless', 1))
 })

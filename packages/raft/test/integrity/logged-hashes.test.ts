@@ -50,6 +50,7 @@ async function open(size: number = 3, options: Options = {}): Promise<Bookings> 
   disks = Array.from({ length: size }, () => new MemoryFileSystem())
   const logger = { ...silentLogger, warn: (line: string) => void (/hash/.test(line) && warnings.push(line)) }
   cluster = new Cluster(disks, () => new Bookings(), { logger, ...options })
+
   const first = new Bookings()
   await Promise.all([start([1], () => ({ stateMachine: first })), start(all.slice(1, size))])
   await lead(1)
@@ -79,9 +80,11 @@ async function failures(): Promise<unknown[]> {
 describe('an edit without a new revision', () => {
   it('keeps all members from opening if they are deployed at once, and a rollback has every booking (R19)', async () => {
     await open()
+
     const acknowledged = await book('b', 100, (at) => 1 + (at % 10))
     await cluster.time.sleep(200)
     const outcomes = await restart(all, edited)
+
     // The first leader stops before it tells the others what is committed, so the last member may be left without a majority.
     expect(outcomes.filter((code) => code !== 'COPYCAT_TIMEOUT')).toEqual(expect.arrayContaining([diverged, diverged]))
     expect(outcomes).not.toContain('open')
@@ -94,8 +97,10 @@ describe('an edit without a new revision', () => {
     await open()
     const small = await book('small', 20, () => 2)
     for (const id of [3, 2]) expect(await restart([id], edited)).toEqual(['open'])
+
     await lead(1)
     const large = await book('large', 1, () => 6)
+
     expect(await failures()).toEqual([undefined, diverged, diverged])
     expect(server(2).status.failure!.message).toMatch(
       /^the state after entry \d+ differs .* Bookings ran 'book' at entry \d+\. .*roll back, or complete the deploy/,
@@ -107,8 +112,10 @@ describe('an edit without a new revision', () => {
   it('stops the old members if an updated one leads, and completing the deploy keeps what it answered', async () => {
     await open()
     const small = await book('small', 3, () => 2)
+
     await restart([3], edited)
     await lead(3)
+
     await expect(client.submit(new Book('large', 6))).rejects.toThrow('too many seats')
     expect(await failures()).toEqual([diverged, diverged, undefined])
     expect(await restart([1, 2], edited)).toEqual(['open', 'open'])
@@ -117,14 +124,17 @@ describe('an edit without a new revision', () => {
 
   it.each(['close', 'drain'] as const)('is noticed in the very last write before a leader’s %s', async (method) => {
     await open()
+
     for (const id of [3, 2]) await restart([id], edited)
     await lead(1)
+
     // The first write uses up the hash that follows a quiet period at once.
     await book('small', 3, () => 2)
     await book('large', 1, () => 6)
     await server(1)[method]()
     await start([1])
     await cluster.time.sleep(5_000)
+
     expect(await failures()).toEqual([undefined, diverged, diverged])
   })
 
@@ -132,23 +142,28 @@ describe('an edit without a new revision', () => {
     await open(1)
     const acknowledged = await book('b', 10, (at) => at)
     expect(await restart([1], edited)).toEqual([diverged])
+
     await start([1])
     expect(await client.submit(new Ids())).toEqual(acknowledged)
   })
 
   it('is only a warning in a local cluster', async () => {
     await open(1)
+
     await book('b', 10, (at) => at)
     await stop([1])
     await cluster.time.sleep(1_000)
+
     expect(await start([1], () => ({ ...edited(), bootstrap: 'local' }))).toEqual(['open'])
     expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server is continuing/)])
   })
 
   it('is noticed by a rejected write that lies beyond the sample of a large state (R19)', async () => {
     await open(1)
+
     await Promise.all(Array.from({ length: 5_000 }, (_, at) => client.submit(new Book(`b${at}`, 1))))
     await client.submit(new Book('b4999', 6))
+
     expect(await restart([1], edited)).toEqual([diverged])
   })
 
@@ -157,8 +172,10 @@ describe('an edit without a new revision', () => {
     await restart([3], edited)
     await lead(1)
     await book('small', 3, () => 2)
+
     const acknowledged = await book('large', 1, () => 6)
     await expect(server(3).cluster.backup('backup')).rejects.toThrow()
+
     await restart([3])
     await lead(3)
     expect(await client.submit(new Ids())).toEqual(expect.arrayContaining(acknowledged))
@@ -167,9 +184,11 @@ describe('an edit without a new revision', () => {
   it('is harmless if a snapshot holds the entries that it affects, even for a new member (R19)', async () => {
     await open()
     const acknowledged = await book('b', 10, (at) => at)
+
     for (const id of all) await server(id).cluster.backup('backup')
     expect(await restart(all, edited)).toEqual(['open', 'open', 'open'])
     expect(server(1).status.firstIndex).toBe(1)
+
     await cluster.join(4, 1, edited())
     expect(await client.submit(new Ids())).toEqual(acknowledged)
   })
@@ -185,9 +204,11 @@ describe('an edit without a new revision', () => {
 describe('a member with a corrupted state', () => {
   it('stops if it follows, and recovers by restarting', async () => {
     const machine = await open()
+
     await lead(2)
     machine.state.rows.set('ghost', 1)
     await book('b', 1, () => 1)
+
     expect(await failures()).toEqual([diverged, undefined, undefined])
     expect(await restart([1])).toEqual(['open'])
   })
@@ -196,6 +217,7 @@ describe('a member with a corrupted state', () => {
     const machine = await open()
     const before = await book('before', 3, () => 1)
     await cluster.time.sleep(1_000)
+
     machine.state.rows.set('ghost', 1)
     const after = await book('after', 1, () => 1)
     expect(await failures()).toEqual([undefined, diverged, diverged])
@@ -204,6 +226,7 @@ describe('a member with a corrupted state', () => {
 
     const ignoreHashesBefore = new Date(cluster.time.context.wall())
     await cluster.time.sleep(1_000)
+
     const leader = new Bookings()
     await Promise.all([
       start([1], () => ({ ignoreHashesBefore, stateMachine: leader })),
@@ -211,10 +234,13 @@ describe('a member with a corrupted state', () => {
     ])
     expect(await client.submit(new Ids())).toEqual([...before, ...after])
     expect(warnings).toHaveLength(3)
+
     await lead(1)
+
     // Neither a new member nor a restarted one needs the option.
     await cluster.join(4, 1, { type: 'learner' })
     expect(await restart([3])).toEqual(['open'])
+
     // Where it is left set, later hashes are still checked.
     leader.state.rows.set('ghost', 1)
     await book('later', 1, () => 1)
@@ -225,6 +251,7 @@ describe('a member with a corrupted state', () => {
 describe('a leader', () => {
   it('logs one hash for an isolated write, at most ten a second under load, and none while idle', { tags: 'heavy' }, async () => {
     await open()
+
     const entriesOf = async (action: () => Promise<unknown>): Promise<number> => {
       const { lastIndex } = server(1).status
       await action()
@@ -232,14 +259,17 @@ describe('a leader', () => {
     }
     await cluster.time.sleep(1_000)
     expect(await entriesOf(() => book('one', 1, () => 1).then(() => cluster.time.sleep(20)))).toBe(2)
+
     await cluster.time.sleep(1_000)
     const busy = await entriesOf(async () => {
       const calls: Promise<unknown>[] = []
       for (let at = 0; at < 200; at++, await cluster.time.sleep(5)) calls.push(client.submit(new Book(`b${at}`, 1)))
       await Promise.all(calls)
     })
+
     expect(busy - 200).toBeGreaterThanOrEqual(9)
     expect(busy - 200).toBeLessThanOrEqual(11)
+
     await client.close()
     await cluster.time.sleep(1_000)
     expect(await entriesOf(() => cluster.time.sleep(60_000))).toBe(0)
@@ -249,9 +279,11 @@ describe('a leader', () => {
     await open()
     await book('b', 3, () => 1)
     cluster.network.partition(['host1'], ['host2', 'host3'])
+
     const closedFrom = cluster.time.now()
     await stop(all)
     expect(cluster.time.now() - closedFrom).toBeLessThan(300)
+
     await start([2, 3])
     expect(warnings).toEqual([expect.stringMatching(/replayed entries \d+ to \d+ without a hash/)])
   })

@@ -29,11 +29,13 @@ describe('assignId', () => {
 
   it('remembers few assignments, but never repeats an id', () => {
     let configuration = configurationOf([1], [], [])
+
     for (let expected = 2; expected < 100; expected++) {
       const { id, assignedIds } = assignId(configuration, configuration.servers, at(expected))
       expect(id).toBe(expected)
       configuration = { ...configuration, settings: { leases: false, assignedIds } }
     }
+
     expect(configuration.settings.assignedIds).toHaveLength(16)
   })
 })

@@ -49,6 +49,7 @@ function changesOf(
       rejoin: 'automatic',
     },
   )
+
   changes.start()
   work(changes)
   return changed
@@ -69,6 +70,7 @@ describe('a joining member that falls silent before it has its vote', () => {
     const withPromotionDeferred = changesOf([...voters, server(2, { role: 'learner', targetRole: 'voter' })], (changes) =>
       changes.maintainMembers(),
     )
+
     expect(withPromotionDeferred).toEqual([...voters, server(2, { role: 'learner', isPromotionDeferred: true })])
     expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers())).toBeUndefined()
     expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers(), { reached: '2' })).toEqual([
@@ -96,6 +98,7 @@ describe('two learners that are being promoted beside a single voter', () => {
   it('leave no second voter if one of them is removed meanwhile', () => {
     const candidates = [2, 3].map((id) => server(id, { role: 'learner', targetRole: 'voter' }))
     const removal = encodeMembershipRequest({ type: 'role', id: 3, role: 'removed' })
+
     expect(changesOf([voter, ...candidates], (changes) => changes.receive(removal, () => undefined))).toEqual([
       voter,
       server(2, { role: 'learner', isPromotionDeferred: true }),
@@ -110,6 +113,7 @@ describe('a member that comes back with an empty directory', () => {
         reached: 'new',
         silence,
       })
+
     expect(comesBackAfter(499)).toBeUndefined()
     expect(comesBackAfter(500)).toEqual([voter, server(2, { incarnation: 'new' })])
   })

@@ -20,7 +20,9 @@ it.each([
       if (completed.push(bootstrap) === 1) steps[second](record)
     },
   })
+
   steps[first](record)
   steps[second](record)
+
   expect(completed).toEqual([record])
 })

@@ -15,8 +15,10 @@ describe('Forwarding', () => {
     const { forwarding, answers } = scripted()
     const toOld = forwarding.forward(1, 7, [new Uint8Array(9)])
     const toNew = forwarding.forward(2, 7, [new Uint8Array(9)])
+
     forwarding.handleLeaderChange(2)
     await expect(toOld).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER', outcome: 'unknown', leader: 2 })
+
     for (const answer of answers) answer(new Uint8Array([5]))
     expect(await toNew).toEqual(new Uint8Array([5]))
   })
@@ -26,15 +28,19 @@ describe('Forwarding', () => {
     const large = [new Uint8Array(40 * 1024 * 1024)]
     const commands = MessageType.commands + forwardedOffset
     const first = forwarding.forward(1, commands, large)
+
     await expect(forwarding.forward(1, commands, large)).rejects.toMatchObject({
       code: 'COPYCAT_OVERLOADED',
       outcome: 'not-applied',
     })
+
     const control = forwarding.forward(1, MessageType.keepAlive + forwardedOffset, [new Uint8Array(512)])
+
     // The bytes are on their way until the member answers, whoever leads.
     forwarding.handleLeaderChange(2)
     await Promise.allSettled([first, control])
     await expect(forwarding.forward(2, commands, large)).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED' })
+
     for (const answer of answers) answer(new Uint8Array(0))
     await Promise.resolve()
     const next = forwarding.forward(2, commands, large)

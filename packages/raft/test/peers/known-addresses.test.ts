@@ -23,6 +23,7 @@ describe('KnownAddresses', () => {
     const moved = new KnownAddresses(configured)
     moved.learn(at(2), false)
     expect(round(moved)).toEqual(['inside:2', 'published:1'])
+
     const translated = new KnownAddresses(configured)
     translated.learn(at(2), true)
     expect(round(translated)).toEqual(['published:1', 'inside:2'])
@@ -32,6 +33,7 @@ describe('KnownAddresses', () => {
     const addresses = new KnownAddresses(configured)
     addresses.learn(at(2), false)
     expect(addresses.recordFailure(addresses.next)).toBe(true)
+
     addresses.recordSuccess(addresses.next)
     expect(round(addresses)).toEqual(['published:1', 'inside:2'])
   })
@@ -39,6 +41,7 @@ describe('KnownAddresses', () => {
   it('forgets the oldest addresses, but never the one of the options', () => {
     const addresses = new KnownAddresses(configured)
     for (let port = 2; port < 20; port++) addresses.learn(at(port), false)
+
     expect(round(addresses)).toEqual(['inside:19', 'inside:18', 'inside:17', 'published:1'])
   })
 })

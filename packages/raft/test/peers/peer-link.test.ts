@@ -26,6 +26,7 @@ class Bench {
       close: () => {},
       request: () => Promise.resolve(joinBytes(encodeOk())),
     } as unknown as Connection
+
     const transport = {
       connect: ({ host }: Address, { signal }: { readonly signal?: AbortSignal }) =>
         new Promise((resolve, reject) => {
@@ -38,6 +39,7 @@ class Bench {
           })
         }),
     } as unknown as Transport
+
     const context = {
       monotonic: () => 0,
       random: () => ({ float: () => 0.5 }),
@@ -46,6 +48,7 @@ class Bench {
         return { cancel: () => void this.retries.splice(this.retries.indexOf(retry), 1) }
       },
     } as unknown as Context
+
     this.link = new PeerLink(
       2,
       { host: 'there', port: 1 },
@@ -73,18 +76,22 @@ it('dials at once when the member is heard, also while an attempt goes on that b
   await bench.settled()
   expect(bench.dials).toHaveLength(1)
   expect(bench.retries).toHaveLength(1)
+
   bench.link.dialNow()
   expect(bench.dials).toHaveLength(2)
   expect(bench.retries).toHaveLength(0)
+
   bench.link.dialNow()
   await bench.settled()
   expect(bench.dials).toHaveLength(3)
   expect(bench.retries).toHaveLength(0)
+
   // It was heard before this attempt: that hurries it no more.
   bench.dials[2]!.fail()
   await bench.settled()
   expect(bench.dials).toHaveLength(3)
   expect(bench.retries).toHaveLength(1)
+
   bench.retries[0]!()
   bench.dials[3]!.succeed()
   await bench.settled()
@@ -98,10 +105,12 @@ it('tries the other address of the member at once when one fails, and waits only
   await bench.settled()
   expect(bench.dials).toHaveLength(2)
   expect(bench.retries).toHaveLength(0)
+
   bench.dials[1]!.fail()
   await bench.settled()
   expect(bench.dials).toHaveLength(2)
   expect(bench.retries).toHaveLength(1)
+
   bench.retries[0]!()
   expect(bench.dials.map(({ host }) => host)).toEqual(['there', 'elsewhere', 'elsewhere'])
 })
@@ -110,6 +119,7 @@ it('ends its attempt to connect and its waiting connection when it is stopped', 
   const connecting = new Bench()
   connecting.link.stop()
   expect(connecting.dials[0]!.signal?.aborted).toBe(true)
+
   const handshaking = new Bench()
   let isClosed = false
   handshaking.dials[0]!.succeed({
@@ -119,14 +129,17 @@ it('ends its attempt to connect and its waiting connection when it is stopped', 
     },
   })
   await handshaking.settled()
+
   handshaking.link.stop()
   expect(isClosed).toBe(true)
 })
 
 it('tries again, and reports no close, where a connection closes before it is reported', async () => {
   const bench = new Bench()
+
   bench.dials[0]!.succeed({ isOpen: false, onClose: (callback: () => void) => callback() })
   await bench.settled()
+
   expect(bench.opened).toBe(0)
   expect(bench.closed).toBe(0)
   expect(bench.retries).toHaveLength(1)
@@ -134,8 +147,10 @@ it('tries again, and reports no close, where a connection closes before it is re
 
 it('rejects a connection whose message limit is smaller than a block, and says why', async () => {
   const bench = new Bench()
+
   bench.dials[0]!.succeed({ maxMessageBytes: 512 * 1024 })
   await bench.settled()
+
   expect(bench.opened).toBe(0)
   expect(bench.retries).toHaveLength(1)
   expect(bench.failures).toEqual([

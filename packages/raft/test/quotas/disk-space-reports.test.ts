@@ -74,10 +74,12 @@ class Bench {
           return leader()
         },
       }
+
       const sendNotification = (to: number, _type: number, [bytes]: readonly Uint8Array[]): void => {
         this.sent += 1
         if (!this.isLossy) this.diskSpace.get(to)!.receive(`i${id}`, bytes!)
       }
+
       const context = { monotonic: () => this.now }
       const diskSpace = new DiskSpaceReports(
         fake(this.disks.get(id)!),
@@ -107,7 +109,9 @@ class Bench {
 describe('DiskSpaceReports', () => {
   it('sends nothing while all disks have space', () => {
     const bench = new Bench()
+
     bench.pass(60_000)
+
     expect(bench.sent).toBe(0)
     expect(bench.known).toEqual(['none', 'none', 'none'])
   })
@@ -116,10 +120,12 @@ describe('DiskSpaceReports', () => {
     const bench = new Bench()
     bench.disks.get(2)!.pressure = 'low-space'
     bench.disks.get(3)!.pressure = 'full'
+
     bench.diskSpace.get(2)!.check()
     bench.diskSpace.get(3)!.check()
     expect(bench.diskSpace.get(1)!.ofMajority).toBe('low-space')
     expect(bench.diskSpace.get(1)!.lacking.map(({ id }) => id)).toEqual([2, 3])
+
     bench.pass(1_000)
     expect(bench.known).toEqual(['low-space', 'low-space', 'low-space'])
     expect(bench.diskSpace.get(2)!.lacking.map(({ id }) => id)).toEqual([2])
@@ -128,10 +134,12 @@ describe('DiskSpaceReports', () => {
   it('refuses a burst that the smaller disks of the followers cannot take, before they have seen it', () => {
     const bench = new Bench()
     const leader = bench.diskSpace.get(1)!
+
     for (const id of [2, 3]) bench.disks.get(id)!.freeBytes = 32 * mebibyte
     bench.pass(10_000)
     bench.disks.get(1)!.lastIndex = 10
     expect(leader.ofMajority).toBe('none')
+
     bench.disks.get(1)!.lastIndex = 11
     expect(leader.ofMajority).toBe('low-space')
     expect(leader.lacking[0]).toEqual({ id: 2, pressure: 'low-space', freeBytes: 32 * mebibyte, neededBytes: 34 * mebibyte })
@@ -139,20 +147,24 @@ describe('DiskSpaceReports', () => {
 
   it('notifies a new leader too, which may not have been there when a disk filled up', () => {
     const bench = new Bench()
+
     for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'low-space'
     bench.pass(2_000)
     bench.leader = 3
     bench.pass(5_000)
+
     expect(bench.known).toEqual(['low-space', 'low-space', 'low-space'])
     expect(bench.diskSpace.get(3)!.lacking.map(({ id }) => id)).toEqual([2, 3])
   })
 
   it('notifies a new leader before that can accept much growth', () => {
     const bench = new Bench()
+
     for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'low-space'
     bench.pass(2_000)
     bench.leader = 3
     for (const id of [1, 2, 3]) bench.diskSpace.get(id)!.reportNow()
+
     expect(bench.diskSpace.get(3)!.ofMajority).toBe('low-space')
     expect(bench.diskSpace.get(3)!.lacking.map(({ id }) => id)).toEqual([2, 3])
   })
@@ -162,10 +174,12 @@ describe('DiskSpaceReports', () => {
     for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'full'
     bench.pass(10_000)
     expect(bench.known).toEqual(['full', 'full', 'full'])
+
     for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'none'
     bench.isLossy = isLossy
     bench.pass(isLossy ? 10_000 : 2_000)
     expect(bench.known).toEqual(['none', 'none', 'none'])
+
     const { sent } = bench
     bench.pass(60_000)
     expect(bench.sent).toBe(sent)
@@ -175,8 +189,10 @@ describe('DiskSpaceReports', () => {
     const bench = new Bench()
     const better = (): readonly unknown[] => [1, 2, 3].map((id) => bench.diskSpace.get(id)!.betterLeader)
     expect(better()).toEqual([undefined, undefined, undefined])
+
     bench.disks.get(1)!.pressure = 'low-space'
     expect(better()).toEqual([2, undefined, undefined])
+
     bench.disks.get(3)!.pressure = 'low-space'
     bench.diskSpace.get(3)!.check()
     expect(better()).toEqual([undefined, undefined, undefined])
@@ -184,8 +200,10 @@ describe('DiskSpaceReports', () => {
 
   it('treats a report that it does not understand as enough space', () => {
     const bench = new Bench()
+
     bench.diskSpace.get(1)!.receive('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
     bench.diskSpace.get(1)!.receive('i3', new Uint8Array(0))
+
     expect(bench.diskSpace.get(1)!.lacking).toEqual([])
   })
 })

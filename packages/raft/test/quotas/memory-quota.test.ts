@@ -55,6 +55,7 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
   it('stops growing at the quota of the smallest member, can be read and deleted, and grows again', async () => {
     const cluster = await open(100 * budget)
     await cluster.join(2, 1, { maxMemoryBytes: budget, type: 'learner' })
+
     const client = await cluster.client()
     expect(await fill(client)).toMatchObject({
       ...refused,
@@ -65,6 +66,7 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
       await cluster.time.waitFor(() => expect(server.health.canWrite).toBe(false), 20_000)
       expect(server.status.memory).toMatchObject({ quotaBytes: budget, smallestMember: 2 })
     }
+
     await client.submit(new Clear())
     await cluster.time.waitFor(
       () =>
@@ -74,14 +76,17 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
         }),
       20_000,
     )
+
     await client.submit(new Note())
   })
 
   it('stays near the quota when many clients write at the same moment, and nobody is refused too early', async () => {
     const cluster = await open(budget)
     const clients = await Promise.all(Array.from({ length: 80 }, () => cluster.client()))
+
     const answers = await Promise.allSettled(clients.map((client) => client.submit(new Note())))
     for (const answer of answers) if (answer.status === 'rejected') expect(answer.reason).toMatchObject(refused)
+
     const leader = await cluster.leader()
     await cluster.time.waitFor(() => expect(leader.status.memory!.usedBytes).toBeGreaterThanOrEqual(0.95 * budget), 20_000)
     expect(leader.status.memory!.usedBytes).toBeLessThan(budget)
@@ -92,6 +97,7 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     const client = await cluster.client()
     await fill(client)
     await cluster.servers.get(1)!.close()
+
     const answer = expect(client.submit(new Note())).rejects.toMatchObject(refused)
     await cluster.open(1, 10_000, { maxMemoryBytes: budget })
     await answer
@@ -101,7 +107,9 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     const cluster = await open(budget)
     const client = await cluster.client()
     const leader = await cluster.leader()
+
     while (leader.health.problems.length === 0) await client.submit(new Note())
+
     expect(leader.health.canWrite).toBe(true)
     expect(leader.health.problems[0]!.message).toMatch(/^member 1 has memory for [\d,]+0 more entries of 100 bytes/)
   })

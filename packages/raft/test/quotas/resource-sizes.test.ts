@@ -19,6 +19,7 @@ class Member {
     this.use = { ...this.use, usedBytes: bytes.reduce((sum, each) => sum + each) }
     count.finish(this.use.usedBytes)
     this.alarms = this.sizes.evaluate(this.alarms, this.use, false)
+
     return [...this.alarms.resources, ...(this.alarms.isMemoryFull ? (['all'] as const) : [])]
   }
 }
@@ -42,6 +43,7 @@ describe('the alarm of resources that evict', () => {
 
   it('ends only well below the share', () => {
     const member = withLimiters()
+
     expect(member.count(0, 101)).toEqual([1])
     expect(member.count(0, 81)).toEqual([1])
     expect(member.count(0, 80)).toEqual([])
@@ -54,6 +56,7 @@ describe('the alarm of resources that evict', () => {
       member.count(...bytes)
       return member.sizes.hasOwnReserve(reserveOf(1), member.use)
     }
+
     expect(hasReserve(0, 101)).toBe(true)
     expect(hasReserve(0, 101)).toBe(true)
     expect(hasReserve(0, 140)).toBe(true)
@@ -66,6 +69,7 @@ describe('the alarm of resources that evict', () => {
 describe('the alarm of a resource', () => {
   it('begins when it has grown by more than is left, and spares a larger one that has not grown', () => {
     const member = new Member()
+
     expect(member.count(700, 90)).toEqual([])
     expect(member.count(700, 169)).toEqual([])
     expect(member.count(700, 171)).toEqual([1])
@@ -77,10 +81,12 @@ describe('the alarm of a resource', () => {
       for (const bytes of [90, 180, 200]) member.count(700, bytes)
       return member
     }
+
     expect(alarmed().count(610, 190)).toEqual([1])
     expect(alarmed().count(609, 190)).toEqual([])
     expect(alarmed().count(740, 100)).toEqual([1])
     expect(alarmed().count(740, 99)).toEqual([])
+
     const member = alarmed()
     member.accounts.pop()
     expect(member.count(810)).toEqual([])
@@ -92,14 +98,17 @@ describe('the alarm of a resource', () => {
       member.count(700, bytes)
       return member.sizes.hasOwnReserve(reserveOf(1), member.use)
     }
+
     expect([90, 180, 205, 225, 226].map(hasReserve)).toEqual([true, true, true, true, false])
   })
 
   it('is not raised for what a member has applied between two counts before it led', () => {
     const member = new Member()
     member.isLeader = false
+
     member.count(0, 0)
     member.isLeader = true
+
     expect(member.count(700, 150)).toEqual([])
     expect(member.count(700, 201)).toEqual([1])
   })
@@ -107,6 +116,7 @@ describe('the alarm of a resource', () => {
   it('goes on under a new leader, which has not seen the growth', () => {
     const member = new Member()
     member.alarms = { ...noAlarms, resources: new Set([1]) }
+
     expect(member.count(700, 180)).toEqual([1])
   })
 })
@@ -117,6 +127,7 @@ it('the cluster-wide alarm begins at 95 %, leaves a reserve of 2 %, and ends bel
     member.count(total - 500, ...Array.from({ length: 100 }, () => 5)).includes('all'),
     member.sizes.hasCommonReserve(reserveOf(1), member.use),
   ]
+
   expect([949, 950, 955, 975, 976, 930, 929].map(evenly)).toEqual([
     [false, true],
     [true, true],
@@ -134,7 +145,9 @@ it('the reserve of a reader ends 2 % above the mark, and at 90 %', () => {
     member.count(other, own)
     return member.sizes.hasReaderReserve(reserveOf(1), member.use)
   }
+
   member.count(700, 90)
+
   expect(hasReserve(700, 109)).toBe(true)
   expect(hasReserve(700, 110)).toBe(false)
   expect(hasReserve(809, 90)).toBe(true)

@@ -12,6 +12,7 @@ function measure(sizes: readonly number[], mayAbandon: boolean): { isWriting: bo
   const memory = { isCountable: true, backgroundBytes: 0, count: () => ({ next: () => ({ done: true, value: left.shift() }) }) }
   const state = { memory, appliedBytes: 0, limits: defaultLimits, control: { alarms: noAlarms } }
   const snapshotter = { isWriting: true, handleMemoryCounted() {}, freeMemory: () => !(snapshotter.isWriting = !mayAbandon) }
+
   const context = { monotonic: () => 0, nextTurn: (turn: () => void) => turns.push(turn) }
   let usedBytes: number | undefined
   const quota: MemoryQuota = new MemoryQuota(
@@ -21,10 +22,12 @@ function measure(sizes: readonly number[], mayAbandon: boolean): { isWriting: bo
     // The alarms are decided in `onCounted`, so only what is used by then matters.
     { smallest: () => ({ member: 1, bytes: 1_000 }), isLeader: () => true, onCounted: () => void (usedBytes = quota.usedBytes) },
   )
+
   while (left.length > 0) {
     quota.check()
     turns.shift()!()
   }
+
   return { isWriting: snapshotter.isWriting, usedBytes }
 }
 

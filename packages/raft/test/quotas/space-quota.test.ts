@@ -10,6 +10,7 @@ it('says how much is free on each disk, and how much is needed', () => {
     freeBytes: free * mebibyte,
     neededBytes: 12 * mebibyte,
   })
+
   expect(describeDisks([disk(2, 9), disk(3, 0)])).toBe(
     'the disks of members 2 and 3 are nearly full (9.0 MiB free, 12.0 MiB needed; 0 B free, 12.0 MiB needed)',
   )

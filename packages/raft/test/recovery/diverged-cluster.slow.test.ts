@@ -43,6 +43,7 @@ it('the runbook rebuilds a working cluster although every member computes a diff
         })
       }),
     )
+
     const client = await RaftClient.open(shared)
     const close = async (): Promise<void> => void (await Promise.allSettled([client, ...servers].map((each) => each.close())))
     onTestFinished(close)
@@ -52,6 +53,7 @@ it('the runbook rebuilds a working cluster although every member computes a diff
   const old = await open('old')
   await old.client.submit(new Book('before', 1))
   await expect.poll(() => old.running().length, { timeout: 20_000 }).toBe(1)
+
   const { memberId } = old.running()[0]!
   await old.close()
 
@@ -65,8 +67,10 @@ it('the runbook rebuilds a working cluster although every member computes a diff
     ignoreHashesBefore: new Date(),
     logger: silentLogger,
   })
+
   const rebuilt = await open('new', { restore: file })
   await rebuilt.client.submit(new Book('after', 0))
+
   // A member's backup waits until its state has matched the leader's hash.
   for (const server of rebuilt.running()) await server.cluster.backup(join(folder, 'check.backup'))
   expect(rebuilt.running()).toHaveLength(3)

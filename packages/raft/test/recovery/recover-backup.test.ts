@@ -29,6 +29,7 @@ async function open(directory: string, restore?: string): Promise<Alone> {
     ...(restore === undefined ? {} : { restore }),
   })
   const client = await RaftClient.open({ members: [member], transport, logger: silentLogger })
+
   return {
     client,
     [Symbol.asyncDispose]: async () => {
@@ -51,11 +52,13 @@ describe('recoverBackup', () => {
     const directory = join(folder, 'old')
     const file = join(folder, 'backup')
     const salvaged = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
+
     {
       await using old = await open(directory)
       for (const text of ['first', 'second', 'last']) await old.client.submit(new Write('page', text))
       await expect(recoverBackup(salvaged)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: process.pid })
     }
+
     const before = await contentsOf(directory)
     const { index } = await recoverBackup({ ...salvaged, stateMachine: new Diary() })
     expect(index).toBeGreaterThan(4)
@@ -70,12 +73,16 @@ describe('recoverBackup', () => {
     const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
     const salvaged = { directory: join(folder, 'old'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
+
     {
       await using old = await open(salvaged.directory)
       await old.client.submit(new Write('page', 'first'))
     }
+
     const edited = (): Diary => Object.assign(new Diary(), { onClose: () => undefined })
+
     await expect(recoverBackup({ ...salvaged, stateMachine: edited() })).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+
     await recoverBackup({ ...salvaged, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
   })
 
@@ -93,16 +100,20 @@ describe('recoverBackup', () => {
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
     const directory = join(folder, 'old')
     const file = join(folder, 'backup')
+
     {
       await using old = await open(directory)
       for (const text of ['first', 'second', 'third', 'last']) await old.client.submit(new Write('page', text))
     }
+
     const [path] = (await contentsOf(directory)).find(([name]) => name.endsWith(suffix))!
     await writeFile(path, damage(await readFile(path)))
     for (let start = 0; start < 2; start++) await expect(open(directory)).rejects.toThrow('copycat recover')
+
     const before = await contentsOf(directory)
     await recoverBackup({ directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger })
     expect(await contentsOf(directory)).toEqual(before)
+
     await using restored = await open(join(folder, 'new'), file)
     expect(await restored.client.submit(new Write('page', 'new'))).toContain(`${saved} at`)
   })
@@ -112,14 +123,17 @@ describe('recoverBackup', () => {
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
     const directory = join(folder, 'old')
     const file = join(folder, 'backup')
+
     {
       await using old = await open(directory)
       for (let count = 0; count < 5; count++) await old.client.submit(new Write('page', 'x'.repeat(20_000)))
     }
+
     const warn = vi.fn()
     const salvaged = { directory, memberId: 1, file, logger: { ...silentLogger, warn } }
     await recoverBackup({ ...salvaged, stateMachine: new Diary() })
     expect(warn).not.toHaveBeenCalled()
+
     const [newest] = (await contentsOf(directory)).findLast(([name]) => name.endsWith('.seg'))!
     await rm(newest)
     const { index } = await recoverBackup({ ...salvaged, stateMachine: new Diary() })
@@ -129,7 +143,9 @@ describe('recoverBackup', () => {
   it('refuses a directory without entries', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(directory, { recursive: true, force: true }))
+
     const salvaged = { directory, memberId: 1, file: join(directory, 'backup'), stateMachine: new Diary(), logger: silentLogger }
+
     await expect(recoverBackup(salvaged)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'directory' })
     expect(await readdir(directory)).toEqual([])
   })

@@ -19,6 +19,7 @@ function blockOf(firstIndex: LogIndex, firstSequence: number, count: number, pay
     body[writeRecordHeader(view, at * size, session, firstSequence + at, undefined)] = firstSequence + at
     finishRecord(view, at * size, (at + 1) * size)
   }
+
   return { kind: 'commands', firstIndex, count, term: 1, time: 1000 + firstIndex, body, bodyCrc: 0 }
 }
 
@@ -49,10 +50,12 @@ function start(
   const applied: [turn: number, index: LogIndex][] = []
   const announced: number[] = []
   const commands: number[] = []
+
   const warnings: string[] = []
   const turns: (() => void)[] = []
   const reads: (() => void)[] = []
   let now = 0
+
   let turn = 0
   const system = new SystemContext()
   const context: Context = {
@@ -66,6 +69,7 @@ function start(
     checksum: () => 0,
     channel: (name) => system.channel(name),
   }
+
   const runtime: StateMachineRuntime = {
     capabilities: new Map(),
     nextDue: Infinity,
@@ -88,6 +92,7 @@ function start(
       return undefined
     },
   }
+
   const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
   const state = new ReplicatedState(runtime, { memberId: 1, context, logger })
   const body = encodeSessionRecord({
@@ -97,6 +102,7 @@ function start(
     replaces: 0,
     origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
   })
+
   state.apply({ kind: 'session', firstIndex: session, count: 1, term: 1, time: 0, body, bodyCrc: 0 })
   const blocksFrom = (from: LogIndex): readonly Block[] => blocks.filter(({ firstIndex }) => firstIndex >= from)
   const log = {
@@ -105,6 +111,7 @@ function start(
       from >= diskFrom ? undefined : blocksFrom(from).filter(({ firstIndex }) => firstIndex < diskFrom),
     read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
   }
+
   const applier = new Applier(log as unknown as Log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
     onLargeCommand: () => announced.push(turn),
     onApplied: (index) => applied.push([turn, index]),
@@ -112,11 +119,13 @@ function start(
       throw error
     },
   })
+
   const apply = (through: LogIndex): void => applier.apply(through)
   const run = (through: LogIndex): void => {
     apply(through)
     for (turn = 1; turns.length > 0; turn++) turns.shift()!()
   }
+
   return { applied, announced, commands, warnings, turns, reads, state, apply, run }
 }
 
@@ -129,9 +138,12 @@ const waited =
 describe('Applier', () => {
   it('ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next (P4)', () => {
     const { applied, commands, warnings, run } = start([blockOf(2, 1, 100), blockOf(102, 101, 3)], () => 3)
+
     run(104)
+
     expect(commands).toEqual(upTo(103))
     expect(applied.at(-1)![1]).toBe(104)
+
     // Seven of them are 21 ms; an index is told only when all up to it are applied.
     expect(applied.slice(0, 3)).toEqual([
       [0, 8],
@@ -144,7 +156,9 @@ describe('Applier', () => {
 
   it('announces a large command once, and applies it in the next turn', () => {
     const { applied, announced, commands, run } = start([blockOf(2, 1, 1), blockOf(3, 2, 2, 40_000)], (at) => 30 * (at - 1))
+
     run(4)
+
     expect(announced).toEqual([0])
     expect(commands).toEqual([1, 2, 3])
     expect(applied).toEqual([
@@ -157,12 +171,15 @@ describe('Applier', () => {
   it('does not announce a large block of small commands', () => {
     const { applied, announced, run } = start([blockOf(2, 1, 100, 1_000)], () => 0)
     run(101)
+
     expect({ announced, applied }).toEqual({ announced: [], applied: [[0, 101]] })
   })
 
   it('applies what is quick in one turn, whatever the number of blocks (P4)', () => {
     const { applied, commands, run } = start([blockOf(2, 1, 60), blockOf(62, 61, 60)], () => 0.01)
+
     run(121)
+
     expect(commands).toEqual(upTo(120))
     expect(applied).toEqual([[0, 121]])
   })
@@ -173,6 +190,7 @@ describe('Applier', () => {
     apply(3)
     while (turns.length > 0) turns.shift()!()
     expect(reads).toHaveLength(1)
+
     reads[0]!()
     await new Promise((resolve) => setImmediate(resolve))
     expect(commands).toEqual([1, 2])
@@ -181,21 +199,26 @@ describe('Applier', () => {
   it('drops what it has read when a snapshot has brought the state further meanwhile', async () => {
     const blocks = [blockOf(2, 1, 1), blockOf(3, 2, 1), blockOf(4, 3, 1)]
     const ahead = start(blocks.slice(0, 2), () => 0)
+
     ahead.run(3)
     const { commands, reads, state, apply } = start(blocks, () => 0, 2)
     apply(4)
     state.install(ahead.state.snapshot())
+
     for (let read = 0; read < reads.length; read += 1) {
       reads[read]!()
       await new Promise((resolve) => setImmediate(resolve))
     }
+
     expect(commands).toEqual([3])
     expect(state.lastApplied).toBe(4)
   })
 
   it('names the operation that alone took longer than a turn (P4)', () => {
     const { warnings, state, run } = start([blockOf(2, 1, 3)], (sequence) => (sequence === 2 ? 545 : 2))
+
     run(4)
+
     expect(state.slowCommands.latest).toMatchObject([
       { origin: { name: 'web-1' }, index: 3, commands: 1, operation: 'operation 2', millis: 545 },
     ])
@@ -204,21 +227,27 @@ describe('Applier', () => {
 
   it('does not blame an operation for the time in which the process had no processor', () => {
     const { warnings, state, run } = start([blockOf(2, 1, 3)], () => 600, Infinity, 0.01)
+
     run(4)
+
     expect(warnings).toEqual([])
     expect(state.slowCommands.latest).toEqual([])
   })
 
   it('warns of a single slow run only if it is very slow', () => {
     const { warnings, state, run } = start([blockOf(2, 1, 2)], (sequence) => (sequence === 1 ? 150 : 550))
+
     run(3)
+
     expect(state.slowCommands.latest).toHaveLength(2)
     expect(warnings).toEqual([expect.stringContaining('blocked the event loop for 550 ms')])
   })
 
   it('blames the last operation between two clock readings, and the exact one when it is slow again (P4)', () => {
     const { warnings, run } = start([blockOf(2, 1, 100)], (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001))
+
     run(101)
+
     expect(warnings).toHaveLength(2)
     expect(warnings[0]).toMatch(
       /^one of 32 commands, the last of which is operation 63, at entry 64 blocked the event loop for 530 ms/,

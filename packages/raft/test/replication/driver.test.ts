@@ -17,6 +17,7 @@ const replicate: Effect = {
   commitIndex: 4,
   round: 0,
 }
+
 const body = new Uint8Array(8)
 
 /** A driver whose core answers each input as `decide` says, and a log whose entries come from the disk when the test says so. */
@@ -37,10 +38,12 @@ function drive(decide: (input: Input) => Effect[]) {
       return decide(input)
     },
   }
+
   let resolve: (blocks: readonly Block[]) => void = () => {}
   let reject: (error: Error) => void = () => {}
   const promise = new Promise<readonly Block[]>((...settle) => ([resolve, reject] = settle))
   const read = { promise, resolve, reject }
+
   const done: string[] = []
   const driver = new Driver(
     core,
@@ -67,9 +70,11 @@ const block: Block = { kind: 'commands', firstIndex: 5, count: 1, term: 3, time:
 describe('Driver', () => {
   it('sends entries that were read from disk, and reports the last index to the core', async () => {
     const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
+
     driver.step({ type: 'tick' })
     read.resolve([block])
     await read.promise
+
     expect(done).toEqual(['send AppendEntriesRequest to s2'])
     expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 5, bytes: 520 })
   })
@@ -81,10 +86,12 @@ describe('Driver', () => {
     'sends nothing that was read for a leadership that has ended (%s), and notifies the core all the same (R1)',
     async (_how, change) => {
       const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
+
       driver.step({ type: 'tick' })
       Object.assign(core, change)
       read.resolve([block])
       await read.promise
+
       expect(done).toEqual([])
       expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4, bytes: 0 })
     },
@@ -93,10 +100,12 @@ describe('Driver', () => {
   it('stops when entries are corrupt: a leader that cannot read its log would keep others from getting it (D3)', async () => {
     const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
     driver.step({ type: 'tick' })
+
     const told = core.inputs.length
     read.reject(new StorageCorruptionError('data/log/1-1.seg', 8_603, 1_030, 'its block cannot be read back'))
     await Promise.allSettled([read.promise])
     expect(done).toEqual([expect.stringContaining('corrupt')])
+
     driver.step({ type: 'tick' })
     expect(core.inputs).toHaveLength(told)
   })
@@ -104,14 +113,17 @@ describe('Driver', () => {
   it('refuses only the proposals that are not in the log when it stops', () => {
     const { driver } = drive(() => [])
     const told: unknown[] = []
+
     driver.openBlock.add('commands', body, 1, (index) => {
       told.push(['logged', index])
       if (index === undefined) return
+
       driver.openBlock.add('commands', body, 1, (next) => told.push(['queued', next]))
       driver.openBlock.close()
       driver.stop()
     })
     driver.openBlock.close()
+
     expect(told).toEqual([
       ['logged', 6],
       ['queued', undefined],
@@ -120,8 +132,10 @@ describe('Driver', () => {
 
   it('notifies the core when entries cannot be read', async () => {
     const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
+
     driver.step({ type: 'tick' })
     read.reject(new Error('input/output error'))
+
     await expect(read.promise).rejects.toThrow('input/output error')
     expect(done).toEqual([])
     expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4, bytes: 0 })
@@ -145,8 +159,10 @@ describe('Driver', () => {
     const { core, driver, done } = drive(({ type }) =>
       type === 'tick' ? [persist, { type: 'send', to: 's2', message: answer, after: 1 }] : [],
     )
+
     driver.start({ persist: () => {} })
     expect(done).toEqual([])
+
     core.currentTerm = currentTerm
     driver.handlePersisted(persist)
     expect(done).toEqual(sent)
@@ -167,7 +183,9 @@ describe('Driver', () => {
       { type: 'send', to: 's3', message: { ...request, respond: true } },
       { type: 'apply', through: 5 },
     ])
+
     driver.step({ type: 'tick' })
+
     expect(done).toEqual(['send AppendEntriesRequest to s3', 'apply 5', 'send AppendEntriesRequest to s2'])
   })
 
@@ -176,7 +194,9 @@ describe('Driver', () => {
       { type: 'apply', through: 5 },
       { type: 'role', role: 'follower', term: 4, leader: 2 },
     ])
+
     driver.step({ type: 'tick' })
+
     expect(done).toEqual(['follower', 'apply 5'])
   })
 })
@@ -188,11 +208,13 @@ describe('OpenBlock', () => {
     const told: string[] = []
     let place: ((index: number | undefined) => void) | undefined
     const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => void (place = onPlaced) })
+
     open.add('commands', body, 1, (index) => told.push(`placed at ${index}`))
     open.whenPlaced((isLogged) => told.push(`same turn: ${isLogged}`))
     turns.shift()!()
     open.whenPlaced((isLogged) => told.push(`on its way: ${isLogged}`))
     expect(told).toEqual([])
+
     place!(7)
     open.whenPlaced((isLogged) => told.push(`later: ${isLogged}`))
     expect(told).toEqual(['placed at 7', 'same turn: true', 'on its way: true', 'later: true'])
@@ -203,9 +225,11 @@ describe('OpenBlock', () => {
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: (boolean | number | undefined)[] = []
     const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => onPlaced(undefined) })
+
     open.add('commands', body, 1, (index) => told.push(index))
     open.whenPlaced((isLogged) => told.push(isLogged))
     turns.shift()!()
+
     expect(told).toEqual([undefined, false])
   })
 })

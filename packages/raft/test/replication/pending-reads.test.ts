@@ -11,18 +11,22 @@ describe('PendingReads', () => {
         if (input.type === 'readRequest') requests.push(`${input.request} ${input.mayWait === true ? 'patient' : 'urgent'}`)
       },
     })
+
     const served: string[] = []
     const read = (name: string): { ready: () => void; failed: () => void } => ({
       ready: () => void served.push(name),
       failed: () => {},
     })
+
     for (const turn of [[true, true], [true, false], [true]]) {
       for (const mayWait of turn) reads.add(read(`${turns.length}`), mayWait)
       turns.at(-1)!()
     }
     expect(requests).toEqual(['1 patient', '2 urgent', '3 patient'])
+
     reads.serveThrough(2)
     expect(served).toHaveLength(4)
+
     reads.serveThrough(3)
     expect(served).toHaveLength(5)
   })

@@ -42,6 +42,7 @@ class Bench {
       },
       nextTurn: (turn: () => void) => void this.turns.push(turn),
     }
+
     const driver = { step: ({ type }: Input): void => void (this.unfit += Number(type === 'unfit')) }
     this.watchdog = new Watchdog(fake(this.core), fake(driver), fake(this.disk), fake({ recordDuration: () => {} }), {
       context,
@@ -63,7 +64,9 @@ class Bench {
 describe('Watchdog', () => {
   it('keeps checking in silence while all is well', () => {
     const bench = new Bench()
+
     for (let look = 0; look < 10; look++) bench.fire(5)
+
     expect(bench.unfit).toBe(0)
     expect(bench.lines).toEqual([])
     expect(bench.now).toBe(10 * 105)
@@ -77,10 +80,12 @@ describe('Watchdog', () => {
     const bench = new Bench()
     bench.disk.newestWriteAt = 0
     bench.followerDoneAt = followerMillis
+
     while (bench.unfit === 0 && bench.now < 10_000) {
       bench.disk.pendingWriteMillis += 100
       bench.fire(0)
     }
+
     expect(bench.lines).toEqual([
       `the disk has not completed a write for ${resignsAt} ms: this server is stepping down as leader`,
     ])
@@ -90,7 +95,9 @@ describe('Watchdog', () => {
     const bench = new Bench()
     bench.core.configuration = configurationOf(1)
     bench.disk.pendingWriteMillis = 60_000
+
     bench.fire(3_000)
+
     expect(bench.lines).toEqual([])
     expect(bench.turns).toEqual([])
   })
@@ -99,7 +106,9 @@ describe('Watchdog', () => {
     const bench = new Bench()
     bench.disk.pendingWriteMillis = 9_100
     bench.disk.newestWriteAt = 0
+
     bench.fire(9_000)
+
     expect(bench.lines).toEqual([])
   })
 
@@ -109,6 +118,7 @@ describe('Watchdog', () => {
     expect(bench.unfit).toBe(0)
     expect(bench.lines).toEqual([])
     expect(bench.details).toEqual(['the event loop was blocked for 150 ms'])
+
     bench.core.role = 'follower'
     bench.fire(450)
     expect(bench.lines).toEqual([])
@@ -120,6 +130,7 @@ describe('Watchdog', () => {
     bench.applyingMillis += 800
     bench.fire(850)
     expect(bench.turns).toHaveLength(0)
+
     bench.fire(850)
     expect(bench.turns).toHaveLength(1)
   })
@@ -129,6 +140,7 @@ describe('Watchdog', () => {
     bench.fire(3_000)
     expect(bench.unfit).toBe(0)
     expect(bench.turns).toHaveLength(1)
+
     bench.turns[0]!()
     expect(bench.unfit).toBe(1)
     expect(bench.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
@@ -136,10 +148,12 @@ describe('Watchdog', () => {
 
   it('does nothing after a stall if pending messages show that another member leads (L16)', () => {
     const bench = new Bench()
+
     bench.fire(3_000)
     bench.core.role = 'follower'
     bench.turns[0]!()
     bench.fire(3_000)
+
     expect(bench.unfit).toBe(0)
     expect(bench.turns).toHaveLength(1)
   })

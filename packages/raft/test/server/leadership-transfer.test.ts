@@ -13,6 +13,7 @@ it('a transfer of leadership ends when no new leader is found', async () => {
       return { cancel: () => void (timer.isCancelled = true) }
     },
   }
+
   const core = { id: 1, role: 'leader', configuration: { servers } }
   const leadership = { pause: () => undefined }
   const transfer = new LeadershipTransfer(core as never, {} as never, leadership as never, context as never, (done) => done())
@@ -21,6 +22,7 @@ it('a transfer of leadership ends when no new leader is found', async () => {
   const inVain = transfer.transferTo(2)
   for (const effect of [vacant, vacant]) transfer.roleChanged(effect)
   expect(timers.map(({ at }) => at)).toEqual([31_000])
+
   timers[0]!.callback()
   await expect(inVain).rejects.toMatchObject({ code: 'COPYCAT_INDETERMINATE', outcome: 'unknown' })
 

@@ -35,6 +35,7 @@ class SlowDiary extends Diary {
       cluster.time.work(5)
       yield
     }
+
     yield* this.pages.installInSlices(chunks)
   }
 }
@@ -57,22 +58,27 @@ async function installing(): Promise<{ member: RaftServer; client: RaftClient; e
     () => new SlowDiary(),
   )
   await Promise.all(cluster.members.map(({ id, host }) => cluster.open(id, 10_000, { transport: cluster.transport({ host }) })))
+
   const writer = await cluster.clientAt('leader')
   await writer.submit(new Write('page', 'first'))
+
   const servers = [...cluster.servers.values()]
   const member = servers.find(({ state }) => state === 'follower')!
   const others = servers.filter((server) => server !== member)
   const early = await cluster.client({ sessionTimeout: 30_000, strategy: () => [cluster.members[member.memberId - 1]!] })
   await cluster.time.until(() => member.status.lastApplied === others[0]!.status.lastApplied)
+
   cluster.network.partition(
     [`host${member.memberId}`],
     others.map(({ memberId }) => `host${memberId}`),
   )
+
   while (others.some(({ status }) => status.firstIndex <= member.status.lastIndex + 1)) {
     await writer.submit(new Fill())
     // Snapshots wait for the next hash.
     await cluster.time.sleep(100)
   }
+
   cluster.network.heal()
   await cluster.time.until(() => gate.isReached, 30_000)
   const client = await cluster.client({ sessionTimeout, strategy: () => [cluster.members[member.memberId - 1]!] })
@@ -88,14 +94,17 @@ it(
     const heard: unknown[] = []
     client.session.onStateChange((state) => states.push(state))
     client.session.onReceive((event) => heard.push(event))
+
     await client.submit(new Fill())
     expect(await client.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
+
     await writer.submit(new Write('page', 'second'))
     await cluster.time.sleep(2 * sessionTimeout)
     expect(member.state).toBe('follower')
     expect(member.health.isReady).toBe(false)
     await expect(member.cluster.resources()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
     expect(heard).toEqual([])
+
     gate.isOpen = true
     await cluster.time.until(() => member.health.isReady && heard.length > 0)
     expect(heard).toEqual(['page: second'])
@@ -116,11 +125,14 @@ it(
 it('a member without a state lets nobody act for a session whose key was not shown', { tags: 'heavy' }, async () => {
   const { member, writer } = await installing()
   const connection = await cluster.transport().connect(cluster.members[member.memberId - 1]!)
+
   const answer = await connection.request(MessageType.unregister, [encodeUnregisterRequest(writer.session.id)], {
     timeout: 5_000,
   })
+
   expect(() => decodeResponse(answer)).toThrow(expect.objectContaining({ code: 'COPYCAT_NOT_LEADER' }))
   expect(await writer.submit(new Write('page', 'second'))).toMatch('first')
+
   connection.close()
 })
 
@@ -129,10 +141,12 @@ it('a member that stops in the middle of an installation installs the stored fil
   await client.close()
   const { snapshotIndex, lastApplied } = member.status
   expect(lastApplied).toBeLessThan(snapshotIndex)
+
   await member.close()
   gate.isOpen = true
   const again = await cluster.open(member.memberId)
   expect(again.status).toMatchObject({ snapshotIndex, firstIndex: snapshotIndex + 1 })
+
   const reader = await cluster.client({ strategy: () => [cluster.members[member.memberId - 1]!] })
   expect(await reader.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
 })

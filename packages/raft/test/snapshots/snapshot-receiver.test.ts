@@ -19,6 +19,7 @@ function receiving() {
   const answers: number[] = []
   const installed: number[] = []
   const timers: (() => void)[] = []
+
   const disk = { isFull: false, isDamaging: false, received: 0 }
   const file = {
     get received() {
@@ -34,6 +35,7 @@ function receiving() {
         : Promise.resolve({ index: 9 } as StoredSnapshot),
     discard: () => Promise.resolve(void (disk.received = 0)),
   }
+
   const driver = { step: (input: Input) => void answers.push((input as Input & { type: 'snapshotReceived' }).offset) }
   const installer = {
     install: ({ index }: StoredSnapshot) => Promise.resolve(void installed.push(index)),
@@ -41,6 +43,7 @@ function receiving() {
       throw error
     },
   }
+
   const context = {
     monotonic: () => 0,
     timer: (_due: number, callback: () => void) => {
@@ -48,6 +51,7 @@ function receiving() {
       return { cancel() {} }
     },
   }
+
   const receiver = new SnapshotReceiver(fake({ receive: () => Promise.resolve(file) }), fake(driver), installer, {
     context,
     logger: silentLogger,
@@ -59,10 +63,12 @@ function receiving() {
 
 it('asks for one chunk after the other, and installs the snapshot when it is whole', async () => {
   const { answers, installed, receive } = receiving()
+
   for (const offset of [0, 40, 80]) {
     expect(installed).toEqual([])
     await receive(offset)
   }
+
   expect(answers).toEqual([40, 80, 100])
   expect(installed).toEqual([9])
 })
@@ -70,9 +76,11 @@ it('asks for one chunk after the other, and installs the snapshot when it is who
 it('fetches a snapshot again if the disk has corrupted it', async () => {
   const { answers, disk, installed, receive } = receiving()
   disk.isDamaging = true
+
   for (const offset of [0, 40, 80]) await receive(offset)
   expect(answers).toEqual([40, 80, 0])
   expect(installed).toEqual([])
+
   disk.isDamaging = false
   for (const offset of [0, 40, 80]) await receive(offset)
   expect(installed).toEqual([9])
@@ -84,6 +92,7 @@ it('asks for the same chunk a second later when the disk is full', async () => {
   disk.isFull = true
   await receive(40)
   expect(answers).toEqual([40])
+
   timers[0]!()
   expect(answers).toEqual([40, 40])
 })

@@ -35,6 +35,7 @@ function sending(stored: StoredSnapshot[]) {
     step: (input: Input) => void inputs.push(input),
     sendNow: (_to: string, message: unknown) => void sent.push(message as FilledInstallSnapshot),
   }
+
   const renewal = { renew: () => Promise.resolve(void stored.unshift(snapshot(9))) }
   return { core, inputs, sent, sender: new SnapshotSender(fake({ stored }), fake(core), fake(driver), renewal, silentLogger) }
 }
@@ -42,6 +43,7 @@ function sending(stored: StoredSnapshot[]) {
 it('sends the newest snapshot, and continues the same one at the requested offset', async () => {
   const stored = [snapshot(5)]
   const { sender, sent, inputs } = sending(stored)
+
   await sender.send(asked)
   stored.unshift(snapshot(8))
   await sender.send({ ...asked, lastIndex: 5, offset: 60 })
@@ -49,6 +51,7 @@ it('sends the newest snapshot, and continues the same one at the requested offse
     [5, 0, 100, 100],
     [5, 60, 100, 40],
   ])
+
   stored.pop()
   await sender.send({ ...asked, lastIndex: 5, offset: 80 })
   expect(sent.at(-1)).toMatchObject({ lastIndex: 8, offset: 0 })
@@ -60,6 +63,7 @@ it('sends nothing of a corrupt snapshot, but makes a new one', async () => {
   await sender.send(asked)
   expect(sent).toEqual([])
   expect(inputs).toEqual([{ type: 'snapshotSent', to: 's2', snapshot: undefined }])
+
   await sender.send(asked)
   expect(sent).toMatchObject([{ lastIndex: 9 }])
 })
@@ -67,7 +71,9 @@ it('sends nothing of a corrupt snapshot, but makes a new one', async () => {
 it('sends nothing after its term', async () => {
   const { core, sender, sent, inputs } = sending([snapshot(5)])
   core.role = 'follower'
+
   await sender.send(asked)
+
   expect(sent).toEqual([])
   expect(inputs).toHaveLength(1)
 })

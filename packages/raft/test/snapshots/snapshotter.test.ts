@@ -64,9 +64,11 @@ class Bench {
         },
         discard: () => Promise.resolve(),
       })
+
     const retain = (count: number): Promise<void> => Promise.resolve(void stored.splice(count))
     const voters = [1, 2, 3].map((id) => ({ id, incarnation: `i${id}`, host: '', port: 1, role: 'voter' as const }))
     const neededFrom = (): number => this.neededFrom
+
     const commitIndex = (): number => this.commitIndex
     const core = {
       term: () => 1,
@@ -78,10 +80,12 @@ class Bench {
       },
       configuration: { servers: voters, settings: { leases: false } },
     }
+
     const timer = (_due: number, callback: () => void) => {
       this.timers.push(callback)
       return { cancel() {} }
     }
+
     const context = { monotonic: () => this.now, timer }
     const source: SnapshotSource = {
       snapshotThresholdBytes: 16 * 1024 * 1024,
@@ -123,8 +127,10 @@ describe('Snapshotter', () => {
     const bench = new Bench()
     bench.chunks = 100
     const applied = bench.apply(20)
+
     if (when === 'between two slices') await applied
     expect(bench.snapshotter.isWriting).toBe(true)
+
     bench.snapshotter.stateDropped()
     bench.timers.shift()?.()
     await bench.settle()
@@ -135,6 +141,7 @@ describe('Snapshotter', () => {
   it('abandons a snapshot to free memory, but not two in a row, and not while space is short', async () => {
     const bench = new Bench()
     bench.chunks = 6
+
     const interrupted = async (): Promise<[boolean, number | undefined]> => {
       await bench.apply(20)
       const isFreed = bench.snapshotter.freeMemory()
@@ -142,12 +149,14 @@ describe('Snapshotter', () => {
       await bench.settle()
       return [isFreed, bench.stored[0]?.index]
     }
+
     expect([await interrupted(), await interrupted(), await interrupted(), await interrupted()]).toEqual([
       [true, undefined],
       [false, 40],
       [true, 40],
       [false, 80],
     ])
+
     bench.snapshotter.setSpacePressure(true)
     await bench.settle()
     expect(await interrupted()).toEqual([false, 100])
@@ -156,9 +165,11 @@ describe('Snapshotter', () => {
   it('keeps no state in memory while it waits for the disk after the last chunk', async () => {
     const bench = new Bench()
     bench.disk = new Promise(() => {})
+
     await bench.apply(20)
     await nextTurn()
     collectGarbage()
+
     expect(bench.written).toBe(1)
     expect(bench.stored).toEqual([])
     expect(bench.snapshotter.isWriting).toBe(false)
@@ -169,8 +180,10 @@ describe('Snapshotter', () => {
     const bench = new Bench()
     bench.chunks = 6
     bench.state.turn.totalMillis = 60_000
+
     await bench.apply(1)
     expect(bench.snapshotter.freeMemory()).toBe(true)
+
     for (let pause = 0; pause < 2; pause++) {
       bench.timers.shift()?.()
       await bench.settle()
@@ -181,34 +194,41 @@ describe('Snapshotter', () => {
 
   it('takes a snapshot of a short log that would make a restart slow', async () => {
     const bench = new Bench()
+
     for (const millis of [450, 100, 450]) {
       bench.state.turn.totalMillis += millis
       await bench.apply(1)
     }
+
     expect(bench.stored).toMatchObject([{ index: 2 }])
   })
 
   it('does not slow down a start with such a snapshot', async () => {
     const bench = new Bench()
+
     bench.restartWith(3)
     bench.state.turn.totalMillis = 2_000
     for (let entry = 1; entry <= 3; entry++) await bench.apply(1)
+
     expect(bench.stored).toMatchObject([{ index: 3 }])
   })
 
   it('takes a snapshot when the state has lost half of its memory, unless that is little', async () => {
     const bench = new Bench()
+
     for (const mebibytes of [100, 60, 40, 30, 10, 1]) {
       await bench.apply(1)
       bench.snapshotter.handleMemoryCounted(mebibytes * mebibyte)
       await bench.settle()
     }
+
     expect(bench.stored).toMatchObject([{ index: 5 }, { index: 3 }])
   })
 
   it('writes for as long as the server has applied since the last slice, but not for a whole turn', async () => {
     const bench = new Bench()
     bench.chunks = 100
+
     await bench.apply(20)
     const written = [bench.written]
     for (const millis of [0, 10, 500]) {
@@ -217,6 +237,7 @@ describe('Snapshotter', () => {
       await bench.settle()
       written.push(bench.written)
     }
+
     expect(written).toEqual([4, 8, 18, 34])
   })
 
@@ -224,12 +245,15 @@ describe('Snapshotter', () => {
     const bench = new Bench()
     await bench.apply(1)
     expect(bench.stored).toEqual([])
+
     bench.snapshotter.setSpacePressure(true)
     await bench.apply(1)
     expect(bench.stored).toMatchObject([{ index: 1 }])
+
     bench.snapshotter.setSpacePressure(true)
     await bench.apply(1)
     expect(bench.stored).toMatchObject([{ index: 1 }])
+
     bench.now += 5_000
     bench.snapshotter.setSpacePressure(true)
     await bench.apply(0)
@@ -243,6 +267,7 @@ describe('Snapshotter', () => {
     bench.neededFrom = 21
     await bench.apply(100)
     expect(bench.log.start.index).toBe(20)
+
     await bench.apply(100)
     expect(bench.log.start.index).toBe(220)
   })
@@ -250,6 +275,7 @@ describe('Snapshotter', () => {
   it('writes a large state in slices of a few milliseconds, and gives way after each (S10)', async () => {
     const bench = new Bench()
     bench.chunks = 100
+
     await bench.apply(20)
     const slices = [bench.written]
     for (const goOn of bench.timers) {
@@ -258,6 +284,7 @@ describe('Snapshotter', () => {
       await bench.settle()
       slices.push(bench.written - before)
     }
+
     expect(Math.max(...slices)).toBeLessThanOrEqual(5)
     expect(bench.written).toBe(100)
     expect(bench.stored).toHaveLength(1)
@@ -269,9 +296,11 @@ describe('Snapshotter', () => {
     bench.disk = new Promise((resolve) => {
       answer = resolve
     })
+
     await bench.apply(20)
     expect(bench.written).toBe(1)
     expect(bench.log.start.index).toBe(0)
+
     answer()
     await bench.settle()
     expect(bench.log.start.index).toBe(20)
@@ -285,9 +314,11 @@ describe('a Snapshotter after a restart', () => {
     ['short', true, true],
   ])('takes one snapshot of a long log, as soon as it is replayed (disk space is %s)', async (_, isShort, isTight) => {
     const bench = new Bench()
+
     bench.restartWith(40)
     bench.snapshotter.setSpacePressure(isShort, isTight)
     for (let entry = 1; entry <= 40; entry++) await bench.apply(1)
+
     expect(bench.written).toBe(1)
     expect(bench.stored[0]?.index).toBe(40)
     expect(bench.log.start.index).toBe(40)
@@ -295,26 +326,32 @@ describe('a Snapshotter after a restart', () => {
 
   it('does not wait for entries that are not committed, because a leader may replace them with fewer', async () => {
     const bench = new Bench()
+
     bench.restartWith(40)
     bench.commitIndex = 30
     await bench.apply(30)
+
     expect(bench.stored).toMatchObject([{ index: 30 }])
   })
 
   it('does not wait for committed entries that its full disk cannot store', async () => {
     const bench = new Bench()
+
     bench.restartWith(40)
     bench.log.lastIndex = 30
     bench.snapshotter.setSpacePressure(true)
     await bench.apply(30)
+
     expect(bench.stored).toMatchObject([{ index: 30 }])
   })
 
   it('does not wait for newer entries, which a busy server may never catch up with', async () => {
     const bench = new Bench()
+
     bench.restartWith(40)
     bench.log.lastIndex = bench.commitIndex = 50
     await bench.apply(40)
+
     expect(bench.stored).toMatchObject([{ index: 40 }])
   })
 })
@@ -341,12 +378,14 @@ describe('a Snapshotter that needs space', () => {
   it('keeps the spare snapshot if the newest one cannot be verified', async () => {
     const bench = await withSpare()
     bench.verify = () => Promise.reject(new Error('EIO'))
+
     expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [40, 20], start: 20 })
   })
 
   it('removes nothing for a snapshot of the leader that is not installed yet', async () => {
     const bench = await withSpare()
     bench.stored.unshift({ ...bench.stored[0]!, index: 90 })
+
     expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [90, 40, 20], start: 20 })
   })
 
@@ -354,10 +393,12 @@ describe('a Snapshotter that needs space', () => {
     const bench = new Bench()
     bench.stateBytes = 40 * mebibyte
     bench.disk = Promise.resolve().then(() => void (bench.now += 5_000))
+
     await bench.apply(20)
     await bench.apply(1)
     bench.now += 3_000
     expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [20], start: 20 })
+
     bench.snapshotter.expedite()
     expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [21], start: 21 })
   })
@@ -367,6 +408,7 @@ describe('a Snapshotter that needs space', () => {
     await bench.apply(3)
     bench.neededFrom = 1
     expect(await keptAfterRelief(bench, false)).toEqual({ snapshots: [], start: 0 })
+
     bench.neededFrom = Infinity
     expect(await keptAfterRelief(bench, false)).toEqual({ snapshots: [3], start: 3 })
   })

@@ -43,6 +43,7 @@ const golden: readonly (readonly [RaftMessage, number, string])[] = [
 describe('messages between servers', () => {
   it.each(golden)('%o is encoded as its golden bytes, and decoded from them', (message, type, hex) => {
     const encoded = encodeRaftMessage(message)
+
     expect(encoded.type).toEqual(type)
     expect(Buffer.concat(encoded.parts).toString('hex')).toEqual(hex)
     expect(decodeRaftMessage(type, new Uint8Array(Buffer.from(hex, 'hex')), noChecksum)).toEqual(message)
@@ -60,9 +61,11 @@ describe('messages between servers', () => {
   it('a chunk follows the fields of its InstallSnapshotRequest, and is not copied', () => {
     const chunk = new Uint8Array([7, 8, 9])
     const message = { type: 'InstallSnapshotRequest', term: 2, lastIndex: 9, lastTerm: 1, size: 8, offset: 5, round: 3, chunk }
+
     const { type, parts } = encodeRaftMessage(message as RaftMessage)
     expect(type).toBe(75)
     expect(parts[1]).toBe(chunk)
+
     const bytes = new Uint8Array(Buffer.concat(parts))
     const fields = [2, 9, 1, 8, 5, 3].map((field) => `0${field}00000000000000`).join('')
     expect(Buffer.from(bytes).toString('hex')).toBe(`${fields}070809`)
@@ -76,6 +79,7 @@ describe('messages between servers', () => {
   ])('an InstallSnapshotRequest is refused that %s (T6)', (_, fields, length) => {
     const bytes = new Uint8Array(8 * fields.length + length)
     fields.forEach((field, position) => (bytes[8 * position] = field))
+
     expect(() => decodeRaftMessage(75, bytes, noChecksum)).toThrow(expect.objectContaining({ code: 'COPYCAT_PROTOCOL' }) as Error)
   })
 

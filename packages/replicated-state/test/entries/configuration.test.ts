@@ -10,6 +10,7 @@ const configuration: Configuration = {
   ],
   settings: { leases: true },
 }
+
 const hex = '01' + '0200' + '026162' + '01000000' + '0168' + '8913' + '00' + '00' + '02010000' + '0169' + '8a13' + '01'
 const bytes = new Uint8Array(Buffer.from(hex, 'hex'))
 
@@ -34,6 +35,7 @@ describe('a configuration in the log', () => {
     const withPromotionDeferred = { ...configuration.servers[1]!, isPromotionDeferred: true }
     const servers = [...marks.map((targetRole) => ({ ...configuration.servers[0]!, targetRole })), withPromotionDeferred]
     const changing = { ...configuration, servers, isJoint: true }
+
     expect(decodeConfiguration(encodeConfiguration(changing))).toEqual(changing)
   })
 

@@ -24,6 +24,7 @@ function greedy(accounts: ClientAccounts, client: string): Session {
     const maxEventBytes = accounts.eventBytesFor(session.account, session.events?.bytes ?? 0)
     session.publish(index, bytes, { maxEventsPerSession: Infinity, maxEventBytes })
   }
+
   return session
 }
 
@@ -32,8 +33,10 @@ describe('ClientAccounts', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(6), { maxLength: 200, size: 'max' }), (clients) => {
         const accounts = new ClientAccounts(limits)
+
         for (const client of clients) greedy(accounts, String(client))
         const { account } = greedy(accounts, 'honest')
+
         expect(Math.min(account.results, account.events)).toBeGreaterThanOrEqual(half / 64)
         expect(Math.max(accounts.total.results, accounts.total.events)).toBeLessThanOrEqual(half)
       }),
@@ -43,6 +46,7 @@ describe('ClientAccounts', () => {
   it('give one session a quarter, and one client half, however many sessions it has', () => {
     const accounts = new ClientAccounts(limits)
     expect(greedy(accounts, 'web').resultBytes).toBe(half / 4)
+
     while (accounts.sessionRefusal('web') === undefined) greedy(accounts, 'web')
     expect(accounts.of('web')).toMatchObject({ sessions: 500, results: half / 2 })
     expect(accounts.of('web').events).toBeLessThanOrEqual(half / 2)
@@ -51,15 +55,19 @@ describe('ClientAccounts', () => {
 
   it('put the limits of an operator in place of the shares', () => {
     const accounts = new ClientAccounts(limits)
+
     accounts.follow(limits, [['web', { maxSessions: 1, maxUnacknowledgedBytes: 8_000 }]])
+
     expect(greedy(accounts, 'web').resultBytes).toBe(2_000)
     expect(accounts.sessionRefusal('web')?.message).toContain("client 'web' has 1 sessions")
   })
 
   it('count a quota rejection as an empty result, even after a snapshot', () => {
     const session = sessionOf(new ClientAccounts(limits), 'web')
+
     session.record(resultQuotaError)
     session.record(session.resultOf(1))
+
     expect(session.account.results).toBe(16)
   })
 })

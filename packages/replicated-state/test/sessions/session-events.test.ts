@@ -33,6 +33,7 @@ describe('SessionEvents', () => {
 
   it('returns at most the given number of bytes at a time, and at least one batch', () => {
     const events = filled([3, 7, 9])
+
     expect(events.batchesAfter(0, 1).map(({ index }) => index)).toEqual([3])
     expect(events.batchesAfter(3, (2 * events.bytes) / 3).map(({ index }) => index)).toEqual([7, 9])
   })
@@ -43,6 +44,7 @@ describe('SessionEvents', () => {
     expect(chain(events)).toEqual([[9, 7, 1]])
     expect(events.acknowledged).toBe(8)
     expect(events.count).toBe(1)
+
     events.acknowledge(20)
     events.publish(30, event, roomy)
     expect(chain(events)).toEqual([[30, 9, 1]])
@@ -52,6 +54,7 @@ describe('SessionEvents', () => {
 
   it('drops the oldest batches beyond its limits, and reports the last dropped index', () => {
     const events = filled([3, 3, 7, 9, 9], { maxEventsPerSession: 3, maxEventBytes: 1_000 })
+
     expect(chain(events)).toEqual([
       [7, 3, 1],
       [9, 7, 2],
@@ -62,6 +65,7 @@ describe('SessionEvents', () => {
 
   it('drops all events of an entry that exceeds the limit by itself', () => {
     const events = filled([3, 7, 7, 7, 7, 9], { maxEventsPerSession: 2, maxEventBytes: 1_000 })
+
     expect(chain(events)).toEqual([[9, 7, 1]])
     expect(events).toMatchObject({ lostThrough: 7, lastIndex: 9, count: 1 })
   })
@@ -76,6 +80,7 @@ describe('SessionEvents', () => {
         const events = new SessionEvents()
         const all: number[] = []
         let index = 1
+
         for (const { kind, by } of steps) {
           // An acknowledgement is an entry too: nothing is published at or below what it names any more.
           if (kind === 'acknowledge') events.acknowledge(Math.max(0, index++ - by))
@@ -84,6 +89,7 @@ describe('SessionEvents', () => {
             all.push(index)
             events.publish(index, event, { maxEventsPerSession, maxEventBytes: 1_000_000 })
           }
+
           const from = Math.max(events.acknowledged, events.lostThrough)
           const kept = all.filter((each) => each > from)
           expect(chain(events).flatMap(([at, , count]) => Array.from({ length: count }, () => at))).toEqual(kept)

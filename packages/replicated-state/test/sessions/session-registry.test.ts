@@ -8,6 +8,7 @@ import type { SessionRecord } from '../../src/entries/session-record.ts'
 import { fake } from '../fake.ts'
 
 const client = new Uint8Array(16).fill(1)
+
 const register = {
   kind: 'register',
   client,
@@ -26,37 +27,44 @@ function start(): { apply: (record: SessionRecord, index: number) => number | un
       sessionEnded: (id, end) => told.push(`${id} ${end}`),
     }),
   )
+
   /** @returns the session that the record came to. */
   const apply = (record: SessionRecord, index: number): number | undefined => {
     registry.apply(record, { index, time: 0 })
     const last = registry.takeChanges().at(-1)
     return last?.type === 'recorded' && last.index === index ? last.result.session : undefined
   }
+
   return { apply, told }
 }
 
 describe('Session', () => {
   it('reports the results up to the last acknowledged one as expired, and keeps the later ones', () => {
     const session = new Session(1, 'a', 1_000)
+
     for (const result of ['first', 'second', 'third']) session.record(result)
     session.acknowledge(2)
     const expired: unknown = expect.any(ResultExpiredError)
+
     expect([1, 2, 3].map((sequence) => session.resultOf(sequence))).toEqual([expired, expired, 'third'])
   })
 
   it('counts the memory that it keeps for its client until that is acknowledged or moves to another account', () => {
     const session = new Session(1, 'a', 1_000)
     const totals = new Account('web')
+
     session.countIn(totals)
     for (let command = 0; command < 4; command++) session.record(new Uint8Array(1_000))
     session.publish(7, new Uint8Array(500), { maxEventsPerSession: 10, maxEventBytes: 10_000 })
     expect(totals.results).toBe(4_800)
     expect(totals.events).toBe(700)
+
     session.acknowledge(3)
     session.acknowledgeEvents(7)
     expect(totals.results).toBe(1_200)
     expect(totals.events).toBe(0)
     expect(session.resultBytes).toBe(1_200)
+
     session.countIn(new Account('web'))
     expect(totals).toEqual(new Account('web'))
   })
@@ -65,6 +73,7 @@ describe('Session', () => {
     const session = new Session(1, 'a', 1_000)
     session.record(new ApplicationError('x'.repeat(1_000_000), { cause: new Uint8Array(1_000_000) }))
     expect(session.resultBytes).toBeLessThan(2_000)
+
     const kept = session.resultOf(1) as ApplicationError
     expect(kept.code).toBe('COPYCAT_APPLICATION')
     expect(kept.outcome).toBe('applied')
@@ -76,6 +85,7 @@ describe('Session', () => {
 describe('SessionRegistry', () => {
   it('finds the session again when its registration is repeated (X2)', () => {
     const { apply, told } = start()
+
     expect(apply(register, 5)).toBe(5)
     expect(apply(register, 8)).toBe(5)
     expect(told).toEqual(['5 registered'])
@@ -87,14 +97,17 @@ describe('SessionRegistry', () => {
     apply(register, 8)
     apply({ kind: 'expire', session: 5, lastRenewal: 5 }, 9)
     expect(told).toEqual(['5 registered'])
+
     apply({ kind: 'expire', session: 5, lastRenewal: 8 }, 10)
     expect(told).toEqual(['5 registered', '5 expired'])
   })
 
   it('registers anew when the session has ended meanwhile', () => {
     const { apply } = start()
+
     apply(register, 5)
     apply({ kind: 'expire', session: 5, lastRenewal: 5 }, 6)
+
     expect(apply(register, 7)).toBe(7)
   })
 })

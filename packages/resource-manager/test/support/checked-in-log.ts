@@ -50,9 +50,12 @@ export function applyEntry(state: ReplicatedState, entry: StoredEntry): void {
  */
 export function replayCheckedInLog(create: () => StateMachine, restartEvery: number = Infinity): void {
   const file = logFileOf(create)
+
   if (!existsSync(file)) throw new Error(`${file} is missing. Record it with \`pnpm update-golden\` at the root.`)
+
   const log = JSON.parse(readFileSync(file, 'utf8')) as StoredLog
   if (log.hashFormat !== hashFormat) throw new Error(`${file} has an old hash format. Run \`pnpm update-golden\` at the root.`)
+
   let state = memberOf(create)
   for (const entry of log.entries) {
     try {
@@ -62,9 +65,11 @@ export function replayCheckedInLog(create: () => StateMachine, restartEvery: num
       throw new Error(`This code ${problem} at entry ${state.lastApplied + 1} of ${file}. ${advice}`, { cause })
     }
     if (state.lastApplied % restartEvery !== 0) continue
+
     const chunks = [...state.snapshot()]
     state = memberOf(create)
     state.install(chunks)
   }
+
   expect(state.hashes.verifiedAt).toBeGreaterThanOrEqual(log.entries.length - 1)
 }

@@ -35,8 +35,10 @@ const hashEvery = 6
 export function testStateMachine(options: StateMachineSuiteOptions): void {
   testContract({ ...options, logs: runCount(options.logs ?? 50) })
   if (!updatesGolden) return
+
   it('updates its golden log', () => {
     if (replays(options.create)) return
+
     const file = logFileOf(options.create)
     mkdirSync(path.dirname(file), { recursive: true })
     writeFileSync(file, `${JSON.stringify(recordLog(options), undefined, 2)}\n`)
@@ -57,6 +59,7 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
   const state = memberOf(create)
   const random = SeededRandom.of(1)
   const entries: StoredEntry[] = []
+
   /** The last sequence number of each open session. */
   const sessions = new Map<SessionId, number>()
   let time = 1_000_000
@@ -65,19 +68,23 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
     entries.push(`${kind} ${time} ${Buffer.from(body).toString('base64')}`)
     applyEntry(state, entries.at(-1)!)
   }
+
   const register = (): void => {
     const client = new Uint8Array(16).fill(entries.length)
     const origin = { account: '', name: '', address: '' }
     append('session', encodeSessionRecord({ kind: 'register', client, timeout: 5_000, replaces: 0, origin }))
     sessions.set(state.lastApplied, 0)
   }
+
   const submit = (session: SessionId, write: (out: HeapBuffer) => unknown): void => {
     const sequence = sessions.get(session)! + 1
     sessions.set(session, sequence)
     append('commands', commandRecord(session, sequence, write))
   }
+
   register()
   submit(1, (out) => out.writeUint8(ManagerTag.create).writeString('/it').writeString(loggedType))
+
   const resource = state.lastApplied
   while (entries.length < entryCount) {
     const index = entries.length + 1
@@ -88,6 +95,7 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
       const session = random.pick([...sessions.keys()])
       const next = operation(random, index)
       if (next instanceof Query) continue
+
       if (random.chance(0.03)) {
         append('session', encodeSessionRecord({ kind: 'unregister', session }))
         sessions.delete(session)
@@ -98,16 +106,19 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
         })
     }
   }
+
   return { hashFormat, entries }
 }
 
 function commandRecord(session: SessionId, sequence: number, write: (out: HeapBuffer) => unknown): Uint8Array {
   const out = HeapBuffer.allocate()
   write(out)
+
   const payload = out.flip().readBytes(out.remaining)
   const bytes = new Uint8Array(recordHeaderBytes + payload.length)
   const view = new DataView(bytes.buffer)
   bytes.set(payload, writeRecordHeader(view, 0, session, sequence, undefined))
   finishRecord(view, 0, bytes.length)
+
   return bytes
 }

@@ -32,6 +32,7 @@ export function describeOptions(here: string, exported: object, samples: OptionS
     [...methodsOf(type, hidden)].flatMap(([name, method]) => {
       const names = parametersOf(method)
       if (!/options$/i.test(names.pop() ?? '') || synchronous.includes(name)) return []
+
       const guessed = names.map((parameter) => (/listener|handler|fn|change|make/i.test(parameter) ? (): void => undefined : 1))
       return [[type.type, name, type, argumentsOf[name] ?? guessed] as const]
     }),
@@ -44,11 +45,15 @@ export function describeOptions(here: string, exported: object, samples: OptionS
         + 'pass better ones in `argumentsOf`'
       const expectRefusal = async (options: unknown, error: object): Promise<void> => {
         const { outcome, hasSent } = await call(type, method, [...parameters, options], iterators.includes(method))
+
         expect(outcome, advice).toMatchObject({ code: 'COPYCAT_CONFIGURATION', ...error })
         expect(hasSent, advice).toBe(false)
       }
+
       const rule = expect.stringContaining('known options: ') as string
+
       const message = expect.stringContaining(` ${method}()`) as string
+
       await expectRefusal({ timeOut: 300 }, { option: 'timeOut', value: 300, rule, message })
       for (const value of [300, null, [], new AbortController().signal])
         await expectRefusal(value, { option: 'options', value, message })
@@ -100,12 +105,14 @@ function hiddenMethods(folder: URL): Set<string> {
 function methodsOf(type: ResourceType, hidden: ReadonlySet<string>): Map<string, Method> {
   const methods = new Map<string, Method>()
   type Class = { readonly name: string; readonly prototype: object }
+
   for (let owner = type as unknown as Class; owner !== Resource; owner = Object.getPrototypeOf(owner) as Class) {
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner.prototype))) {
       const isPublic = typeof value === 'function' && !(name in Resource.prototype) && !hidden.has(`${owner.name}.${name}`)
       if (isPublic && !methods.has(name)) methods.set(name, value as Method)
     }
   }
+
   return methods
 }
 
@@ -133,6 +140,7 @@ async function call(
   } catch (error) {
     return { outcome: mayThrow ? error : { thrownInsteadOfRejected: error }, hasSent: false }
   }
+
   const iterator = Object(result) as Partial<AsyncGenerator>
   const outcome = await Promise.resolve(iterator.next === undefined ? result : iterator.next()).then(
     () => ({ code: 'no error' }),

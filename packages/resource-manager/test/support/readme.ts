@@ -20,6 +20,7 @@ export function describeReadme(here: string): void {
   const methodsOfClass = (name: string): string[] => {
     const file = sources.find((one) => basename(one) === `${name.replace(/\B[A-Z]/g, '-$&').toLowerCase()}.ts`)
     if (file === undefined) return []
+
     const source = read(`../src/${file}`)
     const { index, 1: parent = '' } = new RegExp(`class ${name}\\b.* extends (\\w+)`).exec(source)!
     return [...methodsOf(source.slice(index, source.indexOf('\n}\n', index))), ...methodsOfClass(parent)]
@@ -32,6 +33,7 @@ export function describeReadme(here: string): void {
     it('has a section for every resource', () => {
       const classes = files.map((file) => /^export class (Distributed\w+)/m.exec(read(`../src/${file}`))![1])
       const headings = sections.map((section) => section.split('\n')[0])
+
       expect(headings, 'In README.md, give each resource a "###" heading, in the order of their files').toEqual(classes)
     })
 
@@ -42,6 +44,7 @@ export function describeReadme(here: string): void {
       const table = /^\| Method \|.*\n(\|.*\n)+/m.exec(section)?.[0] ?? ''
       const rows = Array.from(table.matchAll(/^\| `(\w+)` \| .+ \|$/gm), ([, method]) => method!)
       const advice = `In README.md, give each public method of ${name} one row in the table under "### ${name}"`
+
       expect(rows.sort(), advice).toEqual(methodsOfClass(name!).sort())
     })
   })

@@ -11,6 +11,7 @@ type Change =
   | readonly ['release']
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', 'ü', '\u{1f600}'), maxLength: 3 })
+
 const change: fc.Arbitrary<Change> = fc.oneof(
   { weight: 8, arbitrary: fc.tuple(fc.constant('set' as const), key, fc.nat()) },
   { weight: 4, arbitrary: fc.tuple(fc.constant('delete' as const), key) },
@@ -37,13 +38,16 @@ describe('VersionedMap', () => {
         const map = new VersionedMap<number>()
         const model = new Map<string, number>()
         const captures: [MapCapture<number>, [string, number][]][] = []
+
         for (const each of changes) {
           run(map, model, each)
           if (each[0] === 'capture') captures.push([map.capture(), sorted(model)])
           if (each[0] === 'release') captures.shift()?.[0].release()
         }
+
         expect([...map]).toEqual(sorted(model))
         expect(map.size).toBe(model.size)
+
         for (const [capture, entries] of captures) {
           expect([...capture]).toEqual(entries)
           expect(capture.size).toBe(entries.length)
@@ -62,6 +66,7 @@ describe('VersionedMap', () => {
       fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
         const map = new VersionedMap<number>()
         const model = new Map<string, number>()
+
         for (const each of before) run(map, model, each)
         const expected = sorted(model)
         const seen: [string, number][] = []
@@ -70,6 +75,7 @@ describe('VersionedMap', () => {
           const next = during.shift()
           if (next !== undefined) run(map, model, next)
         }
+
         expect(seen).toEqual(expected)
       }),
     )
@@ -80,13 +86,16 @@ describe('VersionedMap', () => {
       fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
         const map = new VersionedMap<number>()
         const model = new Map<string, number>()
+
         for (const each of before) run(map, model, each)
         const chunks = map.snapshot()
         const expected = sorted(model)
         for (const each of during) run(map, model, each)
+
         const restored = new VersionedMap<number>()
         restored.set('gone', 1)
         restored.install(chunks)
+
         expect([...restored]).toEqual(expected)
       }),
     )
@@ -100,6 +109,7 @@ describe('VersionedMap', () => {
       const map = new VersionedMap<number>()
       for (let at = 0; at < 20_000; at++) map.set(name(at), at)
       for (let at = 0; at < 20_000; at += 3) map.delete(name(at))
+
       const keys = [...map.keys()]
       expect(keys).toHaveLength(13_333)
       expect(keys).toEqual([...keys].sort())
@@ -109,6 +119,7 @@ describe('VersionedMap', () => {
 
   it('visits keys that are added after the current one, and none that were deleted', () => {
     const map = new VersionedMap<number>()
+
     for (const name of ['b', 'd', 'f']) map.set(name, 0)
     const seen: string[] = []
     for (const name of map.keys('b')) {
@@ -119,6 +130,7 @@ describe('VersionedMap', () => {
         map.set('e', 1)
       }
     }
+
     expect(seen).toEqual(['b', 'e', 'f'])
   })
 
@@ -131,10 +143,12 @@ describe('VersionedMap', () => {
       return { capture: map.capture(), entries: [...map] }
     })
     let visited = 0
+
     for (const each of map.keys(name(4_000))) {
       map.delete(name(Number(each) + 1))
       visited += 1
     }
+
     expect(visited).toBe(1_000)
     for (const { capture, entries } of captures) expect([...capture]).toEqual(entries)
   })
@@ -142,10 +156,12 @@ describe('VersionedMap', () => {
   it('writes equal chunks for equal entries, and none longer than a frame', () => {
     const one = new VersionedMap<string>()
     const two = new VersionedMap<string>()
+
     for (let at = 0; at < 3000; at++) one.set(`key ${at}`, 'x'.repeat(50))
     for (let at = 2999; at >= 0; at--) two.set(`key ${at}`, 'x'.repeat(50))
     const first = [...one.snapshot()]
     const second = [...two.snapshot()]
+
     expect(Buffer.concat(first).equals(Buffer.concat(second))).toBe(true)
     expect(first.length).toBeGreaterThan(1)
     for (const chunk of first) expect(chunk.length).toBeLessThan(70 * 1024)
@@ -155,13 +171,16 @@ describe('VersionedMap', () => {
   it('cannot be read through a capture that was released, or whose chunks were all taken', () => {
     const map = new VersionedMap<number>()
     map.set('a', 1)
+
     const capture = map.capture()
     capture.release()
     capture.release()
     expect(() => capture.get('a')).toThrow('this capture was released')
+
     const chunks = map.snapshot()
     expect([...chunks]).toHaveLength(1)
     expect(chunks.next()).toEqual({ done: true, value: undefined })
+
     const given = map.snapshot()
     given.return?.()
     expect(given.next().done).toBe(true)
@@ -169,9 +188,11 @@ describe('VersionedMap', () => {
 
   it('distinguishes an undefined value from no value', () => {
     const map = new VersionedMap<number | undefined>()
+
     map.set('a', undefined)
     const capture = map.capture()
     map.delete('a')
+
     expect(map.has('a')).toBe(false)
     expect(capture.has('a')).toBe(true)
     expect(capture.has('b')).toBe(false)
@@ -189,18 +210,22 @@ describe('VersionedMap', () => {
       fc.date(),
       fc.constant(undefined),
     )
+
     const entry = fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.option(value))
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 20 }), (changes) => {
         const map = new VersionedMap<unknown>()
+
         for (const [name, next] of changes) {
           if (next === null) map.delete(name)
           else map.set(name, next)
         }
+
         const direct = new VersionedMap<unknown>()
         const installed = new VersionedMap<unknown>()
         for (const [name, kept] of [...map].reverse()) direct.set(name, kept)
         installed.install([...map.snapshot()])
+
         expect(hashOf(direct)).toEqual(hashOf(map))
         expect(hashOf(installed)).toEqual(hashOf(map))
         if (map.size > 0) expect(hashOf(map)).not.toBe(hashOf(new VersionedMap()))
@@ -213,8 +238,10 @@ describe('VersionedMap', () => {
     map.set('a', { count: 1, list: [] })
     expect(() => (map.get('a')!.count += 1)).toThrow(TypeError)
     expect(() => map.get('a')!.list.push(1)).toThrow(TypeError)
+
     const { stateHash } = map.snapshot()
     for (const wrong of [() => 1, new (class Account {})()]) expect(() => map.set('a', wrong as never)).toThrow(/cannot|register/)
+
     const cyclic: Record<string, unknown> = {}
     cyclic['self'] = cyclic
     expect(() => map.set('a', cyclic as never)).toThrow(/contains itself/)
@@ -225,8 +252,10 @@ describe('VersionedMap', () => {
 
 it('keyAt finds the key of each rank, across chunks', () => {
   const map = new VersionedMap<number>()
+
   for (let at = 0; at < 2_000; at++) map.set(String((at * 7_919) % 2_000), at)
   const keys = [...map.keys()]
+
   expect([...keys, undefined].map((_, rank) => map.keyAt(rank))).toEqual([...keys, undefined])
 })
 
@@ -235,12 +264,15 @@ it('counts the memory of values as their codec says, also after a snapshot', () 
   const make = (): VersionedMap<number> => new VersionedMap({ codec: { ...codec, memoryBytes: (kib) => kib * 1_024 } })
   const map = make()
   const copy = make()
+
   map.set('key', 1)
   const before = map.memoryBytes()
+
   map.set('key', 3)
   copy.install(map.snapshot())
   expect(map.memoryBytes()).toBe(before + 2_048)
   expect(copy.memoryBytes()).toBe(before + 2_048)
+
   map.delete('key')
   expect(map.memoryBytes()).toBe(make().memoryBytes())
 })
@@ -250,8 +282,10 @@ it('a VersionedMap finds the entries whose keys have a prefix', () => {
     fc.property(fc.array(change), key, key, (changes, prefix, from) => {
       const map = new VersionedMap<number>()
       const model = new Map<string, number>()
+
       for (const one of changes) run(map, model, one)
       const matching = sorted(model).filter(([name]) => name.startsWith(prefix))
+
       expect(map.first(prefix)).toEqual(matching[0])
       expect([...map.entriesWithPrefix(prefix, from)]).toEqual(matching.filter(([name]) => name >= prefix + from))
     }),

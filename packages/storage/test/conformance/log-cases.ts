@@ -6,6 +6,7 @@ import { append, blockOf, checkEntries, type LogCase, synced, withLog } from './
 export const logCases: readonly LogCase[] = [
   withLog('a new log starts after index 0 of term 0', async (log) => {
     const { start, lastIndex, lastTerm, lastTime, syncedIndex } = log
+
     assert.deepEqual(
       { start, lastIndex, lastTerm, lastTime, syncedIndex },
       {
@@ -23,6 +24,7 @@ export const logCases: readonly LogCase[] = [
   withLog('readers see a block as soon as it is appended', async (log) => {
     append(log, 1, [2, 3])
     append(log, 4, [1])
+
     assert.deepEqual([log.lastIndex, log.lastTerm, log.lastTime], [6, 4, 1_006])
     assert.deepEqual(
       [1, 5, 6].map((index) => log.term(index)),
@@ -32,13 +34,16 @@ export const logCases: readonly LogCase[] = [
       { firstIndex: 1, term: 1 },
       { firstIndex: 6, term: 4 },
     ])
+
     await checkEntries(log, 1, 6)
   }),
   withLog('a block must follow the last one, in index and term', async (log) => {
     append(log, 2, [3])
+
     for (const wrong of [blockOf(3, 1, 2), blockOf(5, 1, 2), blockOf(4, 1, 1)]) assert.throws(() => log.append(wrong))
     assert.throws(() => log.term(4))
     assert.equal(log.lastIndex, 3)
+
     append(log, 2, [1])
     await synced(log)
     await checkEntries(log, 1, 4)
@@ -48,6 +53,7 @@ export const logCases: readonly LogCase[] = [
     await synced(log)
     const shapes = async (from: number, maxBytes: number, through?: number): Promise<readonly number[][]> =>
       (await log.read(from, maxBytes, through)).map(({ firstIndex, count }) => [firstIndex, count])
+
     assert.deepEqual(await shapes(5, 100_000, 23), [
       [5, 6],
       [11, 10],
@@ -56,12 +62,14 @@ export const logCases: readonly LogCase[] = [
     assert.deepEqual(await shapes(12, 1, 13), [[12, 2]])
     assert.equal((await shapes(1, 1)).length, 1)
     assert.deepEqual(await shapes(31, 1_000), [])
+
     await checkEntries(log, 5, 23)
   }),
   withLog('what is in memory is the same as what is on disk', async (log) => {
     append(log, 1, [4, 4])
     await synced(log)
     const recent = log.recent(2, 100_000, 7)
+
     if (recent !== undefined) assert.deepEqual(plain(recent), plain(await log.read(2, 100_000, 7)))
     assert.deepEqual(log.recent(9, 1_000) ?? [], [])
   }),
@@ -76,6 +84,7 @@ export const logCases: readonly LogCase[] = [
       })
     }
     assert.deepEqual(answers, [])
+
     await synced(log)
     assert.deepEqual(answers, [1, 2, 3, 4, 5])
   }),
@@ -85,12 +94,15 @@ export const logCases: readonly LogCase[] = [
     log.truncate(8)
     assert.deepEqual([log.lastIndex, log.lastTerm], [7, 1])
     assert.ok(log.syncedIndex <= 7)
+
     append(log, 3, [4])
     await checkEntries(log, 1, 11)
     await synced(log)
     await log.close()
+
     const again = await setup.open()
     assert.deepEqual([again.lastIndex, again.term(7), again.term(8)], [11, 1, 3])
+
     await checkEntries(again, 1, 11)
   }),
   withLog('a truncation after the last entry changes nothing', async (log) => {
@@ -103,9 +115,11 @@ export const logCases: readonly LogCase[] = [
     for (let term = 1; term <= 40; term++) append(log, term, [1, 2])
     await log.close()
     const again = await setup.open()
+
     assert.deepEqual([again.lastIndex, again.lastTerm, again.syncedIndex], [120, 40, 120])
     assert.deepEqual(again.termRuns().length, 40)
     assert.equal(again.recovery.entries, 120)
+
     await checkEntries(again, 1, 120)
   }),
   withLog('a single entry may be larger than any other', async (log, setup) => {
@@ -121,6 +135,7 @@ export const logCases: readonly LogCase[] = [
     append(log, 1, [2])
     await log.close()
     const { recovery } = await setup.open()
+
     assert.deepEqual(plain(recovery.configurations), plain([{ ...blockOf(3, 1, 1), kind: 'configuration' }]))
   }),
 ]

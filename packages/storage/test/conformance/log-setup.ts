@@ -42,6 +42,7 @@ export function blockOf(firstIndex: LogIndex, count: number, term: Term, size = 
     view.setUint32(start, size, true)
     body.fill((firstIndex + at + 100 * term) % 251, start + 4, start + 4 + size)
   }
+
   return { kind: 'commands', firstIndex, count, term, time: 1_000 + firstIndex, body, bodyCrc: crc32(body) }
 }
 
@@ -62,13 +63,16 @@ export async function checkEntries(log: Log, fromIndex: LogIndex, throughIndex: 
   for (let next = fromIndex; next <= throughIndex;) {
     const blocks = await log.read(next, 2_000, throughIndex)
     assert.ok(blocks.length > 0, `entry ${next} is missing`)
+
     for (const block of blocks) {
       const { firstIndex, count, term, body, bodyCrc } = block
       assert.equal(firstIndex, next)
       assert.equal(term, log.term(firstIndex))
+
       const expected = blockOf(firstIndex, count, term, size)
       assert.ok(Buffer.from(body).equals(expected.body), `entries ${firstIndex} to ${firstIndex + count - 1} are others`)
       assert.equal(bodyCrc, expected.bodyCrc)
+
       next += count
     }
     assert.ok(next <= throughIndex + 1)

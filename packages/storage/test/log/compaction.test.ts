@@ -48,20 +48,24 @@ describe('compact', () => {
   it('removes whole segments below a snapshot, and the log goes on after them, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
     let { member, log } = await open(fileSystem)
+
     await append(log, 20)
     await takeSnapshot(member, 10)
     log.compact(10)
+
     const { start } = log
     expect(start.index).toBeGreaterThan(5)
     expect(start.index).toBeLessThanOrEqual(10)
     expect(log.term(start.index)).toBe(1)
     expect(log.termRuns()).toEqual([{ firstIndex: start.index + 1, term: 1 }])
     expect(await log.read(1, 1e6)).toEqual([])
+
     await member.close()
     ;({ member, log } = await open(fileSystem))
     expect(log.start).toEqual(start)
     expect(log.lastIndex).toBe(20)
     expect((await log.read(start.index + 1, 1e6))[0]).toMatchObject({ firstIndex: start.index + 1 })
+
     await member.close()
   })
 })
@@ -70,19 +74,23 @@ describe('reset', () => {
   it('removes all entries, and the log goes on after the snapshot, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
     let { member, log } = await open(fileSystem)
+
     await append(log, 20)
     await takeSnapshot(member, 100, 3)
     log.reset({ index: 100, term: 3 })
+
     expect(log.lastIndex).toBe(100)
     expect(log.lastTerm).toBe(3)
     expect(log.syncedIndex).toBe(100)
     expect(log.termRuns()).toEqual([])
+
     await append(log, 110, 4)
     await member.close()
     ;({ member, log } = await open(fileSystem))
     expect(log.start).toEqual({ index: 100, term: 3 })
     expect(log.lastIndex).toBe(110)
     expect(await log.read(101, 1e6)).toHaveLength(10)
+
     await member.close()
   })
 })

@@ -19,6 +19,7 @@ async function closedLog(disk: MemoryFileSystem, count: number): Promise<string>
     member.append(1, [100])
     await member.sync()
   }
+
   await member.close()
   const [path] = await segmentsOf(disk)
   return path!
@@ -28,15 +29,18 @@ describe('files that are filled with zeros ahead', () => {
   it('become segments only with a durable header, whenever the power fails (D7)', async () => {
     const disk = new MemoryFileSystem()
     const member = new RecordedMember(disk)
+
     await member.open()
     const copies: MemoryFileSystem[] = []
     disk.faults.before = (operation) => {
       if (operation !== 'read') copies.push(disk.copy())
     }
+
     for (let at = 0; at < 12; at++) {
       member.append(1, [900])
       await member.sync()
     }
+
     let segments = 0
     for (const [at, left] of copies.entries()) {
       left.powerCut(randomOf(at + 1))
@@ -49,7 +53,9 @@ describe('files that are filled with zeros ahead', () => {
         segments += 1
       }
     }
+
     expect(segments).toBeGreaterThan(copies.length)
+
     await member.close()
   })
 
@@ -58,8 +64,10 @@ describe('files that are filled with zeros ahead', () => {
     const path = await closedLog(disk, 10)
     const bytes = disk.contentOf(path)!.slice()
     const third = Buffer.from(bytes).indexOf('3/xx') - 4 - blockHeaderBytes
+
     bytes.fill(0, third, third + blockHeaderBytes + 4 + 100)
     disk.overwrite(path, bytes)
+
     await expect(openMember(disk)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: path, index: 3 })
   })
 
@@ -67,17 +75,21 @@ describe('files that are filled with zeros ahead', () => {
     const disk = new MemoryFileSystem()
     const old = disk.contentOf(await closedLog(disk, 5))!.slice()
     const { member, log } = await openMember(disk)
+
     log.truncate(4)
     await new Promise((resolve) => log.sync(resolve))
     await member.close()
     const [path] = await segmentsOf(disk)
     const bytes = disk.contentOf(path!)!.slice()
+
     // The fourth and fifth blocks stand where they would follow the third.
     const used = bytes.findLastIndex((byte) => byte !== 0) + 1
     bytes.set(old.subarray(used, bytes.length), used)
     disk.overwrite(path!, bytes)
     const again = await openMember(disk)
+
     expect(again.log.lastIndex).toBe(3)
+
     await again.member.close()
   })
 })

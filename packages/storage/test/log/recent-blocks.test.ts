@@ -10,6 +10,7 @@ function block(firstIndex: number, count: number): Block {
     body[5 * at] = 1
     body[5 * at + 4] = firstIndex + at
   }
+
   return { kind: 'commands', firstIndex, count, term: 1, time: 1, body, bodyCrc: crc32(body) }
 }
 
@@ -29,6 +30,7 @@ describe('RecentBlocks', () => {
   ])('truncates %s (C7)', (_where, fromIndex, kept) => {
     const blocks = recent(block(1, 3), block(4, 4))
     blocks.truncate(fromIndex)
+
     expect(blocks.get(1, 1_000, 7)).toEqual(kept)
   })
 
@@ -39,6 +41,7 @@ describe('RecentBlocks', () => {
   ])('keeps %s', (_which, syncedIndex, neededFrom, firstKept) => {
     const blocks = recent(block(1, 3), block(4, 4), block(8, 1))
     blocks.evict(syncedIndex, neededFrom)
+
     expect([1, 4, 8].find((index) => blocks.get(index, 1_000, 8) !== undefined)).toBe(firstKept)
   })
 

@@ -24,6 +24,7 @@ function blockOf(firstIndex: number, entries: readonly Entry[]): Block {
     bytes.set(new TextEncoder().encode(text), 4)
     return bytes
   })
+
   const body = Buffer.concat(records)
   return {
     kind: 'commands',
@@ -44,6 +45,7 @@ function entriesOf(block: Block): Entry[] {
     entries.push({ term: block.term, text: new TextDecoder().decode(block.body.subarray(at + 4, end)) })
     at = end
   }
+
   return entries
 }
 
@@ -65,6 +67,7 @@ async function readAll(log: Log): Promise<Entry[]> {
   while (entries.length < log.lastIndex) {
     for (const block of await log.read(entries.length + 1, 700)) entries.push(...entriesOf(block))
   }
+
   return entries
 }
 
@@ -75,6 +78,7 @@ async function randomLife(seed: number): Promise<void> {
   let { member, log } = await open(fileSystem)
   let model: Entry[] = []
   let durable = 0
+
   for (let step = 0; step < 60; step++) {
     const action = random.integer(10)
     if (action < 5) {
@@ -105,13 +109,16 @@ async function randomLife(seed: number): Promise<void> {
       ;({ member, log } = await open(fileSystem))
       expect(log.lastIndex).toBeGreaterThanOrEqual(durable)
       expect(log.lastIndex).toBeLessThanOrEqual(model.length)
+
       model = model.slice(0, log.lastIndex)
       durable = model.length
     }
     expect(log.lastIndex).toBe(model.length)
   }
+
   expect(await readAll(log)).toEqual(model)
   for (const [at, { term }] of model.entries()) expect(log.term(at + 1)).toBe(term)
+
   await member.close()
 }
 
@@ -131,13 +138,16 @@ describe('SegmentedLog', () => {
     const [name] = await fileSystem.list('data/log')
     const content = (): string => String(fileSystem.contentOf(`data/log/${name}`))
     const before = content()
+
     log.append(blockOf(1, [{ term: 1, text: 'entry 1' }]))
     const whenSent = new Promise<string>((resolve) => {
       context.execute(() => resolve(content()))
     })
     expect(await whenSent).toBe(before)
+
     await synced(log)
     expect(content()).not.toBe(before)
+
     await member.close()
   })
 })
@@ -155,8 +165,10 @@ describe('recovery', () => {
     const path = await closedLog(fileSystem, 20)
     const bytes = fileSystem.contentOf(path)!.slice()
     const flipped = bytes.slice()
+
     flipped[512 + 64 + 6]! ^= 1
     fileSystem.overwrite(path, flipped)
+
     await expect(open(fileSystem)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       file: path,
@@ -169,19 +181,24 @@ describe('recovery', () => {
   it('refuses to open a member whose log is gone, or has lost its beginning (M8)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member, log } = await open(fileSystem)
+
     await new Promise((resolve) => {
       member.storeHardState({ currentTerm: 1, votedFor: 'a1' }, resolve)
     })
+
     for (let index = 1; index <= 200; index++) {
       log.append(blockOf(index, [{ term: 1, text: `entry ${index}` }]))
       await synced(log)
     }
+
     await member.close()
     const segments = (await fileSystem.list('data/log')).filter((name) => name.endsWith('.seg')).sort()
     expect(segments.length).toBeGreaterThan(2)
+
     await fileSystem.unlink(`data/log/${segments[0]!}`)
     const cut = await new Storage({ directory: 'data', fileSystem }).open({ memberId: 1, context, logger: silentLogger })
     await expect(cut.openLog()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', index: 1 })
+
     await cut.close()
     for (const name of segments.slice(1)) await fileSystem.unlink(`data/log/${name}`)
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: 'data/log' })
@@ -191,11 +208,14 @@ describe('recovery', () => {
     const fileSystem = new MemoryFileSystem()
     const path = await closedLog(fileSystem, 5)
     const bytes = fileSystem.contentOf(path)!.slice()
+
     bytes.fill(7, bytes.length - 200, bytes.length - 100)
     fileSystem.overwrite(path, bytes)
     const { member, log } = await open(fileSystem)
+
     expect(log.recovery.torn).toMatchObject({ file: path, index: 6 })
     expect(log.lastIndex).toBe(5)
+
     await member.close()
   })
 
@@ -203,32 +223,39 @@ describe('recovery', () => {
     const mebibyte = 1024 * 1024
     const fileSystem = new MemoryFileSystem()
     const { member, log } = await open(fileSystem, 8 * mebibyte)
+
     log.append(
       blockOf(1, [
         { term: 1, text: 'kept' },
         { term: 1, text: 'cut' },
       ]),
     )
+
     await synced(log)
     log.truncate(2)
     await synced(log)
     expect(log.bytesOnDisk).toBeLessThan(5 * mebibyte)
+
     const added = Array.from({ length: 3 }, (_, at) => ({ term: 2, text: `${at}${'x'.repeat(2 * mebibyte)}` }))
     for (const [at, entry] of added.entries()) {
       log.append(blockOf(2 + at, [entry]))
       await synced(log)
     }
+
     await member.close()
     const again = await open(fileSystem, 8 * mebibyte)
     expect(await readAll(again.log)).toEqual([{ term: 1, text: 'kept' }, ...added])
+
     await again.member.close()
   })
 
   it('reports a failed read with its file and cause, and can read again later', async () => {
     const faults: MemoryFileSystemFaults = {}
     const { member, log } = await open(new MemoryFileSystem(faults))
+
     log.append(blockOf(1, [{ term: 1, text: 'x'.repeat(2_000) }]))
     await synced(log)
+
     const cause = new Error('EIO: i/o error')
     faults.before = () => {
       throw cause
@@ -238,8 +265,10 @@ describe('recovery', () => {
       cause,
       message: expect.stringMatching(/^data\/log\/.*seg cannot be read: EIO/) as unknown,
     })
+
     delete faults.before
     expect(await readAll(log)).toHaveLength(1)
+
     await member.close()
   })
 
@@ -248,21 +277,26 @@ describe('recovery', () => {
     async (maxBytes) => {
       const { member, log } = await open(new MemoryFileSystem())
       const old = Array.from({ length: 12 }, (_, at) => ({ term: 1, text: `old ${at}${'x'.repeat(200)}` }))
+
       for (const [at, entry] of old.entries()) log.append(blockOf(at + 1, [entry]))
       await synced(log)
       expect(log.recent(1, maxBytes)).toBeUndefined()
+
       const early = log.read(1, maxBytes)
       log.truncate(7)
       const added = Array.from({ length: 3 }, (_, at) => ({ term: 2, text: `new ${at}` }))
       for (const [at, entry] of added.entries()) log.append(blockOf(7 + at, [entry]))
+
       const expected = [...old.slice(0, 6), ...added]
       for (const blocks of [await early, await log.read(1, maxBytes)]) {
         const entries = blocks.flatMap(entriesOf)
         expect(entries.length).toBeGreaterThan(0)
         expect(entries).toEqual(expected.slice(0, entries.length))
       }
+
       await synced(log)
       expect((await log.read(1, 1_000_000)).flatMap(entriesOf)).toEqual(expected)
+
       await member.close()
     },
   )
@@ -271,50 +305,62 @@ describe('recovery', () => {
     const fileSystem = new MemoryFileSystem()
     const { log } = await open(fileSystem)
     const first = { term: 1, text: 'x'.repeat(2_000) }
+
     log.append(blockOf(1, [first]))
+
     // This block needs a new segment, which starts when the first block is synced.
     log.append(blockOf(2, [{ term: 1, text: 'y'.repeat(3_000) }]))
     await Promise.resolve()
     log.truncate(1)
     log.append(blockOf(1, [{ term: 2, text: 'z' }]))
+
     let isBegun = false
     fileSystem.faults.before = (operation) => {
       if (isBegun && operation === 'write') throw new Error('EIO')
       isBegun ||= operation === 'rename'
     }
     await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     fileSystem.powerCut()
     delete fileSystem.faults.before
     const again = await open(fileSystem)
     expect(await readAll(again.log)).toEqual([first])
+
     await again.member.close()
   })
 
   it('refuses a member that has a log but has lost its votes (D14)', async () => {
     const fileSystem = new MemoryFileSystem()
+
     await closedLog(fileSystem, 5)
     fileSystem.overwrite('data/meta', new Uint8Array(1_024))
+
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: 'data/meta' })
   })
 
   it('after a failed sync, every later sync fails (D5)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member, log } = await open(fileSystem)
+
     log.append(blockOf(1, [{ term: 1, text: 'a' }]))
     let failing = true
     fileSystem.faults.before = (operation) => {
       if (failing && operation === 'sync') throw new Error('EIO')
     }
     await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     failing = false
     await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     await member.close().catch(() => undefined)
   })
 
   it('refuses a directory that is in use (D19)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member } = await open(fileSystem)
+
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
+
     await member.close()
   })
 })

@@ -13,27 +13,33 @@ async function bytesOf(disk: MemoryFileSystem, folder: string): Promise<number> 
 it('a busy log takes no new space, because it uses the files of removed segments again (C11)', async () => {
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
+
   await member.open()
   let created = 0
   disk.faults.before = (operation, path) => {
     if (operation === 'open' && path.startsWith('data/log/')) created += 1
   }
+
   let most = 0
   for (let round = 0; round < 60; round++) {
     for (let at = 0; at < 3; at++) {
       member.append(1, [900])
       await member.sync()
     }
+
     await member.snapshot(member.log.lastIndex - 1)
     await member.member.snapshots.retain(1)
     member.log.compact(member.log.lastIndex - 1)
     await new Promise((resolve) => setImmediate(resolve))
     expect(member.log.bytesOnDisk).toBe(await bytesOf(disk, 'data/log'))
+
     most = Math.max(most, member.log.bytesOnDisk)
   }
+
   expect(member.log.start.index).toBeGreaterThan(170)
   expect(most).toBeLessThanOrEqual(3 * 4_096)
   expect(created).toBeLessThanOrEqual(3)
+
   await member.close()
 })
 
@@ -41,10 +47,12 @@ it('counts the bytes after an entry, and the space that they keep in use', async
   const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem(), maxSegmentSize: 4_096 })
   const context = new SystemContext()
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
+
   await member.storeBootstrap({
     clusterId: '0123456789abcdef0123456789abcdef',
     members: [{ id: 1, incarnation: member.identity.incarnation }],
   })
+
   const log = await member.openLog()
   const body = new Uint8Array(1_000 - 64)
   const append = async (through: number): Promise<void> => {
@@ -52,20 +60,26 @@ it('counts the bytes after an entry, and the space that they keep in use', async
       log.append({ kind: 'noop', firstIndex, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
     await new Promise((resolve) => log.sync(resolve))
   }
+
   await append(10)
   expect([1, 4, 10, 11].map((index) => log.bytesFrom(index))).toEqual([10_000, 7_000, 1_000, 0])
+
   // A segment takes three of these blocks, and the rest of it stays empty.
   const empty = 4_096 - segmentHeaderBytes - 3_000
   expect([1, 3, 4, 9, 10, 11].map((index) => log.spaceFrom(index) - log.bytesFrom(index))).toEqual(
     [3, 3, 2, 1, 0, 0].map((segments) => segments * empty),
   )
+
   log.append({ kind: 'noop', firstIndex: 11, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
   expect(log.bytesFrom(11)).toBe(0)
+
   log.reset({ index: 50, term: 2 })
   expect(log.bytesFrom(51)).toBe(0)
   expect(log.spaceFrom(1)).toBe(0)
+
   await new Promise((resolve) => log.sync(resolve))
   expect(log.bytesFrom(51)).toBe(0)
+
   await member.close()
 })
 
@@ -88,38 +102,46 @@ it('a read that has begun in a removed segment ends as if nothing had happened (
   const disk = new SlowReads()
   const member = new RecordedMember(disk)
   await member.open()
+
   const append = async (count: number): Promise<void> => {
     for (let at = 0; at < count; at++) {
       member.append(1, [900])
       await member.sync()
     }
   }
+
   await append(20)
   await member.snapshot(16)
   const expected = await member.log.read(1, 2_500)
   expect(expected).toHaveLength(2)
+
   let release = (): void => undefined
   disk.gate = new Promise((resolve) => {
     release = resolve
   })
+
   const reading = member.log.read(1, 2_500)
   member.log.compact(16)
   expect(member.log.start.index).toBeGreaterThan(2)
+
   await append(20)
   release()
   expect(await reading).toEqual(expected)
   expect(await member.log.read(1, 2_500)).toEqual([])
+
   await member.close()
 })
 
 it.each(['truncate', 'reset'] as const)('on a full disk, a log that waits for space can still %s (D9)', async (change) => {
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
+
   await member.open()
   await member.install({ index: 100, term: 1 })
   member.append(2, [900])
   await member.sync()
   disk.faults.capacity = disk.usedBytes
+
   const { log } = member
   const full = new Promise<void>((resolve) => {
     const fill = (): void => {
@@ -132,11 +154,14 @@ it.each(['truncate', 'reset'] as const)('on a full disk, a log that waits for sp
     }
     fill()
   })
+
   await full
   member.append(2, [900])
   if (change === 'truncate') member.truncate(101)
   else log.reset({ index: 200, term: 3 })
   await new Promise((resolve) => log.sync(resolve))
+
   expect([log.lastIndex, log.syncedIndex]).toEqual(change === 'truncate' ? [100, 100] : [200, 200])
+
   await member.close()
 })

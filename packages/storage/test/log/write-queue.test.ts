@@ -33,15 +33,18 @@ function noop(firstIndex: number): Block {
 it('counts no entry as synced that was written between a sync and its callback', async () => {
   const context = new SteppedContext()
   const { log } = await open(context)
+
   log.append(noop(1))
   log.sync(() => undefined)
   context.step()
   context.step() // The queue runs: entry 1 is written, and its sync begins.
   log.sync(() => undefined)
   context.step()
+
   // The first sync ends. Nothing is left to sync, so the second callback is due.
   await new Promise((resolve) => setImmediate(resolve))
   expect(log.syncedIndex).toBe(1)
+
   log.append(noop(2))
   context.step() // The queue runs: entry 2 is written.
   context.step() // The second callback runs.

@@ -14,6 +14,7 @@ async function open(fileSystem: MemoryFileSystem): Promise<MemberStorage> {
     context: new SystemContext(),
     logger: silentLogger,
   })
+
   const { incarnation } = member.identity
   await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
   await member.openLog()
@@ -23,12 +24,16 @@ async function open(fileSystem: MemoryFileSystem): Promise<MemberStorage> {
 /** What a member finds whose last process has stored the entries. */
 async function found(between: (fileSystem: MemoryFileSystem) => void): Promise<MemberStorage['acknowledged']> {
   const fileSystem = new MemoryFileSystem()
+
   const member = await open(fileSystem)
+
   expect(member.acknowledged).toEqual([])
+
   member.storeAcknowledged([...entries, ...entries])
   member.storeAcknowledged(entries)
   await member.close()
   between(fileSystem)
+
   const again = await open(fileSystem)
   const { acknowledged } = again
   await again.close()
@@ -54,7 +59,9 @@ it('a full disk does not stop the member', async () => {
   const fileSystem = new MemoryFileSystem()
   const member = await open(fileSystem)
   fileSystem.faults.capacity = 0
+
   expect(() => member.storeAcknowledged(entries)).not.toThrow()
+
   delete fileSystem.faults.capacity
   await member.close()
 })

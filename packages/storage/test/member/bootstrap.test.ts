@@ -10,6 +10,7 @@ it('keeps the first incarnation of each bootstrap member, also when calls overla
     new Storage({ directory: 'data', fileSystem }).open({ memberId: 1, context: new SystemContext(), logger: silentLogger })
   const storage = await open()
   const { incarnation } = storage.identity
+
   await storage.storeBootstrap({
     clusterId,
     members: [
@@ -18,6 +19,7 @@ it('keeps the first incarnation of each bootstrap member, also when calls overla
       { id: 3, incarnation: '' },
     ],
   })
+
   const meetings = [
     storage.storeInitialMembers([{ id: 2, incarnation: 'b' }]),
     storage.storeInitialMembers([
@@ -26,8 +28,10 @@ it('keeps the first incarnation of each bootstrap member, also when calls overla
     ]),
     storage.storeInitialMembers([{ id: 2, incarnation: 'emptied' }]),
   ]
+
   // Closing waits for the calls, because another process may use the directory afterwards.
   await storage.close()
+
   const bootstrap = {
     clusterId,
     members: [
@@ -37,7 +41,9 @@ it('keeps the first incarnation of each bootstrap member, also when calls overla
     ],
   }
   expect((await Promise.all(meetings)).at(-1)).toEqual(bootstrap)
+
   const again = await open()
   expect(again.identity.bootstrap).toEqual(bootstrap)
+
   await again.close()
 })

@@ -13,6 +13,7 @@ async function open(fileSystem: MemoryFileSystem) {
   const member = await MemberDirectory.open({ memberId: 1, context, logger: silentLogger, ...place, ...sizes })
   onTestFinished(() => member.close())
   await member.storeBootstrap({ clusterId: '0'.repeat(32), members: [{ id: 1, incarnation: member.identity.incarnation }] })
+
   const log = await member.openLog()
   const body = new Uint8Array(936).fill(7)
   const append = (count: number): Promise<unknown> => {
@@ -28,6 +29,7 @@ async function open(fileSystem: MemoryFileSystem) {
       })
     return new Promise((resolve) => log.sync(resolve))
   }
+
   const compact = async (stateBytes: number): Promise<void> => {
     const writer = await member.snapshots.create({ index: log.lastIndex, term: 1 })
     writer.append(new Uint8Array(stateBytes))
@@ -35,6 +37,7 @@ async function open(fileSystem: MemoryFileSystem) {
     await member.snapshots.retain(1)
     log.compact(log.lastIndex)
   }
+
   return { member, log, append, compact }
 }
 
@@ -47,9 +50,11 @@ it('lets segments and the needed space grow and shrink with the state', async ()
   const disk = new MemoryFileSystem()
   const { member, append, compact } = await open(disk)
   expect(member.disk.neededBytes).toBe(3 * 4_096)
+
   await append(1_200)
   expect(await segmentSizes(disk)).toEqual([4_096, 8_192, 16_384, 32_768, 65_536])
   expect(member.disk).toMatchObject({ stateBytes: 1_200_000, neededBytes: 1_200_000 + 65_536 })
+
   for (let round = 0; round < 15; round++) {
     await append(10)
     await compact(100)
@@ -63,8 +68,10 @@ it('counts a burst before it is written, so that a snapshot of all that was acce
   while (member.pressure === 'none' && log.lastIndex < 100) void append(1)
   expect(log.lastIndex).toBeGreaterThan(30)
   expect(log.lastIndex).toBeLessThan(45)
+
   await append(0)
   expect(member.disk.unwrittenBytes).toBe(0)
+
   await compact(log.bytesFrom(1))
 })
 
@@ -72,13 +79,16 @@ it('does not count the bytes that a snapshot has written since the last measurem
   const { member } = await open(new MemoryFileSystem({ capacity: 100_000 }))
   const writer = await member.snapshots.create({ index: 1, term: 1 })
   const { freeBytes } = member.disk
+
   writer.append(new Uint8Array(20_000))
+
   expect(member.disk.freeBytes).toBeLessThanOrEqual(freeBytes - 20_000)
 })
 
 it('needs space for all of a snapshot that it receives', async () => {
   const { member } = await open(new MemoryFileSystem({ capacity: 100_000 }))
   await member.snapshots.receive({ index: 9, term: 1 }, 200_000)
+
   expect(member.disk).toMatchObject({ pressure: 'low-space', neededBytes: 200_000 + 2 * 4_096 })
 })
 
@@ -89,12 +99,16 @@ it('keeps all synced entries whenever the power fails while segments change thei
   disk.faults.before = (operation) => {
     if (operation !== 'read') points.push([disk.copy(), log.syncedIndex])
   }
+
   for (const stateBytes of [70_000, 100, 100]) {
     await append(14)
     await compact(stateBytes)
   }
+
   delete disk.faults.before
+
   expect(points.length).toBeGreaterThan(50)
+
   for (const [at, [left, synced]] of points.entries()) {
     left.powerCut(randomOf(at + 1))
     expect((await open(left)).log.lastIndex).toBeGreaterThanOrEqual(synced)

@@ -29,6 +29,7 @@ class LockingFileSystem extends MemoryFileSystem {
       await this.onFull()
       throw error
     }
+
     return {
       release: async () => {
         await this.unlink(path)
@@ -42,31 +43,38 @@ it('a member holds a quarter of a segment, and the next process takes it over (D
   const fileSystem = new MemoryFileSystem()
   const first = await open(fileSystem)
   const held = await reserveOf(fileSystem)
+
   // What is lent, and four small files for the next lock.
   const sizes = held.map((name) => fileSystem.contentOf(`data/${name}`)!.length)
   expect(sizes.sort((a, b) => a - b)).toEqual([16, 16, 16, 16, 256, 256, 256, 256])
+
   await first.close()
   const second = await open(fileSystem)
   const taken = await reserveOf(fileSystem)
   expect(taken).toHaveLength(8)
   expect(taken.filter((name) => held.includes(name))).toEqual([])
+
   await second.close()
 })
 
 it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a full disk (%s) (D10)', async (limit) => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
+
   const firstRun = await open(fileSystem)
   await firstRun.close()
   faults[limit] = limit === 'capacity' ? fileSystem.usedBytes : (await fileSystem.list('data')).length
+
   for (let start = 0; start < 5; start++) {
     const member = await open(fileSystem)
     expect(member.pressure).not.toBe('none')
     await member.close()
   }
+
   delete faults[limit]
   const secondRun = await open(fileSystem)
   await secondRun.close()
+
   expect(await reserveOf(fileSystem)).toHaveLength(8)
 })
 
@@ -78,14 +86,17 @@ it.each(['capacity', 'maxFiles'] as const)(
     const fill = async (): Promise<void> => {
       faults[limit] = limit === 'capacity' ? fileSystem.usedBytes : (await fileSystem.list('data')).length
     }
+
     const first = await open(fileSystem)
     await fill()
     const { incarnation } = first.identity
+
     // There is no room for it, so the reserve is lent.
     await first.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
     await fill()
     await first.close()
     await fill()
+
     const firstRun = await open(fileSystem)
     await firstRun.close()
   },
@@ -94,9 +105,11 @@ it.each(['capacity', 'maxFiles'] as const)(
 it('a process that finds the disk full never frees the reserve of one that has taken the lock meanwhile (D10, D19)', async () => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
+
   const secondRun = await open(fileSystem)
   await secondRun.close()
   faults.capacity = fileSystem.usedBytes
+
   let owner: MemberStorage | undefined
   fileSystem.onFull = async () => {
     // The disk has room again for a moment, and another process takes the lock.
@@ -105,8 +118,10 @@ it('a process that finds the disk full never frees the reserve of one that has t
     owner = await open(fileSystem)
     faults.capacity = fileSystem.usedBytes
   }
+
   await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
   expect(owner).toBeDefined()
   expect(await reserveOf(fileSystem)).toHaveLength(8)
+
   await owner!.close()
 })

@@ -60,13 +60,16 @@ describe('term and vote', () => {
   it('keep their last stored values through a power cut', async () => {
     const fileSystem = new MemoryFileSystem()
     await memberWith(fileSystem)
+
     for (const hardState of states) {
       const member = await open(fileSystem)
       await store(member, hardState)
       await member.close()
       fileSystem.powerCut()
+
       const again = await open(fileSystem)
       expect(again.hardState).toEqual(hardState)
+
       await again.close()
     }
   })
@@ -76,15 +79,18 @@ describe('term and vote', () => {
     { tags: 'heavy' },
     async () => {
       let crashes = 0
+
       for (const kept of Array.from({ length: 16 }, (_, bits) => bits)) {
         for (let step = 1, isOver = false; !isOver; step++) {
           const faults: MemoryFileSystemFaults = {}
           const fileSystem = new MemoryFileSystem(faults)
           await memberWith(fileSystem, states[0]!)
+
           let steps = 0
           faults.before = () => {
             if (++steps >= step) throw new Error('the machine is off')
           }
+
           // What the member may say after the crash: the last state that it confirmed, or the next one.
           let confirmed = 0
           const member = await open(fileSystem).catch(() => undefined)
@@ -92,20 +98,25 @@ describe('term and vote', () => {
             for (const state of states.slice(1)) if (await isStored(member, state)) confirmed += 1
             await member.close().catch(() => undefined)
           }
+
           isOver = steps < step
           crashes += isOver ? 0 : 1
           delete faults.before
           fileSystem.powerCut(keeping(kept))
+
           const again = await open(fileSystem)
           const answered = again.hardState
           expect([states[confirmed], states[confirmed + 1]], `operation ${step}, kept ${kept}`).toContainEqual(answered)
+
           // What the member has answered once, it answers again after the next power cut.
           fileSystem.powerCut()
           const last = await open(fileSystem)
           expect(last.hardState).toEqual(answered)
+
           await last.close()
         }
       }
+
       expect(crashes).toBeGreaterThan(16 * 15)
     },
   )
@@ -117,15 +128,19 @@ describe('term and vote', () => {
           const fileSystem = new MemoryFileSystem()
           await memberWith(fileSystem, ...states.slice(0, count))
           damage(fileSystem, slot + at)
+
           const warnings: string[] = []
           const member = await open(fileSystem, { ...silentLogger, warn: (message) => void warnings.push(message) })
           expect(member.hardState, `byte ${slot + at}`).toEqual(states[count - 1])
           expect(warnings).toEqual([expect.stringMatching(new RegExp(`^data/meta, offset ${slot}: .* repaired`))])
+
           await member.close()
+
           // The corrupt copy was repaired: now the other one may be corrupt.
           damage(fileSystem, slots[0] + slots[1] - slot + at)
           const again = await open(fileSystem)
           expect(again.hardState).toEqual(states[count - 1])
+
           await again.close()
         }
       }
@@ -141,12 +156,15 @@ describe('term and vote', () => {
       offset: 0,
       message: expect.stringMatching('4096') as unknown,
     }
+
     for (const slot of slots) damage(fileSystem, slot + 24)
     await expect(open(fileSystem)).rejects.toMatchObject(corrupt)
+
     for (const size of [0, 100, 4_096]) {
       fileSystem.overwrite(path, new Uint8Array(size))
       await expect(open(fileSystem)).rejects.toMatchObject(corrupt)
     }
+
     await fileSystem.unlink(path)
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: path })
   })

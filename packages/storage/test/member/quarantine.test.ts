@@ -24,6 +24,7 @@ async function formerOn(fileSystem: MemoryFileSystem): Promise<string> {
       { id: 2, incarnation: 'a2' },
     ],
   })
+
   await fill(member, 4)
   await member.close()
   return incarnation
@@ -49,9 +50,11 @@ it('a member that resets knows its cluster, and nothing else', async () => {
   const fileSystem = new MemoryFileSystem()
   const former = await formerOn(fileSystem)
   const member = await resetAndRejoin(fileSystem)
+
   expect(member.identity.bootstrap).toMatchObject({ clusterId, members: [{ id: 1, incarnation: former }, { id: 2 }] })
   expect(member.identity.incarnation).not.toBe(former)
   expect((await member.openLog()).lastIndex).toBe(0)
+
   await member.close()
 })
 
@@ -61,6 +64,7 @@ it('only the files of the last incarnation are kept', async () => {
   const second = await resetAndRejoin(fileSystem)
   const segments = (await fileSystem.list('data/quarantine/log')).length
   expect(segments).toBeGreaterThan(1)
+
   await second.openLog()
   await second.close()
   const rejoined = await resetAndRejoin(fileSystem)
@@ -71,6 +75,7 @@ it('only the files of the last incarnation are kept', async () => {
 it('what a failed attempt has moved is made durable by the next one, or a power cut would bring it back', async () => {
   const synced: string[] = []
   let isFailing = true
+
   class FailingFileSystem extends MemoryFileSystem {
     override async syncDirectory(path: string): Promise<void> {
       synced.push(path)
@@ -78,10 +83,12 @@ it('what a failed attempt has moved is made durable by the next one, or a power 
       await super.syncDirectory(path)
     }
   }
+
   const fileSystem = new FailingFileSystem()
   await formerOn(fileSystem)
   await expect(resetAndRejoin(fileSystem)).rejects.toThrow('EIO')
   expect(await fileSystem.list('data/log')).toEqual([])
+
   isFailing = false
   synced.length = 0
   const rejoinedAgain = await resetAndRejoin(fileSystem)
@@ -93,11 +100,14 @@ it('a member whose data nobody else has does not reset', async () => {
   const fileSystem = new MemoryFileSystem()
   const incarnation = await formerOn(fileSystem)
   const member = await storageOn(fileSystem).open({ memberId: 1, context, logger: silentLogger })
+
   await member.storeHasOthers(false)
   await member.close()
   await expect(resetAndRejoin(fileSystem)).rejects.toThrow(reason.message)
+
   const again = await storageOn(fileSystem).open({ memberId: 1, context, logger: silentLogger })
   expect(again.identity.incarnation).toBe(incarnation)
+
   await again.close()
 })
 
@@ -106,12 +116,15 @@ it.each([0, 10_000])(
   async (free) => {
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new MemoryFileSystem(faults)
+
     await formerOn(fileSystem)
     faults.capacity = fileSystem.usedBytes + free
     const member = await resetAndRejoin(fileSystem)
     await fill(member, 1)
+
     expect(await fileSystem.list('data/quarantine/log')).toEqual([])
     await expect.poll(() => member.pressure, { timeout: 3_000 }).toBe('none')
+
     await member.close()
   },
 )
@@ -122,15 +135,19 @@ it(
   async () => {
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new MemoryFileSystem(faults)
+
     await formerOn(fileSystem)
     const member = await resetAndRejoin(fileSystem)
     const log = await member.openLog()
+
     faults.capacity = fileSystem.usedBytes + 1_000
     await expect.poll(() => member.pressure, { timeout: 3_000 }).toBe('low-space')
     expect(await fileSystem.list('data/quarantine/log')).not.toEqual([])
+
     await append(log, 1)
     await expect.poll(() => member.pressure, { timeout: 3_000 }).toBe('none')
     expect(await fileSystem.list('data/quarantine/log')).toEqual([])
+
     await member.close()
   },
 )

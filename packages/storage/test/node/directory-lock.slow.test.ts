@@ -32,6 +32,7 @@ it.each(['', '\0\0\0', false, true])(
       for (const result of taken)
         if (result.status === 'rejected')
           expect(result.reason).toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: process.pid })
+
       await locks[0]!.value.release()
       expect(await readdir(folder)).toEqual([])
     }
@@ -41,17 +42,21 @@ it.each(['', '\0\0\0', false, true])(
 it('a second release does not remove the lock of the next owner', async () => {
   const path = `${await directory()}/lock`
   const first = await new NodeFileSystem().lock(path)
+
   await first.release()
   await new NodeFileSystem().lock(path)
   await first.release()
+
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
 })
 
 it('a lock is held although no process here has its pid, because the owner may run in another container (D19)', async () => {
   const path = `${await directory()}/lock`
   const lock = await new NodeFileSystem().lock(path)
+
   await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: 4_194_304 }))
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: 4_194_304 })
+
   await lock.release()
   const acquired = await new NodeFileSystem().lock(path)
   await acquired.release()
@@ -66,8 +71,10 @@ it('a lock ends with the process that holds it, and its files are removed', asyn
   const child = spawn(process.execPath, ['--import', 'tsx', '--conditions=@copycat/source', '-e', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
+
   await once(child.stdout, 'data')
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: child.pid })
+
   child.kill('SIGKILL')
   await once(child, 'exit')
   const acquired = await new NodeFileSystem().lock(path)
@@ -82,8 +89,11 @@ it('a lock ends with the thread that holds it', async () => {
     .then(({ NodeFileSystem }) => new NodeFileSystem().lock(${JSON.stringify(path)}))
     .then(() => require('node:worker_threads').parentPort.on('message', () => {}).postMessage('locked'))`
   const thread = new Worker(program, { eval: true, execArgv: ['--conditions=@copycat/source'] })
+
   await once(thread, 'message')
+
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
+
   await thread.terminate()
   const acquired = await new NodeFileSystem().lock(path)
   await acquired.release()
@@ -93,13 +103,16 @@ it('a lock file with any corrupt byte is refused with its path, and never taken 
   const path = `${await directory()}/lock`
   const lock = await new NodeFileSystem().lock(path)
   const whole = await readFile(path)
+
   for (let at = 0; at < whole.length; at++) {
     const corrupt = Buffer.from(whole)
     corrupt[at]! ^= 1
     await writeFile(path, corrupt)
     await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: path })
   }
+
   await writeFile(path, whole)
   await lock.release()
+
   expect(await readdir(dirname(path))).toEqual([])
 })

@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest'
 it('lets no other user read what a member has stored', { tags: 'posix' }, async () => {
   const parent = await mkdtemp(join(tmpdir(), 'copycat-permissions-'))
   onTestFinished(() => rm(parent, { recursive: true }))
+
   const directory = join(parent, 'data')
   const member = await new Storage({ directory }).open({ memberId: 1, context: new SystemContext(), logger: silentLogger })
   const paths = [directory, ...(await readdir(directory, { recursive: true })).map((path) => join(directory, path))]
@@ -17,6 +18,8 @@ it('lets no other user read what a member has stored', { tags: 'posix' }, async 
       return found.isSocket() ? undefined : `${found.isDirectory()} ${(found.mode & 0o777).toString(8)}`
     }),
   )
+
   await member.close()
+
   expect([...new Set(modes)].filter((mode) => mode !== undefined).sort()).toEqual(['false 600', 'true 700'])
 })

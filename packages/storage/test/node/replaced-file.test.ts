@@ -7,6 +7,7 @@ import { ReadOnlyFileSystem } from '../../src/node/read-only-file-system.ts'
 
 // Test files share their modules, and only this one must get a file system that uses the mock.
 vi.hoisted(() => void vi.resetModules())
+
 afterAll(() => void vi.resetModules())
 
 vi.mock('node:fs/promises', { spy: true })

@@ -40,6 +40,7 @@ class Machine extends NodeFileSystem {
           this.fellAsleep()
           return new Promise((resolve) => (this.wake = resolve))
         }
+
         this.monotonic += millis
         await this.meanwhile()
       },
@@ -65,11 +66,13 @@ async function openMember(directory: string, fileSystem: Machine) {
     context,
     logger: silentLogger,
   })
+
   let closed: Promise<void> | undefined
   const close = (): Promise<void> => (closed ??= member.close().catch(() => undefined))
   onTestFinished(close)
   const { incarnation } = member.identity
   await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+
   let onFailed = (_error: Error): void => {}
   const failed = new Promise<Error>((resolve) => (onFailed = resolve))
   const log = await member.openLog({ failed: onFailed })
@@ -78,6 +81,7 @@ async function openMember(directory: string, fileSystem: Machine) {
     log.append({ kind: 'noop', firstIndex: log.lastIndex + 1, count: 1, term, time: 1, body, bodyCrc: context.checksum(body) })
     return new Promise((resolve) => log.sync(resolve))
   }
+
   return { member, log, failed, append, close }
 }
 
@@ -90,10 +94,13 @@ describe.each([
     const owner = new Machine({})
     const other = new Machine(viewpoint)
     const { lease } = await owner.lock(path)
+
     utimesSync(path, seconds, seconds)
     other.meanwhile = () => other.monotonic === 9_000 && owner.touch()
+
     await expect(other.lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: process.pid })
     expect(other.monotonic).toBe(9_000)
+
     lease.check()
   })
 
@@ -103,11 +110,15 @@ describe.each([
     const other = new Machine(viewpoint)
     const first = await owner.lock(path)
     const { ino } = statSync(path)
+
     let lastSeenAt = 0
     other.meanwhile = () => statSync(path).ino === ino && (lastSeenAt = other.monotonic)
+
     const second = await other.lock(path)
+
     expect(lastSeenAt).toBe(10_000)
     expect(other.monotonic).toBe(13_000)
+
     await first.release()
     second.lease.check()
   })
@@ -119,17 +130,21 @@ describe('a member whose lock was taken while it was paused (D19)', () => {
     const paused = new Machine({})
     const first = await openMember(directory, paused)
     expect(await first.append(1)).toBeUndefined()
+
     const second = await openMember(directory, new Machine({ kernel: 'other' }))
     expect(await second.append(2)).toBeUndefined()
+
     const segment = `${directory}/log/${(await paused.list(`${directory}/log`)).find((name) => name.endsWith('.seg'))}`
     const files = (): Buffer[] => [segment, `${directory}/meta`, `${directory}/lock`].map((path) => readFileSync(path))
     const before = files()
     paused[clock] += 13_000
+
     const appended = first.append(1)
     const voted = new Promise((resolve) => first.member.storeHardState({ ...first.member.hardState, currentTerm: 7 }, resolve))
     expect(files()).toEqual(before)
     expect((await appended)?.message).toContain('no longer holds the lock')
     expect(await voted).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     await first.close()
     await second.close()
     const { log } = await openMember(directory, new Machine({}))
@@ -141,8 +156,10 @@ describe('a member whose lock was taken while it was paused (D19)', () => {
     const directory = newDirectory()
     const paused = new Machine({})
     const { failed } = await openMember(directory, paused)
+
     await new Machine({ kernel: 'other' }).lock(`${directory}/lock`)
     void paused.touch()
+
     expect((await failed).message).toContain('no longer holds the lock')
   })
 })
@@ -150,7 +167,9 @@ describe('a member whose lock was taken while it was paused (D19)', () => {
 it('a member that was paused carries on if nobody has taken its lock', async () => {
   const paused = new Machine({})
   const { append } = await openMember(newDirectory(), paused)
+
   paused.monotonic += 3_600_000
+
   expect(await append(1)).toBeUndefined()
 })
 
@@ -172,5 +191,6 @@ it.each<[string, Partial<OwnerRecord>, SocketAnswer, string]>([
 ])('the system is asked about an owner that %s (D19)', async (_name, differences, answer, verdict) => {
   const here = readViewpoint(tmpdir())
   const owner = { ...ownRecord(here, 'id', true), ...differences }
+
   expect(await judgeOwner(owner, here, () => Promise.resolve(answer))).toBe(verdict)
 })

@@ -23,22 +23,27 @@ describe('create', () => {
   it('stores the chunks as they were written, and keeps the newest snapshots', async () => {
     const disk = new MemoryFileSystem()
     let { member } = await openMember(disk)
+
     for (const index of [5, 20, 9]) {
       const writer = await member.snapshots.create({ index, term: 1 })
       writer.append(text(3, 'a'))
       writer.append(text(index, 'b'))
       await writer.publish()
     }
+
     const { snapshots } = member
     expect(snapshots.stored.map(({ index }) => index)).toEqual([20, 9, 5])
     expect(await contentOf(snapshots.stored[1]!)).toBe('aaa|bbbbbbbbb')
     expect(snapshots.bytesOnDisk).toBe(await sizeOfFolder(disk, 'data/snapshots'))
+
     await snapshots.retain(1)
     expect(snapshots.bytesOnDisk).toBe(await sizeOfFolder(disk, 'data/snapshots'))
+
     await member.close()
     ;({ member } = await openMember(disk))
     expect(member.snapshots.stored).toHaveLength(1)
     expect(member.snapshots.stored[0]).toMatchObject({ index: 20, term: 1 })
+
     await member.close()
   })
 
@@ -46,10 +51,13 @@ describe('create', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const writer = await member.snapshots.create({ index: 5, term: 1 })
+
     writer.append(text(100, 'a'))
     const published = writer.publish()
     await member.close()
+
     expect(await disk.list('data/snapshots')).toEqual(['00000000000000000005-1.snap'])
+
     await published
   })
 
@@ -57,10 +65,13 @@ describe('create', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const writer = await member.snapshots.create({ index: 5, term: 1 })
+
     writer.append(text(100, 'a'))
     await writer.discard()
+
     expect(await disk.list('data/snapshots')).toEqual([])
     expect(member.snapshots.bytesOnDisk).toBe(0)
+
     await member.close()
   })
 
@@ -70,11 +81,13 @@ describe('create', () => {
       const disk = new MemoryFileSystem()
       const { member } = await openMember(disk)
       const cause = new Error('ENOSPC: no space left on device')
+
       const attempt = async (): Promise<StoredSnapshot> => {
         const writer = await member.snapshots.create({ index: 0, term: 0 })
         disk.faults.before = (next) => {
           if (next === operation) throw cause
         }
+
         try {
           writer.append(text(100, 'a'))
           return await writer.publish()
@@ -83,11 +96,14 @@ describe('create', () => {
           await writer.discard()
         }
       }
+
       await expect(attempt()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED', cause })
       expect(member.snapshots.stored).toEqual([])
+
       const writer = await member.snapshots.create({ index: 0, term: 0 })
       writer.append(text(100, 'b'))
       expect(await contentOf(await writer.publish())).toBe('b'.repeat(100))
+
       await member.close()
     },
   )
@@ -96,15 +112,18 @@ describe('create', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const writer = await member.snapshots.create({ index: 5, term: 1 })
+
     for (const letter of ['a', 'b', 'c']) writer.append(text(10, letter))
     const snapshot = await writer.publish()
     const chunks = snapshot.chunks()[Symbol.asyncIterator]()
     await chunks.next()
     await member.snapshots.retain(0)
     expect((await chunks.next()).value).toEqual(text(10, 'b'))
+
     await chunks.next()
     expect((await chunks.next()).done).toBe(true)
     await expect(snapshot.read(0, 10)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     await member.close()
   })
 })
@@ -114,14 +133,17 @@ describe('corruption (S2, S3)', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const { snapshots } = member
+
     for (const index of [5, 9]) {
       const writer = await snapshots.create({ index, term: 1 })
       writer.append(text(1_000, 'a'))
       await writer.publish()
     }
+
     const [newest, older] = snapshots.stored
     const bytes = disk.contentOf(newest!.path)!
     bytes[500]! ^= 1
+
     const refused = expect.objectContaining({ code: 'COPYCAT_STORAGE_CORRUPTION', file: newest!.path }) as unknown
     if (reader === 'chunks') await expect(contentOf(newest!)).rejects.toEqual(refused)
     else {
@@ -131,8 +153,10 @@ describe('corruption (S2, S3)', () => {
     }
     expect(snapshots.stored).toEqual([older])
     expect(snapshots.bytesOnDisk).toBe(await sizeOfFolder(disk, 'data/snapshots'))
+
     await snapshots.retain(1)
     expect(await disk.list('data/snapshots')).toHaveLength(1)
+
     await member.close()
   })
 
@@ -144,12 +168,15 @@ describe('corruption (S2, S3)', () => {
       writer.append(text(1_000, 'a'))
       return writer.publish()
     }
+
     const corrupt = await take()
     disk.contentOf(corrupt.path)![500]! ^= 1
     await expect(contentOf(corrupt)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION' })
+
     await take()
     await member.snapshots.retain(1)
     expect(await disk.list('data/snapshots')).toHaveLength(1)
+
     await member.close()
   })
 })
@@ -165,16 +192,20 @@ describe('receive', () => {
       const first = await member.snapshots.receive(position, file.length)
       first.append(0, file.subarray(0, 1_300))
       expect(first.received).toBe(1_300)
+
       if (seed % 2 === 0) disk.powerCut(randomOf(seed))
       await member.close().catch(() => undefined)
       ;({ member } = await openMember(disk))
+
       const second = await member.snapshots.receive(position, file.length)
       if (seed % 2 === 1) expect(second.received).toBeGreaterThan(1_000)
       expect(second.received).toBeLessThanOrEqual(1_300)
+
       second.append(second.received, file.subarray(second.received))
       const snapshot = await second.publish()
       await checkState(snapshot)
       expect(await snapshot.read(0, file.length)).toEqual(file)
+
       await member.close()
     }
   })
@@ -184,18 +215,23 @@ describe('receive', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const receiver = await member.snapshots.receive(position, file.length)
+
     receiver.append(0, file.subarray(0, 500))
     disk.faults.before = (next) => {
       if (next === operation) throw new Error('ENOSPC: no space left on device')
     }
+
     const failing = async (): Promise<void> => {
       receiver.append(500, file.subarray(500))
       await receiver.publish()
     }
+
     await expect(failing()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
     delete disk.faults.before
     const again = await member.snapshots.receive(position, file.length)
     expect(again.received).toBe(operation === 'write' ? 500 : 0)
+
     again.append(again.received, file.subarray(again.received))
     await checkState(await again.publish())
     await member.close()
@@ -205,15 +241,19 @@ describe('receive', () => {
     const file = await snapshotOfAnother(position)
     const { member } = await openMember(new MemoryFileSystem())
     const receiver = await member.snapshots.receive(position, file.length)
+
     receiver.append(10, file.subarray(10))
     expect(receiver.received).toBe(0)
+
     receiver.append(0, file.subarray(0, 500))
     receiver.append(0, file.subarray(0, 300))
     receiver.append(600, file.subarray(600, 700))
     expect(receiver.received).toBe(500)
     expect(await member.snapshots.receive(position, file.length)).toBe(receiver)
+
     receiver.append(400, file.subarray(400))
     expect(receiver.received).toBe(file.length)
+
     await checkState(await receiver.publish())
     await member.close()
   })
@@ -223,16 +263,19 @@ describe('receive', () => {
     const { member } = await openMember(new MemoryFileSystem())
     const other = await openMember(new MemoryFileSystem())
     const writer = await other.member.snapshots.create(position)
+
     writer.append(text(10, 'x'))
     writer.append(text(file.length - writer.size - 16 - 32, 'x'))
     const published = await writer.publish()
     const another = await published.read(0, file.length)
     expect(another).toHaveLength(file.length)
+
     const receiver = await member.snapshots.receive(position, file.length)
     receiver.append(0, another.subarray(0, 98))
     receiver.append(98, file.subarray(98))
     expect(receiver.received).toBe(0)
     await expect(receiver.publish()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION' })
+
     const again = await member.snapshots.receive(position, file.length)
     again.append(0, file)
     await checkState(await again.publish())
@@ -243,17 +286,22 @@ describe('receive', () => {
   it('refuses a snapshot of a newer version, from another member and on the own disk, and does not change it (S13)', async () => {
     const file = (await snapshotOfAnother(position)).slice()
     const header = new DataView(file.buffer, file.byteOffset)
+
     header.setUint32(4, 5, true)
     header.setUint32(68, new SystemContext().checksum(file.subarray(0, 68)), true)
+
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const receiver = await member.snapshots.receive(position, file.length)
     const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 5)') as unknown }
+
     expect(() => receiver.append(0, file)).toThrow(expect.objectContaining(refusal))
     expect(receiver.received).toBe(0)
     expect(member.snapshots.stored).toEqual([])
+
     const writer = await member.snapshots.create(position)
     const { path } = await writer.publish()
+
     await member.close()
     disk.overwrite(path, file)
     await expect(openMember(disk)).rejects.toMatchObject(refusal)
@@ -265,15 +313,18 @@ describe('receive', () => {
     let { member } = await openMember(disk)
     const file = await snapshotOfAnother(position)
     const newer = await snapshotOfAnother({ index: 400, term: 7 })
+
     ;(await member.snapshots.receive(position, file.length)).append(0, file.subarray(0, 1_300))
     const receiver = await member.snapshots.receive({ index: 400, term: 7 }, newer.length)
     receiver.append(0, newer)
     expect(await disk.list('data/snapshots')).toHaveLength(1)
+
     await receiver.publish()
     ;(await member.snapshots.receive(position, file.length)).append(0, file.subarray(0, 1_300))
     await member.close()
     ;({ member } = await openMember(disk))
     expect(await disk.list('data/snapshots')).toEqual(['00000000000000000400-7.snap'])
+
     await member.close()
   })
 })

@@ -158,6 +158,7 @@ function swapping(): Tap {
     held = undefined
     if (before !== undefined) return [frame, before]
     if (frame.kind !== FrameKind.message) return [frame]
+
     held = frame
     return []
   }
@@ -191,6 +192,7 @@ class MixingConnection extends ForwardingConnection {
   override send(type: number, parts: Parts): boolean {
     const handler = this.own.get(type)
     if (handler === undefined || ++this.count % 10 !== 0) return super.send(type, parts)
+
     handler(new Uint8Array(parts[0]!), undefined)
     return true
   }

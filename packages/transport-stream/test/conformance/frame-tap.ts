@@ -87,6 +87,7 @@ export class FrameTap extends ForwardingStream {
     const preface = bytes.subarray(0, this.prefaceLeft)
     this.prefaceLeft -= preface.length
     this.decoder.decode(bytes.subarray(preface.length))
+
     const pieces = [preface, ...this.outgoing.take(Infinity)].filter(({ length }) => length > 0)
     return pieces.length === 0 || super.write(pieces)
   }

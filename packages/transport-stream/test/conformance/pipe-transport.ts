@@ -36,6 +36,7 @@ export class PipeHub {
 
   bind(port: number, accept: (end: PipeEnd) => void): number {
     if (this.listening.has(port)) throw new TransportError('COPYCAT_TRANSPORT_ADDRESS_IN_USE', `port ${port} is taken`)
+
     const bound = port === 0 ? ++this.lastPort : port
     this.listening.set(bound, accept)
     return bound
@@ -48,6 +49,7 @@ export class PipeHub {
   dial(port: number, context: Context): PipeEnd {
     const accept = this.listening.get(port)
     if (accept === undefined) throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `nobody listens at port ${port}`)
+
     const [near, far] = PipeEnd.pair(context)
     accept(far)
     return near
@@ -71,8 +73,10 @@ export class PipeTransport implements Transport {
 
   async connect({ port }: Address, { timeout = 1000, signal }: ConnectOptions = {}): Promise<Connection> {
     if (this.isClosed) throw closedError()
+
     const aborted = (): AbortedError => new AbortedError('given up', { outcome: 'not-applied', cause: signal?.reason as unknown })
     if (signal?.aborted) throw aborted()
+
     return new Promise((resolve, reject) => {
       const stream = this.streamOf(this.hub.dial(port, this.context))
       const connection = new StreamConnection(stream, { ...this.options, handshakeTimeout: Infinity })
@@ -80,6 +84,7 @@ export class PipeTransport implements Transport {
         reject(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', 'no answer'))
         connection.close()
       })
+
       signal?.addEventListener('abort', () => {
         reject(aborted())
         connection.close()
@@ -94,6 +99,7 @@ export class PipeTransport implements Transport {
 
   async listen({ host, port }: Address, onConnection: (connection: Connection) => void): Promise<TransportServer> {
     if (this.isClosed) throw closedError()
+
     const accepted = new Set<() => void>()
     const { authentication } = { authentication: everybodyIsMember, ...this.breakage }
     const bound = this.hub.bind(port, (end) => {
@@ -105,6 +111,7 @@ export class PipeTransport implements Transport {
         onConnection(this.track(connection, stream))
       })
     })
+
     return {
       address: { host, port: bound },
       close: async () => {
@@ -157,6 +164,7 @@ export function pipeAccess(hub: PipeHub): WireAccess {
     end: () => end.end(),
     destroy: () => end.destroy(),
   })
+
   return {
     dial: async ({ port }) => wireOf(hub.dial(port, context)),
     listen: async (onWire) => {

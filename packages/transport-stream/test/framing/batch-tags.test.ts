@@ -12,6 +12,7 @@ function ends(): { outgoing: OutgoingFrames; decoder: FrameDecoder; received: (n
     received.push(kind === FrameKind.ping ? 'ping' : body.length),
   )
   for (const end of [outgoing, decoder]) end.useTags(new BatchTags(mac, new Uint8Array(32)))
+
   return { outgoing, decoder, received }
 }
 
@@ -20,11 +21,13 @@ it('frames with tags arrive however they are cut, and however many pings overtak
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
       const { outgoing, decoder, received } = ends()
+
       for (const [action, size] of [...steps, ['take', Infinity] as const]) {
         if (action === 'send') outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(size), Uint8Array.of(1)], size + 1)
         else if (action === 'ping') outgoing.addUrgent(FrameKind.ping)
         else for (const piece of outgoing.take(size + 1)) decoder.decode(piece)
       }
+
       expect(received.filter((each) => each !== 'ping')).toEqual(
         steps.flatMap(([action, size]) => (action === 'send' ? [size + 1] : [])),
       )
@@ -36,6 +39,7 @@ it('frames with tags arrive however they are cut, and however many pings overtak
 it('no frame is delivered from a batch with any changed bit', () => {
   const { outgoing } = ends()
   outgoing.add(FrameKind.message, 1, 0, [Uint8Array.of(7)], 1)
+
   const [batch] = outgoing.take(Infinity) as [Uint8Array]
   for (let bit = 0; bit < 8 * batch.length; bit++) {
     const { decoder, received } = ends()

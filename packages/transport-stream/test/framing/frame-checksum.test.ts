@@ -14,6 +14,7 @@ describe('frameChecksum', () => {
         (bytes, start, length, seed) => {
           const from = Math.min(start, bytes.length)
           const to = Math.min(from + length, bytes.length)
+
           // For an empty range, zlib ignores the seed.
           expect(frameChecksum(crc32, bytes, from, to, seed)).toBe(from === to ? seed : crc32(bytes.subarray(from, to), seed))
         },
@@ -24,7 +25,9 @@ describe('frameChecksum', () => {
   it('calls the checksum of the context only for many bytes', () => {
     let asked = 0
     const checksum = (): number => ++asked
+
     frameChecksum(checksum, new Uint8Array(300), 0, 255, 0)
+
     expect(asked).toBe(0)
     expect(frameChecksum(checksum, new Uint8Array(300), 0, 256, 0)).toBe(1)
   })

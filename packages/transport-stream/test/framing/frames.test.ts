@@ -17,6 +17,7 @@ interface Frame {
 }
 
 const maxFrameBytes = 1_000_000
+
 const frames: fc.Arbitrary<readonly Frame[]> = fc.array(
   fc.record({
     kind: fc.constantFrom(...Object.values(FrameKind)),
@@ -63,7 +64,9 @@ describe('frames', () => {
         fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1 }),
         (sent, partCuts, portion, chunkSizes) => {
           const wire = encode(sent, partCuts, portion)
+
           const frameBytes = sent.reduce((sum, { body }) => sum + frameHeaderBytes + body.length, 0)
+
           expect(wire.length).toBeGreaterThanOrEqual(frameBytes + batchHeaderBytes)
           expect(wire.length).toBeLessThanOrEqual(frameBytes + batchHeaderBytes * sent.length)
           expect(told(decode(wire, chunkSizes))).toEqual(told(sent))
@@ -76,6 +79,7 @@ describe('frames', () => {
     fc.assert(
       fc.property(frames, (sent) => {
         const wire = encode(sent, [7], Infinity)
+
         expect(told(decode(wire, [1]))).toEqual(told(sent))
         expect(told(decode(wire, [wire.length]))).toEqual(told(sent))
       }),
@@ -86,7 +90,9 @@ describe('frames', () => {
   it('are views of a chunk if they lie in one', () => {
     const wire = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(100) }], [], Infinity)
     const buffers: ArrayBufferLike[] = []
+
     new FrameDecoder(checksumTable, maxFrameBytes, (_, __, ___, body) => buffers.push(body.buffer)).decode(wire)
+
     expect(buffers).toEqual([wire.buffer])
   })
 
@@ -98,12 +104,14 @@ describe('frames', () => {
       corrupt[bit >> 3]! ^= 1 << (bit & 7)
       const seen: unknown[] = []
       const decoder = new FrameDecoder(checksumTable, maxFrameBytes, (...frame) => seen.push(frame))
+
       let error: unknown
       try {
         decoder.decode(corrupt)
       } catch (thrown) {
         error = thrown
       }
+
       expect(seen).toEqual([])
       // If the length has grown, the decoder waits for the rest. The timeout for frames ends this.
       if (error === undefined) expect(decoder.partialBytes).toBeGreaterThan(0)
@@ -121,11 +129,13 @@ describe('frames', () => {
           const wire = joined([encode(sent, [], Infinity), garbage])
           const seen: Frame[] = []
           const decoder = collect(seen)
+
           try {
             for (let at = 0; at < wire.length; at += size) decoder.decode(wire.subarray(at, at + size))
           } catch (error) {
             expect((error as { code: string }).code).toMatch(/^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/)
           }
+
           expect(told(seen)).toEqual(told(sent))
         },
       ),
@@ -134,9 +144,11 @@ describe('frames', () => {
 
   it('are refused at the header if they announce 4 GiB, before memory is allocated (T6)', () => {
     const header = new Uint8Array(batchHeaderBytes)
+
     new DataView(header.buffer).setUint32(4, 0xffffffff, true)
     const decoder = new FrameDecoder(checksumTable, maxFrameBytes, () => {})
     decoder.decode(header.subarray(0, 7))
+
     expect(() => decoder.decode(header.subarray(7))).toThrow(
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' }),
     )
@@ -149,6 +161,7 @@ describe('frames', () => {
       Infinity,
     )
     expect(decode(largest, [65_536])).toHaveLength(1)
+
     const header = largest.slice(0, batchHeaderBytes)
     new DataView(header.buffer).setUint32(4, frameHeaderBytes + maxFrameBytes + 1, true)
     expect(refusal(header)).toBe('COPYCAT_TRANSPORT_FRAME_TOO_LARGE')
@@ -166,16 +179,20 @@ describe('frames', () => {
       [],
       Infinity,
     )
+
     change(batch, new DataView(batch.buffer))
     const seen: Frame[] = []
+
     expect(refusal(withChecksum(batch), collect(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
     expect(seen.map(({ type }) => type)).toEqual([1])
   })
 
   it('are delivered before a rest that is shorter than a header, which ends the stream (T7)', () => {
     const batch = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(16) }], [], Infinity)
+
     new DataView(batch.buffer).setUint32(batchHeaderBytes, 5, true)
     const seen: Frame[] = []
+
     expect(refusal(withChecksum(batch), collect(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
     expect(seen.map(({ body }) => body.length)).toEqual([5])
   })
@@ -183,6 +200,7 @@ describe('frames', () => {
   it('end the stream if they are too large, also within a batch of allowed size (T6)', () => {
     const frame = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(1025) }], [], Infinity)
     const seen: unknown[] = []
+
     expect(refusal(frame, new FrameDecoder(checksumTable, 1024, (...all) => seen.push(all)))).toBe(
       'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
     )
@@ -192,6 +210,7 @@ describe('frames', () => {
   it.each([0, 11])('end the stream at the header of a batch of %d bytes, which is too short for a frame (T7)', (bytes) => {
     const header = new Uint8Array(batchHeaderBytes)
     header[4] = bytes
+
     expect(refusal(header)).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
   })
 
@@ -205,10 +224,12 @@ describe('frames', () => {
           seen.push({ kind, type, correlation, body })
           decoder.pause()
         })
+
         for (let at = 0; at < wire.length; at += size) {
           decoder.decode(wire.subarray(at, at + size))
           while (decoder.isPaused) decoder.resume()
         }
+
         expect(told(seen)).toEqual(told(sent))
       }),
     )
@@ -220,13 +241,16 @@ describe('frames', () => {
       [],
       Infinity,
     )
+
     let count = 0
     const decoder: FrameDecoder = new FrameDecoder(checksumTable, maxFrameBytes, () => {
       count += 1
       if (count === 2) decoder.stop()
     })
+
     decoder.decode(wire)
     decoder.decode(wire)
+
     expect(count).toBe(2)
     expect(decoder.partialBytes).toBe(0)
   })
@@ -235,7 +259,9 @@ describe('frames', () => {
 describe('OutgoingFrames', () => {
   it('puts the small frames of a turn into one piece', () => {
     const outgoing = new OutgoingFrames(checksumTable)
+
     for (let count = 0; count < 10; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(30)], 30)
+
     expect(outgoing.bytes).toBe(batchHeaderBytes + 10 * (frameHeaderBytes + 30))
     expect(outgoing.take(Infinity)).toHaveLength(1)
     expect(outgoing.bytes).toBe(0)
@@ -247,10 +273,13 @@ describe('OutgoingFrames', () => {
       sums += 1
       return checksumTable(bytes, seed)
     }
+
     const outgoing = new OutgoingFrames(checksum)
+
     for (let count = 0; count < 100; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(30)], 30)
     const wire = joined(outgoing.take(Infinity))
     expect(sums).toBe(1)
+
     let frames = 0
     new FrameDecoder(checksum, maxFrameBytes, () => (frames += 1)).decode(wire)
     expect(sums).toBe(2)
@@ -261,11 +290,13 @@ describe('OutgoingFrames', () => {
     const bodyBytes = 1000
     const fit = Math.floor(maxBatchBytes / (frameHeaderBytes + bodyBytes))
     const outgoing = new OutgoingFrames(checksumTable)
+
     for (let count = 0; count < fit + 1; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(bodyBytes)], bodyBytes)
     const parts = Array.from({ length: 100 }, () => new Uint8Array(bodyBytes))
     outgoing.add(FrameKind.message, 2, 0, parts, 100 * bodyBytes)
     outgoing.add(FrameKind.message, 3, 0, [], 0)
     const frame = frameHeaderBytes + bodyBytes
+
     expect(batchLengths(joined(outgoing.take(Infinity)))).toEqual([
       fit * frame,
       frame,
@@ -277,7 +308,9 @@ describe('OutgoingFrames', () => {
   it('does not copy large parts', () => {
     const outgoing = new OutgoingFrames(checksumTable)
     const part = new Uint8Array(100_000)
+
     outgoing.add(FrameKind.message, 1, 0, [part], part.length)
+
     expect(outgoing.take(Infinity)[1]).toBe(part)
   })
 
@@ -286,14 +319,17 @@ describe('OutgoingFrames', () => {
       fc.property(frames, cuts, fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 6 }), (sent, partCuts, portions) => {
         const outgoing = new OutgoingFrames(checksumTable)
         const bodies = sent.filter(({ kind }) => kind !== FrameKind.ping)
+
         for (const frame of bodies) add(outgoing, frame, partCuts)
         const wire: Uint8Array[] = []
         for (const portion of portions) {
           outgoing.addUrgent(FrameKind.ping)
           wire.push(...outgoing.take(portion))
         }
+
         wire.push(...outgoing.take(Infinity))
         const seen = decode(joined(wire), [1000])
+
         expect(told(seen.filter(({ kind }) => kind !== FrameKind.ping))).toEqual(told(bodies))
         expect(seen).toHaveLength(bodies.length + portions.length)
         if (portions.length > 0) expect(seen[0]!.kind).toBe(FrameKind.ping)
@@ -303,13 +339,16 @@ describe('OutgoingFrames', () => {
 
   it('never writes to bytes that it has returned', () => {
     const outgoing = new OutgoingFrames(checksumTable)
+
     outgoing.add(FrameKind.message, 1, 0, [new Uint8Array([1])], 1)
     const first = outgoing.take(Infinity)
     const before = joined(first)
+
     for (let count = 0; count < 5000; count++) outgoing.add(FrameKind.message, 2, 0, [new Uint8Array(50)], 50)
     outgoing.take(Infinity)
     outgoing.release()
     outgoing.add(FrameKind.message, 3, 0, [new Uint8Array([9])], 1)
+
     expect(joined(first)).toEqual(before)
   })
 })
@@ -331,12 +370,15 @@ function add(outgoing: OutgoingFrames, { kind, type, correlation, body }: Frame,
 function decode(wire: Uint8Array, chunkSizes: readonly number[]): Frame[] {
   const seen: Frame[] = []
   const decoder = collect(seen)
+
   for (let at = 0, count = 0; at < wire.length; count++) {
     const size = chunkSizes[count % chunkSizes.length]!
     decoder.decode(wire.slice(at, at + size))
     at += size
   }
+
   expect(decoder.partialBytes).toBe(0)
+
   return seen
 }
 

@@ -13,11 +13,13 @@ export function golden(name: string): Uint8Array {
 /** Compares bytes with a golden file. `UPDATE_GOLDEN=1` puts them in place of the old digits, and keeps the comments. */
 export function expectGoldenBytes(name: string, bytes: Uint8Array): void {
   const actual = Buffer.from(bytes).toString('hex')
+
   if (updatesGolden) {
     let at = 0
     const next = (found: string): string => (found.startsWith('#') ? found : actual.charAt(at++))
     const text = readFileSync(fileOf(name), 'utf8').replaceAll(/#.*|[\da-f]/g, next)
     writeFileSync(fileOf(name), at < actual.length ? `${text}${actual.slice(at)}\n` : text)
   }
+
   expect(actual, `${goldenAdvice} Then correct the comments in ${name}.hex.`).toBe(Buffer.from(golden(name)).toString('hex'))
 }

@@ -31,6 +31,7 @@ describe('Access', () => {
     ['a certificate is not enough where clients have secrets', { secrets: clients }, web, undefined, undefined],
   ])('%s', (_, options, certified, fromHere, fromElsewhere) => {
     const access = new Access(options, mac)
+
     expect(access.accepting('127.0.0.1', certified).withoutSecret).toEqual(fromHere)
     expect(access.accepting('10.0.0.9', certified).withoutSecret).toEqual(fromElsewhere)
   })
@@ -39,6 +40,7 @@ describe('Access', () => {
     expect(new Access({ secrets: { ...clients, ...members } }, mac).dialing?.secrets[0]!.identity).toEqual(member)
     expect(new Access({ secrets: clients }, mac).dialing?.secrets[0]!.identity).toEqual({ role: 'client', name: 'web' })
     expect(new Access({}, mac).dialing).toBeUndefined()
+
     const several = new Access({ secrets: { clients: { ...clients.clients, ops: ['the secret of ops!'] } } }, mac)
     expect(() => several.dialing).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option: 'secrets' }))
   })

@@ -13,12 +13,14 @@ const secret = 'a secret of many bytes'
 describe('Handshake', () => {
   it('is complete after both prefaces if no secret is required', () => {
     const { dialing, accepting } = run(undefined, undefined)
+
     expect(dialing.isComplete).toBe(true)
     expect(accepting.isComplete).toBe(true)
   })
 
   it('is complete on both sides after each has proven that it knows the secret', () => {
     const { dialing, accepting, said } = run([secret], [secret])
+
     expect(dialing.isComplete).toBe(true)
     expect(accepting.isComplete).toBe(true)
     expect(said.map(({ by, bytes }) => [by, bytes.length])).toEqual([
@@ -34,7 +36,9 @@ describe('Handshake', () => {
       create('dialing', [secret], counting(0), 'tcp/1'),
       create('accepting', [secret], counting(0x80), 'tcp/1'),
     )
+
     const bytes = Buffer.concat(said.filter(({ by }) => by === role).map((one) => one.bytes))
+
     expectGoldenBytes(`authentication-${role}`, bytes)
   })
 
@@ -45,6 +49,7 @@ describe('Handshake', () => {
     )
     const next = (): string =>
       Buffer.from(dialing.tags!.outgoing.next([Buffer.from('0d00000001000000040001000000000007', 'hex')])).toString('hex')
+
     expect([next(), next()]).toEqual(['64344db7a639bbc10e491cd0ce2c7596', 'c9f3d1ffb6e3a3a0a2aa3fa2be0dfa0b'])
   })
 
@@ -52,12 +57,15 @@ describe('Handshake', () => {
     const client = create('dialing', [secret], nonce(1))
     const server = create('accepting', ['another secret of many bytes'], nonce(2))
     const sent = [client.initialBytes]
+
     client.push(server.initialBytes, (proof) => sent.push(proof))
+
     // A busy server ends the connection like this when its time for the handshake is over.
     expect(client.ended(undefined)).toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       message: expect.not.stringContaining('secret'),
     })
+
     const answers: Uint8Array[] = []
     expect(() => server.push(Buffer.concat(sent), (answer) => answers.push(answer))).toThrow('does not know the secret')
     expect(answers).toEqual([new Uint8Array(32).fill(1)])
@@ -68,6 +76,7 @@ describe('Handshake', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 80 }), (size) => {
         const { dialing, accepting } = run([secret], [secret], { size })
+
         expect(dialing.isComplete).toBe(true)
         expect(accepting.isComplete).toBe(true)
       }),
@@ -77,6 +86,7 @@ describe('Handshake', () => {
   it('leaves the bytes behind the proof to the frames', () => {
     const { accepting, said } = run([secret], [secret])
     const again = create('accepting', [secret], accepting.initialBytes.slice(40))
+
     expect(again.push(said[0]!.bytes, () => {})).toBe(72)
     expect(again.push(new Uint8Array([...said[2]!.bytes, 1, 2, 3]), () => {})).toBe(32)
     expect(again.isComplete).toBe(true)
@@ -84,6 +94,7 @@ describe('Handshake', () => {
 
   it('ends at a wrong secret, before the accepting side has sent a proof', () => {
     const { error, said } = run(['another secret of many bytes'], [secret])
+
     expect(error).toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION', outcome: 'not-applied' })
     expect(said.filter(({ by }) => by === 'accepting').map(({ bytes }) => bytes.length)).toEqual([72])
   })
@@ -91,7 +102,9 @@ describe('Handshake', () => {
   it('ends at a server that accepts any proof but does not know the secret', () => {
     const client = create('dialing', [secret], nonce(1))
     const impostor = create('accepting', ['another secret of many bytes'], nonce(2))
+
     client.push(impostor.initialBytes, () => {})
+
     expect(() => client.push(new Uint8Array(32), () => {})).toThrow(
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }),
     )
@@ -101,16 +114,20 @@ describe('Handshake', () => {
   it('refuses its own proof', () => {
     const client = create('dialing', [secret], nonce(1))
     let proof: Uint8Array | undefined
+
     client.push(create('accepting', [secret], nonce(1)).initialBytes, (bytes) => {
       proof = bytes
     })
+
     expect(() => client.push(proof!, () => {})).toThrow(expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }))
   })
 
   it('refuses a proof of an earlier connection', () => {
     const { said } = run([secret], [secret])
     const later = create('accepting', [secret], nonce(9))
+
     later.push(said[0]!.bytes, () => {})
+
     expect(() => later.push(said[2]!.bytes, () => {})).toThrow(
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }),
     )
@@ -155,6 +172,7 @@ describe('Handshake', () => {
       mac,
       channelBinding: new Uint8Array(32).fill(byte),
     })
+
     expect(exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(1), nonce(2))).error).toBeUndefined()
     expect(exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(2), nonce(2))).error).toMatchObject({
       code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
@@ -239,11 +257,13 @@ function exchange(
     { by: 'accepting', bytes: accepting.initialBytes },
   ]
   const scheduler = { dialing: 0, accepting: 0 }
+
   let error: unknown
   try {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const { by } = next
       said.push(next)
+
       const bytes = damage(by, scheduler[by]++, next.bytes)
       const [to, other] = by === 'dialing' ? ([accepting, 'accepting'] as const) : ([dialing, 'dialing'] as const)
       for (let at = 0; at < bytes.length; at += size) {
@@ -253,5 +273,6 @@ function exchange(
   } catch (thrown) {
     error = thrown
   }
+
   return { dialing, accepting, said, error }
 }

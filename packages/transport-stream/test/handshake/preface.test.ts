@@ -13,6 +13,7 @@ const preface: Preface = {
   maxFrameBytes: 16 * 1024 * 1024,
   transportName: 'tcp/1',
 }
+
 const encoded = encodePreface(preface, checksumTable)
 
 describe('preface', () => {
@@ -50,8 +51,10 @@ describe('preface', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: prefaceBytes * 8 - 1 }), (bit) => {
         const bytes = encoded.slice()
+
         bytes[bit >> 3]! ^= 1 << (bit & 7)
         const reader = new PrefaceReader(checksumTable)
+
         expect(() => {
           reader.push(bytes)
           reader.preface()

@@ -19,10 +19,12 @@ describe('resolveSecrets', () => {
   it('reads files and environment variables, without the line end', () => {
     const directory = mkdtempSync(path.join(tmpdir(), 'secrets-'))
     onTestFinished(() => rmSync(directory, { recursive: true }))
+
     writeFileSync(path.join(directory, 'secret'), `${secret}\n`)
     vi.stubEnv('COPYCAT_TEST_SECRET', 'another secret of bytes')
     onTestFinished(() => void vi.unstubAllEnvs())
     const known = resolveSecrets({ members: [{ file: path.join(directory, 'secret') }, { env: 'COPYCAT_TEST_SECRET' }] })
+
     expect(known.map(({ bytes }) => new TextDecoder().decode(bytes))).toEqual([secret, 'another secret of bytes'])
   })
 

@@ -13,6 +13,7 @@ const serve = (queue: FairQueue<string, string>): unknown[] => Array.from(queue.
 describe('FairQueue', () => {
   it('serves the clients in turn, and the items of each in their order', () => {
     const queue = queueOf('a1', 'a2', 'a3', 'b1', 'c1', 'c2')
+
     expect(serve(queue)).toEqual(['a1', 'b1', 'c1', 'a2', 'c2', 'a3'])
     expect(queue.isEmpty).toBe(true)
     expect(queue.has('a')).toBe(false)
@@ -22,11 +23,13 @@ describe('FairQueue', () => {
   it('keeps an item that is put back before the others of its client, but after the other clients', () => {
     const queue = queueOf('a1', 'a2', 'b1')
     queue.unshift('a', queue.shift('a')!)
+
     expect(serve(queue)).toEqual(['b1', 'a1', 'a2'])
   })
 
   it('returns all items when it is cleared', () => {
     const queue = queueOf('a1', 'b1', 'a2')
+
     expect(queue.clear()).toEqual(['a1', 'a2', 'b1'])
     expect(queue.isEmpty).toBe(true)
   })

@@ -15,6 +15,7 @@ describe('Quota', () => {
   ])('leaves each further client a share of %j, however greedy the earlier ones are', (limit, bytes) => {
     const quota = new Quota(limit)
     expect(['a', 'b', 'c', 'd', 'e'].map((client) => fill(quota, client, bytes))).toEqual([1_600, 534, 178, 100, 100])
+
     quota.release(1_600, 1_600 * bytes, 'a')
     expect(fill(quota, 'f', bytes)).toBe(992)
   })
@@ -22,13 +23,16 @@ describe('Quota', () => {
   it('takes an amount above the limit only while nothing is used', () => {
     const quota = new Quota({ bytes: 10 })
     expect(quota.fitsShare(1, 11, 'a')).toBe(true)
+
     quota.add(1, 1, 'b')
     expect(quota.fitsShare(1, 11, 'a')).toBe(false)
   })
 
   it('limits both the count and the bytes, and multiplies both by a factor', () => {
     const quota = new Quota({ count: 2, bytes: 10 })
+
     quota.add(1, 4)
+
     expect(quota.fits(1, 6)).toBe(true)
     expect(quota.fits(1, 7)).toBe(false)
     expect(quota.fits(2, 0)).toBe(false)
@@ -42,9 +46,11 @@ describe('Quota', () => {
     quota.add(3_000, 0, -1)
     for (let client = 0; client < 19; client++) quota.add(1, 5, client)
     expect(quota.fairShare(0, 'count')).toBe(40)
+
     for (let client = 0; client < 19; client++) quota.release(1, 5, client)
     expect(quota.fairShare(0, 'count')).toBe(100)
     expect(quota.total).toEqual({ count: 3_000, bytes: 0 })
+
     quota.clear()
     expect(quota.total.count).toBe(0)
     expect(quota.usageOf(-1).count).toBe(0)

@@ -14,20 +14,24 @@ describe('TimeSlice', () => {
     clock.now += 9
     expect(slice.measure()).toBe(9)
     expect(slice.isOver).toBe(false)
+
     slice.charge(1)
     expect(slice.isOver).toBe(true)
+
     slice.begin()
     expect(slice).toMatchObject({ isOver: false, startedAt: 109, totalMillis: 10 })
   })
 
   it('does not count the time between two pieces of work', () => {
     const { clock, slice } = open()
+
     clock.now += 3
     slice.measure()
     clock.now += 50
     slice.resume()
     clock.now += 4
     slice.measure()
+
     expect(slice.usedMillis).toBe(7)
   })
 
@@ -35,6 +39,7 @@ describe('TimeSlice', () => {
     const { clock, slice } = open()
     const looks = Array.from({ length: 95 }, () => slice.count()?.operations).filter((operations) => operations !== undefined)
     expect(looks).toEqual([1, 2, 4, 8, 16, 32, 32])
+
     clock.now += 2
     expect(slice.count(true)).toEqual({ operations: 1, millis: 2 })
     expect(slice.count()).toEqual({ operations: 1, millis: 0 })

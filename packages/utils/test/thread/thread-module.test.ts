@@ -14,6 +14,7 @@ function folderWith(...files: readonly string[]): string {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true })
     writeFileSync(path.join(folder, file), file.endsWith('package.json') ? '{"exports":{"./own-thread":"./thread.js"}}' : '')
   }
+
   return folder
 }
 
@@ -27,6 +28,7 @@ describe('threadModule', () => {
   ])('finds %s', (_what, files, found) => {
     const folder = folderWith('app.cjs', ...files)
     const expected = pathToFileURL(path.join(folder, found)).href
+
     expect(threadModule('one/own-thread', path.join(folder, 'app.cjs'))).toBe(expected)
     expect(threadModule('one/own-thread', pathToFileURL(path.join(folder, 'app.cjs')).href)).toBe(expected)
   })

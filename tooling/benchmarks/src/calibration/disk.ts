@@ -15,6 +15,7 @@ export async function measureDisk(directory: string, duration: number): Promise<
       const zeros = new Uint8Array(1024 * 1024)
       for (let at = 0; at < fileBytes; at += zeros.length) await file.write(zeros, 0, zeros.length, at)
       await file.sync()
+
       const block = new Uint8Array(writeBytes).fill(1)
       const times: number[] = []
       for (let start = performance.now(), before = start; before - start < duration;) {
@@ -24,6 +25,7 @@ export async function measureDisk(directory: string, duration: number): Promise<
         times.push(after - before)
         before = after
       }
+
       times.sort((a, b) => a - b)
       return times[Math.floor(times.length / 2)]!
     } finally {

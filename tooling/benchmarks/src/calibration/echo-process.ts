@@ -11,11 +11,13 @@ const server = createServer({ noDelay: true }, (socket) => {
   socket.on('data', (chunk) => {
     const bytes = rest + chunk.length
     rest = bytes % messageBytes
+
     const answers = new Uint8Array(bytes - rest)
     const view = new DataView(answers.buffer)
     for (let at = 0; at < answers.length; at += messageBytes) view.setUint32(at, at, true)
     if (answers.length > 0) socket.write(answers)
   })
 })
+
 server.listen(0, '127.0.0.1', () => process.send!((server.address() as AddressInfo).port))
 process.on('disconnect', () => process.exit(0))

@@ -27,12 +27,14 @@ function exchange(port: number, duration: number): Promise<number> {
     let rest = 0
     let answered = 0
     let start = 0
+
     const send = (count: number): void => {
       const messages = new Uint8Array(count * messageBytes)
       const view = new DataView(messages.buffer)
       for (let at = 0; at < messages.length; at += messageBytes) view.setUint32(at, at, true)
       socket.write(messages)
     }
+
     socket.on('error', reject)
     socket.on('connect', () => {
       start = performance.now()
@@ -43,11 +45,13 @@ function exchange(port: number, duration: number): Promise<number> {
       rest = bytes % messageBytes
       const count = (bytes - rest) / messageBytes
       answered += count
+
       const elapsed = performance.now() - start
       if (elapsed < duration) {
         if (count > 0) send(count)
         return
       }
+
       socket.destroy()
       resolve((answered / elapsed) * 1000)
     })

@@ -41,6 +41,7 @@ export async function openCopycatJobs(servers: readonly Address[]): Promise<JobQ
   const client = await CopycatClient.open({ members, transport: new TcpTransport({ secrets }) })
   const queue = await client.create('/mails', DistributedJobQueue<typeof mail, void>)
   await queue.configure({ retention: { completed: { count: completedCount } } })
+
   return {
     add: () => queue.add(mail),
     addBulk: (count) => queue.addBulk(Array.from({ length: count }, () => ({ data: mail }))),
@@ -83,6 +84,7 @@ export function openBullmq(
 export const addOnly: JobWorkload = async (queue, count) => {
   const start = performance.now()
   await addEach(queue, count)
+
   const rate = rateSince(start, count)
   const worker = await drain(queue)
   await worker.close()
@@ -96,6 +98,7 @@ export const workOffBacklog: JobWorkload = async (queue, count) => {
   const worker = await drain(queue)
   const rate = rateSince(start, count)
   await worker.close()
+
   return rate
 }
 
@@ -105,6 +108,7 @@ export const addAndWork: JobWorkload = async (queue, count) => {
   const start = performance.now()
   await addEach(queue, count)
   await untilFinished(queue)
+
   const rate = rateSince(start, count)
   await worker.close()
   return rate
@@ -115,6 +119,7 @@ async function addEach(queue: JobQueue, count: number): Promise<void> {
   const loop = async (): Promise<void> => {
     while (added++ < count) await queue.add()
   }
+
   await Promise.all(Array.from({ length: inFlight }, loop))
 }
 

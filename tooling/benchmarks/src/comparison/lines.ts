@@ -93,6 +93,7 @@ function rate(title: string, operation: Operation, inFlight: number, connection:
       await client.open({ ...address, enableAutoPipelining })
       return { take, close: () => client.close() }
     }
+
     // A connection with one call at a time has nothing to pipeline, and each client of the lock has its own connection.
     const callsOverlap = inFlight > 1 && operation !== 'lock'
     return kind.startsWith('redis') && callsOverlap ? withFasterPipelining(connect) : connect(false)
@@ -117,6 +118,7 @@ function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCo
       const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq({ ...address, enableAutoPipelining })
       return { take: () => workload(queue, isQuick ? 500 : 10_000), close: async () => queue[Symbol.asyncDispose]() }
     }
+
     return kind === 'copycat' ? connect(false) : withFasterPipelining(connect)
   }
   return { title, best: 'highest', figures, needsWarmUp: true, without: ['etcd', 'zookeeper', 'redis-replicas'], open }
@@ -125,11 +127,13 @@ function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCo
 /** This figure does not depend on how much a client can send, which limits etcd. Pipelining saves Redis system calls. */
 async function processorTime({ system, client }: Contender): Promise<Probe> {
   await client.open({ ...(await system.address('leader')), enableAutoPipelining: true })
+
   const take = async (): Promise<number> => {
     const before = await system.cpu()
     const { operations } = await client.run({ operation: 'write', inFlight: 64, keys, duration })
     return (((await system.cpu()) - before) * 1e6) / operations
   }
+
   return { take, close: () => client.close() }
 }
 
@@ -144,6 +148,7 @@ function outage(signal: NodeJS.Signals): Line['open'] {
       const pid = await system.leaderPid()
       await client.open(await system.address('follower'))
       await client.run({ operation: 'write', inFlight: 1, keys, duration: 200 })
+
       const milliseconds = await client.failOver(pid, signal)
       await system.restart(pid)
       await client.close()

@@ -31,6 +31,7 @@ const usage = `pnpm compare [options]
 async function* startSystems(directory: string): AsyncGenerator<System> {
   const missing = (name: string): void => console.error(`not measured, because it is not installed: apt-get install ${name}`)
   yield CopycatSystem.start(path.join(directory, 'copycat'))
+
   const [etcd, java, redis] = ['etcd', 'java', 'redis-server'].map(findProgram)
   if (etcd === undefined) missing('etcd-server')
   else yield startEtcd(etcd, directory)
@@ -57,15 +58,18 @@ async function measure(line: Line, contenders: readonly Contender[], isQuick: bo
   for (const contender of contenders)
     probes.push(line.without?.includes(contender.kind) ? undefined : await line.open(contender, isQuick))
   for (const probe of probes) if (probe !== undefined && line.needsWarmUp === true) await warmUp(() => probe.take(), isQuick)
+
   const figures = contenders.map((): number[] => [])
   for (let turn = 0; turn < (isQuick ? 1 : line.figures); turn++)
     for (const [at, probe] of probes.entries()) if (probe !== undefined) figures[at]!.push(await probe.take())
   for (const [at, probe] of probes.entries()) {
     if (probe === undefined) continue
+
     await probe.close?.()
     const setting = probe.isPipelined === undefined ? '' : `, enableAutoPipelining ${probe.isPipelined ? 'on' : 'off'}`
     console.error(`${line.title}; ${contenders[at]!.system.name}${setting}: ${figures[at]!.map(whole).join(' ')}`)
   }
+
   return { ...line, figures }
 }
 
@@ -108,6 +112,7 @@ async function main(options: Options): Promise<void> {
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
   const systems: System[] = []
   const contenders: Contender[] = []
+
   try {
     const description = await describeRun(directory)
     if (hasLatency) await reportLatency(directory, options)
@@ -140,6 +145,7 @@ try {
   const chosen = lines.filter(({ title }) => isChosen(title))
   const hasLatency = isChosen('latency')
   if (chosen.length === 0 && !hasLatency) throw new Error(`no line of the table contains '${values.lines}'`)
+
   parsed = { chosen, hasLatency, plot: values.plot, isQuick: values.quick }
 } catch (error) {
   console.error(`${(error as Error).message}\n\n${usage}`)

@@ -20,6 +20,7 @@ export async function withFasterPipelining(open: OpenProbe): Promise<Probe> {
     await probe.close?.()
     return rate
   }
+
   const plain = await rateOf(false)
   const isPipelined = (await rateOf(true)) >= plain
   return { ...(await open(isPipelined)), isPipelined }

@@ -13,6 +13,7 @@ export function distributionPlot(title: string, distributions: readonly Distribu
   const step = tickStep(Math.max(...distributions.flatMap((each) => [worstOf(each), each.limits.worst, each.limits.median])))
   const end = step.size * step.count
   const x = (millis: number): number => round(plot.left + ((plot.right - plot.left) * millis) / end)
+
   const y = (part: number): number => round(plot.bottom - (plot.bottom - plot.top) * part)
   const across = Array.from({ length: step.count + 1 }, (_, at) => at * step.size).map(
     (millis) => line(x(millis), y(0), x(millis), y(1), '#e4e4e4') + text(x(millis), plot.bottom + 20, String(millis), 'middle'),
@@ -20,12 +21,14 @@ export function distributionPlot(title: string, distributions: readonly Distribu
   const up = [0, 0.25, 0.5, 0.75, 1].map(
     (part) => line(x(0), y(part), x(end), y(part), '#e4e4e4') + text(plot.left - 8, y(part) + 4, `${part * 100} %`, 'end'),
   )
+
   const curves = distributions.map((distribution, at) => {
     const colour = colours[at % colours.length]!
     const { limits, name, sorted } = distribution
     const median = medianOf(distribution).toFixed(0)
     const worst = worstOf(distribution).toFixed(0)
     const note = `${name}: median ${median} ms (limit ${limits.median}), worst ${worst} ms (limit ${limits.worst})`
+
     return (
       line(x(limits.median), y(0), x(limits.median), y(0.5), colour, '6 4')
       + line(x(limits.worst), y(0), x(limits.worst), y(1), colour, '6 4')
@@ -34,6 +37,7 @@ export function distributionPlot(title: string, distributions: readonly Distribu
     )
   })
   const size = `width="${width}" height="${height}"`
+
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} viewBox="0 0 ${width} ${height}" `,
     'font-family="system-ui, sans-serif" font-size="12">\n',

@@ -37,6 +37,7 @@ export function missesOf(distribution: Distribution): string[] {
   ] as const) {
     if (value > limit) misses.push(`${name}: ${what} ${value.toFixed(0)} ms, limit ${limit} ms`)
   }
+
   return misses
 }
 

@@ -37,23 +37,27 @@ export async function failOver(cluster: ProcessCluster, blow: Blow): Promise<Fai
       }),
     ),
   )
+
   const maps = await Promise.all(clients.map((client) => client.create('/failover', DistributedMap<string, string>)))
   const leader = await cluster.leader()
   const start = performance.now()
   process.kill(cluster.pidOf(leader), blow)
   await delay(signalTakes)
+
   const took = await Promise.all(
     maps.map(async (map) => {
       await map.set('key', blow)
       return performance.now() - start
     }),
   )
+
   if (blow === 'SIGSTOP') {
     process.kill(cluster.pidOf(leader), 'SIGCONT')
   } else {
     await cluster.kill(leader)
     await cluster.startMember(leader)
   }
+
   await settled(cluster)
   await Promise.all(clients.map((client) => client.close()))
   await transport.close()

@@ -30,6 +30,7 @@ async function measure(
     first.push(failover.first)
     every.push(failover.every)
   }
+
   const distribution = distributionOf(name, first, limits)
   for (const line of formatDistribution(distribution)) console.log(line)
   console.log(
@@ -38,6 +39,7 @@ async function measure(
       .map((millis) => millis.toFixed(0))
       .join(' ')}`,
   )
+
   return distribution
 }
 
@@ -50,6 +52,7 @@ async function main(runs: number): Promise<boolean> {
     await mkdir(path.dirname(plotFile), { recursive: true })
     await writeFile(plotFile, distributionPlot(`From the signal to the first acknowledged put, ${runs} runs each`, distributions))
     console.log(plotFile)
+
     const misses = distributions.flatMap((distribution) => missesOf(distribution))
     for (const miss of misses) console.log(`MISSED ${miss}`)
     return misses.length === 0
@@ -62,6 +65,7 @@ function parseRuns(args: readonly string[]): number {
   const { values } = parseArgs({ args: args.filter((arg) => arg !== '--'), options: { runs: { type: 'string', default: '30' } } })
   const runs = Number(values.runs)
   if (!Number.isInteger(runs) || runs < 1) throw new Error(`--runs must be a positive integer, not '${values.runs}'`)
+
   return runs
 }
 

@@ -48,6 +48,7 @@ export class SlowSyncs {
   async applyTo<Result>(run: () => Promise<Result>): Promise<Result> {
     const before = process.env['LD_PRELOAD'] ?? ''
     process.env['LD_PRELOAD'] = `${this.library} ${before}`
+
     try {
       return await run()
     } finally {

@@ -33,6 +33,7 @@ export class Latencies {
       seen += count
       if (seen >= rank) return upperMicros(bucket) / 1000
     }
+
     return 0
   }
 

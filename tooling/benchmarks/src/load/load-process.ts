@@ -86,4 +86,5 @@ process.on('message', (request: LoadRequest) => {
     answer({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
   )
 })
+
 process.on('disconnect', () => process.exit(0))

@@ -21,6 +21,7 @@ export const initialize: InitializeHook<string> = (directory) => {
 export const resolve: ResolveHook = (specifier, context, nextResolve) => {
   const [scope, name] = specifier.split('/')
   if (scope !== '@copycat') return nextResolve(specifier, context)
+
   // A package can import itself by its name, so the import is resolved as if it stood in the other checkout's package.
   const parentURL = pathToFileURL(path.join(checkout, 'packages', name!, 'package.json')).href
   return nextResolve(specifier, { ...context, parentURL })

@@ -40,6 +40,7 @@ function arrivals(seed: string, rate: number, duration: number): number[] {
     time -= (Math.log(1 - uniform) * 1_000) / rate
     times.push(time)
   }
+
   return times
 }
 
@@ -57,5 +58,6 @@ async function callAt(times: readonly number[], call: (count: number) => Promise
     latency.catch(() => {})
     latencies.push(latency)
   }
+
   return Promise.all(latencies)
 }

@@ -47,11 +47,13 @@ export async function runWindow(
   const latencies = new Latencies()
   const cpuBefore = process.cpuUsage()
   const start = performance.now()
+
   const end = start + duration
   let number = 0
   const lane = async (call: Call): Promise<void> => {
     for (let before = performance.now(); before < end;) {
       number += 1
+
       // With a prime step, the keys are not used in the order in which they were created.
       await call(names[(number * 7919) % keys]!, values[number & 63]!)
       const after = performance.now()
@@ -59,8 +61,10 @@ export async function runWindow(
       before = after
     }
   }
+
   await Promise.all(calls.map(lane))
   const { user, system } = process.cpuUsage(cpuBefore)
+
   return {
     operations: latencies.count,
     started: number,
@@ -80,6 +84,7 @@ export async function failOver(store: Store, pid: number, signal: NodeJS.Signals
   const start = performance.now()
   process.kill(pid, signal)
   let end: number | undefined
+
   // The leader may still answer in the first moment, so the first write waits too.
   for (await delay(2); end === undefined; await delay(10)) {
     if (performance.now() - start > maxOutage) throw new Error(`no write has succeeded within ${maxOutage} ms`)
@@ -88,14 +93,17 @@ export async function failOver(store: Store, pid: number, signal: NodeJS.Signals
       () => {},
     )
   }
+
   return end - start
 }
 
 /** The call of each lane. */
 async function callsOf(stores: readonly Store[], operation: Operation, inFlight: number): Promise<Call[]> {
   if (operation !== 'lock') return Array.from({ length: inFlight }, (_, lane) => callOf(stores[lane % stores.length]!, operation))
+
   const store = stores[0]!
   if (store.openLocker === undefined) throw new Error('this store has no lock')
+
   const opened = lockers.get(store) ?? []
   lockers.set(store, opened)
   while (opened.length < inFlight) opened.push(await store.openLocker())

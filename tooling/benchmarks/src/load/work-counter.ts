@@ -13,6 +13,7 @@ export function watchSyncs(): void {
     syncs += 1
     fdatasync(descriptor, done)
   }
+
   Object.assign(fs, { fdatasync: counted })
   syncBuiltinESMExports()
 }
@@ -28,6 +29,7 @@ export function countWork(lastIndex: () => number): () => Work {
   const syncsBefore = syncs
   const messages = countSocketWrites()
   const allocatedBytes = countAllocatedBytes()
+
   return () => ({
     entries: lastIndex() - indexBefore,
     syncs: syncs - syncsBefore,
@@ -46,6 +48,7 @@ function countSocketWrites(): () => number {
     }
     return [name, original] as const
   })
+
   return () => {
     for (const [name, original] of originals) Socket.prototype[name] = original
     return count
@@ -56,6 +59,7 @@ function countSocketWrites(): () => number {
 function countAllocatedBytes(): () => number {
   const profiler = new GCProfiler()
   profiler.start()
+
   const before = getHeapStatistics().used_heap_size
   return () => {
     let bytes = getHeapStatistics().used_heap_size - before

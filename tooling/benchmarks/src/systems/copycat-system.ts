@@ -34,6 +34,7 @@ export class CopycatSystem implements System {
       await system.stop()
       throw error
     }
+
     return system
   }
 

@@ -37,5 +37,6 @@ async function roleAt(port: number): Promise<Connection | undefined> {
     readonly header: { readonly member_id: string }
   }
   if (leader === undefined) return undefined
+
   return leader === header.member_id ? 'leader' : 'follower'
 }

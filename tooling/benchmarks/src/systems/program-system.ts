@@ -86,6 +86,7 @@ export class ProgramSystem implements System {
     for (const end = Date.now() + startTimeout; Date.now() < end; await delay(50)) {
       const ended = this.processes.find(({ exitCode }) => exitCode !== null)
       if (ended !== undefined) throw new Error(`${ended.spawnargs.join(' ')} has ended with ${ended.exitCode}`)
+
       const roles = await Promise.all(this.setup.servers.map(({ port }) => this.setup.roleAt(port).catch(() => undefined)))
       if (!roles.includes(undefined) && roles.filter((role) => role === 'leader').length === 1) return roles
     }

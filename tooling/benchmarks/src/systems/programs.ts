@@ -24,6 +24,7 @@ export function findProgram(name: string): string | undefined {
 /** Seconds of processor time that a process has used. */
 export async function cpuOf({ pid }: ChildProcess): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
+
   // The program's name in field 2 may hold spaces; user and system time are fields 14 and 15.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
@@ -42,6 +43,7 @@ export function versionOf(program: string, args: readonly string[]): string {
 /** Ends a process at once, and waits until it is gone. */
 export async function kill(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
+
   const ended = once(child, 'exit')
   child.kill('SIGKILL')
   await ended

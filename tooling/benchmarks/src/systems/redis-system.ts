@@ -37,6 +37,7 @@ export async function startRedis(
     const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)])
     return { port, args: at === 0 ? args : [...args, '--replicaof', '127.0.0.1', String(ports[0])] }
   })
+
   const name = `Redis ${versionOf(program, ['--version'])}, ${title}`
   return ProgramSystem.start({ name, kind: size === 1 ? 'redis' : 'redis-replicas', program, servers, roleAt })
 }

@@ -34,13 +34,16 @@ export async function startZooKeeper(java: string, directory: string): Promise<S
       'admin.enableServer=false',
       ...members.map((member) => `server.${member.id}=127.0.0.1:${member.own[0]}:${member.own[1]}`),
     ]
+
     mkdirSync(dataDir)
     writeFileSync(path.join(dataDir, 'myid'), String(id))
     writeFileSync(configuration, lines.join('\n'))
+
     // ZooKeeper's own script for starting a server sets this heap.
     const jvm = ['-Xmx1000m', ...zooKeeperProperties.map((property) => `-D${property}`)]
     return { port, args: [...jvm, '-cp', zooKeeperJar, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration] }
   })
+
   const name = `ZooKeeper ${versionOf(java, ['-cp', zooKeeperJar, 'org.apache.zookeeper.version.VersionInfoMain'])}`
   return ProgramSystem.start({ name, kind: 'zookeeper', program: java, servers, roleAt })
 }

@@ -28,11 +28,13 @@ async function main(): Promise<string[]> {
   const map = await copycat.create('/shared', DistributedMap<string, string>)
   await map.set('page', 'written by the page')
   show(`the page wrote, and read: ${await map.get('page')}`)
+
   let seen = await map.get('other')
   while (seen === undefined) {
     await new Promise((resolve) => setTimeout(resolve, 20))
     seen = await map.get('other')
   }
+
   show(`another client wrote: ${seen}`)
   await copycat.close()
   show('closed')

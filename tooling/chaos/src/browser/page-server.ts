@@ -21,6 +21,7 @@ export async function servePage(): Promise<PageServer> {
     logLevel: 'silent',
   })
   const script = outputFiles[0]!.text
+
   const page =
     '<!doctype html><meta charset="utf-8"><title>Copycat in a browser</title><h1>Copycat in a browser</h1><pre id="story"></pre>'
     + '<script type="module" src="/page.js"></script>'
@@ -29,6 +30,7 @@ export async function servePage(): Promise<PageServer> {
     response.writeHead(200, { 'Content-Type': isScript ? 'text/javascript' : 'text/html' }).end(isScript ? script : page)
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+
   return {
     origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     close: () =>

@@ -15,6 +15,7 @@ const codes = [
   'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
   'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
 ]
+
 const preface: Preface = {
   minVersion: 2,
   maxVersion: 2,
@@ -23,6 +24,7 @@ const preface: Preface = {
   maxFrameBytes: 1 << 20,
   transportName: 'fuzz',
 }
+
 const maxTurns = 100
 
 /** A context whose clock stands still. The test runs its turns. */
@@ -100,11 +102,13 @@ export class ConnectionTarget {
       heartbeatInterval: Infinity,
       maxFrameBytes: 1 << 20,
     })
+
     let failure: unknown
     connection.onOpen((error) => {
       failure = error
     })
     connection.handle(1, (body) => (body.length > 3 ? body.slice() : undefined))
+
     const feed = (chunk: Uint8Array): void => {
       stream.data(chunk)
       for (let turn = 0; context.turns.length > 0; turn++) {
@@ -112,15 +116,19 @@ export class ConnectionTarget {
         context.turns.shift()!()
       }
     }
+
     feed(this.#preface)
     if (!connection.isOpen) throw new ViolationError('the connection refused a valid preface', { cause: failure })
+
     connection.request(7, [Uint8Array.of(1)], { timeout: Infinity }).catch(() => {})
     const batch = mutator.mutate(random.chance(1, 3) ? this.#batches.at(-1)! : random.pick(this.#batches), this.#batches)
     if (!random.chance(1, 3) && repairBatch(batch, this.#checksum)) tally.counts.repaired++
+
     const bytes = batch.slice()
     const cut = random.integer(bytes.length + 1)
     feed(bytes.subarray(0, cut))
     if (stream.error === undefined) feed(bytes.subarray(cut))
+
     const { error } = stream
     tally.decode('StreamConnection', codes, () => {
       if (error !== undefined) throw error

@@ -28,6 +28,7 @@ export function frameKind(): FuzzKind {
   const checksum = (bytes: Uint8Array, seed?: number): number => context.checksum(bytes, seed)
   const random = SeededRandom.of(0)
   const mutator = new Mutator(random, 8192)
+
   const framed: readonly FramedMessage[] = sampleMessages(context).flatMap((message) =>
     message.samples.map((body, i) => ({ message, frame: frameOf(FrameKind.message, 1 + i, 0, body, checksum) })),
   )
@@ -37,11 +38,13 @@ export function frameKind(): FuzzKind {
 
   const run = (tally: Tally): RunInput => {
     const { message, frame } = random.pick(framed)
+
     // Most changes are in the body, because decoders find errors in a header at once.
     const bytes = mutator.mutate(frame, frames, random.chance(1, 6) ? 0 : headersBytes)
     if (message.repair !== undefined && bytes.length > headersBytes && !random.chance(1, 3))
       message.repair(bytes.subarray(headersBytes))
     if (!random.chance(1, unrepaired) && repairFrame(bytes, checksum)) tally.counts.repaired++
+
     let body: Uint8Array | undefined
     const decoder = new FrameDecoder(checksum, 1 << 20, (_kind, _type, _correlation, received) => {
       body = received
@@ -51,6 +54,7 @@ export function frameKind(): FuzzKind {
       decoder.decode(bytes.subarray(0, cut))
       decoder.decode(bytes.subarray(cut))
     })
+
     const received = body
     if (received !== undefined) tally.decode(message.decoder, [protocolCode, ...message.codes], () => message.decode(received))
     return { target: message.decoder, size: bytes.length }
@@ -64,6 +68,7 @@ export function frameKind(): FuzzKind {
       const target = random.integer(otherTargets)
       if (target === 0) return { target: 'preface', size: preface.run(random, mutator, tally) }
       if (target === 1) return { target: 'connection', size: connection.run(random, mutator, tally) }
+
       return run(tally)
     },
   }

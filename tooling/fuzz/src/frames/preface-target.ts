@@ -11,6 +11,7 @@ import type { Mutator } from '../mutation.ts'
 import type { Tally } from '../tally.ts'
 
 const codes = ['COPYCAT_TRANSPORT_HANDSHAKE']
+
 const own: Preface = {
   minVersion: 2,
   maxVersion: 2,
@@ -41,11 +42,13 @@ export class PrefaceTarget {
       view.setUint32(prefaceBytes - 4, this.#checksum(bytes.subarray(0, prefaceBytes - 4)), true)
       tally.counts.repaired++
     }
+
     tally.decode('PrefaceReader', codes, () => {
       const reader = new PrefaceReader(this.#checksum)
       const cut = random.integer(bytes.length + 1)
       const taken = reader.push(bytes.subarray(0, cut))
       reader.push(bytes.subarray(taken))
+
       const preface = reader.preface()
       if (preface !== undefined) negotiateVersion(own, preface)
     })

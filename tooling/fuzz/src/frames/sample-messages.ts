@@ -49,22 +49,26 @@ export interface MessageSamples {
 
 const key = new Uint8Array(sessionKeyBytes).fill(7)
 const malformed = 'COPYCAT_BUFFER_MALFORMED'
+
 const members = [
   { id: 1, host: 'one.example', port: 5001 },
   { id: 2, host: '10.0.0.2', port: 5002 },
 ]
+
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 const joined = (parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts))
 
 function commands(count: number, acknowledgedSequence: number | undefined): Uint8Array {
   const bytes = new Uint8Array(commandFrameHeaderBytes + count * (recordHeaderBytes + 8 + 12))
   bytes.set(encodeCommandFrameHeader({ session: 77, firstSequence: 5, count }))
+
   let at = commandFrameHeaderBytes
   for (let i = 0; i < count; i++) {
     const payload = writeRecordHeader(viewOf(bytes), at, 77, 5 + i, acknowledgedSequence)
     finishRecord(viewOf(bytes), at, payload + 12)
     at = payload + 12
   }
+
   return bytes.subarray(0, at)
 }
 
@@ -167,9 +171,11 @@ const blockHeaderBytes = 37
 /** Corrects the checksums of all blocks in a message. */
 function repairBlocks(bytes: Uint8Array, checksum: (bytes: Uint8Array) => number): void {
   if (bytes.length < appendHeaderBytes) return
+
   const view = viewOf(bytes)
   const count = view.getUint16(41, true)
   let body = appendHeaderBytes + count * blockHeaderBytes
+
   for (
     let at = appendHeaderBytes;
     at < appendHeaderBytes + count * blockHeaderBytes && body <= bytes.length;
@@ -194,6 +200,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
     body,
     bodyCrc: checksum(body),
   }))
+
   const requests = [[], blocks].map((chosen) =>
     encodeRaftMessage({
       type: 'AppendEntriesRequest',
@@ -206,6 +213,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
       blocks: chosen,
     }),
   )
+
   const others = [
     { type: 'PreVoteRequest', term: 4, lastLogIndex: 9, lastLogTerm: 3, round: 1 },
     { type: 'PreVoteResponse', term: 4, granted: true, round: 1 },
@@ -244,6 +252,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
       hintTerm: 0,
     },
   ].map((message) => encodeRaftMessage(message as Parameters<typeof encodeRaftMessage>[0]))
+
   const hello = {
     minVersion: 1,
     maxVersion: 1,
@@ -267,6 +276,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
       ],
     },
   }
+
   return [
     {
       decoder: 'decodeHello',

@@ -9,6 +9,7 @@ export function frameOf(kind: FrameKind, type: number, correlation: number, body
   const batch = new Uint8Array(headersBytes + body.length)
   const view = new DataView(batch.buffer)
   view.setUint8(batchHeaderBytes + 4, kind)
+
   view.setUint16(batchHeaderBytes + 6, type, true)
   view.setUint32(batchHeaderBytes + 8, correlation, true)
   batch.set(body, headersBytes)
@@ -39,6 +40,7 @@ export function repairFrame(batch: Uint8Array, checksum: Checksum): boolean {
  */
 export function repairBatch(batch: Uint8Array, checksum: Checksum): boolean {
   if (batch.length < batchHeaderBytes) return false
+
   const view = viewOf(batch)
   view.setUint32(4, batch.length - batchHeaderBytes, true)
   view.setUint32(0, checksum(batch.subarray(4)), true)

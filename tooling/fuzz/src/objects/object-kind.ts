@@ -24,6 +24,7 @@ export function objectKind(): FuzzKind {
   const checkWrittenAgain = (value: unknown): void => {
     const bytes = serializer.encode(value).slice()
     const again = serializer.encode(serializer.readObject(bytes))
+
     // V8 normalises some values, such as regular expressions and URLs. At this point it has done so.
     if (Buffer.compare(again, bytes) !== 0)
       throw new ViolationError('a decoded value has changed after it was encoded and decoded again')
@@ -34,6 +35,7 @@ export function objectKind(): FuzzKind {
     prototypes,
     run(seed: number, tally: Tally): RunInput {
       random.reseed(seed)
+
       // The few long samples would take most of the time.
       const sample = random.chance(1, 64) ? random.pick(samples) : random.pick(short)
       const bytes = mutator.mutate(sample, short)
@@ -44,12 +46,14 @@ export function objectKind(): FuzzKind {
         })
         return { target: 'input', size: bytes.length }
       }
+
       let value: unknown
       const isAccepted = tally.decode('readObject(bytes)', codes, () => {
         value = serializer.readObject(bytes)
       })
       const isWrittenAgain = isAccepted && random.chance(1, writtenAgain)
       if (isWrittenAgain) checkWrittenAgain(value)
+
       return { target: isWrittenAgain ? 'written again' : isAccepted ? 'accepted' : 'refused', size: bytes.length }
     },
   }

@@ -48,21 +48,26 @@ function simplifyCounter(
   initial: number,
 ): SimplerCheck<number, CounterInput, CounterOutput> | undefined {
   if ([...definite, ...uncertain].some(({ input }) => amountOf(input) < 0)) return undefined
+
   const seen = definite.filter(({ output }) => output !== undefined)
   const isAddition = ({ input }: RecordedOperation<CounterInput, CounterOutput>): boolean => amountOf(input) > 0
+
   // The values that the operations must find, ascending.
   const foundBy = (operations: readonly RecordedOperation<CounterInput, CounterOutput>[]): Float64Array =>
     Float64Array.from(operations, ({ input, output }) => output! - amountOf(input)).sort()
   const foundByAdditions = foundBy(seen.filter(isAddition))
+
   const foundByOthers = foundBy(seen.filter((operation) => !isAddition(operation)))
   const step: Model<number, CounterInput, CounterOutput>['step'] = (state, input, output) => {
     const next = stepCounter(state, input, output)
     if (next === undefined || next === state || (output !== unknownOutput && output !== undefined)) return next
+
     // An operation that adds to a value from `state` up to `next` has not come yet and would be skipped. One that adds nothing
     // may have come already when it found `state` itself.
     const isSkipping = firstFrom(foundByAdditions, state) < next || firstFrom(foundByOthers, state, true) < next
     return isSkipping ? undefined : next
   }
+
   const turnOf = ({ output }: RecordedOperation<CounterInput, CounterOutput>): Turn | undefined =>
     output === undefined ? undefined : { from: output, to: output }
   return { model: { ...counterModel(initial), step }, definite, uncertain, turnOf, maxExceptions: 0 }
@@ -77,6 +82,7 @@ function firstFrom(values: Float64Array, least: number, isAbove = false): number
     if (values[middle]! < least || (isAbove && values[middle] === least)) low = middle + 1
     else high = middle
   }
+
   return values[low] ?? Infinity
 }
 

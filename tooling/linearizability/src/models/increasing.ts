@@ -37,12 +37,14 @@ export function narrowTo(number: Increasing, value: number): Increasing | undefi
 export function exclude(number: Increasing, value: number): Increasing | undefined {
   if (number.isExact) return number.least === value ? undefined : number
   if (value < number.least || number.not.includes(value)) return number
+
   let least = number.least
   const not = [...number.not, value].sort((a, b) => a - b)
   while (not[0] === least) {
     not.shift()
     least++
   }
+
   return { least, isExact: false, not }
 }
 

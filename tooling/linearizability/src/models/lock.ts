@@ -66,6 +66,7 @@ function stepLock(state: LockState, input: LockInput, output: LockOutput | Unkno
 
 function acquire(state: LockState, owner: string, output: LockOutput | UnknownOutput): LockState | undefined {
   if (state.owner !== undefined) return undefined
+
   const seen = tokenOf(output)
   const token = seen === undefined ? someAbove(state.token) : assign(state.token, seen)
   return token === undefined ? undefined : { owner, token }
@@ -81,20 +82,24 @@ function release(
     return held === undefined ? undefined : { owner: undefined, token: held.token }
   }
   if (state.owner !== owner) return state
+
   const other = token === undefined ? undefined : exclude(state.token, token)
   return other === undefined ? undefined : { owner, token: other }
 }
 
 function withToken(state: LockState, seen: number | undefined): LockState | undefined {
   if (seen === undefined) return state
+
   const token = narrowTo(state.token, seen)
   if (token === state.token) return state
+
   return token === undefined ? undefined : { owner: state.owner, token }
 }
 
 function lockAfter(input: LockInput, output: LockOutput | UnknownOutput): LockState | undefined {
   const token = tokenOf(output)
   if (token === undefined || input.type === 'release') return undefined
+
   const owner = input.type === 'holder' ? ownerOf(output) : input.owner
   return owner === undefined ? undefined : { owner, token: exactly(token) }
 }
@@ -112,6 +117,7 @@ function describeLock(input: LockInput, output: LockOutput | UnknownOutput): str
   return describeCall(input.type === 'holder' ? 'holder' : `${input.type} ${scalarText(input.owner)}${token}`, output, (seen) => {
     if (seen === null) return input.type === 'holder' ? 'free' : 'not acquired'
     if (typeof seen === 'boolean') return String(seen)
+
     const owner = seen.owner === undefined ? undefined : scalarText(seen.owner)
     return partsText(owner, seen.token === undefined ? undefined : `token ${seen.token}`)
   })

@@ -44,9 +44,11 @@ export class QueueOrder {
     const unknownOutcome = uncertain.filter(({ input }) => input.type === 'dequeue')
     this.unknownDequeues = unknownOutcome.length
     this.unknownDequeuesFrom = Math.min(...unknownOutcome.map(({ call }) => call), Infinity)
+
     const enqueues = new Map<QueueItem, QueueOperation[]>()
     for (const operation of [...definite, ...uncertain])
       if (operation.input.type === 'enqueue') listOf(enqueues, operation.input.value).push(operation)
+
     const dequeues = new Map<QueueItem, QueueOperation[]>()
     this.returnedItems = returnedItemsOf(definite, dequeues)
     let anyItem = 'any'
@@ -56,19 +58,23 @@ export class QueueOrder {
     const spans = new Map([...definite, ...uncertain].map((operation) => [operation, spanOf(operation)]))
     const dequeueSpans = new Map<QueueItem, Span>()
     const stays: Stay[] = []
+
     for (const [item, [enqueue, another]] of enqueues) {
       const [dequeue, third] = dequeues.get(item) ?? []
       if (another !== undefined || third !== undefined) continue
+
       if (dequeue !== undefined) {
         dequeueSpans.set(item, spans.get(dequeue)!)
         stays.push({ enqueue: spans.get(enqueue!)!, dequeue: spans.get(dequeue)! })
       } else if (!this.returnedItems.has(item) && enqueue!.outcome === 'ok')
         stays.push({ enqueue: spans.get(enqueue!)!, dequeue: { from: this.unknownDequeuesFrom, to: Infinity } })
     }
+
     for (const [{ input, output, outcome }, span] of spans)
       if (outcome === 'ok' && isEmptyAfter(input, output)) stays.push({ enqueue: span, dequeue: span })
     if (!narrow(stays)) for (const [operation, span] of spans) Object.assign(span, spanOf(operation))
     this.dequeueSpans = dequeueSpans
+
     const narrowed = [...spans].map(([operation, span]) => narrowedTo(operation, span)).sort((a, b) => a.call - b.call)
     this.definite = narrowed.filter(({ outcome }) => outcome === 'ok')
     this.uncertain = narrowed.filter(({ outcome }) => outcome !== 'ok')
@@ -90,9 +96,11 @@ function returnedItemsOf(definite: readonly QueueOperation[], dequeues: Map<Queu
   for (const operation of definite) {
     const { input, output } = operation
     if ((input.type !== 'dequeue' && input.type !== 'peek') || output === undefined || output === null) continue
+
     returnedItems.add(output)
     if (input.type === 'dequeue') listOf(dequeues, output).push(operation)
   }
+
   return returnedItems
 }
 
@@ -121,6 +129,7 @@ function narrow(stays: readonly Stay[]): boolean {
     isChanged = follow(enqueues, dequeueSpans) || isChanged
     if (enqueues.some(isEmpty) || dequeueSpans.some(isEmpty)) return false
   }
+
   return true
 }
 
@@ -146,19 +155,25 @@ function follow(by: readonly Span[], on: readonly Span[]): boolean {
   let isChanged = false
   let latest = -Infinity
   let at = 0
+
   for (const next of starts) {
     for (; at < ends.length && by[ends[at]!]!.to < by[next]!.from; at++) latest = Math.max(latest, on[ends[at]!]!.from)
     if (on[next]!.from >= latest) continue
+
     on[next]!.from = latest
     isChanged = true
   }
+
   let earliest = Infinity
   at = starts.length - 1
+
   for (const before of ends.reverse()) {
     for (; at >= 0 && by[before]!.to < by[starts[at]!]!.from; at--) earliest = Math.min(earliest, on[starts[at]!]!.to)
     if (on[before]!.to <= earliest) continue
+
     on[before]!.to = earliest
     isChanged = true
   }
+
   return isChanged
 }

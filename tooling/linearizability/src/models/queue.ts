@@ -43,25 +43,31 @@ function simplifyQueue({
     dequeueSpans.get(item)?.from ?? (returnedItems.has(item) ? -Infinity : order.unknownDequeuesFrom)
   const mayComeAfter = (state: QueueState, { to }: Span): boolean =>
     state.every((item) => dequeuedFrom(item) <= to) && state.filter((item) => item === anyItem).length <= unknownDequeues
+
   const step: Model<QueueState, QueueInput, QueueOutput>['step'] = (state, input, output) => {
     // When another operation is known to have dequeued the item, this one cannot have.
     if (input.type === 'dequeue' && output === unknownOutput)
       return state[0] === undefined || dequeueSpans.has(state[0]) ? undefined : state.slice(1)
     if (input.type !== 'enqueue') return stepQueue(state, input, output)
+
     const dequeueSpan = dequeueSpans.get(input.value)
     if (dequeueSpan !== undefined && !mayComeAfter(state, dequeueSpan)) return undefined
+
     return [...state, returnedItems.has(input.value) ? input.value : anyItem]
   }
+
   const turnOf = ({ input, output, call, return: returned }: RecordedOperation<QueueInput, QueueOutput>): Turn | undefined => {
     // It found the queue empty, so it comes after all items that were dequeued before, and before all items that are dequeued
     // later.
     if (isEmptyAfter(input, output)) return { from: call, to: returned! }
     if (input.type !== 'enqueue') return undefined
     if (returnedItems.has(input.value)) return dequeueSpans.get(input.value)
+
     // It comes after every item that is known to be dequeued. The exceptions are items that dequeues of unknown outcome may have
     // removed.
     return { from: order.unknownDequeuesFrom, usualFrom: Infinity, to: Infinity }
   }
+
   return {
     model: { ...queueModel(), step },
     definite: order.definite,

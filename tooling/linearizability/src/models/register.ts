@@ -50,6 +50,7 @@ function stepRegister(state: Scalar, input: RegisterInput, output: RegisterOutpu
     case 'compareAndSet': {
       const isSet = state === input.expected
       if (isKnown && output !== isSet) return undefined
+
       // The search leaves out operations of unknown outcome that have no effect.
       return isSet ? input.value : isKnown ? state : undefined
     }

@@ -91,9 +91,11 @@ function acquire(
   output: SemaphoreOutput | UnknownOutput,
 ): SemaphoreState | undefined {
   if (permits > state.available || state.held.some(([other]) => other === owner)) return undefined
+
   const seen = tokenOf(output)
   const token = seen === undefined ? someAbove(state.token) : assign(state.token, seen)
   if (token === undefined) return undefined
+
   const held = [...state.held, [owner, permits] as const].sort(([a], [b]) => (a < b ? -1 : 1))
   return { available: state.available - permits, held, token }
 }

@@ -34,6 +34,7 @@ export function setMemberModel(isMember: boolean = false): Model<boolean, SetMem
 function stepSetMember(state: boolean, { type }: SetMemberInput, output: SetMemberOutput | UnknownOutput): boolean | undefined {
   const isSeen = output !== unknownOutput && output !== undefined
   if (type === 'has') return isSeen && output !== state ? undefined : state
+
   const next = type === 'add'
   return isSeen && output !== (next !== state) ? undefined : next
 }

@@ -76,6 +76,7 @@ function stepVersioned(state: State, input: VersionedRegisterInput, output: Seen
       const isSet = seen.isSet ?? true
       const version = isSet ? narrowTo(state.version, input.expected) : exclude(state.version, input.expected)
       if (version === undefined) return undefined
+
       const known = { value: state.value, version }
       return isSet ? change(known, input.value, seen.version) : withVersion(known, seen.version)
     }
@@ -107,6 +108,7 @@ function describeVersioned(input: VersionedRegisterInput, output: Seen): string 
       : type === 'set'
         ? `set ${scalarText(input.value)}`
         : `${type} ${scalarText(input.expected)}, ${scalarText(input.value)}`
+
   return describeCall<VersionedRegisterOutput | undefined>(call, output, ({ value, version, previous, isSet } = {}) =>
     partsText(
       value === undefined ? undefined : scalarText(value),

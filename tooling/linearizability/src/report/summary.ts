@@ -9,6 +9,7 @@ export function verdictText(result: CheckResult): string {
   if (result.failure !== undefined)
     return `Not linearizable: ${result.failure.model} ${JSON.stringify(result.failure.key)} (${judged}).`
   if (result.undecided === undefined) return `Linearizable (${judged}).`
+
   const named = result.undecided
     .slice(0, maxKeysNamed)
     .map((key) => JSON.stringify(key))

@@ -12,6 +12,7 @@ const maxOrderShown = 8
  */
 export function report(result: CheckResult): string {
   if (result.failure === undefined) return `${verdictText(result)}\n`
+
   const { failure } = result
   const lines = [verdictText(result), ...failureTexts(failure), '', ...timelineLines(failure), '', ...orderLines(failure)]
   return `${lines.join('\n')}\n`
@@ -31,6 +32,7 @@ function laneLines({ bars }: Lane, name: string): string[] {
   for (const bar of bars) line = line.padEnd(origin + bar.start) + barText(bar)
   const blocked = bars.find(({ isBlocked }) => isBlocked)
   if (blocked === undefined) return [line]
+
   const marks = '^'.repeat(blocked.end - blocked.start + 1)
   return [line, `${' '.repeat(origin + blocked.start)}${marks} impossible`]
 }

@@ -38,6 +38,7 @@ const maxLaterShown = 2
 export function timeline(failure: Failure): Timeline {
   const shown = operationsAround(failure)
   const { bars, columns } = layOut(shown, failure.blocked)
+
   const lanes: { readonly client: ClientId; readonly bars: Bar[] }[] = []
   for (const bar of bars) {
     const { client } = bar.operation
@@ -45,6 +46,7 @@ export function timeline(failure: Failure): Timeline {
     if (lane === undefined) lanes.push((lane = { client, bars: [] }))
     lane.bars.push(bar)
   }
+
   lanes.sort((a, b) => compareClients(a.client, b.client))
   return { lanes, columns, omitted: failure.operations.length - shown.length }
 }
@@ -66,9 +68,11 @@ function layOut(shown: readonly DescribedOperation[], blocked: DescribedOperatio
       ...(operation.return === undefined ? [] : [{ operation, time: operation.return, isReturn: true }]),
     ])
     .sort((a, b) => (a.time === b.time ? Number(a.isReturn) - Number(b.isReturn) : a.time - b.time))
+
   const starts = new Map<DescribedOperation, number>()
   const ends = new Map<DescribedOperation, number>()
   let column = 0
+
   for (const { operation, isReturn } of events) {
     if (isReturn) {
       const end = Math.max(column, starts.get(operation)! + labelOf(operation).length + 1)
@@ -79,6 +83,7 @@ function layOut(shown: readonly DescribedOperation[], blocked: DescribedOperatio
       column++
     }
   }
+
   const open = shown.filter((operation) => !ends.has(operation))
   const edge = Math.max(column, ...open.map((operation) => starts.get(operation)! + labelOf(operation).length + 1))
   const bars = shown.map((operation): Bar => ({
@@ -89,6 +94,7 @@ function layOut(shown: readonly DescribedOperation[], blocked: DescribedOperatio
     isBlocked: operation === blocked,
     isOpen: !ends.has(operation),
   }))
+
   return { bars, columns: edge + 1 }
 }
 

@@ -52,5 +52,6 @@ export function historyOf<Input, Output>(events: readonly Event<Input, Output>[]
     if (outcome === 'failed') pending!.failed()
     if (outcome === 'unknown') pending!.unknown()
   }
+
   return recorder.history()
 }

@@ -4,11 +4,13 @@ import type { Case } from './case.ts'
 
 const acquire = (owner: string): LockInput => ({ type: 'acquire', owner })
 const tryAcquire = (owner: string): LockInput => ({ type: 'tryAcquire', owner })
+
 const release = (owner: string, token?: number): LockInput => ({
   type: 'release',
   owner,
   ...(token === undefined ? {} : { token }),
 })
+
 const holder: LockInput = { type: 'holder' }
 
 export const lockCases: readonly Case<LockInput, LockOutput>[] = [

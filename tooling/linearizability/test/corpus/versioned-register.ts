@@ -5,6 +5,7 @@ import type { Case } from './case.ts'
 const get: VersionedRegisterInput = { type: 'get' }
 const set = (value: number | null): VersionedRegisterInput => ({ type: 'set', value })
 const compareAndSet = (expected: number, value: number): VersionedRegisterInput => ({ type: 'compareAndSet', expected, value })
+
 const compareVersionAndSet = (expected: number, value: number): VersionedRegisterInput => ({
   type: 'compareVersionAndSet',
   expected,

@@ -54,8 +54,10 @@ export class BullMQOracle {
     const latest = new Map<string, string>()
     return (event, jobId) => {
       const before = latest.get(jobId)
+
       // The listener may have begun in the middle of this job.
       if (before === undefined && event !== 'added') return
+
       if (before !== undefined && predecessors[event]?.includes(before) !== true)
         this.fail('I93', `${who} hears '${event}' of job ${jobId} directly after '${before}'`)
       latest.set(jobId, event)
@@ -67,6 +69,7 @@ export class BullMQOracle {
     this.isAudited = true
     const byName = new Map(jobs.map((job) => [job.name, job]))
     if (byName.size < jobs.length) this.fail('I90', `${jobs.find((job) => byName.get(job.name) !== job)!.name} exists twice`)
+
     for (const [name, outcome] of this.outcomes)
       if (byName.has(name) !== (outcome === 'added')) this.fail('I90', `${name} was ${outcome}, and the queue says otherwise`)
     for (const { name, state, attemptsStarted, result } of jobs) {
@@ -74,11 +77,13 @@ export class BullMQOracle {
       else if (result !== String(attemptsStarted))
         this.fail('I91', `attempt ${result} of ${attemptsStarted} has completed ${name}`)
     }
+
     for (const receipt of receipts) {
       const [name = '', attempt] = receipt.split('/')
       if (byName.get(name)?.result !== attempt)
         this.fail('I91', `the transaction ${receipt} has written without completing its job`)
     }
+
     for (const [name, { attempt, hasReceipt }] of this.completions) {
       if (byName.get(name)?.result !== String(attempt) || hasReceipt !== receipts.includes(`${name}/${attempt}`))
         this.fail('I91', `attempt ${attempt} was told that it has completed ${name}, and the audit finds something else`)

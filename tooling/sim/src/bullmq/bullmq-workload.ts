@@ -72,20 +72,24 @@ export class BullMQWorkload implements Workload {
     const actor = actorOf(world, client)
     const receipts = await calls.create('/receipts', DistributedMap<string, true>, actor)
     if (receipts === undefined) return
+
     const place = { actor, calls, oracle, receipts }
     const host = hostOf(actor, client)
     const workers = queues.map(
       (name) => new CopycatBackend(host, name, { concurrency, lockDuration, maxStalledCount: Infinity }, true),
     )
+
     const producer = new CopycatBackend(host, queues[0], {})
     const listener = new CopycatBackend(host, queues[0], {})
     for (const backend of workers) void new SimulatedWorker(backend, place).run()
     void this.listen(listener, actor)
+
     while (world.mayStart && client.isOpen) {
       await world.sleep(actor.random.integer(thinkMillis + 1))
       if (world.now() < faultMillis + 1_000) await this.add(producer, actor)
       else if (world.now() > faultMillis + healedMillis - auditMillis && !oracle.isAudited) await this.audit(producer, place)
     }
+
     for (const backend of [...workers, listener]) void backend.close(true)
   }
 
@@ -95,6 +99,7 @@ export class BullMQWorkload implements Workload {
     const children = random.chance(1, 3) ? random.between(1, 3) : 0
     const root = this.entry(actor, queues[0], children)
     const parent = { id: root.jobId, queueKey: producer.qualifiedName }
+
     const entries = [root, ...Array.from({ length: children }, () => this.entry(actor, random.pick(queues), 0, parent))]
     const names = entries.map(({ jobData }) => jobData.name)
     const call = (): Promise<unknown> => (children === 0 ? producer.addJob(root.jobData, '') : producer.addFlow(entries))
@@ -126,6 +131,7 @@ export class BullMQWorkload implements Workload {
             jobs.push({ name: job!.name, state: states[at]!, attemptsStarted: job!.attemptsStarted, result: job!.returnvalue })
         }
       }
+
       const keys: string[] = []
       for await (const key of receipts.keys()) keys.push(key)
       this.oracle.audit(jobs, keys)

@@ -50,12 +50,15 @@ export class SimulatedWorker {
   async run(): Promise<void> {
     const { backend, running } = this
     const { random } = this.place.actor
+
     // The backend fetches ahead only for tokens that begin with something like a UUID.
     const id = String(random.integer(2 ** 30)).padEnd(36, '-')
     void this.recoverStalled()
+
     while (backend.closing === undefined) {
       const fetched: [job: Job, token: string][] = []
       let isDrained = false
+
       // Sometimes it stops early, like a worker that is paused, so that the backend must give back what it has fetched ahead.
       const free = random.chance(1, 5) ? 1 : concurrency - running.size
       while (fetched.length < free && !isDrained && backend.closing === undefined) {
@@ -64,10 +67,12 @@ export class SimulatedWorker {
         isDrained = next?.[0] === null
         if (next !== undefined && !isDrained) fetched.push([next[0] as Job, token])
       }
+
       for (const [job, token] of fetched) {
         const slot: Promise<unknown> = this.work(job, token).finally(() => running.delete(slot))
         running.add(slot)
       }
+
       if (running.size === concurrency || (free === 1 && fetched.length === 1)) await Promise.race(running)
       else if (isDrained && backend.closing === undefined) await backend.waitForJob(blockTimeout)
     }
@@ -93,14 +98,17 @@ export class SimulatedWorker {
     const counts =
       job.data === '0' ? undefined : await this.call('count', () => backend.getDependencyCounts(job.id, ['processed']))
     if (counts !== undefined) oracle.parentStarted(job.name, Number(job.data), counts[0]!)
+
     // After the faults, attempts are quick and succeed. Otherwise the audit would meet a backlog.
     const dice = world.now() > calls.options.faultMillis ? random.integer(10) : random.integer(20)
     if (dice === 10) await this.call('extend', () => backend.extendLock(job.id, token, 2 * lockDuration))
     await world.sleep(random.integer(dice >= 10 && dice < 15 ? 3 * lockDuration : 50))
+
     if (dice === 19) return undefined
     if (dice >= 17) return this.call('delay', () => backend.moveToDelayed(job.id, world.now(), 200, token, { fetchNext: true }))
     if (dice >= 15) return void (await this.call('retry', () => backend.retryJob(job.id, dice === 15, token)))
     if (random.chance(1, 2)) return void (await this.completeInTransaction(job, token))
+
     const moved = await this.call('complete', () =>
       backend.moveToCompleted(job as never, job.attemptsStarted, false, token, true),
     )
@@ -115,6 +123,7 @@ export class SimulatedWorker {
       this.backend.completeIn(transaction, { ...job, token } as never, job.attemptsStarted)
       return true
     }
+
     if (await this.call('transaction', () => actor.resources.transaction(body, { timeout: deadline })))
       oracle.completed(job.name, job.attemptsStarted, true)
   }

@@ -37,6 +37,7 @@ export class VaultUsers {
 
   async act(actor: Actor): Promise<void> {
     const { calls } = this
+
     // Most calls go to one vault. With the other, a void entry of one resource can make those of another void.
     const path = `/vault/${Number(actor.random.chance(1, 4))}`
     const [vault, marks] = await Promise.all([
@@ -44,8 +45,10 @@ export class VaultUsers {
       calls.create('/marks', DistributedMap<string, number>, actor),
     ])
     if (vault === undefined || marks === undefined) return
+
     const history = this.histories.get(path) ?? new VaultHistory((invariant, text) => calls.ports.fail(invariant, text))
     this.histories.set(path, history)
+
     const round = { actor, vault, marks, history }
     const kinds = ['pipeline', 'pipeline', 'pipeline', 'mixed', 'mixed', 'mixed', 'copy', 'copy', 'read'] as const
     await Promise.all(Array.from({ length: actor.random.between(1, 4) }, () => this[actor.random.pick(kinds)](round)))
@@ -64,17 +67,21 @@ export class VaultUsers {
         history.booked(booking, floor)
         return booking
       }
+
       sent.push(this.attempt(round, transfer, call))
       if (actor.random.chance(1, 3)) await actor.world.sleep(1)
     }
+
     const floor = history.told
     const head = await this.calls.attempt('head', actor, () => vault.head(undefined, options))
     if (head !== undefined) history.saw(head, floor, 'a query')
+
     let last = 0
     for (const { id, number } of (await Promise.all(sent)).filter((booking) => booking !== undefined)) {
       if (number <= last) this.calls.ports.fail('I87', `the transfer ${id} has overtaken an earlier one of its session`)
       last = number
     }
+
     if (head !== undefined && head.number < last)
       this.calls.ports.fail('I87', `a query has overtaken the transfer with number ${last}`)
   }
@@ -84,6 +91,7 @@ export class VaultUsers {
     const { actor, vault, marks, history } = round
     const transfer = this.draw(actor)
     const floor = history.told
+
     const readsVault = actor.random.chance(1, 3)
     const call = async (): Promise<{ read: Head | undefined }> =>
       actor.resources.transaction(async (t) => {
@@ -93,15 +101,19 @@ export class VaultUsers {
         t.on(marks).set(transfer.id, 1)
         return { read }
       }, options)
+
     const committed = await this.attempt(round, transfer, call)
     if (committed === undefined) return
+
     const found = await this.calls.attempt('lookup', actor, () =>
       Promise.all([vault.booking(transfer.id, options), marks.get(transfer.id, options)]),
     )
     if (found === undefined) return
+
     const [booking, mark] = found
     if (booking === undefined || mark === undefined)
       return this.calls.ports.fail('I87', `a part of the transaction ${transfer.id} is missing after its commit`)
+
     history.booked(booking, floor)
     if (committed.read !== undefined && committed.read.token !== booking.before)
       this.calls.ports.fail('I85', `the transaction ${transfer.id} has committed although what it read had changed`)
@@ -118,6 +130,7 @@ export class VaultUsers {
       actor.resources.transaction(async (t) => {
         const head = await t.on(vault).head()
         await actor.world.sleep(actor.random.integer(10))
+
         // The condition must still hold at the commit, which comes after everything that is known now.
         floor = history.told
         t.on(marks).set('copy', head.number)
@@ -138,6 +151,7 @@ export class VaultUsers {
       ),
     )
     if (found === undefined) return
+
     history.saw(found[0], floor, 'a transaction that reads')
     if (found[1] !== undefined) history.booked(found[1], 0)
   }
@@ -147,6 +161,7 @@ export class VaultUsers {
     const { calls, heldSince } = this
     const ids = this.denied.get(history)?.splice(0, 10) ?? []
     const startedAt = actor.world.now()
+
     const found = await calls.attempt('audit', actor, () =>
       Promise.all([
         vault.holds(undefined, options),
@@ -154,6 +169,7 @@ export class VaultUsers {
       ]),
     )
     if (found === undefined) return
+
     const left = found[1].findIndex((trace) => trace !== undefined)
     if (left >= 0) calls.ports.fail('I87', `the transfer ${ids[left]} was rejected, but has taken effect`)
     for (const id of calls.isCalm(startedAt) ? found[0] : []) {
@@ -172,11 +188,13 @@ export class VaultUsers {
       } catch (error) {
         if (CopycatError.is(error, 'BROKEN')) this.calls.ports.fail('I85', error.message)
         if (!this.releases[1].failed(error, 'REFUSED')) throw error
+
         history.saw(error.data as Head, floor, `the refusal of ${id}`)
         denied()
         return undefined
       }
     }
+
     return this.calls.attempt('transfer', actor, checked, denied)
   }
 

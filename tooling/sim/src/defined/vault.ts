@@ -57,11 +57,13 @@ export function defineVault(release: 1 | 2, nextToken: () => number): VaultType 
           c.fail('BROKEN', `${id} finds a sum of ${sum}, and ${bookings.size} bookings at number ${head.number}`)
         if (amount > Math.min(maxAmount, money[from]!)) c.fail('REFUSED', 'too much', head)
         money[from]! -= amount
+
         if (hold === 0) money[to]! += amount
         else {
           holds.set(id, { to, amount })
           c.timers.pay.set(id, { after: hold, orSessionEnd: true })
         }
+
         const booking = { id, number: head.number + 1, token: nextToken(), before: head.token }
         bookings.set(id, booking)
         c.state.head = { number: booking.number, token: booking.token }

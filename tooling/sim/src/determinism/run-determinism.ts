@@ -20,6 +20,7 @@ export async function runDeterminism(command: DeterminismCommand, print: (line: 
     comparisons.push(comparison)
     print(`${comparison.way}: ${comparison.differing.length} of ${comparison.seeds} seeds differ`)
   }
+
   const here = `Node.js ${process.version.slice(1)}`
   const first = await hashesOf(command, { repeat: 2 }, print)
   add({
@@ -28,6 +29,7 @@ export async function runDeterminism(command: DeterminismCommand, print: (line: 
     mustDiffer: false,
     differing: seedsWhere(first, (hashes) => hashes.length !== 2 || hashes[0] !== hashes[1]),
   })
+
   const compare = async (way: string, execPath: string): Promise<void> => {
     const again = await hashesOf(command, {}, print, execPath)
     add({
@@ -37,11 +39,13 @@ export async function runDeterminism(command: DeterminismCommand, print: (line: 
       mustDiffer: false,
     })
   }
+
   await compare(`${here}, another process`, process.execPath)
   for (const node of nodes) {
     const { execPath, version } = programOf(node)
     await compare(`Node.js ${version}`, execPath)
   }
+
   const planted = await hashesOf({ ...command, seeds: Math.min(seeds, plantedSeeds) }, { hasPlantedRandomness: true }, print)
   add({
     way: 'a planted Math.random()',
@@ -49,6 +53,7 @@ export async function runDeterminism(command: DeterminismCommand, print: (line: 
     mustDiffer: true,
     differing: seedsWhere(planted, (hashes, seed) => hashes.length === 1 && hashes[0] !== first.get(seed)?.[0]),
   })
+
   return comparisons
 }
 
@@ -67,6 +72,7 @@ async function hashesOf(
     progress.update(++done, 'compared')
     return [seed, summary?.hashes ?? []]
   }
+
   try {
     return new Map(await Promise.all(Array.from({ length: seeds }, (_, at) => one(from + at))))
   } finally {

@@ -47,6 +47,7 @@ class Bookings extends StateMachine {
   configure(executor: Executor): void {
     executor.register(Book, ({ operation: { id, seats } }) => {
       if (seats > maxSmall && this.rule === 'reject') throw new RangeError('too many seats')
+
       const price = 10 * seats + (seats > maxSmall && this.rule === 'surcharge' ? 5 : 0)
       this.state.prices.set(id, price)
       return price
@@ -77,6 +78,7 @@ export class EditWorkload implements Workload {
 
   machine(_label: string, id?: MemberId, release?: 1 | 2): StateMachine {
     this.lastRelease = release ?? this.lastRelease
+
     // A replay needs the release that answered the large bookings.
     const used = release ?? (this.affected === 'before' ? 1 : this.lastRelease)
     const machine = new Bookings(used === 1 ? 'accept' : this.edit)
@@ -87,20 +89,24 @@ export class EditWorkload implements Workload {
   async program(world: ClientWorld): Promise<void> {
     const client = await world.open().catch(() => undefined)
     if (client === undefined) return this.program(world)
+
     for (let count = 0; world.mayStart; count++) {
       const id = `${world.name}/${count}`
       const startedAt = world.now()
       const mayBeLarge = this.affected === 'before' ? startedAt < editPhases.calmFrom : startedAt >= editPhases.deployedBy
       const seats = 1 + world.random.integer(mayBeLarge ? 2 * maxSmall : maxSmall)
+
       try {
         this.answered(id, seats, await client.submit(new Book(id, seats), { timeout: 5_000 }))
       } catch (error) {
         this.failed(id, seats, startedAt, error)
       }
+
       const untilRush = editPhases.deployedBy - rushMillis - world.now()
       const isRush = untilRush <= 0 && untilRush > -2 * rushMillis
       await world.sleep(isRush ? 10 : 1 + Math.min(world.random.integer(300), untilRush > 0 ? untilRush : Infinity))
     }
+
     await client.close()
   }
 
@@ -122,6 +128,7 @@ export class EditWorkload implements Workload {
   private failed(id: string, seats: number, startedAt: number, error: unknown): void {
     if (CopycatError.is(error) && error.message.includes('too many seats')) return this.answered(id, seats, undefined)
     if (!CopycatError.is(error) || !isCausedByFaults(error)) return this.ports.fail('I41', `${id} fails: ${errorText(error)}`)
+
     this.counts[error.outcome === 'not-applied' ? 'failed' : 'unknown'] += 1
     this.ports.missed(startedAt, `booking ${id}: ${error.message}`)
   }

@@ -60,11 +60,14 @@ export class CallOracle {
     const matching = [...this.state.jobs.values()].filter((job) => this.matches(job, filter))
     const changes = matching.map((job) => job.changes)
     this.bulkCalls.add(call)
+
     return (count) => {
       this.bulkCalls.delete(call)
       if (count > call.changed) this.fail('I90', `${JSON.stringify(filter)} has changed ${call.changed} jobs, not ${count}`)
+
       const left = matching.find((job, at) => {
         const isUntouched = this.state.jobs.has(job.id) && job.changes === changes[at]
+
         // Another job may have had the key.
         if (isRetry) return isUntouched && job.options.key === undefined
         return isUntouched && !(job.state === 'active' && job.attempt!.stop?.reason === 'cancel')
@@ -97,6 +100,7 @@ export class CallOracle {
   audit(jobs: readonly JobInfo<Chore, number>[], receipts: readonly number[]): void {
     const { state } = this
     this.isAudited = true
+
     for (const job of state.jobs.values()) {
       const info = jobs.find(({ id }) => id === job.id)
       if (isOpen(job)) this.fail('V7', `${describe(job)} is ${job.state}, long after everything was healed`)
@@ -106,6 +110,7 @@ export class CallOracle {
       else if (info.steps.length !== job.steps.size || info.steps.some(({ name, value }) => job.steps.get(name) !== value))
         this.fail('I104', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
     }
+
     for (const token of new Set([...receipts, ...this.receipts])) {
       if (state.attempts.get(token)?.end !== 'completed' || !receipts.includes(token))
         this.fail('I91', `only a part of the transaction of the attempt ${token} has taken effect`)

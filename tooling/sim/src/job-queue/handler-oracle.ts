@@ -47,18 +47,22 @@ export class HandlerOracle {
     const { raft } = worker.client
     const { options } = attempt.job
     const what = `the attempt ${job.token} of ${describe(attempt.job)}`
+
     if (this.runs.has(job.token)) this.fail('I100', `${what} runs twice`)
     if (attempt.end !== undefined) this.fail('I100', `${what} begins after it has ended`)
     if (job.id !== attempt.job.id || job.data.tag !== options.traceContext || job.name !== options.name)
       this.fail('I90', `${what} gets the data of ${job.data.tag}`)
     if (job.attempt !== attempt.number) this.fail('I102', `${what} has the number ${job.attempt}, not ${attempt.number}`)
+
     const round = `${job.id}/${attempt.round}`
     if (options.atMostOnce === true && this.rounds.has(round)) this.fail('I102', `${what} is a second one despite atMostOnce`)
     this.rounds.add(round)
+
     const others = this.runningIn(worker)
     const holding = others.filter((other) => other.attempt.end === undefined)
     if (holding.length >= worker.concurrency || others.length >= worker.concurrency + maxAbandoned)
       this.fail('I92', `${what} begins beside ${others.length} handlers, with a concurrency of ${worker.concurrency}`)
+
     const signal = readsSignal ? job.signal : undefined
     const run: HandlerRun = {
       attempt,
@@ -69,6 +73,7 @@ export class HandlerOracle {
       isCompleting: false,
       steps: new Map(),
     }
+
     signal?.addEventListener('abort', () => this.signalled(run))
     this.runs.set(job.token, run)
     this.running.add(run)
@@ -104,10 +109,12 @@ export class HandlerOracle {
   reported({ token, job }: ModelAttempt, outcome: Outcome): void {
     const run = this.runs.get(token)
     if (run?.isCompleting === true && outcome === 'completed') return
+
     for (const [name, state] of run?.steps ?? []) {
       if (state === 'running' || (state === 'succeeded' && !job.steps.has(name)))
         this.fail('I104', `${describe(job)} is reported as ${outcome}, but its step ${name} is ${state} and not stored`)
     }
+
     const outcomes = run === undefined ? ['returned'] : run.outcomes
     if (outcomes === undefined) this.fail('I100', `${describe(job)} is reported as ${outcome} while its handler runs`)
     else if (!outcomes.includes(outcome)) this.fail('I102', `${describe(job)} is reported as ${outcome}, not as ${outcomes[0]}`)
@@ -117,6 +124,7 @@ export class HandlerOracle {
   released({ token, job }: ModelAttempt): void {
     const run = this.runs.get(token)
     if (run === undefined || !this.running.has(run) || run.signal?.aborted !== false) return
+
     const { world, loop } = run.worker.client
     if (world.isUp && !loop.isBlocked) this.fail('I101', `${describe(job)} may start elsewhere, but its signal has not fired`)
   }
@@ -156,6 +164,7 @@ export class HandlerOracle {
   private signalled({ attempt, worker, signal, renewedAt }: HandlerRun): void {
     const { raft } = worker.client
     const { code } = signal!.reason as CopycatError
+
     const now = raft.monotonic()
     const reasons: Partial<Record<string, boolean>> = {
       COPYCAT_TIMEOUT: attempt.stop !== undefined && attempt.job.options.attemptTimeout !== undefined,

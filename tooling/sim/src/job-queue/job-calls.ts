@@ -82,6 +82,7 @@ export class JobCalls {
     const { isPaused, globalConcurrency, rateLimit, groupRateLimit, failedAge, completedAge } = this.model.state.settings
     const retention = { failed: { age: Infinity }, completed: { age: Infinity } }
     const unlimited = { globalConcurrency: Infinity, rateLimit: null, groupRateLimit: null, retention }
+
     if (isPaused) await this.calls.attempt('resume', client, () => queue.resume(limits))
     if (this.model.hasSchedule) await this.calls.attempt('unschedule', client, () => queue.unschedule('schedule', limits))
     if (Math.min(globalConcurrency, rateLimit.max, groupRateLimit.max, failedAge, completedAge) < Number.MAX_SAFE_INTEGER)
@@ -120,17 +121,20 @@ export class JobCalls {
       write(t)
       return true
     }
+
     const readFirst = async (t: Transaction): Promise<true> => {
       await t.on(receipts).get(0)
       await client.world.sleep(random.integer(300))
       return finish(t)
     }
+
     const run = (): Promise<true> =>
       resources.transaction(random.chance(1, 2) ? finish : readFirst, { timeout: Infinity }).catch((error: unknown) => {
         const mustGoOn = CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && (completesJob || error.outcome === 'not-applied')
         if (mustGoOn && !raft.isClosed) this.calls.ports.fail('I91', `a transaction of ${client.name} fails with its session`)
         throw error
       })
+
     const isDone = await this.calls.attempt('transaction', client, run, () => this.oracle.refused(data.tag), completesJob)
     if (isDone) this.oracle.acknowledged(data.tag)
     return isDone === true
@@ -146,6 +150,7 @@ export class JobCalls {
   private add(client: JobClient): Promise<void> {
     const { random } = client
     const jobs = Array.from({ length: random.between(1, 4) }, () => this.plan(random))
+
     // An impatient client often does not learn the outcome.
     return this.addAll(client, jobs, random.chance(1, 5) ? random.logBetween(2, 200) : deadline)
   }
@@ -165,6 +170,7 @@ export class JobCalls {
       refused,
       timeout < deadline,
     )
+
     for (const [at, answer] of added?.entries() ?? []) oracle.acknowledged(jobs[at]!.data.tag, answer)
     if (added !== undefined && client.random.chance(1, 2)) void this.awaitResult(client, added[0]!.id)
   }
@@ -212,6 +218,7 @@ export class JobCalls {
       ['retry', 'failed'],
       ['remove', 'failed'],
     ] as const)
+
     const id = this.pick(random, state)
     const key = random.pick([...sharedKeys, undefined, undefined])
     const write = (t: Transaction): void =>
@@ -226,6 +233,7 @@ export class JobCalls {
       ...random.pick([{ name: random.pick(names) }, { group: random.pick(groups) }]),
       age: random.pick([0, 500]),
     }
+
     const filter: JobCleanFilter = { ...selection, state: isRetry ? 'failed' : random.pick(jobStates) }
     const ended = this.oracle.beginBulk(filter, isRetry)
     const count = await this.calls.attempt('bulk', client, () =>
@@ -247,6 +255,7 @@ export class JobCalls {
       { retention: random.pick([{ failed: retention }, { completed: retention }]) },
       undefined,
     ])
+
     await this.calls.attempt('configure', client, () => {
       if (this.model.state.settings.isPaused) return queue.resume(limits)
       return change === undefined ? queue.pause(limits) : queue.configure(change, limits)

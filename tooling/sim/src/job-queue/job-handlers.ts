@@ -39,6 +39,7 @@ export class JobHandlers {
       if (end === 'snoozed') job.snooze(worker.client.random.pick([0, 50, 900]))
       if (end === 'unrecoverable') throw new UnrecoverableError('there is no such address')
       if (end === 'failed') throw job.token % 2 === 0 ? new Error('it went wrong') : new TimeoutError('a call has timed out')
+
       return job.token
     } catch (error) {
       // The log stores the stack, which differs between machines and between a search and its replay.
@@ -54,13 +55,16 @@ export class JobHandlers {
     const { random, world } = client
     const { kind } = job.data
     if (kind === 'hanging') await world.sleep(Math.max(0, this.hangsUntil - world.now()))
+
     // After the faults, handlers are quick. Otherwise a group with one place may still work on its backlog at the audit.
     if (this.isHealed(client)) return world.sleep(random.integer(30)).then(() => 'completed')
     if (kind === 'scheduled') return random.chance(1, 2) ? 'failed' : 'completed'
+
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')
     if (job.id % 3 === 0 && kind === 'plain') await this.parallelSteps(job, run)
     if (kind === 'draining' && client.raft.isOpen) this.drain(client)
+
     const { sessionTimeout } = this.calls.options
     if (kind === 'poison') world.block(sessionTimeout + lockDuration + 300)
     else if (random.chance(1, 60)) world.block(random.between(sessionTimeout / 2, sessionTimeout + lockDuration))
@@ -70,11 +74,13 @@ export class JobHandlers {
       kind === 'draining' || random.chance(1, 4) ? random.between(1_000, 8_000) : random.integer(150),
       run.signal,
     )
+
     if (run.signal?.aborted === true) await this.linger(run)
     if (hasSteps) await this.step(job, run, 'second')
     const dice = random.integer(20)
     if (dice < 4) await this.complete(job, run)
     else if (dice < 6) this.straggle(job, run)
+
     // If the transaction has ended the job, nothing of what follows counts.
     if (dice === 0 && run.attempt.end === 'completed') await world.sleep(3 * lockDuration)
     return dice < 10 ? 'failed' : dice < 12 ? 'snoozed' : dice < 13 ? 'unrecoverable' : 'completed'
@@ -118,6 +124,7 @@ export class JobHandlers {
       await world.sleep(random.integer(maxMillis))
       run.steps.set(name, fails ? 'failed' : 'succeeded')
       if (fails) throw new Error('the step went wrong')
+
       return job.token
     })
     this.oracle.stepReturned(run, name, value)
@@ -127,6 +134,7 @@ export class JobHandlers {
   private straggle(job: Job<Chore>, run: HandlerRun): void {
     const { world, random } = run.worker.client
     if (run.attempt.end !== undefined) return
+
     const precondition = job.precondition()
     const late = Object.create(job, { precondition: { value: () => precondition } }) as Job<Chore>
     void world.sleep(random.integer(300)).then(() => this.complete(late, run))
@@ -138,6 +146,7 @@ export class JobHandlers {
       t.on(client.queue).complete(job, job.token)
       t.on(client.receipts).set(job.token, true)
     }
+
     run.isCompleting = true
     if (await this.jobCalls.transaction(client, write, true)) this.callOracle.committed(job.token)
   }

@@ -70,6 +70,7 @@ export class JobWorkload implements Workload {
       reported: (attempt, outcome) => this.handlerOracle.reported(attempt, outcome),
       released: (attempt) => this.handlerOracle.released(attempt),
     })
+
     this.callOracle = new CallOracle(this.model.state, fail)
     this.handlerOracle = new HandlerOracle(this.model.state, fail)
     this.jobCalls = new JobCalls(this.calls, this.model, this.callOracle)
@@ -80,6 +81,7 @@ export class JobWorkload implements Workload {
       this.callOracle,
       (client) => void this.drain(client, 300),
     )
+
     const observer = new QueueObserver((change) => {
       try {
         this.model.follow(change)
@@ -87,6 +89,7 @@ export class JobWorkload implements Workload {
         fail('uncaught', `the model of the queue threw ${errorText(error)}`)
       }
     })
+
     this.replicas = new Replicas<Iterable<StateMachine>>({
       make: (timerThrew) => {
         const replica = resourceReplica([DistributedMap, observer.type], timerThrew)
@@ -110,6 +113,7 @@ export class JobWorkload implements Workload {
       this.handlerOracle.noteRenewals(client)
       this.handlerOracle.checkCutOff(client)
     })
+
     while (world.mayStart) {
       const raft = await this.connect(world)
       client = raft && (await this.open(world, raft, loop))
@@ -148,6 +152,7 @@ export class JobWorkload implements Workload {
         return raft.session
       },
     }
+
     return this.calls.attempt('open the queue', actor, async () => {
       const [queue, receipts] = await Promise.all([
         resources.create('/jobs', DistributedJobQueue<Chore, number>, limits),
@@ -161,17 +166,20 @@ export class JobWorkload implements Workload {
     const { world, random, workers, raft } = client
     const { faultMillis, sessionTimeout, thinkMillis } = this.calls.options
     const worker = workers.at(-1)
+
     if (worker?.handle?.isOpen === false && worker.interruptsAt === Infinity)
       this.calls.ports.fail('I41', `the worker of ${client.name} has closed by itself`)
     if (worker?.handle?.isOpen !== true) await this.work(client, random.between(1, 4), random.pick([1, 1.5, 3]) * sessionTimeout)
     await world.sleep(random.integer(thinkMillis))
     if (!world.mayStart || !raft.isOpen) return
     if (world.now() > faultMillis) return this.settle(client)
+
     const { poison } = this
     if (poison !== undefined) {
       this.poison = undefined
       return this.jobCalls.addPoison(client, poison)
     }
+
     const dice = random.integer(60)
     const timeout = random.pick([0, 300, 1_500, 4_500])
     if (dice < 3) void this.stop(client, workers.slice(-1), timeout, () => workers.at(-1)!.handle?.close({ timeout }))
@@ -184,6 +192,7 @@ export class JobWorkload implements Workload {
     const { handlerOracle, handlers } = this
     const worker: WorkerRecord = { client, concurrency, lockDuration, interruptsAt: Infinity }
     client.workers.push(worker)
+
     const handle = await this.calls.attempt('work', client, () =>
       client.queue.work((job) => handlers.handle(job, worker), {
         ...limits,
@@ -216,9 +225,11 @@ export class JobWorkload implements Workload {
     const { calls, handlers } = this
     const { world, raft } = client
     const { faultMillis, healedMillis, sessionTimeout } = calls.options
+
     await this.jobCalls.liftLimits(client)
     await this.jobCalls.cancelHeldBack(client)
     if (!calls.isCalm(world.now())) return world.sleep(500)
+
     const workers = [...this.model.state.workers.values()]
     if (!workers.some(({ session, stage }) => session === raft.session.id && stage === 'running'))
       calls.ports.fail('V7', `the queue does not know the worker of ${client.name}, long after everything was healed`)
@@ -227,6 +238,7 @@ export class JobWorkload implements Workload {
       await this.work(client, 60, sessionTimeout)
       await this.jobCalls.addHanging(client)
     }
+
     if (world.now() > faultMillis + healedMillis - auditMillis && !this.callOracle.isAudited) await this.jobCalls.audit(client)
     else await calls.attempt('counts', client, () => client.queue.counts(limits))
     await world.sleep(500)

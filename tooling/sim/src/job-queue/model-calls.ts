@@ -8,6 +8,7 @@ import type { Outcome } from './queue-observer.ts'
 export function add(state: ModelState, options: TaggedOptions, id: number, delay: number, isScheduled: boolean): AddedJob {
   const owner = state.ownerOf(options.key)
   if (owner !== 0 && options.onDuplicate !== 'replace') return { id: owner, isNew: false }
+
   const old = state.jobs.get(owner)
   if (old !== undefined && old.attempt === undefined) {
     old.options = options
@@ -15,8 +16,10 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
     state.enqueue(old, delay)
     return { id: owner, isNew: false }
   }
+
   if (old?.state === 'active') old.isSuperseded = true
   else if (old !== undefined && isOpen(old)) state.end(old, 'cancelled')
+
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
@@ -24,12 +27,14 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   state.jobs.set(id, job)
   state.takeKey(job)
   state.enqueue(job, delay)
+
   return { id, isNew: true }
 }
 
 export function cancel(state: ModelState, job: ModelJob): boolean {
   if (state.ownerOf(job.options.key) === job.id) state.freeKey(job.options.key!)
   if (!isOpen(job)) return false
+
   if (job.state === 'active') stop(state, job.attempt!, 'cancel')
   else state.end(job, 'cancelled')
   return true
@@ -43,6 +48,7 @@ export function requeue(state: ModelState, job: ModelJob): boolean {
 
 export function retry(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'failed' || ![0, job.id].includes(state.ownerOf(job.options.key))) return false
+
   Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, round: job.round + 1 })
   state.takeKey(job)
   state.enqueue(job)
@@ -62,21 +68,25 @@ export function stop({ time }: ModelState, attempt: ModelAttempt, reason: 'timeo
 export function finish(state: ModelState, attempt: ModelAttempt, reported: Outcome, delay: number = 0): void {
   const { job } = attempt
   const { atMostOnce = false, attempts, backoff, maxInterruptions = 10 } = job.options
+
   const runAgain = (least: number = 0, most: number = least): void => {
     if (job.isSuperseded) return state.end(job, 'cancelled')
     job.keepsGroup = state.settings.orderedGroups && job.options.group !== undefined
     state.enqueue(job, least, most, reported === 'snoozed' && attempt.stop === undefined ? 'delayed' : 'retrying')
   }
+
   const failed = (isFinal: boolean): void => {
     const pause = backoff!.delay! * 2 ** (job.attempts - 1)
     if (isFinal || job.attempts >= attempts) state.end(job, 'failed')
     else runAgain(pause / 2, pause)
   }
+
   const outcome = outcomeOf(attempt, reported)
   const isInterrupted = (outcome === 'stalled' || outcome === 'stopped') && attempt.stop?.reason !== 'requeue'
   if (isInterrupted) job.interruptions += 1
   else if (outcome === 'failed' || outcome === 'unrecoverable' || outcome === 'snoozed') job.interruptions = 0
   attempt.worker.attempts.delete(attempt)
+
   if (outcome === 'completed' || outcome === 'cancelled') state.end(job, outcome)
   else if (outcome === 'failed' || outcome === 'unrecoverable') failed(outcome === 'unrecoverable')
   else if (atMostOnce && (outcome === 'stalled' || outcome === 'stopped')) failed(true)
@@ -87,6 +97,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
     if (isInterrupted && job.interruptions > 1) runAgain(0, Math.min(3_600_000, 30_000 * 2 ** (job.interruptions - 2)))
     else runAgain(outcome === 'snoozed' ? delay : 0)
   }
+
   attempt.end = job.state
 }
 
@@ -95,5 +106,6 @@ function outcomeOf({ stop }: ModelAttempt, reported: Outcome): Outcome | 'cancel
   if (stop?.reason === 'cancel') return 'cancelled'
   if (stop === undefined || reported === 'unrecoverable') return reported
   if (stop.reason === 'timeout') return reported === 'returned' ? reported : 'failed'
+
   return reported === 'returned' || reported === 'stalled' ? reported : 'stopped'
 }

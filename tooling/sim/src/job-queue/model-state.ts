@@ -135,6 +135,7 @@ export class ModelState {
     job.due = [this.timeOfDay + least, this.timeOfDay + most]
     this.setState(job, most > 0 ? state : 'waiting')
     if (most > 0 || job.place !== undefined) return
+
     job.place = ++this.lastPlace
     job.isRepeated = false
   }

@@ -65,15 +65,18 @@ export class QueueModel {
     const { state } = this
     const isTimer = change.operation.name === 'timer'
     const hasClockStepped = change.timeOfDay - change.time !== state.timeOfDay - state.time
+
     // All timers that were due have run before a command. After a step of the time of day, they wait for the leader's next tick.
     if (!isTimer && !hasClockStepped && change.time - state.time >= tolerance)
       this.checkOnTime(change.time - tolerance, change.timeOfDay - tolerance)
     state.time = change.time
+
     state.timeOfDay = change.timeOfDay
     this.apply(change)
     for (const job of state.inState('active')) this.followAttempt(job.attempt!, change.jobs.get(job.id), isTimer)
     for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id)) this.followSchedule(seen)
     this.followDelays(change)
+
     const started = [...change.jobs.values()].filter(({ id, token }) => token !== (state.jobs.get(id)?.attempt?.token ?? 0))
     for (const seen of started.sort((a, b) => a.token - b.token)) this.followStart(seen, change)
     this.compare(change)
@@ -103,6 +106,7 @@ export class QueueModel {
           job.steps.set(name, token)
           job.interruptions = 0
         }
+
         return
       }
       case 'work':
@@ -139,8 +143,10 @@ export class QueueModel {
 
   private change(call: 'cancel' | 'requeue' | 'retry' | 'remove', { id, key, position }: Selector, answer: boolean): void {
     const { state } = this
+
     // The job may have changed since it was listed. The caller checks that none was left out.
     if (position !== 0 && !answer) return
+
     const job = state.jobs.get(id === 0 ? state.ownerOf(key) : id)
     if (job !== undefined && position !== 0) this.ports.changedInBulk(job)
     if (job === undefined && id === 0) state.freeKey(key)
@@ -179,12 +185,14 @@ export class QueueModel {
         this.fail('I101', `${describe(job)} times out ${timeoutOf(attempt) - state.time} ms early`)
       return calls.stop(state, attempt, 'timeout')
     }
+
     const isLockOver = lockEndOf(attempt) <= state.time
     const isAbandoned = abandonmentOf(attempt) <= state.time
     if (!isLockOver && !isAbandoned)
       this.fail('I100', `the attempt ${token} of ${describe(job)} ends without a report, before its worker has had lockDuration`)
     if (!isTimer) this.fail('I100', `the lock of ${describe(job)} ends in a command, which may be a part of a transaction`)
     this.ports.released(attempt)
+
     // A timeout does not count if the worker had gone before it.
     if (stop?.reason === 'timeout' && worker.session === 0 && abandonmentOf(attempt) > lockEndOf(attempt)) delete attempt.stop
     calls.finish(state, attempt, isLockOver && worker.stage === 'running' ? 'stalled' : 'stopped')
@@ -192,6 +200,7 @@ export class QueueModel {
 
   private followSchedule({ id, spec }: ObservedJob): void {
     if (spec.schedule === '' || !this.hasSchedule) return this.fail('I90', `job ${id} comes from nowhere`)
+
     const other = [...this.state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
     if (other !== undefined) this.fail('I92', `the schedule adds job ${id} before ${describe(other)} has ended`)
     this.add(spec.schedule, { id, isNew: true }, true)
@@ -202,11 +211,13 @@ export class QueueModel {
     // The sort is stable, so jobs that are due together stay in the order of their ids.
     for (const job of state.inState('delayed', 'retrying').sort((a, b) => a.due[0] - b.due[0])) {
       const seen = jobs.get(job.id)
+
       // A backoff or snooze that began at a later time of day begins again after the clock has stepped back.
       if (seen?.state === job.state && job.attempt !== undefined && seen.since < job.since) {
         job.due = [job.due[0] + seen.since - job.since, job.due[1] + seen.since - job.since]
         job.since = seen.since
       }
+
       const [earliest, latest] = job.due
       if (seen?.state === job.state) {
         if (seen.due < earliest || seen.due > latest)
@@ -225,9 +236,11 @@ export class QueueModel {
     const worker = [...state.workers.values()].find((one) => one.session === receiver?.session && one.number === receiver.number)
     if (job?.state !== 'waiting') return this.fail('I102', `job ${id} starts again, but must be ${job?.state}`)
     if (worker === undefined || token <= this.lastToken) return this.fail('I91', `${describe(job)} has a wrong worker or token`)
+
     this.rules.started(job, worker)
     this.lastToken = token
     if (job.interruptions > 0) for (const earlier of worker.attempts) earlier.isSpared = true
+
     const { round, steps } = job
     job.attempt = { token, job, worker, number: ++job.attempts, startedAt: state.time, steps: new Map(steps), round }
     Object.assign(job, { isRepeated: true, keepsGroup: false })
@@ -244,6 +257,7 @@ export class QueueModel {
         this.fail('I90', `${describe(job)} is lost while it is ${job.state}`)
       state.jobs.delete(job.id)
     }
+
     for (const job of state.jobs.values()) {
       const seen = jobs.get(job.id)!
       const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
@@ -251,6 +265,7 @@ export class QueueModel {
         this.fail('I102', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
       if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('I104', `${describe(job)} must have ${job.steps.size} steps`)
     }
+
     // Several timers may run in one entry, and only one of them frees keys.
     for (const key of operation.name === 'timer' ? [] : sharedKeys) {
       if (ownerOf(key) !== state.ownerOf(key))
@@ -277,19 +292,23 @@ export class QueueModel {
       if (Math.min(lockEndOf(attempt), abandonmentOf(attempt)) <= time) late(job, 'is still active after lockDuration')
       if (attempt.stop === undefined && timeoutOf(attempt) <= time) late(job, 'has not timed out')
     }
+
     for (const job of state.inState('delayed', 'retrying')) {
       if (job.due[1] <= timeOfDay) late(job, 'is still delayed')
     }
+
     // After a `retry`, several jobs may be in the way of the schedule. An occurrence ends the backoff of the oldest one.
     const inTheWay = [...state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
     const isInBackoff = inTheWay?.state === 'retrying' && inTheWay.interruptions === 0
     if (isInBackoff && Math.max(this.scheduledSince, state.scheduledJobChangedAt) + schedulePeriod <= timeOfDay)
       late(inTheWay, 'is still in its backoff, although its schedule has skipped an occurrence')
+
     for (const name of ['failed', 'cancelled'] as const) {
       const [oldest] = state.inState(name).sort((a, b) => a.since - b.since)
       // Old jobs are removed at full seconds.
       if (oldest !== undefined && this.expiryOf(oldest) + 1_000 <= timeOfDay) late(oldest, 'is kept beyond the retention')
     }
+
     const startable = this.rules.startable(time)
     if (startable !== undefined) late(startable, 'waits, although a worker has room and no limit is reached')
   }

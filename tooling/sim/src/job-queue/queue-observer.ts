@@ -125,6 +125,7 @@ export class QueueObserver {
           host.publish(session, event)
         },
       })
+
     runtime.command = this.reporting(runtime.command.bind(runtime))
     runtime.advance = this.reporting(runtime.advance.bind(runtime))
     runtime.connectionChanged = this.reporting(runtime.connectionChanged!.bind(runtime))
@@ -147,37 +148,44 @@ export class QueueObserver {
     const applied = (operation: QueueOperation, session: number, { index, time, timeOfDay }: DatedPosition): void => {
       own = { index, number: index === own.index ? own.number + 1 : 0 }
       if (index < this.last.index || (index === this.last.index && own.number <= this.last.number)) return
+
       this.last = own
       const receiverOf: QueueChange['receiverOf'] = (token) => this.receivers.get(token)
       this.unreported.push({ operation, session, index, time, timeOfDay, receiverOf, ...stateOf(queries, timeOfDay) })
     }
+
     const configure = machine.configure.bind(machine)
     const onClose = machine.onClose!.bind(machine)
     machine.onClose = (session, at) => {
       onClose(session, at)
       applied({ name: 'sessionEnd', input: undefined, result: undefined }, session.id, at)
     }
+
     const onConnectionChange = machine.onConnectionChange!.bind(machine)
     machine.onConnectionChange = (session, isConnected, at) => {
       onConnectionChange(session, isConnected, at)
       applied({ name: 'connection', input: isConnected, result: undefined }, session.id, at)
     }
+
     machine.configure = (executor) => {
       wrapHandlers(executor, ({ operation: name, prototype }, handler) => {
         if (prototype instanceof Query) return queries.set(name, handler).get(name)!
         return (commit) => {
           const result = handler.call(machine, commit)
           const { operation, session, index, time, timeOfDay } = commit as Commit<never>
+
           // A timer gets the time at which it was due, but it takes effect at the time of its entry.
           const lateness = session.id === 0 ? executor.timerLateness : 0
           const { input } = operation as { input: unknown }
           const at = { index, time: time + lateness, timeOfDay: timeOfDay + lateness }
           applied({ name: session.id === 0 ? 'timer' : name, input, result } as QueueOperation, session.id, at)
+
           return result
         }
       })
       configure(executor)
     }
+
     return machine
   }
 }
@@ -202,6 +210,7 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
     const page = ask('list', { state, after: 0, limit: Infinity, reverse: false, isBrief: false })
     for (const { job } of (page as { jobs: { job: ObservedJob }[] }).jobs) jobs.set(job.id, job)
   }
+
   const owners = new Map(sharedKeys.map((key) => [key, ask('findKey', key) as number]))
   return { jobs, ownerOf: (key) => owners.get(key)! }
 }

@@ -26,15 +26,18 @@ export class StartRules {
     const { settings, time } = this.state
     const { group } = job.options
     const active = this.state.inState('active')
+
     if (settings.isPaused) this.fail('I92', `${describe(job)} starts in a paused queue`)
     if (active.length >= settings.globalConcurrency) this.fail('I92', `${describe(job)} starts beyond globalConcurrency`)
     if (!hasRoom(worker)) this.fail('I92', `${describe(job)} goes to a worker that is full, disconnected or closing`)
     if (hasPredecessor(job, active)) this.fail('I100', `${describe(job)} starts while an earlier job with its key is active`)
     this.checkGroup(job)
     this.checkOrder(job, active)
+
     for (const setting of ['rateLimit', 'groupRateLimit'] as const) {
       const limit = settings[setting]
       if (limit.max === Number.MAX_SAFE_INTEGER || (setting === 'groupRateLimit' && group === undefined)) continue
+
       if (this.startsSince(time - limit.duration, setting, group) >= limit.max)
         this.fail('I103', `${describe(job)} starts beyond the ${setting} of ${describeLimit(limit)}`)
       this.starts[setting].push({ time, group })
@@ -48,6 +51,7 @@ export class StartRules {
     const active = this.state.inState('active')
     if (settings.isPaused || active.length >= settings.globalConcurrency || this.mayBeLimited(time, 'rateLimit')) return undefined
     if (![...workers.values()].some(hasRoom)) return undefined
+
     return waiting.find((job) => this.isSurelyReady(job, active, time))
   }
 
@@ -56,6 +60,7 @@ export class StartRules {
     const others = this.othersInGroup(job)
     if (others.filter(({ state }) => state === 'active').length >= (orderedGroups ? 1 : groupConcurrency))
       this.fail('I92', `${describe(job)} starts although its group is full`)
+
     const keeper = others.find(({ keepsGroup }) => keepsGroup)
     if (orderedGroups && keeper !== undefined && !job.keepsGroup)
       this.fail('I93', `${describe(job)} starts before ${describe(keeper)} of its ordered group has ended`)
@@ -65,6 +70,7 @@ export class StartRules {
   private checkOrder(job: ModelJob, active: readonly ModelJob[]): void {
     const { group, priority = 0 } = job.options
     if (job.keepsGroup) return
+
     for (const other of this.state.inState('waiting')) {
       const difference = (other.options.priority ?? 0) - priority
       const isEarlier = difference === 0 ? other.place! < job.place! : difference < 0
@@ -82,6 +88,7 @@ export class StartRules {
     const { group } = job.options
     if (hasPredecessor(job, active)) return false
     if (group === undefined) return true
+
     const others = this.othersInGroup(job)
     const taken = others.filter(({ state, keepsGroup }) => state === 'active' || keepsGroup).length
     const isPassed = others.some(({ state, keepsGroup }) => state === 'waiting' && keepsGroup)

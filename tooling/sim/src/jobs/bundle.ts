@@ -39,6 +39,7 @@ export function bundle(entry: string, { mutant, edits: others = [], privatePrefi
     )
     return privatePrefix === undefined ? edited : edited.replace(/#([a-z]\w*)/g, `${privatePrefix}$1`)
   }
+
   const key = JSON.stringify([entry, edits, privatePrefix])
   let made = bundles.get(key)
   if (made === undefined) bundles.set(key, (made = write(entry, change, `${bundles.size}.mjs`)))
@@ -87,11 +88,13 @@ function temporaryDirectory(): string {
   const made = mkdtempSync(path.join(cache, 'bundles-'))
   const remove = (): void => rmSync(made, { recursive: true, force: true })
   process.once('exit', remove)
+
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       remove()
       process.kill(process.pid, signal)
     })
   }
+
   return made
 }

@@ -37,6 +37,7 @@ export function runWithResult(job: Job, hooks: Pick<RunHooks, 'hasChart'> = {}):
 
 function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'transactions') return new ResourceWorkload(options, ports, ['bank'])
+
   // After a migration only the second release can lead, so half of the runs have none.
   if (options.profile === 'defined')
     return new ResourceWorkload(options, ports, options.seed % 2 === 0 ? ['vault'] : ['vault', 'vault', 'catalog'])
@@ -45,6 +46,7 @@ function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)
   if (options.profile === 'quotas') return new QuotaWorkload(options, ports)
   if (options.profile === 'jobs') return new JobWorkload(options, ports)
+
   return options.profile === 'resources' || options.profile === 'upgrade'
     ? ResourceWorkload.drawn(options, ports, SeededRandom.of(options.seed, 'resources'))
     : new StoreWorkload(options, ports)
@@ -59,10 +61,12 @@ export async function runJob(job: Job): Promise<Outcome> {
     result = await runWithResult(job)
     hashes.push(result.hash)
   } while (hashes.length < (job.repeat ?? 1))
+
   const { user, system } = process.cpuUsage(before)
   const summary = summaryOf(result, hashes, user + system)
   const { violation } = result
   if (violation === undefined) return { job, summary }
+
   return { job, summary, failure: { invariant: violation.invariant, text: violation.message, at: violation.at } }
 }
 

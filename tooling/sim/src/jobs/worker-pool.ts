@@ -30,6 +30,7 @@ const execArgv = [
   '--max-inlined-bytecode-size=150',
   '--max-inlined-bytecode-size-cumulative=300',
 ]
+
 const limitSteps = 20
 const maxMessageLength = 2_000
 const workerEntry = path.join(import.meta.dirname, 'worker-process.ts')
@@ -74,8 +75,10 @@ export class WorkerPool {
     const free = this.idle.findIndex((worker) => worker.program === program)
     if (free >= 0) return Promise.resolve(this.reuse(this.idle.splice(free, 1)[0]!, program))
     if (this.all.size < this.options.workers) return Promise.resolve(this.add(program))
+
     const other = this.idle.pop()
     if (other !== undefined) return Promise.resolve(this.reuse(other, program))
+
     return new Promise((resolve) => {
       this.waiting.push({ program, resolve })
     })
@@ -90,6 +93,7 @@ export class WorkerPool {
   /** The process itself, or a new one in its place if it has ended or runs another program. */
   private reuse(worker: Worker, program: string): Worker {
     if (worker.isUsable && worker.program === program) return worker
+
     worker.end()
     this.all.delete(worker)
     return this.add(program)
@@ -116,6 +120,7 @@ class Worker {
     this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.errorText = (this.errorText + text).slice(-maxMessageLength)
     })
+
     this.child.on('error', () => this.end())
     this.child.on('exit', () => {
       this.isUsable = false
@@ -130,6 +135,7 @@ class Worker {
         child.off('message', onMessage).off('close', onClose)
         resolve(outcome)
       }
+
       const onMessage = (outcome: Outcome): void => settle(outcome)
       const onClose = (code: number | null, signal: string | null): void => {
         this.isUsable = false
@@ -141,6 +147,7 @@ class Worker {
           },
         })
       }
+
       // Counted in steps, so that a pause of the whole search, such as the sleep of a laptop, fails no run.
       let steps = 0
       const timer = setInterval(() => {
@@ -148,6 +155,7 @@ class Worker {
         this.end()
         settle({ job, failure: { invariant: harnessFailures.noEnd, text: `did not end within ${limit / 1_000} s` } })
       }, limit / limitSteps)
+
       child.once('message', onMessage).once('close', onClose)
       if (child.connected) child.send(job, () => {})
       else onClose(child.exitCode, child.signalCode)

@@ -23,8 +23,10 @@ function edited(text: string, { file, replace, by }: Edit): string {
       `packages/${file} has no text '${replace}' any more. Give the edit the present text of the place where the same bug can be`
         + ' put back; if the bug cannot exist any more, delete its mutant.',
     )
+
   if (others.length > 0)
     throw new Error(`packages/${file} has the text '${replace}' ${others.length + 1} times. Add text around it to the edit.`)
+
   return text.slice(0, place.index) + by + text.slice(place.index + place[0].length)
 }
 

@@ -118,17 +118,21 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
   if (hints.includes('upgrade')) return drawOptions(seed, 'upgrade')
   if (hints.includes('edits')) return drawOptions(seed, 'edits')
   if (hints.includes('defined')) return drawOptions(seed, 'defined')
+
   if (hints.includes('jobs')) return drawOptions(seed, 'jobs')
   if (hints.includes('bullmq')) return drawOptions(seed, 'bullmq')
   if (hints.includes('quiet')) return drawOptions(seed, 'quiet')
   if (hints.includes('quotas')) return drawOptions(seed, 'quotas')
   if (hints.includes('restores')) return withRestores(drawOptions(seed, 'upgrade'))
+
   const drawn = drawOptions(seed, 'default')
   const shape = Object.assign({}, ...hints.map((hint) => emphases[hint].shape ?? {})) as Partial<RunOptions>
   const depth = shape.depth ?? drawn.depth
   const emphasized = hints.flatMap((hint) => emphases[hint].faults ?? [])
+
   // Three of four runs have these faults only: among many other faults, a special sequence of events hardly ever happens.
   const others = seed % 4 === 0 || emphasized.length === 0 ? drawn.faults : []
+
   // Where voters come and go, the fault atlas does not know how many of them may be corrupt.
   const allowsCorruption = shape.joiners === undefined
   const faults = [...new Set([...others, ...emphasized])].filter(
@@ -140,6 +144,7 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
       emphasized.includes(fault) ? (rateOfLongOnes[fault] ?? emphasizedRate) : (drawn.rates[fault] ?? 1) * hurry,
     ]),
   )
+
   return {
     ...drawn,
     servers: Math.max(3, drawn.servers),

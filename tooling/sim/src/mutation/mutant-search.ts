@@ -33,8 +33,10 @@ export async function hunt(mutant: Mutant, maxSeeds: number, run: RunJob): Promi
     if (failure === undefined) continue
     if (names(mutant, failure.invariant))
       return { mutant, seeds: seed, invariant: failure.invariant, otherwise, millis: Date.now() - started }
+
     otherwise.set(failure.invariant, (otherwise.get(failure.invariant) ?? 0) + 1)
   }
+
   return { mutant, seeds: maxSeeds, invariant: undefined, otherwise, millis: Date.now() - started }
 }
 
@@ -61,6 +63,7 @@ export function cleanRunsOf(hunts: readonly Hunt[], seedsLeast: number): CleanRu
     const key = hintsKey(hints)
     byKey.set(key, { hints, seeds: Math.max(seeds, byKey.get(key)?.seeds ?? 0) })
   }
+
   return [...byKey.values()].filter(({ seeds }) => seeds > 0)
 }
 

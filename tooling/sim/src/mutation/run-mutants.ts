@@ -29,6 +29,7 @@ export async function runMutants({ only, seeds, jobs }: MutantsOptions, print: (
       print(huntLine(found))
       return found
     })
+
     const toRun = cleanJobs(cleanRunsOf(hunts, only.includes(controlName) ? controlSeeds : 0), controlName)
     const progress = new Progress(toRun.length)
     let done = 0
@@ -37,6 +38,7 @@ export async function runMutants({ only, seeds, jobs }: MutantsOptions, print: (
       progress.update(++done, 'runs without a bug')
       return outcome
     })
+
     progress.end()
     return { hunts, clean, millis: Date.now() - started }
   } finally {
@@ -51,6 +53,7 @@ async function each<Item, Result>(items: readonly Item[], many: number, act: (it
   const turn = async (): Promise<void> => {
     for (let at = next++; at < items.length; at = next++) results[at] = await act(items[at]!)
   }
+
   await Promise.all(Array.from({ length: many }, turn))
   return results
 }

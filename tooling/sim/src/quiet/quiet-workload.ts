@@ -71,6 +71,7 @@ export class QuietWorkload implements Workload {
     this.ports = ports
     this.calls = new Calls(options, ports)
     this.counts = this.calls.counts
+
     this.random = SeededRandom.of(options.seed, 'quiet-workload')
     this.period = this.random.chance(1, 2) ? this.random.between(5, 30) * 1_000 : undefined
     this.replicas = new Replicas<Iterable<StateMachine>>({
@@ -94,17 +95,20 @@ export class QuietWorkload implements Workload {
       resources,
       session: client.session,
     }
+
     const queue = await resources.create('/jobs', DistributedJobQueue<string>)
     await queue.add('oldest')
     this.oldestAt = world.now()
     if (this.period !== undefined) await queue.schedule('sweep', { every: this.period, overlap: true }, 'sweep')
     for (let n = 0; n < 6; n++) await this.startDelay(`delay-${n}`, actor)
     void this.watchCalm(world)
+
     for (let round = 1; world.mayStart; round++) {
       await world.sleep(roundMillis)
       await this.checkDelays(actor)
       if (round % roundsPerCheck === 0) await this.checkQueue(queue, actor)
     }
+
     await client.close()
   }
 
@@ -118,6 +122,7 @@ export class QuietWorkload implements Workload {
     const before = this.ports.outages()
     const add = (what: string, lasts: number, isOver: Delay['isOver']): void =>
       void this.delays.add({ what: `${what} of ${millis} ms`, lasts, dueAt: world.now() + lasts, before, isOver })
+
     if (this.random.chance(2, 3)) {
       const map = await resources.create('/codes', DistributedMap<string, true>)
       await map.set(name, true, { ttl: millis })
@@ -125,6 +130,7 @@ export class QuietWorkload implements Workload {
     } else {
       const limit = (await resources.create('/limits', DistributedRateLimiter)).of(name, { max: 1, duration: millis })
       await limit.take('key')
+
       // The token comes back a window after its block, which lasts a hundredth of one, and at most a second.
       add('a rate window', millis + Math.min(millis / 100, 1_000), async () => (await limit.take('key')).allowed)
     }
@@ -145,8 +151,10 @@ export class QuietWorkload implements Workload {
       const allowed = millis - delay.before.millis + lossPerOutage(delay.lasts) * (count - delay.before.count) + timerSlack
       const late = actor.world.now() - delay.dueAt
       if (late <= allowed) continue
+
       const isOver = await this.calls.attempt(delay.what, actor, () => delay.isOver())
       if (isOver === undefined) continue
+
       if (!isOver)
         this.ports.fail('V8', `${delay.what} is ${Math.round(late)} ms late; outages explain ${Math.round(allowed)} ms`)
       this.delays.delete(delay)
@@ -159,14 +167,17 @@ export class QuietWorkload implements Workload {
     const date = this.ports.clocks()[0]!.wall()
     const read = await this.calls.attempt('read', actor, () => Promise.all([queue.counts(limits), queue.schedules(limits)]))
     if (read === undefined) return
+
     // A fault that has begun during the calls is noticed within a round.
     await actor.world.sleep(roundMillis)
+
     const calmFor = askedAt - this.calm.since - clockSlack
     const [{ oldestWaitingAge }, [schedule]] = read
     const age = askedAt - this.oldestAt
     if (calmFor > 0 && Math.abs(oldestWaitingAge - age) > clockSlack)
       this.ports.fail('V8', `a job has waited for ${Math.round(age)} ms, but its queue says ${oldestWaitingAge} ms`)
     if (this.period === undefined || calmFor < this.period + maxSmallStep) return
+
     const ago = date - (schedule!.last?.scheduledAt ?? 0)
     if (Math.abs(ago) > this.period + maxSmallStep + timerSlack)
       this.ports.fail(

@@ -58,6 +58,7 @@ export const floods: Readonly<Record<string, OpenFlood>> = { map, failingJobs, s
 
 function longError(): Error {
   const error = new Error('e'.repeat(3_000))
+
   // The log stores the stack, whose frames differ between machines and between a search and its replay.
   error.stack = String(error)
   return error

@@ -68,6 +68,7 @@ export class QuotaWorkload implements Workload {
     this.ports = ports
     this.calls = new Calls(options, ports)
     this.counts = this.calls.counts
+
     this.random = SeededRandom.of(options.seed, 'quota-workload')
     this.round = this.newRound(0)
     this.replicas = new Replicas<Iterable<StateMachine>>({
@@ -90,15 +91,18 @@ export class QuotaWorkload implements Workload {
       await world.sleep(100)
     })
     if (client === undefined) return world.mayStart ? this.program(world) : undefined
+
     // A worker warns when its queue is deleted.
     const resources = new ResourceClient(client, new Serializer(), silentLogger)
     const { name } = world
     const actor: Actor = { world, name, random: this.random, resources, session: client.session }
     const opened = new Map<Round, Flood>()
+
     let quiet: DistributedMap<number, number> | undefined
     while (world.mayStart) {
       quiet ??= await this.calls.create('/quiet', DistributedMap<number, number>, actor)
       if (quiet === undefined) continue
+
       await this.writeQuietMap(quiet, actor)
       const { round } = this
       if (this.filledBatches === quietBatches && round.phase !== 'over')
@@ -106,6 +110,7 @@ export class QuotaWorkload implements Workload {
       this.checkMemory()
       if (this.filledBatches === quietBatches && round.phase !== 'fill') await world.sleep(round.phase === 'over' ? 1_000 : 300)
     }
+
     await client.close()
   }
 
@@ -132,6 +137,7 @@ export class QuotaWorkload implements Workload {
           limits,
         ),
       )
+
       this.checkMemory()
       if (refusal === undefined) this.filledBatches = Math.min(quietBatches, Math.max(this.filledBatches, batch + 1))
       else if (isCalm || Math.max(...this.peaks) < minAlarmOfAll)
@@ -149,6 +155,7 @@ export class QuotaWorkload implements Workload {
       if (round.phase === phase && !round.isCalm) this.round = this.newRound(world.now())
       return goOn('over')
     }
+
     // The alarm of all resources may refuse anything, and the next step tries again.
     await refusalOf(
       (async () => {
@@ -156,13 +163,16 @@ export class QuotaWorkload implements Workload {
         const flood = opened.get(round)!
         if (round.phase !== phase) return
         if (phase === 'drain') return (await flood.drain()) ? goOn('write again') : undefined
+
         const isRefused = (await refusalOf(flood.grow(round.writes++))) !== undefined
         if (phase === 'write again' && !isRefused) goOn('delete')
         if (phase === 'fill' && isRefused) {
           round.fullAt = world.now()
           goOn('full')
         }
+
         if (phase !== 'full') return
+
         await flood.whileFull?.()
         if (world.now() > round.fullAt + fullMillis) goOn('drain')
       })(),
@@ -174,6 +184,7 @@ export class QuotaWorkload implements Workload {
       const count = runtime.countMemory!(false)
       let step = count.next()
       while (step.done !== true) step = count.next()
+
       const part = step.value / this.options.maxMemoryBytes!
       this.peaks[0] = Math.max(this.peaks[0], part)
       if (part > 1)

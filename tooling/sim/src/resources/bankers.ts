@@ -37,8 +37,10 @@ export class Bankers {
   async act(actor: Actor): Promise<void> {
     const bank = this.banks.get(actor) ?? (await this.calls.attempt('open the bank', actor, () => this.open(actor)))
     if (bank === undefined) return
+
     // After the faults, a few calls are enough to show that the bank works.
     if (actor.world.now() > this.calls.options.faultMillis && actor.random.chance(3, 4)) return
+
     // Several at once, so that they get into each other's way on a quick network too.
     const tasks = [this.transfer, this.transfer, this.transfer, this.audit, this.audit]
     await Promise.all([1, 2].map(() => actor.random.pick(tasks).call(this, bank, actor)))
@@ -59,6 +61,7 @@ export class Bankers {
       resources.create('/bank/journal', DistributedJobQueue<string>, limits),
       resources.create('/bank/receipts', DistributedSortedMap<number>, limits),
     ])
+
     void this.follow(await receipts.local({ ...limits, prefix: 'sent/' }), actor)
     const bank = { branches, transfers, bookings, journal, receipts }
     await journal.work((job) => this.book(job, bank, actor), { ...limits, lockDuration: actor.session.timeout })
@@ -70,6 +73,7 @@ export class Bankers {
   private async follow(copy: LocalMap<string, number>, { name, session, world }: Actor): Promise<void> {
     copy.onChange(({ key }) => this.oracle.note(key, 'seen'))
     const look = (): void => this.oracle.checkCopy(name, copy, world.now())
+
     // A session that has just come back lacks events for only a few milliseconds.
     session.onStateChange(look)
     while (world.mayStart) {
@@ -83,24 +87,29 @@ export class Bankers {
     const { oracle } = this
     const amount = random.between(1, 1_000)
     const legs = [-amount, amount].map((delta) => ({ delta, branch: random.pick(bank.branches), account: random.pick(accounts) }))
+
     let latest: string | undefined
     const refused = (): void => (latest === undefined ? undefined : oracle.note(latest, 'refused'))
     const body = async (t: Transaction): Promise<string> => {
       refused()
       const receipt = (latest = `sent/${++this.runs}`)
+
       for (const { delta, branch, account } of legs) t.on(branch).set(account, ((await t.on(branch).get(account)) ?? 0) + delta)
       t.on(bank.transfers).increment(1)
       t.on(bank.receipts).set(receipt, amount)
       t.on(bank.journal).add(receipt, { attempts: Infinity, backoff: { delay: 100, factor: 1 } })
       return receipt
     }
+
     const denied = (): void => {
       oracle.possible -= 1
       refused()
     }
+
     // An impatient client often does not learn the outcome.
     const timeout = random.chance(1, 4) ? random.logBetween(2, 500) : deadline
     oracle.possible += 1
+
     const call = (): Promise<string> => resources.transaction(body, { timeout })
     const receipt = await this.calls.attempt('transfer', actor, call, denied, timeout < deadline)
     if (receipt !== undefined) oracle.acknowledged.push({ receipt, at: world.now() })
@@ -110,19 +119,24 @@ export class Bankers {
   private async book(job: Job<string>, { journal, bookings, receipts }: Bank, actor: Actor): Promise<void> {
     const { calls } = this
     this.oracle.note(job.data, 'seen')
+
     // The session may end meanwhile, and another client may book the transfer.
     if (actor.random.chance(1, 4)) await calls.rest(actor, 1_500)
+
     const body = (t: Transaction): void => {
       t.on(receipts).set(`booked/${job.data}`, 0)
       t.on(journal).complete(job)
       t.on(bookings).increment(1)
     }
+
     // Clients also close without a fault, and may do so while this handler rests.
     const { session } = actor
     const mayFail = session.hasEnded
+
     this.booking.push(session)
     await calls.attempt('book', actor, () => actor.resources.transaction(body, { timeout: deadline }), undefined, mayFail)
     this.booking.splice(this.booking.indexOf(session), 1)
+
     // If the transaction has ended the job, this error does not count.
     throw new Error('the transfer is not booked')
   }
@@ -135,6 +149,7 @@ export class Bankers {
       for (const branch of bank.branches) for (const balance of (await t.on(branch).getAll(accounts)).values()) total += balance
       return { total, transfers: Number(transfers), bookings: Number(bookings), receipts: await t.on(bank.receipts).size() }
     }
+
     const audit = await this.calls.attempt('audit', actor, () => actor.resources.transaction(body, { timeout: deadline }))
     if (audit !== undefined) this.oracle.audited(audit, acknowledged)
   }

@@ -114,6 +114,7 @@ export class Calls {
     void world.sleep(millis).then(() => {
       if (!isOver) controller.abort()
     })
+
     return {
       signal: controller.signal,
       millis,

@@ -61,6 +61,7 @@ export class HeldRequest {
     this.thing = thing
     this.label = label
     this.asker = asker
+
     this.demand = demand
     this.path = demand.path
     this.sessionId = asker.session.id
@@ -74,15 +75,18 @@ export class HeldRequest {
     thing.asked.delete(this)
     this.pending.ok({ token }, this.now)
     this.checkGrant(token)
+
     const holding: Holding = { label, asker, session: asker.session, permits: demand.permits, token, signal, isLate: false }
     this.holding = holding
     thing.token = Math.max(thing.token, token)
     thing.held.add(holding)
+
     const over = (): void => {
       // The holder lost it and did not release it: the cluster releases it at some time from now on.
       if (!this.isReleasing && thing.held.has(holding)) this.mayBeReleased()
       thing.held.delete(holding)
     }
+
     if (signal.aborted) over()
     else signal.addEventListener('abort', over, { once: true })
   }
@@ -92,6 +96,7 @@ export class HeldRequest {
     const { path, total, permits } = demand
     const others = [...thing.held].filter(isRelied)
     const taken = others.reduce((sum, other) => sum + other.permits, 0)
+
     if (taken + permits > total) {
       const holders = others.map((other) => `${other.label} (token ${other.token})`).join(', ')
       thing.fail(
@@ -126,9 +131,11 @@ export class HeldRequest {
   async release(release: () => Promise<void>): Promise<void> {
     const { holding, label, demand, thing } = this
     if (holding === undefined) return
+
     const wasHeld = !holding.signal.aborted
     const { lease } = holding.session
     this.isReleasing = true
+
     const pending = wasHeld ? thing.histories.released(demand, label, label, this.now, holding.token) : undefined
     try {
       await release()
@@ -136,6 +143,7 @@ export class HeldRequest {
       pending?.unknown(this.now)
       throw error
     }
+
     // If the session lease has ended meanwhile, the call does not wait for the cluster, which releases the hold later.
     if (!lease.isValid()) pending?.unknown(this.now)
     else pending?.ok(true, this.now)

@@ -53,6 +53,7 @@ export class HoldHistories {
   verdict(): string | undefined {
     const locks = textOf(check(this.locks.history(), lockModel()))
     if (locks !== undefined) return locks
+
     for (const [total, semaphore] of this.semaphores) {
       const text = textOf(check(semaphore.history(), semaphoreModel(total)))
       if (text !== undefined) return text

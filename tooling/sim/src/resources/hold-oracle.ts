@@ -29,12 +29,14 @@ export class HoldOracle {
       thing = { demand, histories, fail, held: new Set(), asked: new Set(), token: 0, stored: 0, storedBy: '' }
       this.things.set(demand.path, thing)
     }
+
     return new HeldRequest(thing, `${asker.world.name}#${++this.requests}`, asker, demand)
   }
 
   /** A client sets the number of permits of a semaphore by calling `resize`. */
   async resize({ world }: HoldAsker, demand: HoldDemand, permits: number, resize: () => Promise<void>): Promise<void> {
     const pending = this.histories.resized(demand, `${world.name}#${++this.requests}`, permits, world.now())
+
     // The client may crash, so the outcome stays unknown unless the call resolves.
     await resize()
     pending.ok(null, world.now())
@@ -45,6 +47,7 @@ export class HoldOracle {
     for (const { demand, held, asked } of this.things.values()) {
       for (const holding of held) {
         if (holding.session.id !== session) continue
+
         if (isRelied(holding))
           this.fail('I43', `session ${session} has ended and frees ${demand.path}, but ${holding.label} may still rely on it`)
         this.released(demand, holding.label, now)
@@ -59,6 +62,7 @@ export class HoldOracle {
     for (const { demand, held } of this.things.values()) {
       for (const holding of held) {
         if (holding.asker.world.name !== name) continue
+
         const isLate = !holding.signal.aborted && !isValid(holding)
         if (isLate && holding.isLate)
           this.fail('I43', `${holding.label} has lost ${demand.path}, but its signal has not fired although its code runs`)
@@ -71,6 +75,7 @@ export class HoldOracle {
   write({ label, path }: HeldRequest, token: number): void {
     const thing = this.things.get(path)!
     if (thing.demand.total > 1) return
+
     if (token < thing.stored)
       this.fail('I43', `${label} writes with token ${token} of ${path} after ${thing.storedBy} wrote with ${thing.stored}`)
     if (token === thing.stored && thing.storedBy !== label)

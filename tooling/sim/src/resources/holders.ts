@@ -49,11 +49,13 @@ export class Holders {
   async lock(path: string, actor: Actor): Promise<void> {
     const lock = await this.lockAt(path, actor)
     if (lock === undefined) return
+
     const { random } = actor
     if (random.chance(1, 4)) {
       await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))
       return
     }
+
     const wait = random.chance(1, 2) ? undefined : random.pick([0, random.integer(2_000)])
     const demand = { path, total: 1, permits: 1, mayBeRefused: wait !== undefined }
     await this.hold(demand, actor, (signal) =>
@@ -74,6 +76,7 @@ export class Holders {
       || (await this.calls.attempt('initialize', actor, () => semaphore.initialize(permits, { timeout: deadline }))) === undefined
     )
       return
+
     const count = actor.random.between(1, 2)
     const wait = actor.random.chance(2, 3) ? undefined : actor.random.integer(2_000)
     const demand = { path, total: permits, permits: count, mayBeRefused: wait !== undefined }
@@ -82,6 +85,7 @@ export class Holders {
       const resize = (): Promise<void> => semaphore.setPermits(total, { timeout: deadline })
       await this.calls.attempt('setPermits', actor, () => this.holds.resize(actor, demand, total, resize))
     }
+
     await this.hold(demand, actor, (signal) =>
       wait === undefined ? semaphore.acquire(count, { signal }) : semaphore.tryAcquire(count, { timeout: wait, signal }),
     )
@@ -92,12 +96,14 @@ export class Holders {
       await this.jobs.work(path.replace('/election', '/job'), actor)
       return
     }
+
     const election = await this.calls.create(path, DistributedLeaderElection<string>, actor)
     if (election === undefined) return
     if (actor.random.chance(1, 2)) {
       await this.askWhoLeads(path, election, actor)
       return
     }
+
     await this.hold({ path, total: 1, permits: 1, mayBeRefused: false }, actor, async (signal) => {
       const term = await election.campaign({ signal, data: actor.name })
       if (!term.signal.aborted) this.checkName(path, term.epoch, actor.name)
@@ -119,14 +125,17 @@ export class Holders {
     const floor = this.holds.highest(path)
     const leader = await this.calls.attempt('leader', actor, () => election.leader({ timeout: deadline }))
     if (leader === undefined) return
+
     const { epoch, session, data } = leader
     this.checkName(path, epoch, data)
+
     const endedAt = this.endedAt.get(session) ?? Infinity
     if (endedAt < startedAt)
       this.calls.ports.fail(
         'I44',
         `session ${session} leads ${path} in epoch ${epoch} at ${startedAt} ms, but it ended at ${endedAt} ms`,
       )
+
     if (epoch < floor) this.calls.ports.fail('I44', `${path} is led in epoch ${epoch} after an election in epoch ${floor}`)
     const first = this.leaders.get(`${path} ${epoch}`)
     if (first !== undefined && first !== session)
@@ -153,6 +162,7 @@ export class Holders {
     const patiently = this.calls.impatient(actor, random.chance(1, 8) ? random.integer(1_000) : patience)
     const startedAt = world.now()
     let hold: LockHandle | undefined
+
     try {
       hold = await obtain(patiently.signal)
     } catch (error) {
@@ -161,14 +171,17 @@ export class Holders {
       if (isNothing) request.failed()
       else request.unknown()
       await this.calls.refused(error, demand.path, actor, startedAt, patiently.millis < patience)
+
       return
     }
+
     patiently.end()
     this.calls.counts.acknowledged += 1
     if (hold === undefined) {
       request.refused()
       return
     }
+
     let token: number
     try {
       token = hold.token
@@ -177,6 +190,7 @@ export class Holders {
       request.unknown()
       return
     }
+
     request.granted(token, hold.signal)
     await this.useHold(hold, request, actor)
   }
@@ -193,8 +207,10 @@ export class Holders {
         if (!CopycatError.is(error, 'COPYCAT_LOCK_LOST')) this.calls.ports.fail('uncaught', errorText(error))
         break
       }
+
       this.holds.write(request, token)
     }
+
     await this.calls.attempt('release', actor, () => request.release(() => hold.release()))
   }
 
@@ -210,6 +226,7 @@ export class Holders {
         this.calls.ports.fail('I44', `session ${leader.session} leads ${path} although all clients have closed`)
       return
     }
+
     if (path.startsWith('/lock')) {
       const lock = await this.lockAt(path, actor)
       if (
@@ -217,10 +234,13 @@ export class Holders {
         && (await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))) === true
       )
         this.calls.ports.fail('I43', `${path} is locked although all clients have closed`)
+
       return
     }
+
     const semaphore = await this.calls.create(path, DistributedSemaphore, actor)
     if (semaphore === undefined) return
+
     const stored = await this.calls.attempt('initialize', actor, () => semaphore.initialize(total, { timeout: deadline }))
     const free = await this.calls.attempt('availablePermits', actor, () => semaphore.availablePermits({ timeout: deadline }))
     if (free !== undefined && stored !== undefined && free !== stored)

@@ -17,11 +17,13 @@ export class LeaderJobs {
   async work(path: string, actor: Actor): Promise<void> {
     const election = await this.calls.create(path, DistributedLeaderElection<string>, actor)
     if (election === undefined) return
+
     const { random, world } = actor
     if (random.chance(1, 3)) {
       await this.listen(path, election, actor)
       return
     }
+
     let isBusy = false
     const job = async (epoch: number, signal: AbortSignal): Promise<void> => {
       if (isBusy)
@@ -32,12 +34,14 @@ export class LeaderJobs {
       await world.sleep(random.integer(cleanupMillis))
       isBusy = false
     }
+
     const candidacy = await this.calls.attempt('onElection', actor, () => election.onElection(job, { data: actor.name }))
     for (let terms = random.integer(4); terms > 0 && world.mayStart; terms--) {
       await this.calls.rest(actor, random.integer(3_000))
       // It fails if another candidate leads.
       await election.resign().catch(() => undefined)
     }
+
     candidacy?.close()
   }
 
@@ -62,6 +66,7 @@ export class LeaderJobs {
         { timeout: deadline },
       ),
     )
+
     await this.calls.rest(actor, actor.random.integer(6_000))
     listener?.close()
   }

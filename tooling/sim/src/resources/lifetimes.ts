@@ -28,26 +28,31 @@ export class Lifetimes {
   async ttl(actor: Actor): Promise<void> {
     const map = await this.calls.create('/ttl', DistributedMap<string, number>, actor)
     if (map === undefined) return
+
     const { random, world } = actor
     const value = ++this.lastId
     const key = `k${value}`
     const ttl = random.logBetween(200, 4_000)
     const startedAt = world.now()
+
     const put = (options: { readonly ttl?: number }) =>
       this.calls.attempt('put', actor, async () => {
         await map.set(key, value, { timeout: deadline, ...options })
         return true
       })
     if ((await put({ ttl })) === undefined) return
+
     const putAt = world.now()
     if (random.chance(1, 3)) {
       if ((await put({})) === undefined) return
+
       await world.sleep(ttl)
       if ((await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))) === false)
         this.calls.ports.fail('I45', `${key} of /ttl is gone after the time-to-live of the value before it`)
       await this.calls.attempt('remove', actor, () => map.delete(key, { timeout: deadline }))
       return
     }
+
     await this.calls.rest(actor, random.chance(1, 2) ? random.integer(ttl) : ttl * (1 + 2 * drift) + ttlGrace)
     const askedAt = world.now()
     const isThere = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
@@ -61,11 +66,13 @@ export class Lifetimes {
   async deletion(path: string, actor: Actor): Promise<void> {
     const map = await this.calls.create(path, DistributedMap<string, number>, actor)
     if (map === undefined) return
+
     const { random, world } = actor
     const key = 'd'
     const value = ++this.lastId
     await this.calls.attempt('put', actor, () => map.set(key, value, { timeout: deadline }), undefined, true)
     if (random.chance(2, 3)) return
+
     const gone = await this.calls.attempt(
       'delete',
       actor,
@@ -77,13 +84,16 @@ export class Lifetimes {
       true,
     )
     if (gone === undefined) return
+
     await world.sleep(random.integer(500))
+
     try {
       await map.get(key, { timeout: deadline })
       this.calls.ports.fail('I47', `an instance of ${path} can be read after it was deleted`)
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) await this.calls.refused(error, path, actor, Infinity, true)
     }
+
     const again = await this.calls.create(path, DistributedMap<string, number>, actor)
     const found =
       again === undefined
@@ -96,6 +106,7 @@ export class Lifetimes {
   async ephemeral(actor: Actor): Promise<void> {
     const map = await this.calls.create('/ephemeral', DistributedMap<number, Presence>, actor)
     if (map === undefined) return
+
     const { random, world } = actor
     if (random.chance(1, 2)) {
       const session = actor.session.id
@@ -104,12 +115,14 @@ export class Lifetimes {
       )
       return
     }
+
     const startedAt = world.now()
     const present = await this.calls.attempt('values', actor, async () => {
       const found: Presence[] = []
       for await (const presence of map.values({ timeout: deadline })) found.push(presence)
       return found
     })
+
     for (const { session } of present ?? []) {
       const endedAt = this.endedAt.get(session) ?? Infinity
       // A client that recovers its session may have written under the session before.

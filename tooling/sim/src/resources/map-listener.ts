@@ -20,6 +20,7 @@ export class MapListener {
       this.fail(
         `${this.name}: ${key} was ${previous} before the change at ${version}, but the last change said ${this.last.get(key)}`,
       )
+
     this.last.set(key, value)
     this.lastVersion = version
   }

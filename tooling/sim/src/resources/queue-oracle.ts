@@ -55,6 +55,7 @@ export class QueueOracle {
     this.notRemoved(path)
     const known = this.items.get(item)
     if (known?.path !== path) return this.fail('I42', `${item} comes out of ${path}, but nobody offered it`)
+
     if (known.removalEnded < Infinity) this.fail('I43', `item ${item} comes out of ${path} for the second time`)
     known.removalBegan = began
     known.removalEnded = ended
@@ -72,6 +73,7 @@ export class QueueOracle {
       const missing = items.filter(([, { offerEnded, removalEnded }]) => offerEnded < Infinity && removalEnded === Infinity)
       if (this.emptied.has(path) && missing.length > (this.openRemovals.get(path) ?? 0))
         return `${path} is empty, but too many of its items never came out: ${missing.map(([item]) => item).join(', ')}`
+
       const removed = items.filter(([, { removalEnded }]) => removalEnded < Infinity)
       for (const [first, { offerEnded, removalBegan }] of removed) {
         const later = removed.find(([, other]) => offerEnded < other.offerBegan && other.removalEnded < removalBegan)

@@ -49,6 +49,7 @@ const kinds = [
   'lock-keys',
   'own-writes',
 ] as const
+
 type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault' | 'catalog'
 
 const types: readonly ResourceType[] = [
@@ -104,18 +105,22 @@ export class ResourceWorkload implements Workload {
     this.options = options
     this.ports = ports
     this.mix = mix
+
     const fail = (invariant: string, text: string): void => ports.fail(invariant, text)
     this.holds = new HoldOracle(fail)
     this.queues = new QueueOracle(fail)
+
     const calls = new Calls(options, ports)
     this.counts = calls.counts
     this.holders = new Holders(calls, this.holds, this.endedAt)
     this.bankers = new Bankers(calls)
+
     this.takers = new Takers(calls, this.queues)
     this.writers = new Writers(calls, this.values)
     this.ownWrites = new OwnWrites(calls)
     this.lifetimes = new Lifetimes(calls, this.endedAt)
     this.catalogs = new CatalogUsers(calls)
+
     this.vaults = new VaultUsers(calls)
     this.bookkeepers = new Bookkeepers(calls, () => ![...this.releases.values()].includes(1))
     this.replicas = new Replicas<Iterable<StateMachine>>({
@@ -124,6 +129,7 @@ export class ResourceWorkload implements Workload {
         const lacksVault = this.release === 1 && this.member === 1 && options.seed % 4 === 0
         const definitions = lacksVault ? [] : [this.vaults.releases[this.release], catalogReleases[this.release]]
         if (mix.includes('vault')) return resourceReplica([...types, ...definitions], timerThrew)
+
         const own = [ledgerReleases[this.release], ...(this.release === 2 ? [Journal] : [])]
         return resourceReplica([...types, ...own], timerThrew)
       },
@@ -136,6 +142,7 @@ export class ResourceWorkload implements Workload {
   /** With the kinds of resources that the seed draws. */
   static drawn(options: RunOptions, ports: WorkloadPorts, random: SeededRandom): ResourceWorkload {
     const mix = kinds.filter(() => random.chance(1, 2))
+
     // Half of the calls in an update go to the resource that changes.
     if (options.profile === 'upgrade')
       return new ResourceWorkload(options, ports, ['ledger', ...mix.flatMap((kind): Kind[] => [kind, 'ledger'])])
@@ -153,22 +160,27 @@ export class ResourceWorkload implements Workload {
     this.now = () => world.now()
     const process = world.name.split('/')[0]!
     this.running.add(process)
+
     while (world.mayStart) {
       const client = await this.open(world)
       if (client === undefined) continue
+
       const actor = this.actor(world.name, world, client)
       const life = { isOver: false }
       void this.lookOut(actor, life)
+
       const loops = Array.from({ length: this.options.loops }, (_, at) =>
         this.loop(this.actor(`${world.name}.${at}`, world, client), client),
       )
       await Promise.all(loops)
       if (!world.mayStart && process === 'client-1') await this.drain(actor, process)
+
       // After the faults every call must succeed, so a client must not close in the middle of one.
       while (world.now() > this.options.faultMillis && this.bankers.isBooking(client.session)) await world.sleep(1)
       life.isOver = true
       await client.close()
     }
+
     this.running.delete(process)
   }
 
@@ -176,6 +188,7 @@ export class ResourceWorkload implements Workload {
     this.replicas.settled()
     const verdict = this.values.verdict()
     if (verdict !== undefined) this.ports.fail('I47', verdict)
+
     const held = this.holds.verdict()
     if (held !== undefined) this.ports.fail('I43', held)
     const queued = this.queues.verdict()
@@ -281,6 +294,7 @@ export class ResourceWorkload implements Workload {
     const haveOthersClosed = (): boolean => ![...this.running].some((name) => name !== process)
     for (let tries = 0; tries < 40 && !haveOthersClosed(); tries++) await actor.world.sleep(100)
     if (!haveOthersClosed()) return
+
     for (const demand of this.holds.demands) await this.holders.checkFree(demand, actor)
     await this.takers.drain(actor)
   }

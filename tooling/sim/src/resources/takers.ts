@@ -16,10 +16,12 @@ export class Takers {
   async queue(path: string, actor: Actor): Promise<void> {
     const queue = await this.calls.create(path, DistributedQueue<number>, actor)
     if (queue === undefined) return
+
     const { random, world } = actor
     if (random.chance(1, 2)) {
       const item = ++this.lastItem
       this.queues.offering(path, item, world.now())
+
       const outcome = await this.calls.attempt(
         'add',
         actor,
@@ -32,6 +34,7 @@ export class Takers {
       if (outcome !== undefined) this.queues.offered(item, world.now())
       return
     }
+
     await this.remove(queue, actor, random.chance(1, 2) ? undefined : random.between(1, 2_000))
   }
 
@@ -40,12 +43,15 @@ export class Takers {
     for (const path of this.queues.paths) {
       const queue = await this.calls.create(path, DistributedQueue<number>, actor)
       if (queue === undefined) continue
+
       for (;;) {
         const size = await this.calls.attempt('size', actor, () => queue.size({ timeout: deadline }))
         if (size === 0) this.queues.empty(path)
         if (size === undefined || size === 0) break
+
         const began = actor.world.now()
         if (await this.remove(queue, actor, deadline)) continue
+
         // The waiters of other clients are gone, so none of them may keep this one from its item.
         if (actor.world.now() - began >= deadline * 0.9) this.calls.ports.fail('I43', `take waits although ${path} has items`)
         break
@@ -63,6 +69,7 @@ export class Takers {
       else this.queues.removed(path, item, { began, ended: actor.world.now() })
       return item !== undefined
     }
+
     this.queues.removing(path)
     return (await this.calls.attempt('take', actor, call, () => this.queues.notRemoved(path), patience !== undefined)) === true
   }

@@ -22,15 +22,18 @@ export class Writers {
   async map(path: string, actor: Actor): Promise<void> {
     const map = await this.calls.create(path, DistributedMap<string, number>, actor)
     if (map === undefined) return
+
     const { random, world } = actor
     if (random.chance(1, 25)) {
       await this.listen(path, map, actor)
       return
     }
+
     const key = random.pick(['a', 'b'])
     const value = ++this.lastId
     const record = (input: VersionedRegisterInput): PendingOperation<VersionedRegisterOutput> =>
       this.values.registers.invoke(actor.name, `${path} ${key}`, input, world.now())
+
     const kind = random.integer(4)
     if (kind === 0) {
       await this.calls.judged(
@@ -42,6 +45,7 @@ export class Writers {
       )
       return
     }
+
     const present = await this.calls.judged(
       'get',
       actor,
@@ -50,12 +54,14 @@ export class Writers {
       versioned,
     )
     if (kind === 1 || present === undefined) return
+
     await world.sleep(random.integer(300))
     const isByVersion = kind === 2
     const { value: expected = null, version = 0 } = present
     const pending = record(
       isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
     )
+
     await this.calls.judged(
       isByVersion ? 'setIfVersion' : 'compareAndSet',
       actor,
@@ -73,6 +79,7 @@ export class Writers {
     const listener = await this.calls.attempt('onChange', actor, () =>
       map.onChange((change) => heard.changed(change), { timeout: deadline, onGap: () => heard.gap() }),
     )
+
     for (let left = actor.random.integer(8); left > 0 && actor.world.mayStart; left--) {
       await actor.world.sleep(actor.random.integer(1_500))
       // Several events at once: when a connection ends, some of them may have arrived and others not.
@@ -80,16 +87,19 @@ export class Writers {
         watched.map((key) => this.calls.attempt('put', actor, () => map.set(key, ++this.lastId, { timeout: deadline }))),
       )
     }
+
     listener?.close()
   }
 
   async value(path: string, actor: Actor): Promise<void> {
     const place = await this.calls.create(path, DistributedAtomicValue<number>, actor)
     if (place === undefined) return
+
     const { random, world } = actor
     const value = ++this.lastId
     const record = (input: VersionedRegisterInput): PendingOperation<VersionedRegisterOutput> =>
       this.values.registers.invoke(actor.name, path, input, world.now())
+
     switch (random.integer(4)) {
       case 0: {
         await this.calls.judged(
@@ -114,12 +124,14 @@ export class Writers {
           versioned,
         )
         if (present === undefined) return
+
         await world.sleep(random.integer(300))
         const { value: expected = null, version = 0 } = present
         const isByVersion = random.chance(1, 2)
         const pending = record(
           isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
         )
+
         await this.calls.judged(
           'set if',
           actor,
@@ -138,9 +150,11 @@ export class Writers {
   async counter(path: string, actor: Actor): Promise<void> {
     const map = await this.calls.create(path, DistributedMap<string, number>, actor)
     if (map === undefined) return
+
     const { random, world } = actor
     const key = random.pick(['small', 'large'])
     const delta = random.between(-5, 9) * (key === 'large' ? 2 ** 29 : 13)
+
     const method = random.pick(['get', 'increment', 'increment', 'update'] as const)
     const options = { timeout: deadline }
     const calls = {
@@ -148,6 +162,7 @@ export class Writers {
       increment: () => map.increment(key, delta, options),
       update: () => map.update(key, (count = 0) => count + delta, options),
     }
+
     const input = method === 'get' ? ({ type: 'get' } as const) : ({ type: 'add', delta } as const)
     const pending = this.values.counters.invoke(actor.name, `${path} ${key}`, input, world.now())
     await this.calls.judged(method, actor, pending, calls[method], (count) => count ?? 0)
@@ -156,6 +171,7 @@ export class Writers {
   async long(path: string, actor: Actor): Promise<void> {
     const long = await this.calls.create(path, DistributedAtomicLong, actor)
     if (long === undefined) return
+
     const delta = actor.random.between(-5, 9)
     const isRead = actor.random.chance(1, 3)
     const pending = this.values.counters.invoke(
@@ -164,6 +180,7 @@ export class Writers {
       isRead ? { type: 'get' } : { type: 'add', delta },
       actor.world.now(),
     )
+
     await this.calls.judged(
       'add',
       actor,

@@ -25,6 +25,7 @@ const types = [
   DistributedMap,
   DistributedJobQueue,
 ]
+
 const limited = { timeout: deadline }
 
 /** Milliseconds by which the time of day may differ from the median of the clocks in a healthy cluster. */
@@ -70,6 +71,7 @@ export class RestoreWorkload implements Workload {
     this.outside = outside
     this.formerVersion = outside.highest.version
     outside.clocks.push(() => ports.clocks())
+
     this.calls = new Calls(options, ports)
     this.counts = this.calls.counts
     this.replicas = new Replicas<unknown>({
@@ -90,6 +92,7 @@ export class RestoreWorkload implements Workload {
         return world.sleep(100)
       })
       if (client === undefined) continue
+
       const random = world.random as SeededRandom
       const resources = new ResourceClient(client, new Serializer(), world.logger)
       const actor: Actor = { world, name: world.name, random, resources, session: client.session }
@@ -98,6 +101,7 @@ export class RestoreWorkload implements Workload {
         await this.calls.attempt(act, actor, () => this[act](actor))
         await world.sleep(random.integer(this.calls.options.thinkMillis + 1))
       }
+
       await client.close()
     }
   }
@@ -111,6 +115,7 @@ export class RestoreWorkload implements Workload {
     const lockResource = await resources.create('/lock', DistributedLock, limited)
     const hold = await lockResource.lock(limited)
     this.got('token', hold.token, before)
+
     // So a backup may have a holder, and requests that wait.
     await world.sleep(100)
     await hold.release()
@@ -146,8 +151,10 @@ export class RestoreWorkload implements Workload {
   private async watch({ resources, name }: Actor): Promise<void> {
     const from = this.formerVersion
     const map = await resources.create('/map', DistributedMap<string, number>, limited)
+
     // From its first listener on, the map keeps the history that must not be used after a restore.
     if (from === 0) return (await map.onChange(() => undefined)).close()
+
     for await (const { type } of map.watch({ from })) {
       if (type !== 'gap') this.ports.fail('I73', `${name} watches from version ${from} of an earlier cluster, and gets no gap`)
       break
@@ -159,11 +166,13 @@ export class RestoreWorkload implements Workload {
     const isCalm = this.calls.isCalm(world.now())
     const [earliest] = this.medians()
     const { timeOfDay, pending } = await clock.setAlarm(random.between(1, 5_000), limited)
+
     const [, latest] = this.medians()
     const off = Math.max(earliest - timeOfDay, timeOfDay - latest)
     this.outside.hasSeenRightDate ||= off <= calmTolerance
     if (isCalm ? off > calmTolerance : off > faultTolerance && this.outside.hasSeenRightDate && this.wereMostClocksRight())
       this.ports.fail('I70', `${name} gets a time of day that is ${Math.round(off)} ms away from the median of the clocks`)
+
     const missed = pending.find((date) => date <= timeOfDay)
     if (missed !== undefined) this.ports.fail('I71', `at ${timeOfDay}, the timer for ${missed} has fired too early or not at all`)
   }

@@ -18,6 +18,7 @@ export class Progress {
   update(done: number, note: string): void {
     const now = Date.now()
     if (now - this.last < (this.isTerminal ? intervalOnTerminal : interval)) return
+
     this.last = now
     const line = `${done} of ${this.total}, ${((done * 1_000) / (now - this.started)).toFixed(2)} per second, ${note}`
     process.stderr.write(this.isTerminal ? `\r\u001B[K${line}` : `${line}\n`)

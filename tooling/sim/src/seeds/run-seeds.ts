@@ -24,6 +24,7 @@ export async function runSeeds({ seeds, from, profile, jobs }: SeedsOptions, pri
   const pool = new WorkerPool({ workers: Math.min(jobs, seeds) })
   const tally = new Tally()
   const progress = new Progress(seeds)
+
   const one = async (seed: number): Promise<void> => {
     const outcome: Outcome = await pool.run({ options: drawOptions(seed, profile) })
     tally.add(outcome)
@@ -34,17 +35,21 @@ export async function runSeeds({ seeds, from, profile, jobs }: SeedsOptions, pri
       tally.addQuiet(quiet)
       if (quiet.failure !== undefined) print(failureLine(quiet.job, quiet.failure))
     }
+
     progress.update(tally.seeds, `${tally.failed} failed`)
   }
+
   let next = from
   const turn = async (): Promise<void> => {
     while (next < from + seeds) await one(next++)
   }
+
   try {
     await Promise.all(Array.from({ length: Math.min(jobs, seeds) }, turn))
   } finally {
     progress.end()
     pool.close()
   }
+
   return tally.totals()
 }

@@ -39,11 +39,13 @@ export async function searchSeeds(
   print: (line: string) => void,
 ): Promise<ProfileTotals[]> {
   const totals = profileNames.map((profile) => ({ profile, passed: 0, failed: 0, unfinished: 0, millis: 0 }))
+
   // Shards begin with different profiles, so that even a short search covers all of them.
   const first = Math.floor(((shard.index - 1) * totals.length) / shard.count)
   const order = [...totals.slice(first), ...totals.slice(0, first)]
   let seed = from + shard.index - 1
   let isOver = false
+
   const work = async (): Promise<void> => {
     while (!isOver) {
       // The time of a run is known only at its end, so profiles that are running come last.
@@ -52,16 +54,19 @@ export async function searchSeeds(
       )[0]!
       const job = { options: drawOptions(seed, next.profile) }
       const start = performance.now()
+
       seed += shard.count
       next.unfinished += 1
       const { failure } = await pool.run(job)
       if (isOver) return
+
       next.unfinished -= 1
       next.millis += performance.now() - start
       next[failure === undefined ? 'passed' : 'failed'] += 1
       if (failure !== undefined) print(failureLine(job, failure))
     }
   }
+
   let timer: NodeJS.Timeout | undefined
   const timeUp = new Promise((resolve) => (timer = setTimeout(resolve, minutes * 60_000)))
   try {
@@ -71,5 +76,6 @@ export async function searchSeeds(
     clearTimeout(timer)
     pool.close()
   }
+
   return totals
 }

@@ -51,9 +51,11 @@ export class Tally {
     this.sums.seeds += 1
     if (failure !== undefined) this.failures.push(outcome)
     if (summary === undefined) return
+
     for (const sum of ['millis', 'cpuMicros', 'events', 'acknowledged', 'failed', 'unknown'] as const)
       this.sums[sum] += summary[sum]
     this.leaderChanges.push(summary.leaderChanges)
+
     for (const fault of job.options.faults) {
       const tally = this.faults.get(fault) ?? { happened: 0, enabled: 0 }
       this.faults.set(fault, { happened: tally.happened + (summary.faults[fault] ?? 0), enabled: tally.enabled + 1 })

@@ -11,9 +11,11 @@ const leaderChangesMedian = 3
 export function weaknesses(totals: Totals, points: readonly string[] = coveragePoints): string[] {
   const { seeds, faults, leaderChanges, acknowledged, failed, unknown, coverage } = totals
   if (seeds < seedsJudged) return []
+
   const rare = [...faults].filter(([, { happened }]) => (happened * 1_000) / seeds < faultsPerThousandSeeds)
   const operations = acknowledged + failed + unknown
   const missed = points.filter((point) => !coverage.has(point))
+
   return [
     ...rare.map(
       ([fault, { happened }]) =>

@@ -15,6 +15,7 @@ export function readCase(file: string): Case {
   const { options, plan, mutant } = JSON.parse(readFileSync(file, 'utf8')) as Partial<Case>
   if (typeof options !== 'object' || !Number.isSafeInteger(options.seed) || !Array.isArray(plan))
     throw new Error(`${file} holds no case: it needs options and a plan`)
+
   const known: readonly string[] = [...faultClasses, ...stagedFaultClasses]
   for (const { fault } of plan as Case['plan'])
     if (!known.includes(fault)) throw new Error(`${file}: there is no class of faults '${fault}'`)

@@ -9,6 +9,7 @@ export async function ddmin<Item>(
   fails: (part: readonly Item[]) => Promise<boolean>,
 ): Promise<readonly Item[]> {
   if (items.length === 0 || (await fails([]))) return []
+
   let kept = items
   for (let parts = 2; kept.length > 1;) {
     const smaller = await withoutOnePart(kept, parts, fails)
@@ -21,6 +22,7 @@ export async function ddmin<Item>(
       return kept
     }
   }
+
   return kept
 }
 

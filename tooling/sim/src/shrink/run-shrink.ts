@@ -18,14 +18,17 @@ export async function runShrink(
       print(`seed ${choice.seed} of profile ${choice.profile} does not fail: there is nothing to shrink`)
       return true
     }
+
     print(failure.text.split('\n', 1)[0]!)
     const shrunk = await shrink(original, failure, { runs, millis: minutes * 60_000 }, (job) => pool.run(job))
     print('')
     for (const line of formatShrunk(original, shrunk)) print(line)
+
     if (json !== undefined) {
       writeCase(json, shrunk.case, { failure: shrunk.failure })
       print(`\npnpm sim --case ${json}`)
     }
+
     return false
   } finally {
     pool.close()

@@ -35,6 +35,7 @@ export async function shrink(
   const shrinking = new Shrinking(original, failure, budget, run)
   await shrinking.cutTime()
   await shrinking.leaveOutClasses()
+
   await shrinking.tryShapes()
   await shrinking.leaveOutFaults()
   await shrinking.cutTime()
@@ -73,8 +74,10 @@ class Shrinking {
       await this.tryChange({ faultMillis: Math.ceil(at) + 1 })
       return
     }
+
     if (at !== undefined && at < options.faultMillis + options.healedMillis)
       await this.tryChange({ healedMillis: Math.ceil(at - options.faultMillis) + 1 })
+
     while (
       this.smallest.options.faultMillis > 1_000
       && (await this.tryChange({ faultMillis: Math.ceil(this.smallest.options.faultMillis / 2) }))
@@ -119,9 +122,11 @@ class Shrinking {
       this.isUnfinished = true
       return false
     }
+
     this.runs += 1
     const { failure } = await this.run(smaller)
     if (failure?.invariant !== this.invariant) return false
+
     this.smallest = smaller
     this.failure = failure
     return true

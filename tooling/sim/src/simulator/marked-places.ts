@@ -40,9 +40,11 @@ export class MarkedPlaces implements RunInstruments {
   forces(name: string): boolean {
     if (this.always.has(name)) return true
     if (!this.isBuggified || onlyOnRequest.has(name)) return false
+
     let isArmed = this.armed.get(name)
     if (isArmed === undefined) this.armed.set(name, (isArmed = this.random.chance(1, 4)))
     if (!isArmed || !this.random.chance(1, 4)) return false
+
     this.forced()
     return true
   }

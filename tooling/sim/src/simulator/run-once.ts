@@ -15,15 +15,19 @@ export async function runOnce(options: RunOptions, hooks: RunHooks): Promise<Run
   const plan = hooks.plan ?? drawPlan(options)
   let run = new Run(options, hooks, plan)
   let result = await run.run()
+
   while (run.restore !== undefined && result.violation === undefined) {
     const { restore } = run
+
     // Derive a new seed: with the same seed, the new machines would draw the same incarnation ids as the old ones.
     const seed = SeededRandom.of(options.seed, 'restore', result.hash).integer(2 ** 31)
     const rest = plan.filter(({ at }) => at > restore.at)
+
     await nextEventLoopTurn()
     run = new Run({ ...options, seed, hasPriorities: false }, hooks, rest, restore)
     result = joined(result, await run.run())
   }
+
   return result
 }
 

@@ -82,6 +82,7 @@ export class Run {
     this.options = options
     this.hooks = hooks
     this.plan = plan
+
     const { seed } = options
     this.random = SeededRandom.of(seed, 'run')
     this.places = new MarkedPlaces(SeededRandom.of(seed, 'buggify'), options.always, () =>
@@ -89,6 +90,7 @@ export class Run {
     )
     this.scheduler = new Scheduler()
     this.scheduler.now = (origin?.at ?? 0) * 1_000
+
     // After a corrupted frame length, the receiver waits for bytes that never come. It must time out before the liveness checks
     // begin.
     this.network = new SimNetwork(this.scheduler, SeededRandom.of(seed, 'network'), { frameTimeout: 5_000 })
@@ -103,6 +105,7 @@ export class Run {
         if (this.settledTerm !== Infinity) this.settledTerm += 1
       },
     })
+
     this.workload = hooks.workload({
       fail: (invariant, text) => this.fail(invariant, text),
       acknowledged: (index, what) => this.checks.acknowledged(index, what),
@@ -112,9 +115,11 @@ export class Run {
       outages: () => this.checks.time.outages,
       wasEndedByOperator: (session) => this.checks.wasEndedByOperator(session),
     })
+
     const memberIds = Array.from({ length: options.servers }, (_, at) => at + 1)
     this.servers = memberIds.map((id) => this.makeServer(id, memberIds))
     if (origin !== undefined) handOut(origin, this.servers)
+
     this.clients = Array.from({ length: options.clients }, (_, at) => this.makeClient(at + 1, memberIds))
     this.checks = new ClusterChecks(this.servers, options, (id) => this.atlas.corruptMembers.has(id), {
       fail: (invariant, text) => this.fail(invariant, text),
@@ -122,9 +127,11 @@ export class Run {
       wasReset: ({ process }) => this.network.forget(process),
       rejoined: (id) => this.atlas.repaired(id),
     })
+
     for (const { id, disk } of this.servers) {
       disk.guard = this.atlas.add(id, disk, dataDirectory)
     }
+
     this.nemesis = new Nemesis({
       scheduler: this.scheduler,
       network: this.network,
@@ -147,6 +154,7 @@ export class Run {
         this.places.isBuggified = isOn
       },
     })
+
     const { atlas, clients, nemesis, network, random, servers, supervisor } = this
     this.healing = new Healing({ atlas, clients, nemesis, network, random, servers, supervisor })
     if (hooks.hasChart === true) this.network.onMessage = (event) => this.lines.add(event.at / 1_000, chartLine(event))
@@ -159,6 +167,7 @@ export class Run {
         : forbidAmbientCalls((name, stack) => this.fail('determinism', `${name} was used\n${stack}`))
     const disconnect = this.hooks.instrument?.(this.places)
     const unwatch = onUnhandled((error) => this.fail('uncaught', `an unhandled rejection or exception: ${errorText(error)}`))
+
     try {
       this.scheduler.onStep = (process) => {
         if (process !== undefined) this.checks.stepped(process)
@@ -171,6 +180,7 @@ export class Run {
       restore?.()
       unwatch()
     }
+
     return this.result()
   }
 
@@ -181,6 +191,7 @@ export class Run {
     this.drawPriorities()
     this.nemesis.start(this.plan)
     const usual = await this.goodput(warmUpMillis, this.options.overload?.fromMillis ?? 0)
+
     for (const planned of this.plan.filter(({ fault }) => fault === 'restore')) {
       await this.until(planned.at)
       this.restore = chooseBackup(planned, this.servers)
@@ -188,9 +199,11 @@ export class Run {
     }
     await this.until(faultMillis)
     const end = faultMillis + healedMillis
+
     // Until every member has run once, the cluster needs all of them, so heal everything at once.
     const healing = this.isBootstrapped ? this.options.healing : 'all'
     this.healing.most(healing)
+
     let healedAt = faultMillis
     if (healing === 'oldCopy') {
       healedAt += this.options.partlyHealedMillis
@@ -204,18 +217,22 @@ export class Run {
     } else if (healing !== 'all') {
       await this.until(faultMillis + 10 * this.options.electionTimeout + 1_000)
       this.checkLeader('V1')
+
       const term = this.highestTerm()
       const { acknowledged } = this.workload.counts
       healedAt = faultMillis + this.options.partlyHealedMillis
       await this.until(healedAt)
+
       this.checkLeader('V1')
       if (this.options.profile === 'partial') this.checkPartly(term, acknowledged)
       this.healing.rest()
     }
+
     this.mustSucceedFrom = healedAt + graceMillis
     await this.until(this.mustSucceedFrom)
     this.checkLeader('V1')
     this.settledTerm = this.highestTerm()
+
     const { acknowledged, submitted } = this.workload.counts
     const afterwards = await this.goodput(this.mustSucceedFrom, end - settleMillis)
     if (this.options.overload !== undefined && afterwards < leastGoodput * usual) {
@@ -224,12 +241,14 @@ export class Run {
         `long after the overload, ${afterwards.toFixed(1)} operations a second succeed; before, it was ${usual.toFixed(1)}`,
       )
     }
+
     await this.until(end - settleMillis)
     const isAtRest = submitted !== undefined && this.workload.counts.submitted === submitted
     if (this.clients.length > 0 && !isAtRest && this.workload.counts.acknowledged === acknowledged)
       this.fail('V6', 'no operation was acknowledged after everything was healed')
     this.mayStart = false
     await this.until(end)
+
     if (this.highestTerm() > this.settledTerm)
       this.fail('V1', `the term grew from ${this.settledTerm} to ${this.highestTerm()} long after everything was healed`)
   }
@@ -240,8 +259,10 @@ export class Run {
     const hasLostWrites = (server: SimServer): void => this.hasLostWrites(server)
     const oldCopy = new OldCopy({ servers, supervisor, random: SeededRandom.of(this.options.seed, 'old-copy'), hasLostWrites })
     await this.until(end - 12_000)
+
     if (this.atlas.corruptMembers.size === 0) oldCopy.prepare()
     await this.until(end - 8_000)
+
     if (this.atlas.corruptMembers.size === 0) oldCopy.restartWithCopy()
     await this.until(end - 6_000)
     oldCopy.turn()
@@ -277,6 +298,7 @@ export class Run {
   private async runAppliance(): Promise<void> {
     const world = this.scenarioWorld()
     await world.pass(graceMillis)
+
     await slowDownAllDisks(world)
     this.healing.rest()
     await world.pass(graceMillis)
@@ -291,6 +313,7 @@ export class Run {
   /** Acknowledged operations per second between the two times. Only measured in runs with an overload. */
   private async goodput(fromMillis: number, untilMillis: number): Promise<number> {
     if (this.options.overload === undefined) return 0
+
     await this.until(fromMillis)
     const before = this.workload.counts.acknowledged
     await this.until(untilMillis)
@@ -342,10 +365,12 @@ export class Run {
   private async checkConvergence(): Promise<void> {
     const well = this.servers.filter(({ id }) => !this.atlas.corruptMembers.has(id)).map(({ id }) => this.checks.view(id))
     const commit = highestCommit(well)
+
     // A pending timer makes the leader keep logging tick entries. Followers learn the last commit only from the next heartbeat,
     // so wait.
     if (notConverged(well, commit) !== undefined)
       await this.until(this.scheduler.now / 1_000 + 2 * this.options.heartbeatInterval)
+
     const problem = notConverged(well, commit)
     if (problem !== undefined) this.fail('V3', `${problem}: ${this.states().join('; ')}`)
     for (const client of this.clients)
@@ -361,12 +386,14 @@ export class Run {
       hasSubscribers: () => false,
     })
     const context = SimContext.start(process, this.logger('replay'))
+
     const machine = (): ReturnType<Workload['machine']> & CheckedMachine =>
       this.workload.machine('the replay') as ReturnType<Workload['machine']> & CheckedMachine
     const { committed, application } = this.checks
     const replay = new Replay(committed.blocks, machine, context, (index) => application.hashAt(index))
     const differs = replay.differs(committed.initialState)
     if (differs !== undefined) this.fail('I22', differs)
+
     for (const chunks of wholeSnapshots(this.random.pick(this.servers).disk, `${dataDirectory}/snapshots`)) {
       const other = this.violation === undefined ? replay.differs(chunks) : undefined
       if (other !== undefined) this.fail('I23', other)
@@ -385,6 +412,7 @@ export class Run {
     const { maxEventsPerSession, maxSegmentSize, cacheBytes, maxPendingCommands } = this.options
     const process = this.makeProcess(hostOf(id), id)
     const disk = new SimDisk(process.name, this.scheduler, SeededRandom.of(seed, 'disk', id))
+
     return new SimServer(
       id,
       process,
@@ -474,6 +502,7 @@ export class Run {
   /** Whether a server's disk may be replaced by an older copy: no guarantee may depend on the data that it would lose. */
   private mayLoseWrites({ id, disk: { faultCounts } }: SimServer): boolean {
     const { bitRot, misdirectedWrite, lostFile, resurrectedFile, wipedDisk } = faultCounts
+
     // After such corruption, it is unknown which votes and acknowledgements the server has sent.
     if (bitRot + misdirectedWrite + lostFile + resurrectedFile + wipedDisk > 0) return false
     return this.atlas.allowsCorruption(id) && this.checks.mayLoseWrites(id)
@@ -492,6 +521,7 @@ export class Run {
   private sendGarbage(server: SimServer, random: SeededRandom): boolean {
     const client = this.clients.find(({ process }) => process.isUp)
     if (client?.context === undefined || !client.process.isUp) return false
+
     this.network.sendRaw(
       client.context,
       { host: server.process.name, port: serverPort },

@@ -53,6 +53,7 @@ export class EventJournal {
       if (isAnother) heard = this.begin(id, name)
       else if (!this.settings.mayLose)
         this.settings.fail('I37', `session ${id} of ${name} is told of a gap after event ${heard.last}, but no event was lost`)
+
       heard.hasGap ||= !isAnother
     })
   }
@@ -67,6 +68,7 @@ export class EventJournal {
   answered(session: SessionId, index: LogIndex, what: string): void {
     const heard = this.sessions.get(session)
     if (heard === undefined) return
+
     const next = this.published.get(session)?.[heard.last]
     if (next !== undefined && next <= index && !heard.hasGap) {
       this.settings.fail(
@@ -95,6 +97,7 @@ export class EventJournal {
     else if (index < lastIndex) this.settings.fail('I36', `${where} after one of entry ${lastIndex}`)
     else if (this.published.get(session)?.[number - 1] !== index)
       this.settings.fail('I36', `${where}, but no server has published it`)
+
     heard.last = number
     heard.lastIndex = index
     heard.hasGap = false

@@ -35,6 +35,7 @@ export class ProgramOrder {
   private of(key: string): { readonly reads: Step[]; readonly puts: Step[] } {
     const known = this.keys.get(key)
     if (known !== undefined) return known
+
     const steps = { reads: [], puts: [] }
     this.keys.set(key, steps)
     return steps

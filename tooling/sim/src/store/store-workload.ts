@@ -157,8 +157,10 @@ export class StoreWorkload implements Workload {
     while (world.mayStart) {
       const client = await this.open(world)
       if (client === undefined) continue
+
       this.watch(client, world.name)
       if (this.settings.hasEvents) this.journal.watch(client, world.name)
+
       const orders: Progress = { last: 0, seen: new Map(), order: new ProgramOrder() }
       const loops = Array.from({ length: this.settings.loops }, (_, at) =>
         this.loop(client, orders, `${world.name}.${at}`, world),
@@ -175,6 +177,7 @@ export class StoreWorkload implements Workload {
       const index = this.appliedAt[id]
       if (index !== undefined) this.ports.fail('I41', `command ${id} was reported as not applied, but took effect at ${index}`)
     }
+
     const verdict = this.judge.verdict()
     if (verdict !== undefined) this.ports.fail('I33', verdict)
   }
@@ -210,9 +213,11 @@ export class StoreWorkload implements Workload {
       const isIn = (millis: number): boolean =>
         overload !== undefined && millis >= overload.fromMillis && millis < overload.untilMillis
       await world.sleep(random.integer((isIn(world.now()) ? Math.ceil(thinkMillis / 10) : thinkMillis) + 1))
+
       // Sometimes a client closes its session and opens another one; not in an overload, where the load must stay constant.
       if (random.chance(1, 400) && overload === undefined) return
       if (!world.mayStart) return
+
       const count = random.between(1, overload !== undefined && isIn(world.now()) ? burst * overload.factor : burst)
       const operations: Promise<void>[] = []
       for (let at = 0; at < count; at++)
@@ -230,6 +235,7 @@ export class StoreWorkload implements Workload {
     while (world.mayStart && client.isOpen) {
       await world.sleep(random.integer(this.settings.thinkMillis + 1))
       if (!world.mayStart) return
+
       const kind = random.pick(['r', 'c', 's'] as const)
       const action = actionsOf[kind].find((candidate) => reads.has(candidate))!
       const input = { action, key: this.key(kind, random), value: random.integer(4), expected: 0 }
@@ -242,6 +248,7 @@ export class StoreWorkload implements Workload {
     const action = random.chance(1, 100) ? 'fail' : random.pick(actionsOf[kind])
     const key = this.key(kind, random)
     const id = ++this.lastId
+
     switch (action) {
       case 'cas': {
         // Expect a value that some client was told: it may still be current.
@@ -285,17 +292,20 @@ export class StoreWorkload implements Workload {
     const isRead = reads.has(input.action)
     const id = isRead ? 0 : this.lastId
     if (input.value === id) this.submitted.set(id, input.key)
+
     const startedAt = world.now()
     const floor = this.floors.get(input.key) ?? 0
     const demand =
       demanded ?? (isRead && this.settings.readLevels === 'all' ? (world.random as SeededRandom).pick(demands) : undefined)
     const isWeak = demand?.consistency === 'SERIALIZABLE'
+
     const seen = orders.seen.get(input.key) ?? 0
     const before = orders.last
     const recorded =
       input.key.startsWith('e') || isWeak || ofEvents.has(input.action) ? undefined : this.judge.record(name, input, startedAt)
     const Command = freeing.has(input.action) ? Free : Change
     const operation = isRead ? new Look(input) : new Command(input, id, ++orders.last)
+
     try {
       const timeout = this.settings.overload === undefined ? deadline : deadlineInOverload
       const output = await client.submit<StoreOutput>(operation, demand === undefined ? { timeout } : { ...demand, timeout })
@@ -303,6 +313,7 @@ export class StoreWorkload implements Workload {
         this.ports.fail('I32', `command ${id} has the result ${String(output)}, but its handler throws`)
       recorded?.ok(output)
       this.counts.acknowledged += 1
+
       if (!isRead) this.acknowledged(id)
       if (this.settings.hasEvents) this.compareWithEvents(client, input, output, id)
       this.moved(input, output, seen, orders, name)
@@ -317,6 +328,7 @@ export class StoreWorkload implements Workload {
   /** I31: a strong read shows all that its client had put before it asked, whether or not that was answered yet. */
   private inOrder({ action, key }: StoreInput, output: StoreOutput, number: number, { order }: Progress, name: string): void {
     if (action !== 'get' && action !== 'put') return
+
     const [, version] = output as readonly [number | null, number]
     const missed = action === 'get' ? order.read(key, number, version) : order.put(key, number, version)
     if (missed !== undefined)
@@ -335,6 +347,7 @@ export class StoreWorkload implements Workload {
           ? (output as readonly number[])[1]
           : undefined
     if (typeof position !== 'number') return
+
     const known = reads.has(action) ? (all.get(key) ?? 0) : seen
     if (position < known)
       this.ports.fail('I34', `${action} of ${key} by ${name} sees ${position}, but the same client has already seen ${known}`)
@@ -345,6 +358,7 @@ export class StoreWorkload implements Workload {
   private compareWithEvents({ session }: ClientCore, input: StoreInput, output: StoreOutput, id: number): void {
     // The remaining events of an ended session never arrive.
     if (session.state === 'EXPIRED') return
+
     if (input.action === 'told' || input.action === 'subscribe') this.journal.counted(session.id, output as number)
     const seen = input.action === 'get' ? (output as readonly [number | null, number])[1] : this.appliedAt[id]
     if (seen !== undefined) this.journal.answered(session.id, seen, input.action)
@@ -371,6 +385,7 @@ export class StoreWorkload implements Workload {
     if (action === 'pop' && output !== null && this.submitted.get(output as number) !== key)
       this.ports.fail('I42', `${key} returned ${String(output)}, which no client has added`)
     if (action !== 'get' && action !== 'put' && action !== 'cas' && action !== 'putFor') return
+
     const [value, version] = output as readonly [number | null, number]
     if (value !== null && this.submitted.get(value) !== key)
       this.ports.fail('I42', `${key} had the value ${value}, which no client has written`)
@@ -394,12 +409,14 @@ export class StoreWorkload implements Workload {
       )
       return
     }
+
     if (error.code === 'COPYCAT_QUOTA' && freeing.has(input.action))
       this.ports.fail('V2', `${input.action} of ${input.key} was refused, although it makes room: ${error.message}`)
     if (error.outcome === 'applied' && input.action === 'fail' && error.code === 'COPYCAT_APPLICATION') {
       this.counts.acknowledged += 1
       return
     }
+
     if (error.outcome === 'not-applied') {
       this.counts.failed += 1
       recorded?.failed()
@@ -408,6 +425,7 @@ export class StoreWorkload implements Workload {
       this.counts.unknown += 1
       recorded?.unknown()
     }
+
     this.ports.missed(startedAt, `${input.action} of ${input.key}: ${error.code}, ${error.message}`)
   }
 }

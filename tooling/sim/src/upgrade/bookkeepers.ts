@@ -32,9 +32,12 @@ export class Bookkeepers {
     const { calls } = this
     const { random, world } = actor
     if (random.chance(1, 8)) return this.useJournal(`/journal/${random.integer(journals)}`, actor)
+
     const ledger = await calls.create(`/ledger/${random.integer(ledgers)}`, Ledger, actor)
     if (ledger === undefined) return
+
     const what = random.pick(['book', 'book', 'book', 'look', 'audit', 'stamp'] as const)
+
     // Long after the last member was updated, the cluster must have switched.
     const least = calls.isCalm(world.now()) && this.isUpdated() ? 2 : this.revision
     const options = { timeout: deadline }
@@ -47,6 +50,7 @@ export class Bookkeepers {
       })
     })
     if (balance === undefined) return
+
     const { revision, bookings, total } = balance
     const needed = { look: 1, audit: 2, book: least, stamp: least }[what]
     if (revision < needed) calls.ports.fail('I61', `${what} has run at revision ${revision} of ${ledger.path}, not at ${needed}`)
@@ -61,17 +65,21 @@ export class Bookkeepers {
     this.journals.set(actor, own)
     const journal = own.get(path) ?? (await calls.create(path, Journal, actor))
     if (journal === undefined) return
+
     own.set(path, journal)
     const mustExist = calls.isCalm(actor.world.now()) && this.isUpdated()
     const count = (by: number): void => void booked.set(path, (booked.get(path) ?? 0) + by)
     count(1)
+
     const book = (): Promise<Balance | undefined> =>
       journal.book('rent', 0, { timeout: deadline }).catch((error: unknown) => {
         if (!CopycatError.is(error, 'COPYCAT_UNKNOWN_RESOURCE')) throw error
+
         if (mustExist) calls.ports.fail('I61', `${path} is refused, although all members have its type: ${error.message}`)
         count(-1)
         return undefined
       })
+
     const balance = await calls.attempt('book', actor, book)
     if (balance !== undefined && balance.bookings > booked.get(path)!)
       calls.ports.fail('I61', `${path} has ${balance.bookings} bookings, so one was applied although it was refused`)

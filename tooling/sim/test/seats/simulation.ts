@@ -43,8 +43,10 @@ export async function simulateSeats(seeds: number): Promise<number> {
     const { violation, acknowledged, installedSnapshots } = await sellSeats(seed)
     assert.equal(violation, undefined, `seed ${seed}: ${violation?.message}`)
     assert(acknowledged > 0, `seed ${seed} acknowledged nothing`)
+
     installed += installedSnapshots
   }
+
   return installed
 }
 
@@ -64,12 +66,14 @@ function sellSeats(seed: number): ReturnType<typeof runScript> {
     faultFreeMillis: Math.min(drawn.faultFreeMillis, 1_000),
     healedMillis: drawn.healing === 'all' ? 20_000 : 30_000,
   }
+
   const sold = new Map<string, string>()
   return runScript(options, [Seats], async (copycat, client) => {
     const seats = await copycat.create('/seats', Seats)
     const name = `${client.name} ${client.now()} ${client.random.integer(1e9)}`
     const own = `seat of ${name}`
     const shared = String(client.random.integer(300))
+
     try {
       await seats.hold({ seats: [own, shared], ms: 800 })
       await copycat.transaction((t) => [own, shared].forEach((seat) => t.on(seats).book({ seat, name })))
@@ -80,6 +84,7 @@ function sellSeats(seed: number): ReturnType<typeof runScript> {
       return
     }
     assert(!sold.has(shared), `seat ${shared} was sold twice`)
+
     sold.set(shared, name)
     assert.equal(await seats.owner(shared), name)
   })

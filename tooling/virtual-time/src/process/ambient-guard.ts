@@ -32,6 +32,7 @@ export function forbidAmbientCalls(onCall: (name: string, stack: string) => void
     onCall(name, error.stack?.split('\n').slice(1).join('\n') ?? '')
     throw error
   }
+
   const restorers = forbidden.map(([name, object, property]) => {
     const trap: Ambient = () => report(name, trap)
     return replace(object, property, trap)

@@ -37,6 +37,7 @@ export class SimContext implements Context {
       random = this.process.random(stream)
       this.streams.set(stream, random)
     }
+
     return random
   }
 
@@ -64,6 +65,7 @@ export class SimContext implements Context {
 
   channel(name: string): Channel {
     const { process, life } = this
+
     // After the process is killed, its code may run on until a call throws. Drop its messages, so that they do not count after a
     // restart.
     const isHeard = (): boolean => process.life === life && process.isUp

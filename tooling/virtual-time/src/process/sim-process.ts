@@ -73,6 +73,7 @@ export class SimProcess {
   /** Kills the process immediately. No further callback runs, and code after an `await` can have no effect. */
   kill(): void {
     if (!this.isUp) return
+
     this.isUp = false
     this.isPaused = false
     this.deferred = []
@@ -93,6 +94,7 @@ export class SimProcess {
    */
   pauseFor(micros: number): void {
     if (!this.isUp) return
+
     this.isPaused = true
     const pause = ++this.pause
     const { life } = this
@@ -112,6 +114,7 @@ export class SimProcess {
   private finishWork(): void {
     const { clock, life, scheduler } = this
     this.isPaused = true
+
     const pause = ++this.pause
     scheduler.at(clock.busyUntil, 'timer', undefined, () => {
       if (this.life !== life || this.pause !== pause) return
@@ -122,10 +125,12 @@ export class SimProcess {
 
   resume(): void {
     if (!this.isPaused) return
+
     this.isPaused = false
     this.resumedAt = this.clock.monotonic()
     const { deferred, scheduler } = this
     this.deferred = []
+
     const inOrder = (kinds: readonly EventKind[], tie: number): void => {
       for (const event of deferred) {
         if (kinds.includes(event.kind) && !event.isCancelled) {
@@ -136,6 +141,7 @@ export class SimProcess {
         }
       }
     }
+
     inOrder(['timer'], -2)
     inOrder(['io', 'turn'], -1)
   }
@@ -175,8 +181,10 @@ export class SimProcess {
   checkAlive(life: number): void {
     if (this.life !== life || !this.isUp) throw new ProcessEnded(this.name)
     if (this.callsLeft === Infinity) return
+
     this.callsLeft -= 1
     if (this.callsLeft > 0) return
+
     this.kill()
     throw new ProcessEnded(this.name)
   }

@@ -10,6 +10,7 @@ export function onUnhandled(callback: (error: unknown) => void): () => void {
   const listener = (error: unknown): void => {
     if (!isOfProcessEnd(error)) callback(error)
   }
+
   for (const event of events) process.on(event, listener)
   return () => {
     for (const event of events) process.off(event, listener)

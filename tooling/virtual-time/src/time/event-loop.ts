@@ -16,19 +16,23 @@ export function turnUntilFalse(turn: () => boolean): Promise<void> {
     let isOver = false
     const next = (): void => {
       if (isOver) return
+
       try {
         if (turn()) return
         resolve()
       } catch (error) {
         reject(error instanceof Error ? error : new Error(String(error)))
       }
+
       isOver = true
     }
+
     const ask = (): void => {
       if (isOver) return
       for (let count = 0; count < turnsAtOnce; count++) immediate(next)
       immediate(ask)
     }
+
     immediate(ask)
   })
 }

@@ -88,11 +88,13 @@ export class Scheduler {
       this.drain()
       return true
     }
+
     if (this.hasStepped) {
       this.hasStepped = false
       this.onStep?.(this.actor)
     }
     if (this.isStopped) return false
+
     let event: SimEvent | undefined
     do {
       event = this.heap.first
@@ -100,13 +102,16 @@ export class Scheduler {
         this.now = Math.max(this.now, until)
         return false
       }
+
       this.heap.remove(event)
     } while (event.isCancelled)
+
     this.now = event.time
     this.events += 1
     this.actor = event.process
     this.hasStepped = this.runEvent(event)
     this.drain()
+
     return true
   }
 
@@ -118,11 +123,13 @@ export class Scheduler {
       event.run()
       return true
     }
+
     if (process.life !== event.life || !process.isUp) return false
     if (process.isPaused) {
       process.defer(event)
       return false
     }
+
     this.trace.add(event.time)
     this.trace.add(process.number)
     process.run(event.run)
@@ -132,6 +139,7 @@ export class Scheduler {
   private drain(): void {
     if (this.soon.length === 0) return
     for (let at = 0; at < this.soon.length; at++) this.soon[at]!()
+
     // Do not set the length to 0: that would release memory which the next event needs again.
     while (this.soon.length > 0) this.soon.pop()
   }

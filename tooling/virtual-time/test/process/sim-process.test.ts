@@ -29,13 +29,16 @@ function host(): Host {
 describe('SimProcess', () => {
   it('runs no callback of a life that has ended', async () => {
     const { scheduler, process, context, told } = host()
+
     context.timer(context.monotonic() + 1, () => told.push('timer'))
     context.nextTurn(() => told.push('turn'))
     context.execute(() => told.push('executed'))
+
     process.kill()
     process.kill()
     process.start()
     await scheduler.run(10_000)
+
     expect(told).toEqual(['ended'])
   })
 
@@ -43,6 +46,7 @@ describe('SimProcess', () => {
     const { scheduler, process, context, told } = host()
     const start = context.monotonic()
     const tell = (what: string): void => void told.push(`${what} at ${(context.monotonic() - start).toFixed(2)}`)
+
     context.timer(start + 2, () => tell('timer'))
     context.nextTurn(() => {
       process.work(3_000)
@@ -51,6 +55,7 @@ describe('SimProcess', () => {
       context.timer(start + 10, () => tell('later timer'))
     })
     await scheduler.run(20_000)
+
     expect(told).toEqual(['worked at 3.02', 'timer at 4.02', 'later timer at 10.00'])
   })
 
@@ -58,6 +63,7 @@ describe('SimProcess', () => {
     const { process, context } = host()
     process.kill()
     expect(() => context.timer(0, () => {})).toThrow(ProcessEnded)
+
     process.start()
     expect(() => context.nextTurn(() => {})).toThrow(ProcessEnded)
     expect(() => context.execute(() => {})).toThrow(ProcessEnded)
@@ -66,6 +72,7 @@ describe('SimProcess', () => {
 
   it('can be ended within its n-th checked call', async () => {
     const { scheduler, process, context, told } = host()
+
     context.nextTurn(() => {
       process.killAfterCalls(3)
       for (const name of ['a', 'b', 'c', 'd']) {
@@ -74,17 +81,20 @@ describe('SimProcess', () => {
       }
     })
     await scheduler.run(10_000)
+
     expect(told).toEqual(['after a', 'after b', 'ended'])
     expect(process.isUp).toBe(false)
   })
 
   it('reports an error that a callback throws, and continues', async () => {
     const { scheduler, context, told } = host()
+
     context.nextTurn(() => {
       throw new Error('lost')
     })
     context.nextTurn(() => told.push('next'))
     await scheduler.run(10_000)
+
     expect(told).toEqual(['uncaught lost', 'next'])
   })
 
@@ -94,12 +104,14 @@ describe('SimProcess', () => {
     process.after(1_000, 'io', () => told.push('io'))
     process.after(1_500, 'turn', () => told.push('turn'))
     context.timer(context.monotonic() + 2, () => told.push('timer'))
+
     const cancelled = context.timer(context.monotonic() + 2, () => told.push('cancelled'))
     scheduler.at(3_000, 'io', undefined, () => cancelled.cancel())
     process.after(5_000, 'io', () => told.push('due at that moment'))
     process.after(6_000, 'io', () => told.push('later'))
     await scheduler.run(4_999)
     expect(told).toEqual([])
+
     await scheduler.run(10_000)
     expect(told).toEqual(['timer', 'io', 'turn', 'due at that moment', 'later'])
     expect(process.resumedAt).toBe(1_005)
@@ -112,6 +124,7 @@ describe('SimProcess', () => {
     process.after(500, 'io', () => told.push('io'))
     await scheduler.run(2_000)
     expect(told).toEqual([])
+
     process.kill()
     process.start()
     process.after(500, 'io', () => told.push('of the second life'))
@@ -122,8 +135,10 @@ describe('SimProcess', () => {
   it('has different random numbers in every life', () => {
     const { process, context } = host()
     const first = context.random('a').integer(1_000_000)
+
     expect(context.random('a')).toBe(context.random('a'))
     expect(context.random('b').integer(1_000_000)).not.toBe(first)
+
     process.kill()
     expect(SimContext.start(process, silentLogger).random('a').integer(1_000_000)).not.toBe(first)
     expect(host().context.random('a').integer(1_000_000)).toBe(first)
@@ -133,6 +148,7 @@ describe('SimProcess', () => {
     const { context, told } = host()
     expect(context.channel('heard').hasSubscribers).toBe(true)
     expect(context.channel('other').hasSubscribers).toBe(false)
+
     context.channel('heard').publish('message')
     expect(told).toEqual(['heard message'])
     expect(context.checksum(new TextEncoder().encode('123456789'))).toBe(0xcbf4_3926)
@@ -143,9 +159,11 @@ describe('SimClock', () => {
   it('publishes nothing through the context of a life that has ended', () => {
     const { process, context, told } = host()
     const channel = context.channel('heard')
+
     process.kill()
     process.start()
     channel.publish('from the grave')
+
     expect(channel.hasSubscribers).toBe(false)
     expect(told).toEqual(['ended'])
   })
@@ -156,14 +174,18 @@ describe('SimClock', () => {
     const start = clock.monotonic()
     const wall = clock.wall()
     scheduler.now = 1_000_000
+
     expect(clock.monotonic() - start).toBe(1_000)
+
     clock.setRate(1.05)
     expect(clock.monotonic() - start).toBe(1_000)
+
     scheduler.now = 2_000_000
     expect(clock.monotonic() - start).toBeCloseTo(2_050, 6)
     expect(clock.microsUntil(clock.monotonic() + 105)).toBeCloseTo(100_000, 3)
     expect(clock.microsUntil(0)).toBe(0)
     expect(clock.wall() - wall).toBe(2_000)
+
     clock.wallOffset = -5_000
     expect(clock.wall() - wall).toBe(-3_000)
   })
@@ -172,6 +194,7 @@ describe('SimClock', () => {
     const { scheduler, process, context } = host()
     const due = context.monotonic() + 100
     let firedAt = 0
+
     context.timer(due, () => {
       firedAt = scheduler.now
       expect(context.monotonic()).toBeGreaterThanOrEqual(due - 0.001)
@@ -179,6 +202,7 @@ describe('SimClock', () => {
     await scheduler.run(50_000)
     process.clock.setRate(0.5)
     await scheduler.run(1_000_000)
+
     expect(firedAt).toBeGreaterThanOrEqual(149_999)
     expect(firedAt).toBeLessThan(150_100)
   })
@@ -192,6 +216,7 @@ describe('forbidAmbientCalls', () => {
       onCall.push(name)
       expect(stack.split('\n')[0]).toMatch(/sim-process\.test\.ts/)
     })
+
     const uses: readonly (() => unknown)[] = [
       () => Math.random(),
       () => Date.now(),
@@ -205,7 +230,9 @@ describe('forbidAmbientCalls', () => {
       () => crypto.randomUUID(),
       () => crypto.getRandomValues(new Uint8Array(1)),
     ]
+
     for (const use of uses) expect(use).toThrow(/would make the run unrepeatable/)
+
     const given = new Date(5)
     restore()
     expect(onCall).toEqual([
@@ -221,6 +248,7 @@ describe('forbidAmbientCalls', () => {
       'crypto.randomUUID',
       'crypto.getRandomValues',
     ])
+
     expect(given.getTime()).toBe(5)
     expect(given).toBeInstanceOf(Date)
     expect([Math.random, Date, Date.now, setTimeout, setInterval, performance.now]).toEqual(before)

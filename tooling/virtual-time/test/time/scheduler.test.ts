@@ -10,8 +10,10 @@ describe('Scheduler', () => {
         const scheduler = new Scheduler()
         const events = keys.map(([time, tie], at) => ({ time, tie, at }))
         const seen: unknown[] = []
+
         for (const event of events) scheduler.insert(event.time, event.tie, 'io', undefined, () => void seen.push(event))
         await scheduler.run(5)
+
         expect(seen).toEqual(events.toSorted((a, b) => (a.time === b.time ? a.tie - b.tie : a.time - b.time)))
       }),
     )
@@ -21,12 +23,14 @@ describe('Scheduler', () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
     const note = (name: string) => (): void => void seen.push(`${name}@${scheduler.now}`)
+
     scheduler.at(20, 'io', undefined, note('late'))
     scheduler.at(10, 'timer', undefined, note('first'))
     scheduler.at(10, 'io', undefined, note('second'))
     scheduler.insert(10, -1, 'io', undefined, note('before both'))
     scheduler.at(31, 'io', undefined, note('never'))
     await scheduler.run(30)
+
     expect(seen).toEqual(['before both@10', 'first@10', 'second@10', 'late@20'])
     expect(scheduler.now).toBe(30)
     expect(scheduler.events).toBe(4)
@@ -35,11 +39,13 @@ describe('Scheduler', () => {
   it('runs events from the past now, and rounds fractions of a microsecond up', async () => {
     const scheduler = new Scheduler()
     const times: number[] = []
+
     scheduler.at(10, 'io', undefined, () => {
       scheduler.at(3, 'io', undefined, () => times.push(scheduler.now))
       scheduler.at(10.2, 'io', undefined, () => times.push(scheduler.now))
     })
     await scheduler.run(100)
+
     expect(times).toEqual([10, 11])
   })
 
@@ -49,10 +55,12 @@ describe('Scheduler', () => {
     const later = scheduler.at(10, 'io', undefined, () => {
       ran += 1
     })
+
     scheduler.insert(10, -1, 'io', undefined, () => {
       later.isCancelled = true
     })
     await scheduler.run(100)
+
     expect(ran).toBe(0)
     expect(scheduler.events).toBe(1)
   })
@@ -60,6 +68,7 @@ describe('Scheduler', () => {
   it('runs executed callbacks in order before the next event, also those that such a callback adds', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
+
     scheduler.at(10, 'io', undefined, () => {
       scheduler.execute(() => {
         seen.push('a')
@@ -69,12 +78,14 @@ describe('Scheduler', () => {
     })
     scheduler.at(10, 'io', undefined, () => seen.push('next'))
     await scheduler.run(100)
+
     expect(seen).toEqual(['a', 'b', 'c', 'next'])
   })
 
   it('lets all promises continue before the next event, however many steps they need', async () => {
     const scheduler = new Scheduler()
     const seen: string[] = []
+
     scheduler.at(10, 'io', undefined, () => {
       void Promise.resolve()
         .then(() => Promise.resolve())
@@ -85,21 +96,25 @@ describe('Scheduler', () => {
     })
     scheduler.at(11, 'io', undefined, () => seen.push('next'))
     await scheduler.run(100)
+
     expect(seen).toEqual(['promise', 'executed', 'next'])
   })
 
   it('can be stopped, and continues from there', async () => {
     const scheduler = new Scheduler()
     const seen: number[] = []
+
     for (const time of [10, 20, 30]) {
       scheduler.at(time, 'io', undefined, () => {
         seen.push(time)
         if (time === 20) scheduler.stop()
       })
     }
+
     await scheduler.run(100)
     expect(seen).toEqual([10, 20])
     expect(scheduler.now).toBe(20)
+
     await scheduler.run(100)
     expect(seen).toEqual([10, 20, 30])
     expect(scheduler.now).toBe(100)
@@ -110,11 +125,15 @@ describe('Scheduler', () => {
       const scheduler = new Scheduler()
       const steps: unknown[] = []
       scheduler.onStep = (process) => steps.push(process)
+
       for (const time of times) scheduler.at(time, 'io', undefined, () => {})
       await scheduler.run(100)
+
       expect(steps).toEqual(times.map(() => undefined))
+
       return scheduler.trace.digest
     }
+
     expect(await trial([1, 2, 3])).toBe(await trial([3, 2, 1]))
     expect(await trial([1, 2, 3])).not.toBe(await trial([1, 2, 4]))
     expect(await trial([1, 2])).not.toBe(await trial([1, 2, 2]))
@@ -129,9 +148,12 @@ describe('TraceHash', () => {
         if (typeof value === 'string') hash.addBytes(new TextEncoder().encode(value))
         else hash.add(value)
       }
+
       return hash.digest
     }
+
     const all = [digest(1, 2), digest(2, 1), digest(1), digest(1 + 2 ** 40), digest('ab'), digest('ba'), digest('a', 'b')]
+
     expect(new Set(all).size).toBe(all.length)
     expect(digest(1, 'ab', 3)).toBe(digest(1, 'ab', 3))
   })

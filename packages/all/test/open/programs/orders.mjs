@@ -16,6 +16,7 @@ const Orders = defineResource({
       c.state.rows.set(id, order)
       if (hasCents) c.state.cents += 100 * price
       else c.state.euros += price
+
       return order
     },
   },
@@ -32,6 +33,7 @@ const Orders = defineResource({
 const copycat = await openCopycat({ resources: [Orders] })
 const orders = await copycat.create('/orders', Orders, { timeout: 120_000 })
 let isPlacing = true
+
 async function place() {
   while (isPlacing) {
     const id = randomUUID()
@@ -42,6 +44,7 @@ async function place() {
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
 }
+
 const loops = [place(), place(), place()]
 const commands = {
   leader: () => copycat.server.leader,
@@ -50,6 +53,7 @@ const commands = {
   total: () => orders.total(),
   page: (after) => orders.page(after),
 }
+
 async function answer({ id, command, args }) {
   try {
     process.send({ id, value: await commands[command](...args) })
@@ -57,5 +61,6 @@ async function answer({ id, command, args }) {
     process.send({ id, error: String(error) })
   }
 }
+
 process.on('message', (message) => void answer(message))
 console.log('ready')

@@ -6,6 +6,7 @@ import { resources } from './tickets.mjs'
 const { hasTickets, ...options } = JSON.parse(process.env.OPTIONS ?? '{}')
 const copycat = await openCopycat({ ...options, resources: hasTickets ? [new URL('./tickets.mjs', import.meta.url)] : [] })
 const map = () => copycat.create('/map', DistributedMap)
+
 const jobs = () => copycat.create('/jobs', DistributedJobQueue)
 const writer = { acknowledged: [], isStopped: false, done: Promise.resolve() }
 let handle
@@ -47,6 +48,7 @@ const commands = {
         await delay(10)
       }
     }
+
     writer.done = write()
   },
   async stopWriting() {

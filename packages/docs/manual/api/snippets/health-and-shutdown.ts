@@ -8,5 +8,6 @@ export async function start(options: CopycatReplicaOptions): Promise<CopycatRepl
   const isReady = readinessHandler(replica)
   const server = createServer((request, response) => (request.url === '/live' ? isLive : isReady)(request, response)).listen(8080)
   drainOnSignals(replica, { before: () => new Promise((closed) => server.close(closed)) })
+
   return replica.open()
 }

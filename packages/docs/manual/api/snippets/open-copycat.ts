@@ -20,6 +20,7 @@ const early = await openCopycat({ waitForCluster: false })
 const live = livenessHandler(early)
 const ready = readinessHandler(early)
 const server = createServer((request, response) => (request.url === '/live' ? live : ready)(request, response))
+
 const settings = await early.create('/settings', DistributedMap) // waits for the cluster
 // #endregion probes
 strictEqual(await settings.size(), 0)

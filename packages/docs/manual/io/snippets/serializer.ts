@@ -27,6 +27,7 @@ const colors: TypeSerializer<Color> = {
   write: (color, output) => void output.writeUint24(color.rgb),
   read: (input) => new Color(input.readUint24()),
 }
+
 serializer.register(Color, colors, 1001)
 console.log(serializer.copy(new Color(0xff8800)).rgb === 0xff8800) // true
 // #endregion type

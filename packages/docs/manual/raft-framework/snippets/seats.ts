@@ -50,6 +50,7 @@ export class Seats extends StateMachine {
   private reserve({ operation: { seat }, session }: Commit<Reserve>): boolean {
     if (typeof seat !== 'string') throw new TypeError('seat must be a string')
     if (this.state.has(seat)) return false
+
     this.executor.schedule(10_000, new Release(seat, session.id))
     this.state.set(seat, session.id)
     return true

@@ -29,6 +29,7 @@ async function reward(job: Job<{ user: string }>): Promise<void> {
     completeInTransaction(t, job, 'rewarded')
   })
 }
+
 const worker = new Worker('rewards', reward, { connection: {} })
 // #endregion transaction
 
@@ -37,6 +38,7 @@ const worker = new Worker('rewards', reward, { connection: {} })
 async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
   if ((await redis.getWaitingChildrenCount()) > 0) throw new Error(`let the flows of ${redis.name} finish first`)
   await copySettings(redis, copycat)
+
   for (const state of ['active', 'waiting', 'prioritized', 'delayed'] as const) {
     for (let start = 0; start < (await redis.getJobCountByTypes(state)); start += 500) {
       const jobs = await redis.getJobs(state, start, start + 499, true)
@@ -59,6 +61,7 @@ async function copySettings(redis: Queue, copycat: Queue): Promise<void> {
 function copyOf(job: Job<unknown>, isDelayed: boolean): Parameters<Queue['addBulk']>[0][number] {
   const { name, data, opts, priority } = job
   if (job.parentKey !== undefined) throw new Error(`let the flow of job ${job.id} finish first`)
+
   const jobId = opts.jobId ?? `redis-${job.id}`
   const attempts = Math.max(1, (opts.attempts ?? 1) - job.attemptsMade)
   const timestamp = job.processedOn ?? job.timestamp
@@ -69,6 +72,7 @@ function copyOf(job: Job<unknown>, isDelayed: boolean): Parameters<Queue['addBul
 // Another resource stands in for Redis here.
 const old = new Queue('rewards', { connection: {} }, createBackend(copycat, { path: '/redis' })) as unknown as Queue
 const rewards = new Queue('rewards', { connection: {} }, backend) as unknown as Queue
+
 await old.addBulk([0, 60_000].map((delay) => ({ name: 'reward', data: { user: 'ada' }, opts: { delay } })))
 await Promise.all([once(worker, 'completed'), copyJobs(old, rewards)])
 await copyJobs(old, rewards)

@@ -16,6 +16,7 @@ class NewMachine extends ShopMachine {
 
   protected override place(commit: Commit<Place>): number {
     if (commit.revision < 2) return super.place(commit)
+
     const { id, price } = commit.operation
     const cents = Math.round(100 * price)
     this.state.orders.set(id, { price, cents }) // each order is converted when it is written

@@ -53,6 +53,7 @@ await using cluster = await TestCluster.open({ resources: [OldShop, OldCatalog] 
 const client = await cluster.client()
 const shop = await client.create('/shop', Shop)
 assert.equal(await shop.place(10), 10)
+
 const oldClient = await cluster.client()
 const oldCatalog = await oldClient.create('/catalog', OldCatalog)
 await oldCatalog.fill()

@@ -31,6 +31,7 @@ const Seats = defineResource({
     },
     book(c, { seat, name }) {
       if (c.state.holds.get(seat) !== c.session) return c.fail('NOT_YOURS')
+
       c.state.holds.delete(seat)
       c.timers.expire.cancel(seat)
       c.state.sold.set(seat, name)

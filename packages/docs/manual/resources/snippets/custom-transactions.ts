@@ -61,6 +61,7 @@ await using cluster = await TestCluster.open({ resources: [Seats] })
 const copycat = await cluster.client()
 const seats = await copycat.create('/seats', Seats)
 const book = (...wanted: string[]) => copycat.transaction((t) => wanted.map(t.on(seats).book))
+
 await book('1A', '1B')
 await assert.rejects(book('1C', '1B'), { outcome: 'not-applied' })
 assert.equal(await copycat.transaction((t) => t.on(seats).count()), 2)

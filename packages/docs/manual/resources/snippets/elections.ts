@@ -6,6 +6,7 @@ await using cluster = await TestCluster.open({ resources: [DistributedLeaderElec
 const copycat = await cluster.client()
 const other = await cluster.client()
 const log: string[] = []
+
 async function planReports(epoch: number, signal: AbortSignal): Promise<void> {
   log.push(`epoch ${epoch}`)
   await new Promise((stopped) => signal.addEventListener('abort', stopped))

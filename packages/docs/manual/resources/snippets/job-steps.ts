@@ -6,6 +6,7 @@ await using cluster = await TestCluster.open({ resources: [DistributedJobQueue] 
 const copycat = await cluster.client()
 const orders = await copycat.create('/orders', DistributedJobQueue<{ id: string }>)
 let charges = 0
+
 const statuses = [429, 500, 200]
 const payments = { charge: async (_order: object, _options: { idempotencyKey: string }) => `charge ${++charges}` }
 const carrier = {

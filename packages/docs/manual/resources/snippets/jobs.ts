@@ -9,6 +9,7 @@ const hour = 3_600_000
 const day = 86_400_000
 const sent: string[] = []
 let failures = 2
+
 async function send(to: string, _: { signal: AbortSignal }): Promise<string> {
   if (failures-- > 0) throw new Error('the mail server is down')
   return `receipt ${sent.push(to)}`

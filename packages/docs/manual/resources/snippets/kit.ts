@@ -71,9 +71,11 @@ import { createFixture } from '@copycat/testing'
 const { parties } = await createFixture(Visitors)
 const ada = parties[0]!
 const bob = parties[1]!
+
 for (let visit = 0; visit < 20; visit++) await ada.resource.enter()
 await bob.resource.enter()
 assert.equal(await bob.resource.count(), 21)
+
 ada.client.end('expired')
 assert.equal(await bob.resource.count(), 1)
 // #endregion test

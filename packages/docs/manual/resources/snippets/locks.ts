@@ -6,6 +6,7 @@ await using cluster = await TestCluster.open({ resources: [DistributedLock] })
 const copycat = await cluster.client()
 const other = await cluster.client()
 const lines: string[] = []
+
 async function writeInvoices({ signal }: { signal: AbortSignal }): Promise<void> {
   signal.throwIfAborted()
   lines.push('invoice')
@@ -36,6 +37,7 @@ assert.equal(lines.length, 3)
 
 // #region fence
 let highest = 0
+
 function write(line: string, token: number): void {
   if (token < highest) throw new Error('another process has the lock')
   highest = token
@@ -47,6 +49,7 @@ const handle = await lock.lock()
 const token = handle.token
 const waiting = (await other.create('/invoices/lock', DistributedLock)).lock()
 cluster.pause(copycat)
+
 const next = await cluster.until(waiting)
 write('the new holder writes', next.token)
 cluster.resume(copycat)

@@ -15,9 +15,11 @@ await workers.set('region', 'eu-west')
 
 const seen = (await other.get('/workers', DistributedMap<string, string>))!
 assert.equal(await seen.size(), 3)
+
 await copycat.close()
 assert.equal(await seen.get('worker-1'), undefined)
 assert.equal(await seen.get('maintenance'), 'back in a minute')
+
 await cluster.advance(61_000)
 for await (const key of seen.keys()) assert.equal(key, 'region')
 assert.equal(await seen.size(), 1)

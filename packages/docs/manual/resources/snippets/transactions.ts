@@ -15,9 +15,11 @@ await stock.setAll(Object.entries({ apples: 3, pears: 1 }))
 const order = (id: string, basket: Basket) =>
   copycat.transaction(async (t) => {
     if (await t.on(orders).has(id)) return true
+
     const left = await t.on(stock).getAll(Object.keys(basket))
     const wanted = Object.entries(basket)
     if (wanted.some(([fruit, count]) => (left.get(fruit) ?? 0) < count)) return false
+
     for (const [fruit, count] of wanted) t.on(stock).set(fruit, left.get(fruit)! - count)
     t.on(orders).set(id, basket)
     t.on(sales).increment(1)
@@ -38,6 +40,7 @@ const transfer = (from: string, to: string, amount: number) =>
     const view = t.on(accounts)
     const balance = (await view.get(from)) ?? 0
     if (balance < amount) throw new RangeError(`${from} has only ${balance}`)
+
     view.set(from, balance - amount)
     view.set(to, ((await view.get(to)) ?? 0) + amount)
   })
@@ -53,6 +56,7 @@ const invoices = await copycat.create('/invoices', DistributedMap<string, string
 const mails = await copycat.create('/mails', DistributedJobQueue<string>)
 const writeInvoice = async (id: string): Promise<string> => `invoice for ${id}`
 const { id } = await unbilled.add('ada 1')
+
 // #region step
 await unbilled.work(async (job) => {
   const invoice = await writeInvoice(job.data) // Keep side effects outside the transaction.
@@ -63,6 +67,7 @@ await unbilled.work(async (job) => {
   })
 })
 // #endregion step
+
 await unbilled.result(id)
 assert.deepEqual([await invoices.size(), (await mails.counts()).waiting], [1, 1])
 

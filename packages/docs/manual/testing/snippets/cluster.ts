@@ -16,6 +16,7 @@ assert.equal(await countInstances(bob), 2)
 // Ada's session expires after 5 seconds, which removes her entry.
 await cluster.kill(ada)
 assert.equal(await countInstances(bob), 2)
+
 await cluster.advance(6_000)
 assert.equal(await countInstances(bob), 1)
 // #endregion kill
@@ -25,6 +26,7 @@ assert.equal(await countInstances(bob), 1)
 const leader = await cluster.leader()
 await cluster.kill(leader)
 assert.equal(await cluster.until(countInstances(bob)), 1)
+
 await cluster.restart(leader)
 // #endregion leader
 
@@ -33,6 +35,7 @@ await cluster.restart(leader)
 cluster.partition([1], [2], [3])
 const count = cluster.until(countInstances(bob))
 await assert.rejects(count, { code: 'COPYCAT_TIMEOUT' })
+
 cluster.heal()
 assert.equal(await cluster.until(countInstances(bob)), 1)
 // #endregion partition

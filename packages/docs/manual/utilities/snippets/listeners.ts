@@ -2,10 +2,12 @@ import assert from 'node:assert/strict'
 import { Listeners, type Logger, silentLogger } from '@copycat/utils'
 
 const errors: unknown[] = []
+
 const logger: Logger = {
   ...silentLogger,
   error: (_message, error) => errors.push(error),
 }
+
 const temperatures = new Listeners<number>(logger)
 
 const heard: number[] = []

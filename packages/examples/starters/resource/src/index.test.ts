@@ -22,8 +22,10 @@ it('keeps callers waiting until the gate opens', async () => {
   const gate = await client.create('/start', Gate)
   const waiting = gate.wait()
   const impatient = assert.rejects(gate.wait({ timeout: 1_000 }), { code: 'COPYCAT_TIMEOUT' })
+
   // The cluster runs on virtual time, so a timeout expires only if the test moves the clock.
   await cluster.advance(2_000)
+
   await impatient
   await gate.open()
   await waiting

@@ -13,10 +13,12 @@ export class GateStateMachine extends StateMachine {
     executor.register(Wait, ({ session, operation: { request } }) => {
       // Validate first, because clients can send anything.
       if (!Number.isSafeInteger(request)) throw new TypeError('the request must be an integer')
+
       const { isOpen, waiting } = this.state
       if (!isOpen) waiting.set(session.id, (waiting.get(session.id) ?? new Set<number>()).add(request))
       return isOpen
     })
+
     executor.register(Leave, ({ session, operation }) => void this.state.waiting.get(session.id)?.delete(operation.request))
     executor.register(Open, () => {
       this.state.isOpen = true

@@ -21,11 +21,13 @@ export default class UnixTransport extends StreamTransport {
 
   protected async bind({ host, port }: Address, accept: AcceptStream): Promise<StreamListener> {
     const address = { host, port: port === 0 ? randomInt(20_000, 65_536) : port }
+
     // Remove the socket file if it was left behind by a process that crashed.
     await this.dial(address).then(
       (stream) => stream.destroy(),
       (error: NodeJS.ErrnoException) => (error.code === 'ECONNREFUSED' ? rm(pathOf(address)) : undefined),
     )
+
     const server = createServer((socket) => accept(new DuplexByteStream(socket, 'a local process')))
     await once(server.listen(pathOf(address)), 'listening')
     return { address, onError: (callback) => server.on('error', callback), close: () => once(server.close(), 'close') }

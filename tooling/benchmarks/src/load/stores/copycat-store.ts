@@ -14,6 +14,7 @@ export async function openCopycatStore({ host, port, members = [{ host, port }] 
     clients.push(await CopycatClient.open({ members, transport }))
     return clients.at(-1)!
   }
+
   return {
     ...(await mapOn(await connect())),
     openLocker: async () => {

@@ -31,10 +31,12 @@ export class EtcdGateway {
         method: 'POST',
         headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) },
       })
+
       call.on('error', reject)
       call.on('response', (response) => {
         let answer = ''
         response.setEncoding('utf8')
+
         response.on('data', (chunk: string) => {
           answer += chunk
         })

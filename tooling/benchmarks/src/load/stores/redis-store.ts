@@ -18,6 +18,7 @@ export function openRedisStore({ kind, host, port, enableAutoPipelining = false 
     clients.push(client)
     return [client, kind === 'redis' ? (write) => write : withReplica(client)]
   }
+
   const [redis, durably] = connect()
   return {
     put: (key, value) => durably(redis.set(key, value)),

@@ -14,8 +14,10 @@ export async function openZooKeeperStore({ host, port }: StoreAddress): Promise<
     await new Promise<void>((resolve) => client.once('connected', resolve).connect())
     return client
   }
+
   const client = await connect()
   await called((done) => client.mkdirp('/lock', done))
+
   return {
     put: (key, value) =>
       called((done) => client.setData(`/${key}`, Buffer.from(value), done)).catch((error: Error) => {
@@ -41,6 +43,7 @@ async function lockAndUnlock(client: Client): Promise<void> {
     const line = await called<string[]>((done) => client.getChildren('/lock', done))
     const before = line.sort().findLast((name) => `/lock/${name}` < own)
     if (before === undefined) break
+
     await called((done) =>
       client.exists(
         `/lock/${before}`,
@@ -50,6 +53,7 @@ async function lockAndUnlock(client: Client): Promise<void> {
       ),
     )
   }
+
   await called((done) => client.remove(own, done))
 }
 

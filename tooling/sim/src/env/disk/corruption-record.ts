@@ -17,9 +17,11 @@ export class CorruptionRecord {
     const after = image.durableBytes.slice(offset, offset + before.length)
     this.undo.push(() => {
       const now = image.durableBytes.subarray(offset, offset + before.length)
+
       // The repair fails if the file is gone, or a process has overwritten the range since: the saved bytes would be outdated.
       if (image.durablePath === undefined || now.length !== after.length || now.some((byte, at) => byte !== after[at]))
         return false
+
       image.corrupt(offset, before)
       return true
     })
@@ -42,12 +44,14 @@ export class CorruptionRecord {
   /** Repairs all corruption. @returns whether it succeeded; after a failure, later attempts fail too. */
   repair(): boolean {
     if (this.isPermanent || this.undo.length === 0) return false
+
     while (this.undo.length > 0) {
       if (!this.undo.pop()!()) {
         this.isPermanent = true
         return false
       }
     }
+
     return true
   }
 }

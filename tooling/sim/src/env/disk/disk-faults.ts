@@ -23,6 +23,7 @@ export class DiskFaults {
   constructor(random: SeededRandom, options: SimDiskOptions) {
     this.current = { ...simDiskDefaults, ...definedOptions(options) }
     this.counts = Object.fromEntries(faultNames.map((name) => [name, 0])) as Record<FaultName, number>
+
     // Each fault has its own random numbers, so that switching one off does not change the others.
     this.streams = Object.fromEntries(faultNames.map((name) => [name, streamOf(random)])) as Record<FaultName, SeededRandom>
   }

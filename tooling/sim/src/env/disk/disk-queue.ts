@@ -76,8 +76,10 @@ export class DiskQueue {
   read<T>(life: ProcessLife, path: string, work: () => T): Promise<T> {
     const held = this.held.find(({ folder, isReleased }) => !isReleased && folderOf(path) === folder)
     if (held === undefined) return this.answer(life, work)
+
     this.faults.count('hang')
     const { epoch } = this
+
     return new Promise((resolve) => {
       held.add(() => {
         if (this.epoch === epoch) resolve(this.answer(life, work))
@@ -107,6 +109,7 @@ export class DiskQueue {
     const readyAt = this.scheduler.now + this.draw(this.faults.options.syncLatency)
     const sync: FileSync = { readyAt, next: undefined, start: () => {} }
     this.lastSyncs.set(image, sync)
+
     return new Promise((resolve, reject) => {
       sync.start = () => {
         this.at(sync.readyAt, () => {
@@ -143,6 +146,7 @@ export class DiskQueue {
         this.scheduler.at(this.hangsUntil, 'io', undefined, event)
       } else run()
     }
+
     this.scheduler.at(time, 'io', undefined, event)
   }
 

@@ -48,6 +48,7 @@ export class DiskState {
   reportFreeBytes(): number {
     const { capacity } = this.faults.options
     if (capacity === Infinity) return Infinity
+
     if (!this.isFullKnown) this.faults.count('noSpace')
     this.isFullKnown = true
     return Math.max(0, capacity - this.usedBytes)
@@ -63,6 +64,7 @@ export class DiskState {
   writableSize(image: FileImage, size: number): number {
     const { capacity } = this.faults.options
     if (capacity === Infinity || size <= image.size) return size
+
     const isNamed = this.names.seen.get(image.path) === image
     const others = this.usedBytes - (isNamed ? image.size : 0)
     return Math.max(image.size, Math.min(size, capacity - others))

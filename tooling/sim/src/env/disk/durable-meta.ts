@@ -44,8 +44,10 @@ export function isSpare(bytes: Uint8Array, start: number): boolean {
 
 function slotAt(bytes: Uint8Array | undefined, start: number): Slot | undefined {
   if (bytes === undefined || bytes.length < start + metaSlotBytes) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset + start)
   if (view.getUint32(0, true) !== magic || view.getUint32(48, true) !== crc32(bytes.subarray(start, start + 48))) return undefined
+
   const vote = String.fromCharCode(...bytes.subarray(start + 32, start + 48).filter((byte) => byte !== 0))
   return { generation: integer(view, 8), term: integer(view, 24), vote: vote === '' ? undefined : vote }
 }

@@ -26,6 +26,7 @@ export function snapshotNames(files: DurableFiles, folder: string): readonly Sna
     const position = folderOf(path) === folder ? parseSnapshotFileName(path.slice(folder.length + 1)) : undefined
     if (position !== undefined) found.push({ ...position, path })
   }
+
   return found.sort((a, b) => (a.index === b.index ? b.term - a.term : b.index - a.index))
 }
 
@@ -34,12 +35,14 @@ export function isWholeSnapshot(files: DurableFiles, { path, index, term }: Snap
   const bytes = files.durableFile(path)
   const header = bytes === undefined ? undefined : decodeSnapshotHeader(bytes.subarray(0, snapshotHeaderBytes), crc32)
   if (bytes === undefined || header?.index !== index || header.term !== term || header.size !== bytes.length) return false
+
   const check = new SnapshotCheck({ path, subject: header, size: header.size }, crc32)
   try {
     check.add(bytes)
   } catch {
     return false
   }
+
   return check.isComplete
 }
 
@@ -58,5 +61,6 @@ function chunksIn(bytes: Uint8Array): readonly Uint8Array[] {
     at = start + view.getUint32(at + chunkLengthOffset, true)
     chunks.push(bytes.slice(start, at))
   }
+
   return chunks
 }

@@ -67,15 +67,19 @@ export class FaultAtlas {
   /** Whether durable bytes of a file may change. */
   mayCorrupt(member: MemberId, path: string, offset: number, length: number): boolean {
     if (this.mode === 'unrestricted') return true
+
     const { files, directory } = this.filesOf(member)
     const content = files.durableFile(path)
     if (!this.allowsCorruption(member) || content === undefined || offset < 0 || length < 1 || offset + length > content.length)
       return false
     if (path === `${directory}/identity`) return true
+
     // A member always detects a corrupt snapshot by its checksums. It then falls back to an older snapshot, or refuses to start.
     if (snapshotNames(files, `${directory}/snapshots`).some((snapshot) => snapshot.path === path)) return true
+
     const segments = segmentPaths(files, `${directory}/log`)
     if (path === `${directory}/meta`) return mayCorruptMeta(content, offset, length, segments.length > 0)
+
     return segments.includes(path) && isNoticed(content, offset, length)
   }
 
@@ -85,12 +89,15 @@ export class FaultAtlas {
   mayLose(member: MemberId, path: string): boolean {
     if (this.mode === 'unrestricted') return true
     if (!this.allowsCorruption(member)) return false
+
     const { files, directory } = this.filesOf(member)
     const segments = segmentPaths(files, `${directory}/log`)
     if (path === `${directory}/identity` || path === `${directory}/meta`) return segments.length > 0
+
     const snapshots = snapshotNames(files, `${directory}/snapshots`)
     const lost = snapshots.findIndex((snapshot) => snapshot.path === path)
     if (lost >= 0) return mayLoseSnapshot(snapshots, lost, segments.map(firstIndexOf))
+
     const at = segments.indexOf(path)
     return at > 0 && at < segments.length - 1
   }

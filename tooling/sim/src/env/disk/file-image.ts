@@ -70,6 +70,7 @@ export class FileImage {
     const end = this.lastDirty + 1
     const clean = this.dirty.indexOf(0, first)
     const mask = clean === -1 || clean >= end ? undefined : this.dirty.slice(first, end)
+
     const bytes = this.visible.slice(first * sectorBytes, end * sectorBytes)
     const capture: SyncCapture = {
       written: new WrittenSectors(first, bytes, mask),
@@ -77,6 +78,7 @@ export class FileImage {
       smallestSize: this.smallestSize,
       through: this.lastTicket,
     }
+
     this.clean()
     this.smallestSize = this.visibleSize
     this.syncs.push(capture)
@@ -90,6 +92,7 @@ export class FileImage {
     if (written.isWhole) this.landBytes(written.bytes, written.first)
     else for (const sector of written.numbers()) this.landBytes(written.content(sector), sector)
     this.setDurableSize(capture.size)
+
     return capture
   }
 
@@ -103,6 +106,7 @@ export class FileImage {
     const { written } = capture
     const sectors = written.numbers()
     for (const sector of sectors) if (random.chance(1, 2)) this.landBytes(written.content(sector), sector)
+
     if (random.chance(1, 2)) this.setDurableSize(capture.size)
     if (random.chance(1, 2)) for (const sector of sectors) if (!this.isUnsynced(sector)) this.reload(sector)
     return capture
@@ -128,9 +132,11 @@ export class FileImage {
   losePower(random: SeededRandom, tearsWholeSectors: boolean): { lost: number; torn: number } {
     const count = { lost: 0, torn: 0 }
     if (this.lastDirty >= 0 || this.visibleSize !== this.durableSize) this.capture()
+
     const sizes = [this.durableSize]
     for (const { written, size, smallestSize } of this.syncs) {
       sizes.push(size, smallestSize)
+
       // Decide what survives of this pending sync: nothing, everything, or (in half of the cases) a random fate for each sector.
       const manner = random.integer(4)
       for (const sector of written.numbers()) {
@@ -143,6 +149,7 @@ export class FileImage {
         }
       }
     }
+
     this.setDurableSize(random.pick(sizes))
     if (this.syncs.length > 0 || this.hasFailed) this.restart(this.durableBytes)
     return count
@@ -153,12 +160,14 @@ export class FileImage {
     const capacity = wholeSectors(bytes.length)
     const durable = new Uint8Array(capacity)
     durable.set(bytes)
+
     this.durable = durable
     this.durableSize = bytes.length
     this.visible = durable.slice()
     this.visibleSize = bytes.length
     this.smallestSize = bytes.length
     this.dirty = new Uint8Array(capacity / sectorBytes)
+
     this.clean()
     this.hasFailed = false
     this.syncs.length = 0
@@ -180,6 +189,7 @@ export class FileImage {
 
   private reserve(size: number): void {
     if (size <= this.visible.length) return
+
     const capacity = wholeSectors(Math.max(size, 2 * this.visible.length))
     this.visible = grown(this.visible, capacity)
     this.dirty = grown(this.dirty, capacity / sectorBytes)
@@ -202,6 +212,7 @@ export class FileImage {
 
   private setDurableSize(size: number): void {
     this.reserveDurable(size)
+
     // If the file grows again later, the new bytes must be 0.
     if (size < this.durableSize) this.durable.fill(0, size)
     this.durableSize = size
@@ -211,6 +222,7 @@ export class FileImage {
     const start = sector * sectorBytes
     const end = Math.min(start + sectorBytes, this.visible.length)
     if (start >= end) return
+
     this.visible.fill(0, start, end)
     this.visible.set(this.durable.subarray(start, end), start)
   }

@@ -41,12 +41,15 @@ export function segmentPaths(files: DurableFiles, folder: string): readonly stri
   const newest = new Map<LogIndex, { readonly path: string; readonly generation: number }>()
   for (const path of files.durablePaths()) {
     if (folderOf(path) !== folder) continue
+
     const parsed = parseSegmentFileName(path.slice(folder.length + 1))
     if (parsed === undefined) continue
+
     const known = newest.get(parsed.firstIndex)
     if (known === undefined || known.generation < parsed.generation)
       newest.set(parsed.firstIndex, { path, generation: parsed.generation })
   }
+
   return [...newest].sort(([a], [b]) => a - b).map(([, { path }]) => path)
 }
 
@@ -60,17 +63,22 @@ export function isNoticed(segment: Uint8Array, offset: number, length: number): 
   const end = offset + length
   if (end <= segmentHeaderBytes) return true
   if (offset < segmentHeaderBytes) return false
+
   const last = lastIndexBefore(segment, end)
   const seed = seedOf(segment)
   if (last === undefined || seed === undefined || !isMarked(segment, seed, last, offset, end)) return false
+
   let covered = segmentHeaderBytes
   while (covered < end) {
     const block = decodeBlockHeader(segment, covered, seed, crc32)
     if (block === undefined) return false
+
     const body = covered + blockHeaderBytes
     if (crc32(segment.subarray(body, body + block.bodyBytes)) !== block.bodyCrc) return false
+
     covered = body + block.bodyBytes
   }
+
   return true
 }
 
@@ -83,10 +91,12 @@ function lastIndexBefore(segment: Uint8Array, end: number): LogIndex | undefined
   let last = 0
   for (let at = segmentHeaderBytes; at < end;) {
     if (at + blockHeaderBytes > segment.length || view.getUint32(at, true) !== blockMagic) return undefined
+
     // Count an empty block (a sync mark) as one entry: if it is corrupt, recovery misses the entry that follows it.
     last = Math.max(last, safeInteger(view, at + firstIndexOffset) + Math.max(1, safeInteger(view, at + countOffset)) - 1)
     at += blockHeaderBytes + view.getUint32(at + bodyBytesOffset, true)
   }
+
   return last
 }
 
@@ -105,6 +115,7 @@ function isMarked(segment: Uint8Array, seed: number, index: LogIndex, from: numb
     if (view.getUint32(at, true) !== blockMagic || safeInteger(view, at + markOffset) < index) continue
     if ((at + blockHeaderBytes <= from || at >= to) && decodeBlockHeader(segment, at, seed, crc32) !== undefined) return true
   }
+
   return false
 }
 
@@ -115,6 +126,7 @@ function safeInteger(view: DataView, at: number): number {
 /** The seed of a segment's checksums, read from its header; undefined when the header is corrupt. */
 function seedOf(segment: Uint8Array): number | undefined {
   if (segment.length < segmentHeaderBytes) return undefined
+
   const owner: LogOwner = {
     clusterId: asciiAt(segment, clusterOffset, incarnationOffset),
     memberId: new DataView(segment.buffer, segment.byteOffset).getUint32(memberOffset, true),

@@ -35,23 +35,29 @@ export class Misdirection {
   begin(image: FileImage, capture: SyncCapture): void {
     const { written: captured } = capture
     const sectors = captured.numbers()
+
     // Drop pending misdirections whose bytes this sync overwrites: no process could have noticed them.
     this.pending = this.pending.filter((each) => each.image !== image || !overlaps(capture, each))
     if (sectors.length === 0 || this.pending.length >= maxPendingWrites) return
+
     const random = this.state.faults.random('misdirectedWrite')
+
     // Prefer other sectors than the last one: the next write usually overwrites it.
     const first = random.pick(sectors.length > 1 && random.chance(3, 4) ? sectors.slice(0, -1) : sectors)
     const wanted = random.between(1, maxSectors)
     let count = 1
     while (count < wanted && captured.has(first + count)) count += 1
+
     const offset = first * sectorBytes
     const length = Math.min(count * sectorBytes, capture.size - offset)
     if (length <= 0) return
+
     const before = new Uint8Array(length)
     before.set(image.durableBytes.subarray(offset, offset + length))
     const start = offset - captured.first * sectorBytes
     const written = captured.bytes.slice(start, start + length)
     if (before.every((byte, at) => byte === written[at])) return
+
     this.pending.push({ image, capture, offset, before, written })
   }
 
@@ -72,18 +78,22 @@ export class Misdirection {
     const { image, offset, before, written } = pending
     const path = image.durablePath
     if (path === undefined || (guard !== undefined && !guard.mayCorrupt(path, offset, before.length))) return false
+
     const target = this.chooseTarget(pending)
     if (target === undefined) return false
+
     const intact = image.durableBytes.slice(offset, offset + before.length)
     const replaced = target.image.durableBytes.slice(target.offset, target.offset + written.length)
     image.corrupt(offset, before)
     corruption.changed(image, offset, intact)
     target.image.corrupt(target.offset, written)
+
     corruption.changed(target.image, target.offset, replaced)
     faults.count('misdirectedWrite')
     guard?.corrupt()
     hooks.onCorrupted?.(path, offset, before.length)
     hooks.onCorrupted?.(target.path, target.offset, written.length)
+
     return true
   }
 
@@ -95,15 +105,18 @@ export class Misdirection {
     const { faults, guard, names } = this.state
     const random = faults.random('misdirectedWrite')
     const paths = [...names.durable.keys()]
+
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const path = random.pick(paths)
       const target = names.durable.get(path)!
       const room = target.durableBytes.length - written.length
       if (room < 0) continue
+
       const place = random.integer(Math.floor(room / sectorBytes) + 1) * sectorBytes
       if (target === image && Math.abs(place - offset) < written.length) continue
       if (guard === undefined || guard.mayCorrupt(path, place, written.length)) return { path, image: target, offset: place }
     }
+
     return undefined
   }
 }

@@ -39,6 +39,7 @@ export class NameTable {
     const image = this.seen.get(from)
     if (image === undefined) return false
     if (from === to) return true
+
     this.seen.delete(from)
     this.seen.set(to, image)
     image.path = to
@@ -49,6 +50,7 @@ export class NameTable {
   unlink(path: string): void {
     const image = this.seen.get(path)
     if (image === undefined) return
+
     this.seen.delete(path)
     this.unsynced.push({ type: 'unlink', path, to: undefined, image })
   }
@@ -72,14 +74,17 @@ export class NameTable {
   capture(path: string): readonly NameChange[] {
     const directory = path === '.' || path === '/' ? '' : path
     const taken: NameChange[] = []
+
     const paths = new Set<string>()
     for (let at = this.unsynced.length - 1; at >= 0; at--) {
       const change = this.unsynced[at]!
       const touched = change.to === undefined ? [change.path] : [change.path, change.to]
       if (!touched.some((name) => folderOf(name) === directory || paths.has(name))) continue
+
       for (const name of touched) paths.add(name)
       taken.push(change)
     }
+
     return taken.reverse()
   }
 
@@ -106,6 +111,7 @@ export class NameTable {
       if (random.chance(1, 2)) this.apply(change)
       else lost += 1
     }
+
     this.seeDurable()
     return lost
   }
@@ -115,6 +121,7 @@ export class NameTable {
     this.unsynced = []
     this.seen.clear()
     this.folders.clear()
+
     for (const [path, image] of this.durable) {
       this.seen.set(path, image)
       image.path = path
@@ -138,6 +145,7 @@ export class NameTable {
       this.durable.delete(path)
       return
     }
+
     // An earlier rename of the same file may have been lost. The file still has only one name.
     if (image.durablePath !== undefined && image.durablePath !== path) this.durable.delete(image.durablePath)
     this.durable.set(path, image)

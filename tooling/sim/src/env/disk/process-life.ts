@@ -31,6 +31,7 @@ export class ProcessLife {
   now(run: () => void): boolean {
     const { process } = this
     if (!this.isAlive || process.isPaused) return false
+
     process.scheduler.actsFor(process)
     process.run(run)
     return true

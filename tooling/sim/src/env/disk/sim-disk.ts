@@ -105,6 +105,7 @@ export class SimDisk {
     this.restart()
     faults.count('powerLoss')
     faults.count('lostName', names.losePower(random))
+
     const images = new Set(names.durable.values())
     for (const { image } of names.removed) images.add(image)
     for (const image of images) {
@@ -112,6 +113,7 @@ export class SimDisk {
       faults.count('lostSector', lost)
       faults.count('tornSector', torn)
     }
+
     this.loseFile()
     this.resurrectFile()
     names.seeDurable()
@@ -158,12 +160,14 @@ export class SimDisk {
     const image = names.durable.get(path)
     if (image === undefined || offset < 0 || length < 1 || offset + length > image.durableBytes.length) return false
     if (guard !== undefined && !guard.mayCorrupt(path, offset, length)) return false
+
     const random = faults.random('bitRot')
     const before = image.durableBytes.slice(offset, offset + length)
     image.corrupt(
       offset,
       before.map((byte) => byte ^ (isGarbage ? random.between(1, 255) : 1 << random.integer(8))),
     )
+
     corruption.changed(image, offset, before)
     faults.count('bitRot')
     guard?.corrupt()
@@ -179,6 +183,7 @@ export class SimDisk {
     const { faults, names } = this.state
     const image = names.seen.get(path)
     if (image === undefined || image.durableBytes.length === 0) return
+
     const random = faults.random('bitRot')
     const offset = random.integer(image.durableBytes.length)
     image.corrupt(offset, Uint8Array.of(image.durableBytes[offset]! ^ (1 << random.integer(8))))
@@ -191,6 +196,7 @@ export class SimDisk {
   repair(): boolean {
     const { corruption, guard } = this.state
     if (!corruption.repair()) return false
+
     guard?.repaired()
     this.hooks.onRepaired?.()
     return true
@@ -224,6 +230,7 @@ export class SimDisk {
   private replace(files: DiskFiles, fault: 'staleDisk' | 'wipedDisk'): boolean {
     const { guard } = this.state
     if (guard !== undefined && !guard.allowsCorruption()) return false
+
     this.exchange(files, fault)
     guard?.corrupt()
     return true
@@ -233,6 +240,7 @@ export class SimDisk {
     const { corruption, faults, names } = this.state
     this.restart()
     corruption.markPermanent()
+
     names.restart(Array.from(files, ([path, bytes]) => [path, imageOf(path, bytes)]))
     faults.count(fault)
     this.hooks.onReset?.()
@@ -248,19 +256,24 @@ export class SimDisk {
   private loseFile(): void {
     const { corruption, faults, guard, names } = this.state
     if (!faults.draws('lostFile') || names.durable.size === 0) return
+
     const random = faults.random('lostFile')
+
     // Skip quarantined files, which nobody reads.
     let paths = random.shuffle([...names.durable.keys()].filter((path) => !path.includes('/quarantine/')))
     if (paths.length === 0) return
+
     // Prefer files in the deepest folders. A member that misses a file at the top reads no other file, so such losses test
     // little.
     const depth = Math.max(...paths.map(depthOf))
     if (random.chance(19, 20)) paths = paths.filter((path) => depthOf(path) === depth)
+
     // Several files are lost at once, because files of one folder often share blocks.
     for (let lost = 0; lost < 3;) {
       const path = paths.shift()
       if (path === undefined) return
       if (guard !== undefined && !guard.mayLose(path)) continue
+
       corruption.lost(path, names.durable.get(path)!)
       names.put(path, undefined)
       lost += 1
@@ -274,8 +287,10 @@ export class SimDisk {
     const removed = names.removed.filter(({ path, image }) => !names.durable.has(path) && image.durablePath === undefined)
     if (!faults.draws('resurrectedFile') || removed.length === 0) return
     if (guard !== undefined && !guard.allowsCorruption()) return
+
     for (const { path, image } of removed) {
       if (names.durable.has(path)) continue
+
       names.put(path, image)
       faults.count('resurrectedFile')
       corruption.markPermanent()

@@ -29,7 +29,9 @@ export class SimFileSystem implements FileSystem {
         if (create) known.resize(0)
         return new SimFile(this.state, this.misdirection, this.life, known)
       }
+
       if (!create || !names.hasFolder(folderOf(path))) throw new DiskError('ENOENT', path, 'no such file or directory')
+
       const image = new FileImage(path)
       names.create(path, image)
       return new SimFile(this.state, this.misdirection, this.life, image)
@@ -61,18 +63,21 @@ export class SimFileSystem implements FileSystem {
 
   syncDirectory(path: string): Promise<void> {
     if (this.state.faults.options.isOutOfDescriptors) return this.failToOpen(path)
+
     this.life.checkAlive()
     const { faults, names, queue } = this.state
     if (!names.hasFolder(path))
       return queue.answer(this.life, () => {
         throw new DiskError('ENOENT', path, 'no such directory')
       })
+
     const changes = names.capture(path)
     return queue.sync(this.life, () => {
       if (!faults.draws('syncError')) {
         names.land(changes)
         return
       }
+
       faults.count('syncError')
       names.abandon(changes, faults.random('syncError'))
       throw new DiskError('EIO', path, 'the directory could not be synced')
@@ -91,6 +96,7 @@ export class SimFileSystem implements FileSystem {
     return queue.answer(this.life, () => {
       const owner = locks.get(path)
       if (owner !== undefined && owner.isAlive) throw new StorageLockedError(path, owner.process.number)
+
       locks.set(path, this.life)
       return { release: () => this.release(path) }
     })

@@ -29,6 +29,7 @@ export class SimFile implements File {
       faults.count('writeError')
       throw this.error('EIO', 'nothing was written')
     }
+
     let length = bytes.length
     let failure: DiskError | undefined
     if (length > 1 && faults.draws('shortWrite')) {
@@ -36,12 +37,14 @@ export class SimFile implements File {
       length = faults.random('shortWrite').between(1, length - 1)
       failure = this.error('EIO', `only ${length} of ${bytes.length} bytes were written`)
     }
+
     const room = this.state.writableSize(this.image, position + length)
     if (room < position + length) {
       faults.count('noSpace')
       length = Math.max(0, room - position)
       failure = this.error('ENOSPC', `only ${length} of ${bytes.length} bytes were written`)
     }
+
     if (length > 0) this.put(length === bytes.length ? bytes : bytes.subarray(0, length), position)
     if (failure !== undefined) throw failure
   }
@@ -49,16 +52,20 @@ export class SimFile implements File {
   allocate(size: number, from: number = this.image.size): Promise<void> {
     return this.change(() => {
       if (size <= from) return
+
       const { faults } = this.state
       if (faults.draws('writeError')) {
         faults.count('writeError')
         throw this.error('EIO', 'nothing was allocated')
       }
+
       if (from < this.image.size) this.image.write(new Uint8Array(Math.min(size, this.image.size) - from), from)
       if (size <= this.image.size) return
+
       const room = this.state.writableSize(this.image, size)
       this.image.resize(room)
       if (room === size) return
+
       faults.count('noSpace')
       throw this.error('ENOSPC', `only ${room} of ${size} bytes could be allocated`)
     })
@@ -90,6 +97,7 @@ export class SimFile implements File {
         faults.count('readError')
         throw this.error('EIO', 'the file cannot be read')
       }
+
       return this.image.read(position, length)
     })
   }
@@ -118,6 +126,7 @@ export class SimFile implements File {
       image.settledTicket = capture.through
       throw this.error('EIO', 'the file could not be synced')
     }
+
     const misdirected = faults.draws('misdirectedWrite')
     const capture = image.syncs[0]!
     if (misdirected) this.misdirection.begin(image, capture)

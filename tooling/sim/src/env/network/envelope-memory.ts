@@ -14,10 +14,12 @@ export class EnvelopeMemory {
   /** Returns `length` bytes, all 0, that no other message uses. */
   take(length: number): Uint8Array {
     if (length > maxSharedBytes) return new Uint8Array(length)
+
     if (this.used + length > chunkBytes) {
       this.chunk = new ArrayBuffer(chunkBytes)
       this.used = 0
     }
+
     const bytes = new Uint8Array(this.chunk, this.used, length)
     this.used += Math.ceil(length / alignment) * alignment
     return bytes

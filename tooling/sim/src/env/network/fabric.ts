@@ -43,6 +43,7 @@ export class Fabric implements WirePorts {
   constructor(scheduler: Scheduler, random: SeededRandom, options: ResolvedNetworkOptions) {
     this.scheduler = scheduler
     this.options = options
+
     // Each purpose has its own random numbers, so that one more fault here does not change the others.
     this.seed = random.next()
     this.chaos = new RaftChaos(options.chaos, this.counts, (from, to) => SeededRandom.of(this.seed, 'chaos', from, to))
@@ -56,6 +57,7 @@ export class Fabric implements WirePorts {
       link = new Link({ from, to }, this.scheduler, random, this.counts, this.options)
       this.links.set(key, link)
     }
+
     return link
   }
 
@@ -72,6 +74,7 @@ export class Fabric implements WirePorts {
     const bound = address.port === 0 ? { host: address.host, port: this.freePort(address.host) } : { ...address }
     const key = addressKey(bound)
     if (this.listening.has(key)) throw new TransportError('COPYCAT_TRANSPORT_ADDRESS_IN_USE', `${key} already has a listener`)
+
     this.listening.set(key, listening)
     return bound
   }
@@ -130,11 +133,13 @@ export class Fabric implements WirePorts {
   private requestArrived(wire: Wire, address: Address): void {
     const { dialing, accepting } = wire
     if (dialing.isGone || this.isPoweredOff(address.host)) return accepting.forget()
+
     const listening = this.listening.get(addressKey(address))
     if (listening === undefined) {
       this.counts.connectsRefused += 1
       return accepting.reset()
     }
+
     accepting.accept(listening.context)
     listening.context.process.after(1, 'io', () => listening.accept(wire))
   }

@@ -37,11 +37,14 @@ export class Lane implements Waiting {
 
   put(packet: Packet): void {
     this.bytes += packet.size
+
     // On a dead lane the packet is lost, but still counts in `bytes` as unread, so the sender's buffer fills up as with TCP.
     if (this.isDead) return packet.lost()
+
     if (this.link.isCut) this.counts.heldByCut += 1
     const { now } = this.scheduler
     if (now !== this.lastPut) this.latency = this.link.drawLatency()
+
     this.lastPut = now
     packet.arrivesAt = Math.max(this.lastArrival, Math.ceil(this.link.transmit(packet.size) + this.latency))
     this.lastArrival = packet.arrivesAt
@@ -58,9 +61,11 @@ export class Lane implements Waiting {
   /** Nothing arrives from now on. Packets on their way are lost. */
   kill(): void {
     if (this.isDead) return
+
     this.isDead = true
     if (this.event !== undefined) this.event.isCancelled = true
     this.link.forget(this)
+
     const { packets } = this
     this.packets = []
     for (const packet of packets) packet.lost()
@@ -75,6 +80,7 @@ export class Lane implements Waiting {
   private arm(): void {
     const first = this.packets[0]
     if (first === undefined || this.isDead) return
+
     const at = Math.max(first.arrivesAt, this.notBefore)
     const { receiver } = this
     if (receiver === undefined) this.event = this.scheduler.at(at, 'io', undefined, this.run)
@@ -84,13 +90,16 @@ export class Lane implements Waiting {
   private deliver(): void {
     this.event = undefined
     if (this.link.isBlocked) return this.link.wait(this)
+
     for (const packet of this.takeFirst()) {
       this.bytes -= packet.size
       this.takenBytes += packet.size
+
       // The receiver may have ended while it handled the previous packet.
       if (this.isDead) packet.lost()
       else packet.arrive()
     }
+
     this.arm()
     this.onTaken?.()
   }
@@ -102,6 +111,7 @@ export class Lane implements Waiting {
     let count = 1
     while (count < packets.length && packets[count]!.arrivesAt === at) count += 1
     if (count < packets.length) return packets.splice(0, count)
+
     this.packets = []
     return packets
   }

@@ -40,6 +40,7 @@ export class Link {
     this.from = from
     this.to = to
     this.scheduler = scheduler
+
     this.random = random
     this.counts = counts
     this.latency = options.latency
@@ -67,6 +68,7 @@ export class Link {
   transmit(bytes: number): number {
     const { now } = this.scheduler
     if (this.bandwidth === Infinity) return now
+
     this.freeAt = Math.max(now, this.freeAt) + (bytes / this.bandwidth) * 1000
     return this.freeAt
   }
@@ -84,6 +86,7 @@ export class Link {
    */
   heal(): void {
     if (this.cutSince === undefined) return
+
     const longest = Math.min(this.scheduler.now - this.cutSince, this.maxRetransmissionMicros)
     this.cutSince = undefined
     this.release(() => this.random.integer(longest + 1))
@@ -113,6 +116,7 @@ export class Link {
 
   private release(delay: () => number): void {
     if (this.isBlocked) return
+
     const released = [...this.waiting]
     this.waiting.clear()
     for (const waiting of released) waiting.released(delay())

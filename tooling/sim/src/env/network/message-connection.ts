@@ -44,9 +44,11 @@ export class MessageConnection extends BaseConnection implements Carrier {
     this.end = end
     this.remoteAddress = remoteAddress
     this.chaoticLink = fabric.chaos.link(end.host, end.peer.host)
+
     end.onEnvelope = (envelope) => this.receive(envelope)
     end.onReset = () => this.finish({ error: new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'the connection broke') })
     end.onAcknowledged = () => this.drained()
+
     end.lane.onTaken = () => {
       if (this.wantsDrain && this.hasRoom && !end.peer.isGone) end.peer.acknowledge(0)
     }
@@ -61,6 +63,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
   close(): void {
     this.checkAlive()
     if (this.state !== 'open') return
+
     this.end.send(this.envelope(end))
     this.beginClosing()
     this.phaseDeadline = this.context.monotonic() + closeTimeout
@@ -102,6 +105,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
       bytes.set(part, at)
       at += part.length
     }
+
     if (kind === FrameKind.message && this.chaoticLink !== undefined && chaos.isOn)
       chaos.pass(this.chaoticLink, type, bytes, this)
     else this.post({ kind: envelopeKinds.get(kind)!, type, correlation, bytes })
@@ -136,6 +140,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
       )
       return
     }
+
     this.end.send(this.envelope(content))
   }
 
@@ -145,6 +150,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
     if (kind === 'end') return this.receiveEnd()
     if (this.state !== 'open' || kind === 'pong') return
     if (kind === 'ping') return this.end.send(this.envelope(pong))
+
     this.traceOf(bytes)
     this.tell(envelope, 'delivered')
     this.dispatch(FrameKind[kind], type, correlation, bytes)
@@ -158,6 +164,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
   private drained(): void {
     this.heartbeat.heard = true
     if (!this.wantsDrain || this.state !== 'open' || !this.hasRoom) return
+
     this.wantsDrain = false
     this.drainCallback?.()
   }
@@ -172,6 +179,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
     const { tap, scheduler } = this.fabric
     const { kind, type, bytes } = envelope.content
     if (tap === undefined || kind === 'ping' || kind === 'pong' || kind === 'end') return
+
     const [from, to] = fate === 'delivered' ? [this.end.peer.host, this.end.host] : [this.end.host, this.end.peer.host]
     tap({ at: scheduler.now, sentAt: envelope.sentAt, from, to, kind, type, bytes: bytes.length, fate })
   }
@@ -181,14 +189,17 @@ export class MessageConnection extends BaseConnection implements Carrier {
     const { heartbeatInterval } = this.fabric.options.limits
     if (this.state === 'closing') {
       if (lane.bytes === 0 || lane.takenBytes <= this.takenWhileClosing) return this.finish({})
+
       this.takenWhileClosing = lane.takenBytes
       this.phaseDeadline = now + closeTimeout
       return
     }
+
     this.phaseDeadline = now + heartbeatInterval
     const verdict = this.heartbeat.evaluate(lane.takenBytes, lane.bytes > 0)
     if (verdict === 'ping') this.end.send(this.envelope(ping))
     if (verdict !== 'gone') return
+
     this.fabric.counts.heartbeatsMissed += 1
     this.fail(new TransportError('COPYCAT_TRANSPORT_HEARTBEAT', `the peer has sent nothing for ${3 * heartbeatInterval} ms`))
   }

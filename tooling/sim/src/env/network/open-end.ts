@@ -24,9 +24,11 @@ export interface OpenEnd {
 /** Opens the connection of the dialing side. The other side has accepted. */
 export function openDialing(fabric: Fabric, context: SimContext, wire: Wire, remoteAddress: string): OpenEnd {
   const end = wire.dialing
+
   // The timeout of `connect` covers the handshake.
   const limits = { handshakeTimeout: Infinity }
   if (wire.depth === 'stream') return overPipe(fabric, context, new PipeByteStream(fabric, context, end, remoteAddress), limits)
+
   const connection = new MessageConnection(fabric, context, end, remoteAddress)
   end.send(new Signal(() => wire.onReady?.()))
   return { connection, onOpen: (callback) => callback(undefined), onEnded: (callback) => connection.onEnded(callback) }
@@ -37,6 +39,7 @@ export function openAccepting(fabric: Fabric, context: SimContext, wire: Wire): 
   const end = wire.accepting
   const remoteAddress = `${wire.dialing.host}:client`
   if (wire.depth === 'stream') return overPipe(fabric, context, new PipeByteStream(fabric, context, end, remoteAddress), accepts)
+
   const connection = new MessageConnection(fabric, context, end, remoteAddress)
   return {
     connection,

@@ -40,9 +40,11 @@ export const bridge: Partition = (hosts, random) => halves(random.shuffle(hosts)
  */
 export const majoritiesRing: Partition = (hosts, random) => {
   if (hosts.length < 4) return bridge(hosts, random)
+
   const ring = random.shuffle(hosts)
   const count = ring.length
   const reach = Math.ceil(Math.floor(count / 2) / 2)
+
   return everyLink(ring).filter(({ from, to }) => {
     const apart = Math.abs(ring.indexOf(from) - ring.indexOf(to))
     return Math.min(apart, count - apart) > reach

@@ -62,12 +62,14 @@ export class PipeByteStream implements ByteStream {
     this.remoteAddress = remoteAddress
     this.faults = fabric.streamFaults()
     this.windowBytes = this.faults.windowBytes()
+
     end.onChunk = (chunk) => this.arrived(chunk)
     end.onAcknowledged = (bytes) => this.acknowledged(bytes)
     end.onEnd = () => {
       this.hasHeardEnd = true
       this.read()
     }
+
     end.onReset = () => {
       const error = Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' })
       this.closed({ error })
@@ -82,8 +84,10 @@ export class PipeByteStream implements ByteStream {
       this.outbox.push(part)
       this.queuedBytes += part.length
     }
+
     this.pump()
     if (this.queuedBytes < queuedBytesHigh) return true
+
     this.needsDrain = true
     return false
   }
@@ -125,8 +129,10 @@ export class PipeByteStream implements ByteStream {
   destroy(error?: Error): void {
     this.checkAlive()
     if (this.isDestroyed) return
+
     if ((error as { code?: string } | undefined)?.code === 'COPYCAT_TRANSPORT_HEARTBEAT') this.fabric.counts.heartbeatsMissed += 1
     if ((error as { code?: string } | undefined)?.code === 'COPYCAT_TRANSPORT_OVERFLOW') this.fabric.counts.overflows += 1
+
     // An operating system also resets a connection when a socket is closed before all its bytes were read.
     if (this.inbox.length > 0) this.wireEnd.reset()
     else this.sendEnd()
@@ -152,6 +158,7 @@ export class PipeByteStream implements ByteStream {
   private take(count: number): Uint8Array {
     this.queuedBytes -= count
     const chunk = new Uint8Array(count)
+
     let at = 0
     while (at < count) {
       const piece = this.outbox.shift()!
@@ -160,14 +167,17 @@ export class PipeByteStream implements ByteStream {
       if (used < piece.length) this.outbox.unshift(piece.subarray(used))
       at += used
     }
+
     return chunk
   }
 
   private acknowledged(bytes: number): void {
     this.inFlightBytes -= bytes
+
     // Send again only when half of the flow-control window is free, like TCP. Otherwise chunks would get smaller and smaller.
     if (this.inFlightBytes <= this.windowBytes / 2) this.pump()
     if (!this.needsDrain || this.queuedBytes > 0 || this.isDestroyed) return
+
     this.needsDrain = false
     this.drainCallback?.()
   }
@@ -182,6 +192,7 @@ export class PipeByteStream implements ByteStream {
         this.read()
       })
     }
+
     this.read()
   }
 
@@ -195,8 +206,10 @@ export class PipeByteStream implements ByteStream {
       this.dataCallback?.(chunk)
     }
     if (this.isDestroyed) return
+
     if (takenBytes > 0) this.wireEnd.acknowledge(takenBytes)
     if (!this.hasHeardEnd || this.isPaused || this.isStuck || this.inbox.length > 0) return
+
     this.closed({})
     if (!this.isGone) this.destroy()
   }
@@ -227,6 +240,7 @@ export class PipeByteStream implements ByteStream {
 
   private destroyed(): void {
     if (this.isDestroyed) return
+
     this.isDestroyed = true
     this.outbox = []
     this.queuedBytes = 0

@@ -60,12 +60,14 @@ export class RaftChaos {
   /** The fault state for messages from one process to another; undefined unless both are servers. */
   link(from: string, to: string): ChaoticLink | undefined {
     if (!from.startsWith('server-') || !to.startsWith('server-')) return undefined
+
     const key = `${from}>${to}`
     let link = this.links.get(key)
     if (link === undefined) {
       link = { random: this.random(from, to), recordings: new Recordings() }
       this.links.set(key, link)
     }
+
     return link
   }
 
@@ -84,6 +86,7 @@ export class RaftChaos {
     const isDuplicated = random.chance(rates.duplicatePerMille, 1000)
     const isKept = recordings.add({ type, bytes }, random)
     const given = isKept || isDuplicated ? bytes.slice() : bytes
+
     if (random.chance(rates.lossPerMille, 1000)) {
       counts.losses += 1
       carrier.drop(type, bytes)
@@ -93,11 +96,13 @@ export class RaftChaos {
     } else {
       carrier.inOrder(type, given)
     }
+
     if (isDuplicated) {
       counts.duplicates += 1
       this.again({ type, bytes }, random, carrier)
     }
     if (old === undefined) return
+
     counts.replays += 1
     this.again(old, random, carrier)
   }

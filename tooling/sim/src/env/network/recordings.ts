@@ -27,11 +27,13 @@ export class Recordings {
   /** @returns whether the message is kept. */
   add(message: RecordedMessage, random: SeededRandom): boolean {
     if (message.bytes.length > maxRecordedBytes) return false
+
     let sample = this.samples.get(message.type)
     if (sample === undefined) this.samples.set(message.type, (sample = { messages: [], seen: 0 }))
     sample.seen += 1
     const place = sample.messages.length < maxRecorded ? sample.messages.length : random.integer(sample.seen)
     if (place >= maxRecorded) return false
+
     sample.messages[place] = message
     return true
   }

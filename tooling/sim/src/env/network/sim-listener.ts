@@ -27,9 +27,11 @@ export class SimListener implements TransportServer, Listening {
     const { accepting } = wire
     if (this.closing !== undefined) return accepting.reset()
     if (accepting.isGone) return
+
     accepting.send(new Signal(() => wire.onAccepted?.()))
     const end = openAccepting(this.fabric, this.context, wire)
     this.ends.add(end)
+
     end.onEnded(() => this.ends.delete(end))
     end.onOpen((error) => {
       if (error !== undefined) return

@@ -155,6 +155,7 @@ export class SimNetwork {
       if (how === 'reset') wire.break()
       else wire.lose()
     }
+
     return wires.length
   }
 }

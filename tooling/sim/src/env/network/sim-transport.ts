@@ -41,30 +41,37 @@ export class SimTransport implements Transport {
       let end: OpenEnd | undefined
       const settle = (error: Error | undefined): void => {
         if (isSettled) return
+
         isSettled = true
         timer.cancel()
         signal?.removeEventListener('abort', onAbort)
         if (error === undefined) return resolve(end!.connection)
+
         this.dialed.delete(wire)
         if (end === undefined) wire.dialing.reset()
         else end.connection.close()
         reject(error)
       }
+
       if (this.isClosed || signal?.aborted)
         return reject(this.isClosed ? transportClosedError() : dialAbortedError(place, signal!))
+
       const timer = context.timer(context.monotonic() + timeout, () => {
         fabric.counts.connectsTimedOut += 1
         settle(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', `${place} did not answer within ${timeout} ms`))
       })
+
       // Check the signal again: the simulation may have killed the process inside one of the calls above, which aborts the
       // signal.
       if (signal?.aborted === true) {
         timer.cancel()
         return reject(dialAbortedError(place, signal))
       }
+
       const wire = fabric.dial(context, address, this.depth)
       const onAbort = (): void => settle(dialAbortedError(place, signal!))
       signal?.addEventListener('abort', onAbort)
+
       this.dialed.set(wire, () => settle(transportClosedError()))
       wire.dialing.onReset = () => settle(new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `${place} has no listener`))
       wire.onAccepted = () => {
@@ -79,6 +86,7 @@ export class SimTransport implements Transport {
   async listen(address: Address, onConnection: (connection: Connection) => void): Promise<TransportServer> {
     this.checkAlive()
     if (this.isClosed) throw transportClosedError()
+
     const listener = new SimListener(this.fabric, this.context, address, onConnection)
     this.listeners.add(listener)
     return listener

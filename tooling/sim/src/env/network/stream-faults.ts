@@ -50,6 +50,7 @@ export class StreamFaults {
   /** The chunk, or a copy with one byte changed. */
   corrupt(chunk: Uint8Array): Uint8Array {
     if (!this.random.chance(this.rates.corruptPerMillion, 1_000_000)) return chunk
+
     this.counts.chunksCorrupted += 1
     const corrupt = chunk.slice()
     const at = this.random.integer(corrupt.length)

@@ -74,6 +74,7 @@ export class WireEnd {
   /** Ends this side without telling the other. Packets that were sent before still arrive. */
   forget(): void {
     if (this.isGone) return
+
     this.isGone = true
     this.peer.lane.kill()
     if (this.peer.isGone) this.ports.gone(this.wire)
@@ -89,9 +90,11 @@ export class WireEnd {
   /** The process has ended. Its machine sends a reset, or nothing. */
   die(how: 'reset' | 'silent'): void {
     if (this.isGone) return
+
     // Packets that are held by a cut link are lost, because a dead process cannot retransmit them when the link heals.
     if (this.lane.link.isCut) this.lane.kill()
     if (how === 'reset') return this.reset()
+
     this.ports.counts.connectionsLost += 1
     this.forget()
   }
@@ -99,6 +102,7 @@ export class WireEnd {
   /** Handles a reset at this end: the connection breaks here, whatever the state of the other end. */
   resetArrived(): void {
     if (this.isGone) return
+
     this.ports.counts.connectionsReset += 1
     this.forget()
     this.onReset?.()
@@ -108,6 +112,7 @@ export class WireEnd {
   private bounce(): void {
     const { context, ports, peer } = this
     if (this.isBouncing || this.isGone || this.wire.isLost || context === undefined || ports.isPoweredOff(peer.host)) return
+
     this.isBouncing = true
     const there = this.lane.link
     const back = peer.lane.link
@@ -156,6 +161,7 @@ export class Wire {
     const [one, other] = this.ends
     one.lane.kill()
     other.lane.kill()
+
     for (const end of [one, other]) {
       if (end.context === undefined) end.forget()
       else end.context.process.after(1, 'io', () => end.resetArrived())

@@ -25,6 +25,7 @@ export class ApplicationChecks {
     const goesOn = block.firstIndex < next && next <= through && (view.openBlock === block || view.applied === view.restoredAt)
     if (block.firstIndex !== next && !goesOn)
       this.ports.fail('I21', `member ${id} applies entry ${block.firstIndex} after ${view.applied}`)
+
     const hashes = entryHashes(block)
     for (let index = next; index <= through; index++) {
       if (committed.log.term(index) !== block.term || committed.log.hash(index) !== hashes[index - block.firstIndex]) {
@@ -32,6 +33,7 @@ export class ApplicationChecks {
         return
       }
     }
+
     view.applied = through
     view.openBlock = through < block.firstIndex + block.count - 1 ? block : undefined
     committed.applied(block, through)
@@ -48,6 +50,7 @@ export class ApplicationChecks {
         'I24',
         `member ${view.server.id} takes a snapshot at entry ${index} of term ${term}, which is not committed`,
       )
+
     if (index < view.applied)
       this.ports.fail('I24', `member ${view.server.id} goes back from entry ${view.applied} to a snapshot at ${index}`)
     view.applied = view.restoredAt = index
@@ -60,6 +63,7 @@ export class ApplicationChecks {
     const { applied } = view
     const hash = view.machine?.hash
     if (hash === undefined) return
+
     const first = this.hashes.get(applied)
     if (first === undefined) this.hashes.set(applied, { hash, member: id })
     else if (first.hash !== hash)

@@ -54,11 +54,13 @@ export class ClusterChecks {
     this.fail = fail
     this.wasReset = wasReset
     this.rejoined = rejoined
+
     for (const server of servers) {
       const view = new ServerView(server, () => isCorrupt(server.id), this.committed)
       this.views.set(server.id, view)
       this.byProcess.set(server.process, view)
     }
+
     const ports: CheckPorts = {
       ...timing,
       memberIds: servers.map(({ id }) => id),
@@ -67,10 +69,12 @@ export class ClusterChecks {
       clientRelyingOn,
       fail,
     }
+
     this.elections = new ElectionChecks(ports)
     this.application = new ApplicationChecks(ports)
     this.time = new LoggedTimeChecks(ports)
     this.recovery = new RecoveryChecks(ports)
+
     this.reads = new ReadChecks(ports)
     this.sessions = new SessionChecks(ports)
     this.events = new EventChecks(ports)
@@ -100,6 +104,7 @@ export class ClusterChecks {
           this.recovery.wasReset(view)
           this.wasReset(view.server)
         }
+
         this.recovery.started(view)
         this.elections.started(view)
         this.restored(view, { index: event.core.lastApplied, term: event.core.term(event.core.lastApplied) })
@@ -125,6 +130,7 @@ export class ClusterChecks {
         this.sessions.persisting(view, event.blocks)
         this.configurations.persisting(event.blocks)
         this.time.persisting(view, event.blocks)
+
         const early = earlyUpgrade(view, event.blocks, (id) => this.view(id))
         if (early !== undefined) this.fail('I60', early)
         break
@@ -158,9 +164,11 @@ export class ClusterChecks {
     this.time.stepped()
     const view = this.byProcess.get(process)
     if (view === undefined || view.hasFailed || !process.isUp) return
+
     this.replication.stepped(view)
     this.elections.stepped(view)
     this.configurations.stepped(view)
+
     if (view.isReturning && view.isSound && this.hasReturned(view)) {
       view.isReturning = false
       this.rejoined(view.server.id)
@@ -170,6 +178,7 @@ export class ClusterChecks {
   /** Whether a member's new incarnation is in the configuration and has caught up. */
   private hasReturned({ core, durable }: ServerView): boolean {
     if (core === undefined) return false
+
     const { lastIndex } = this.committed.log
     const { configuration, incarnation } = core
     const own = configuration.servers.find((server) => server.incarnation === incarnation)
@@ -179,6 +188,7 @@ export class ClusterChecks {
   ended(process: SimProcess): void {
     const view = this.byProcess.get(process)
     if (view === undefined) return
+
     this.reads.ended(view)
     view.ended()
     this.time.stepped()
@@ -204,11 +214,13 @@ export class ClusterChecks {
   mayLoseWrites(id: MemberId): boolean {
     const { durable, mirror, hasLost, vote: own } = this.view(id)
     const others = [...this.views.values()].filter((view) => view.server.id !== id && !view.hasLost)
+
     // If the member has lost data before, the contents of its disk are unknown. Assume that it acknowledged every entry.
     const needed = hasLost
       ? [endOf(mirror), endOf(this.committed.log)]
       : [{ index: durable.index, term: durable.term(durable.index) }]
     const holders = others.filter((view) => needed.every(({ index, term }) => view.durable.holds(index, term)))
+
     const settled = others.filter((view) => {
       const { term, vote } = view.vote
       return term > own.term || (term === own.term && vote !== undefined)

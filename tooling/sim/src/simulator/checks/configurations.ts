@@ -35,6 +35,7 @@ export class ConfigurationChecks {
   persisting(blocks: readonly Block[]): void {
     for (const { kind, firstIndex: index, term, body } of blocks) {
       if (kind !== 'configuration' || this.known.some((each) => each.index === index && each.term === term)) continue
+
       const configuration = decodeConfiguration(body)
       this.known.push({ index, term, settings: textOf(configuration.settings), configuration })
       if (configuration.isJoint === true) this.checkSecondVoter(configuration)
@@ -63,12 +64,14 @@ export class ConfigurationChecks {
 
   stepped({ core, mirror, server }: ServerView): void {
     if (core === undefined) return
+
     if (this.known.length === 0) this.bootstrap = [core.configuration]
     const inLog = this.known.filter(({ index, term }) => mirror.term(index) === term)
     const newest = inLog.reduce<Known | undefined>(
       (last, each) => (last !== undefined && last.index > each.index ? last : each),
       undefined,
     )
+
     let text = this.texts.get(core.configuration)
     if (text === undefined) this.texts.set(core.configuration, (text = textOf(core.configuration.settings)))
     if (text !== (newest?.settings ?? bootstrap))

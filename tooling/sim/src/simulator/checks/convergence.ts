@@ -18,9 +18,11 @@ export function notConverged(views: readonly ServerView[], commit: number): stri
     if (core.commitIndex < commit || applied < commit)
       return `member ${server.id} has applied ${applied} and committed ${core.commitIndex}, but others have committed ${commit}`
   }
+
   const { servers = [] } = views.find(({ core }) => core?.role === 'leader')?.core?.configuration ?? {}
   const isUp = ({ incarnation }: Server): boolean => views.some(({ core }) => core?.incarnation === incarnation)
   const waiting = servers.filter((server) => server.isPromotionDeferred === true && isUp(server))
   if (waiting.length === 0 || waiting.length + servers.filter(({ role }) => role === 'voter').length === 2) return undefined
+
   return `member ${waiting[0]!.id} is still waiting for its promotion, although it would not be the second voter`
 }

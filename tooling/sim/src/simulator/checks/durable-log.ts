@@ -90,17 +90,21 @@ export class DurableLog {
   /** Called for each write of the server to its disk. Records the log blocks in it, and ignores other files. */
   onWritten(path: string, position: number, bytes: Uint8Array, ticket: number): void {
     if (!path.includes('/log/') || position < segmentHeaderBytes) return
+
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     if (bytes.length < 4 || view.getUint32(0, true) !== blockMagic) this.erase(path, position, position + bytes.length)
+
     for (let at = 0; at + blockHeaderBytes <= bytes.length && view.getUint32(at, true) === blockMagic;) {
       const bodyBytes = view.getUint32(at + 48, true)
       if (at + blockHeaderBytes + bodyBytes > bytes.length) return
+
       if (view.getUint8(at + 4) !== markKind) {
         const first = safeInteger(view, at + 8)
         const term = safeInteger(view, at + 24)
         const write: Write = { path, position: position + at, ticket, term }
         for (let index = first; index < first + safeInteger(view, at + 16); index++) this.write(index, write)
       }
+
       at += blockHeaderBytes + bodyBytes
     }
   }
@@ -119,6 +123,7 @@ export class DurableLog {
     for (let index = this.last + 1; ; index++) {
       const write = this.written.get(index)
       if (write === undefined || write.term !== this.termInLog(index) || !this.isDurable(write)) break
+
       this.durable.set(index, write.term)
       this.last = index
     }
@@ -129,8 +134,10 @@ export class DurableLog {
       const write = this.written.get(index)
       if (write?.path === from) this.written.set(index, { ...write, path: to })
     }
+
     const synced = this.syncedTickets.get(from)
     if (synced === undefined) return
+
     this.syncedTickets.delete(from)
     this.syncedTickets.set(to, synced)
     this.advance()
@@ -154,6 +161,7 @@ export class DurableLog {
     this.start = index
     this.durable.set(index, term)
     if (this.last >= index) return
+
     this.last = index
     this.advance()
   }
@@ -173,6 +181,7 @@ export class DurableLog {
       if (write !== undefined && this.written.get(index) === undefined && write.term === this.termInLog(index))
         this.written.set(index, write)
     }
+
     this.removed.truncate(0)
     this.advance()
   }
@@ -204,6 +213,7 @@ export class DurableLog {
   private write(index: LogIndex, write: Write): void {
     if (index <= this.start) return
     this.written.set(index, write)
+
     // If the write replaces a durable entry of another term, the durable prefix of the log now ends before it.
     if (index <= this.last && this.durable.get(index) !== write.term) this.last = index - 1
   }

@@ -37,6 +37,7 @@ export class ElectionChecks {
           'I2',
           `member ${view.server.id} votes for ${to} in term ${message.term}, but has already voted for ${before}`,
         )
+
       this.votes.set(key, to)
       this.promised(view, message.term, to)
     } else if (message.type === 'AppendEntriesRequest') this.leads(incarnation, message.term)
@@ -45,6 +46,7 @@ export class ElectionChecks {
   stepped(view: ServerView): void {
     const { core } = view
     if (core === undefined) return
+
     // A server that is installing a snapshot has no state to serve clients from, so it must not campaign.
     if (view.isInstalling && core.role !== 'follower')
       this.ports.fail('I97', `member ${view.server.id} is a ${core.role} while it installs a snapshot`)
@@ -53,6 +55,7 @@ export class ElectionChecks {
       if (view.role !== 'leader' || view.term !== core.currentTerm) this.elected(view)
       else this.checkContact(view)
     }
+
     if (core.currentTerm < view.term)
       this.ports.fail('I4', `the term of member ${view.server.id} fell from ${view.term} to ${core.currentTerm}`)
     if (core.currentTerm < core.lastTerm)
@@ -60,6 +63,7 @@ export class ElectionChecks {
         'I4',
         `member ${view.server.id} is in term ${core.currentTerm}, but its log has entries of term ${core.lastTerm}`,
       )
+
     view.role = core.role
     view.term = core.currentTerm
   }
@@ -70,6 +74,7 @@ export class ElectionChecks {
     view.term = core!.currentTerm
     view.role = core!.role
     if (view.hasAnotherDisk) return
+
     if (core!.currentTerm < held.term)
       this.ports.fail('I4', `member ${view.server.id} starts in term ${core!.currentTerm}, but its disk held term ${held.term}`)
     else if (core!.currentTerm === held.term && held.vote !== undefined && core!.votedFor !== held.vote) {
@@ -111,16 +116,19 @@ export class ElectionChecks {
     const { currentTerm: term, incarnation: leader, configuration } = view.core!
     const votes = (incarnation: Incarnation): boolean =>
       incarnation === leader || this.votes.get(`${incarnation}/${term}`) === leader
+
     if (!hasMajority(configuration, ({ incarnation }) => votes(incarnation))) {
       const voters = configuration.servers.filter(({ incarnation }) => votes(incarnation)).map((server) => server.id)
       this.ports.fail('I1', `member ${id} leads term ${term} with the votes of ${voters.join(', ')} only`)
     }
+
     // A candidate that was paused may win an older term late. It need not have the entries committed in newer terms.
     const needed = committed.committedBefore(term)
     view.heard.clear()
     view.proven.clear()
     view.electedAt = view.server.process.clock.monotonic()
     if (view.mirror.link(needed) === committed.log.link(needed)) return
+
     this.ports.fail(
       'I7',
       `member ${id} leads term ${term} without the committed entry ${needed}: its log ends at ${view.mirror.lastIndex}`,
@@ -136,13 +144,16 @@ export class ElectionChecks {
     const { process } = view.server
     const now = process.clock.monotonic()
     if (now - view.contactCheckedAt < contactInterval) return
+
     view.contactCheckedAt = now
     const earliest = now - (electionTimeout + 2 * heartbeatInterval + 50)
     if (process.resumedAt >= earliest) return
+
     const { incarnation: leader, configuration } = view.core!
     const isInContact = ({ incarnation }: Server): boolean =>
       incarnation === leader || (view.heard.get(incarnation) ?? view.electedAt) >= earliest
     if (hasMajority(configuration, isInContact)) return
+
     this.ports.fail(
       'I15',
       `member ${view.server.id} leads term ${view.term} though no majority has answered it for ${Math.round(now - earliest)} ms`,

@@ -14,6 +14,7 @@ export function entryHashes({ body, count, kind }: Block): readonly number[] {
     for (let entry = 0; entry < count; entry++) hashes.push(hash)
     return hashes
   }
+
   const view = new DataView(body.buffer, body.byteOffset, body.length)
   let at = 0
   for (let entry = 0; entry < count; entry++) {
@@ -21,6 +22,7 @@ export function entryHashes({ body, count, kind }: Block): readonly number[] {
     hashes.push(hashOf(body, at, end))
     at = end
   }
+
   return hashes
 }
 

@@ -40,6 +40,7 @@ export class EventChecks {
     if (known === undefined) this.known.set(session, (known = []))
     const count = counts.get(session) ?? known.filter((earlier) => earlier.index <= from).length
     counts.set(session, count + 1)
+
     const first = known[count]
     const hash = crc32(event)
     if (first === undefined) known.push({ index, hash })

@@ -38,10 +38,12 @@ export class LoggedTimeChecks {
   /** Called when a server writes `blocks` to its disk. Checks the timestamps if it is the leader, which has just created them. */
   persisting({ core, server }: ServerView, blocks: readonly Block[]): void {
     if (core?.role !== 'leader') return
+
     // Simulated CPU work executes instantly, but advances the process's clock to `busyUntil`. So compare against that time.
     const now = Math.max(this.now, server.process.clock.busyUntil / 1_000)
     for (const { kind, term, time, firstIndex } of blocks) {
       if (kind === 'noop') this.starts.set(term, { time, at: this.now })
+
       // Compare a term's first entry with the start of the previous term. The cluster's first term starts at the wall clock,
       // unchecked.
       const start = this.starts.get(kind === 'noop' ? (core.term(firstIndex - 1) ?? 0) : term)
@@ -57,9 +59,11 @@ export class LoggedTimeChecks {
     for (const id of this.ports.memberIds) {
       const { core, server } = this.ports.view(id)
       if (core === undefined || !server.process.isUp || server.process.isPaused) continue
+
       running += 1
       hasLeader ||= core.isServing
     }
+
     if (!hasLeader || 2 * running <= this.ports.memberIds.length) this.outageSince ??= this.now
     else if (this.outageSince !== undefined) {
       this.ended = this.outages

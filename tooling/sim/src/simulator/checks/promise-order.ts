@@ -12,6 +12,7 @@ export function checkPromiseOrder(client: Pick<ClientCore, 'submitCommand'>, vio
       if (number < latest) violated(`command ${number} resolved after command ${latest}`)
       latest = number
     }
+
     call.then(resolved, () => {})
     return call
   }

@@ -30,9 +30,11 @@ export class ReadChecks {
   /** Records the commit index by the server's own clock, because the server measures staleness with that clock. */
   received(view: ServerView, { message }: Received): void {
     if (message.type !== 'AppendEntriesRequest' || view.core === undefined || message.term < view.core.currentTerm) return
+
     const { id, process } = view.server
     const told = this.told.get(id) ?? new Map<number, LogIndex>()
     this.told.set(id, told)
+
     const slice = Math.floor(process.clock.monotonic() / sliceMillis)
     const before = told.get(slice)
     if (before === undefined) forget(told, slice)
@@ -72,17 +74,20 @@ export class ReadChecks {
   /** Checks invariant I34: the server has applied up to a commit index that a leader sent it at most `maxStaleness` ago. */
   private inStep({ server: { id, process }, core }: ServerView, { through, maxStaleness }: Answered): void {
     if (maxStaleness === Infinity) return
+
     // A leader knows its own commit index. Invariant I15 checks separately that it steps down in time.
     if (core!.role === 'leader') {
       if (through < core!.commitIndex)
         this.ports.fail('I34', `leader ${id} answers with entries up to ${through}, though it has committed ${core!.commitIndex}`)
       return
     }
+
     const last = Math.floor(process.clock.monotonic() / sliceMillis)
     for (let slice = last; slice >= last - Math.ceil(maxStaleness / sliceMillis) - 1; slice--) {
       const commitIndex = this.told.get(id)?.get(slice)
       if (commitIndex !== undefined && commitIndex <= through) return
     }
+
     this.ports.fail('I34', `member ${id} answers with entries up to ${through}, which are staler than ${maxStaleness} ms`)
   }
 }

@@ -23,11 +23,14 @@ export class RecoveryChecks {
     const { id } = view.server
     if (!view.hasAnotherDisk) this.checkNothingLost(view)
     view.mirror.truncate(1)
+
     let at = 0
     const runs = log.termRuns()
     const { committed } = this.ports
+
     for (let index = committed.origin.first; index <= log.lastIndex; index++) {
       while (at + 1 < runs.length && runs[at + 1]!.firstIndex <= index) at += 1
+
       // Entries before the start of the log are covered by a snapshot, so they must be committed. Take their terms from the
       // history.
       const term = index <= log.start.index ? (committed.log.term(index) ?? 0) : runs[at]!.term
@@ -36,9 +39,11 @@ export class RecoveryChecks {
         this.ports.fail('I48', `member ${id} finds an entry ${index} of term ${term} that no server ever wrote`)
         return
       }
+
       if (view.mirror.append(term, known.hash) !== known.link)
         this.ports.fail('I5', `member ${id} finds a log that no server ever had, from entry ${index} on`)
     }
+
     if (view.hasLostPower) view.durable.recovered(log.lastIndex, (index) => view.mirror.term(index)!)
     else view.durable.restarted()
     view.hasLostPower = false

@@ -45,11 +45,14 @@ export class Replay {
     const state = new ReplicatedState(runtime, { memberId: 0, context, logger: silentLogger })
     const chunks = [...snapshot]
     if (chunks.length > 0) state.install(chunks)
+
     const from = chunks.length > 0 ? `the snapshot at ${state.lastApplied}` : 'the start'
     if (state.lastApplied > 0 && this.isOther(state.lastApplied, machine)) return `${from} has another state than the servers`
+
     for (const block of this.blocks) {
       const lastIndex = block.firstIndex + block.count - 1
       if (lastIndex <= state.lastApplied) continue
+
       try {
         while (state.lastApplied < lastIndex) {
           state.turn.begin()
@@ -58,11 +61,14 @@ export class Replay {
       } catch (error) {
         return `a replay from ${from} fails at ${state.lastApplied}: ${String(error)}`
       }
+
       if (this.isOther(lastIndex, machine))
         return `after entry ${lastIndex} a replay from ${from} has another state than the servers`
     }
+
     const hash = ((runtime.stateHash?.() ?? 0) + state.sessions.hash()) >>> 0
     this.lastHash ??= hash
+
     return this.lastHash === hash
       ? undefined
       : `a replay from ${from} ends with other sessions, timers or fields than one from the start`
@@ -83,5 +89,6 @@ function piecesOf(block: Block, states: (index: LogIndex) => number | undefined)
     pieces.push(cutBlock(block, from, index, (bytes) => crc32(bytes)))
     from = index + 1
   }
+
   return pieces
 }

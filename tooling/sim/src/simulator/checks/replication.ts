@@ -21,11 +21,13 @@ export class ReplicationChecks {
     const { id } = view.server
     if (effect.resetTo !== undefined) this.resetting(view, effect.resetTo)
     if (effect.truncateFrom !== undefined) this.truncating(view, effect.truncateFrom, blocks)
+
     for (const block of blocks) {
       if (block.firstIndex !== view.mirror.lastIndex + 1) {
         this.ports.fail('I6', `member ${id} writes entry ${block.firstIndex}, but its log ends at ${view.mirror.lastIndex}`)
         return
       }
+
       const { firstIndex, term } = block
       const hashes = entryHashes(block)
       for (let entry = 0; entry < hashes.length; entry++) {
@@ -33,6 +35,7 @@ export class ReplicationChecks {
         const hash = hashes[entry]!
         const link = view.mirror.append(term, hash)
         const other = this.ports.committed.meet(index, term, hash, link)
+
         if (other !== undefined)
           this.ports.fail(
             'I5',
@@ -54,6 +57,7 @@ export class ReplicationChecks {
     } else if (message.type === 'InstallSnapshotRequest') {
       const { lastIndex, lastTerm, size } = message
       view.offered.set(lastIndex, { term: lastTerm, size })
+
       // If the follower's log has the snapshot's last entry, the request itself proves that the log is committed up to there.
       if (view.mirror.term(lastIndex) === lastTerm) view.provenCommit = Math.max(view.provenCommit, lastIndex)
     } else if (message.type === 'InstallSnapshotResponse') {
@@ -88,6 +92,7 @@ export class ReplicationChecks {
       view.sent.set(message.lastIndex, { term: message.lastTerm, size: message.size })
     const matchIndex = matchOf(view, message)
     if (matchIndex === undefined || view.hasLost) return
+
     const { id } = view.server
     const held = view.readVote()
     if (held.term < message.term)
@@ -103,6 +108,7 @@ export class ReplicationChecks {
   stepped(view: ServerView): void {
     const { core } = view
     if (core === undefined) return
+
     const { commitIndex, role } = core
     if (commitIndex !== view.commitIndex) this.commitMoved(view, commitIndex)
     if (view.log !== undefined && view.log.start.index !== view.logStart) this.compacted(view, view.log.start)
@@ -110,6 +116,7 @@ export class ReplicationChecks {
       view.mustCheckMatch = false
       if (role === 'leader') this.checkMatches(view)
     }
+
     view.isUpToDate = core.lastApplied === commitIndex
     if (core.lastApplied > commitIndex || commitIndex > core.lastIndex) {
       this.ports.fail(
@@ -129,6 +136,7 @@ export class ReplicationChecks {
       const view = this.ports.view(id)
       return view.hasLost || view.durable.holds(index, term)
     }
+
     return this.configurations.active().some((configuration) => hasMajority(configuration, holds))
   }
 
@@ -143,6 +151,7 @@ export class ReplicationChecks {
         `member ${id} removes its entries up to ${start.index}, but its newest durable snapshot ends at ${view.snapshotIndex}`,
       )
     }
+
     view.logStart = start.index
     view.durable.startAfter(start)
   }
@@ -151,11 +160,13 @@ export class ReplicationChecks {
   private resetting(view: ServerView, position: LogPosition): void {
     const { mirror } = view
     const { log, origin } = this.ports.committed
+
     if (position.index <= view.commitIndex)
       this.ports.fail(
         'I14',
         `member ${view.server.id} drops its log for a snapshot at ${position.index}, but has committed ${view.commitIndex}`,
       )
+
     mirror.truncate(1)
     for (let index = origin.first; index <= position.index; index++) mirror.append(log.term(index) ?? 0, log.hash(index) ?? 0)
     view.durable.truncate(1)
@@ -168,10 +179,12 @@ export class ReplicationChecks {
       this.ports.fail('I6', `member ${id} removes entries from ${from} on while it leads`)
     if (from <= view.commitIndex)
       this.ports.fail('I14', `member ${id} removes entries from ${from} on, but those up to ${view.commitIndex} are committed`)
+
     const first = blocks[0]
     if (first !== undefined && mirror.term(from) === first.term) {
       this.ports.fail('I14', `member ${id} replaces entry ${from} of term ${first.term} by the same entry`)
     }
+
     mirror.truncate(from)
     view.durable.truncate(from)
   }
@@ -182,17 +195,21 @@ export class ReplicationChecks {
     const { core, mirror } = view
     if (commitIndex < view.commitIndex)
       this.ports.fail('I9', `the commit index of member ${id} fell from ${view.commitIndex} to ${commitIndex}`)
+
     for (let index = committed.log.lastIndex + 1; index <= commitIndex; index++) {
       const term = mirror.term(index)
       if (term === undefined) {
         this.ports.fail('I11', `member ${id} treats entry ${index} as committed, but its log ends at ${mirror.lastIndex}`)
         return
       }
+
       committed.append(term, mirror.hash(index)!, core!.currentTerm)
     }
+
     if (mirror.link(commitIndex) !== committed.log.link(commitIndex)) {
       this.ports.fail('I9', `the committed entries of member ${id} up to ${commitIndex} differ from those of other members`)
     }
+
     if (core!.role === 'leader') {
       if (mirror.term(commitIndex) !== core!.currentTerm) {
         this.ports.fail(
@@ -205,6 +222,7 @@ export class ReplicationChecks {
     } else if (commitIndex > view.provenCommit && view.role !== 'leader') {
       this.ports.fail('I10', `member ${id} commits up to ${commitIndex}, but its requests have proven only ${view.provenCommit}`)
     }
+
     view.commitIndex = commitIndex
     view.provenCommit = Math.max(view.provenCommit, commitIndex)
   }
@@ -218,6 +236,7 @@ export class ReplicationChecks {
       const match = id === view.server.id ? 0 : view.core!.matchIndex(incarnation)
       const peer = this.ports.view(id)
       if (match === 0) continue
+
       const proven = view.proven.get(incarnation) ?? 0
       if (match > proven) {
         this.ports.fail(
@@ -228,9 +247,11 @@ export class ReplicationChecks {
         return
       }
       if (peer.hasLost || !peer.hasDiskOf(incarnation)) continue
+
       // A late answer may reach a leader that has been replaced. The follower may have removed the acknowledged entry since then.
       // The entries that the follower still has must be durable.
       if (peer.term > view.core!.currentTerm && peer.mirror.term(match) !== view.mirror.term(match)) continue
+
       if (!peer.durable.holds(match, view.mirror.term(match))) {
         this.ports.fail(
           'I13',

@@ -15,6 +15,7 @@ export function earlyUpgrade(
   viewOf: (id: MemberId) => ServerView,
 ): string | undefined {
   if (server.release === 1 || core?.role !== 'leader') return undefined
+
   for (const { kind, body, firstIndex } of blocks) {
     const record = kind === 'control' ? decodeControlRecord(body) : undefined
     if (record?.kind !== 'capabilities' || [...record.active.values()].every(({ revision }) => revision === 1)) continue
@@ -28,5 +29,6 @@ export function earlyUpgrade(
     if (old !== undefined)
       return `member ${core.id} logs a new revision at entry ${firstIndex}, but ${old.role} ${old.id} has never had it`
   }
+
   return undefined
 }

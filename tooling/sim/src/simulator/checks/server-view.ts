@@ -89,6 +89,7 @@ export class ServerView {
     this.mirror = new MirrorLog(origin)
     this.server = server
     this.isCorrupt = isCorrupt
+
     const { disk } = server
     this.durable = new DurableLog(
       (path) => disk.durableFile(path) !== undefined,
@@ -96,12 +97,14 @@ export class ServerView {
       { index: () => this.snapshotIndex, term: (index) => log.term(index) },
       origin,
     )
+
     disk.hooks.onWritten = (path, position, bytes, ticket) => this.durable.onWritten(path, position, bytes, ticket)
     disk.hooks.onDurable = (path, ticket) => {
       if (path === metaPath) this.knownVote = undefined
       this.durable.onDurable(path, ticket)
     }
     disk.hooks.onCorrupted = () => this.forget()
+
     disk.hooks.onRepaired = () => this.forget()
     disk.hooks.onSyncFailed = (path, after, through) => this.durable.onSyncFailed(path, after, through)
     disk.hooks.onRenamed = (from, to) => {
@@ -110,6 +113,7 @@ export class ServerView {
       if (to === nextIdentityPath) disk.markUnrepairable()
       this.durable.onRenamed(from, to)
     }
+
     disk.hooks.onRemoved = (path) => {
       if (folderOf(path) === snapshotsPath) this.knownSnapshot = undefined
     }
@@ -117,6 +121,7 @@ export class ServerView {
       this.knownVote = undefined
       this.durable.advance()
     }
+
     disk.hooks.onWiped = () => {
       this.diskOf = undefined
       this.durable.wiped()
@@ -172,6 +177,7 @@ export class ServerView {
     const isAnother = this.incarnation !== undefined && this.incarnation !== core.incarnation
     this.core = core
     this.hasRun = true
+
     if (isAnother) {
       this.durable.wiped()
       this.isReturning = true
@@ -179,6 +185,7 @@ export class ServerView {
       this.wasReverted = false
       this.held = nothingHeld
     }
+
     this.incarnation = core.incarnation
     this.diskOf = core.incarnation
     return isAnother
@@ -224,6 +231,7 @@ export class ServerView {
     this.log = undefined
     this.role = undefined
     this.openBlock = undefined
+
     this.heard.clear()
     this.proven.clear()
     this.offered.clear()

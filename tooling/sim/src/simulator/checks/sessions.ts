@@ -36,6 +36,7 @@ export class SessionChecks {
   persisting(view: ServerView, blocks: readonly Block[]): void {
     for (const block of blocks) this.noteOperator(block)
     const { resumedAt } = view.server.process
+
     // Check only leaders: a follower just copies their decisions. Ask the core, because `view.role` is from before this event.
     if (
       view.core?.role !== 'leader'
@@ -44,6 +45,7 @@ export class SessionChecks {
       || Math.max(0, ...view.heard.values()) >= resumedAt
     )
       return
+
     for (const block of blocks) {
       for (const [index, record] of sessionRecords(block)) {
         if (record.kind === 'expire')
@@ -97,6 +99,7 @@ export class SessionChecks {
     if (machine?.hasSession?.(session) === true)
       this.ports.fail('I39', `session ${session} ended at ${index}, but what belonged to it is still there`)
     if (machine?.endOf === undefined) return
+
     const at = machine.endOf(session)
     if (at !== index)
       this.ports.fail('I39', `session ${session} ended at ${index}, but ${at === undefined ? 'not' : `at ${at}`} on member ${id}`)
@@ -164,6 +167,7 @@ export class SessionChecks {
 /** The session records in a block, with their log indexes. A block of another kind has none. */
 function* sessionRecords({ kind, body, firstIndex, count }: Block): Iterable<readonly [LogIndex, SessionRecord]> {
   if (kind !== 'session') return
+
   const view = new DataView(body.buffer, body.byteOffset, body.length)
   let at = 0
   for (let entry = 0; entry < count; entry++) {

@@ -79,6 +79,7 @@ export class SimClient {
     const logger = events.logger(this)
     const context = SimContext.start(process, logger)
     const { life } = context
+
     this.context = context
     this.isRunning = true
     this.program({
@@ -107,6 +108,7 @@ export class SimClient {
         const client = await ClientCore.open(resolveRaftClientOptions(options))
         checkPromiseOrder(client, (text) => events.fail('I105', `${process.name}: ${text}`))
         if (process.life === life) this.client = client
+
         return client
       },
     }).then(

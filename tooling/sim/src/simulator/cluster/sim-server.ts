@@ -87,10 +87,12 @@ export class SimServer {
     const logger = this.events.logger(this)
     const context = SimContext.start(process, logger)
     const { life } = context
+
     this.server = undefined
     this.killedInside = undefined
     this.wasUpdated ||= this.release === 2
     this.machine = this.events.machine(this)
+
     const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes: _cache, ...rest } = settings
     const { maxPendingCommands: _pending, ...timing } = rest
     RaftServer.open({
@@ -115,6 +117,7 @@ export class SimServer {
     }).then(
       (server) => {
         if (process.life !== life || !process.isUp) return
+
         this.server = server
         this.clusterId = server.status.clusterId
         server.onStateChange((state) => {

@@ -93,21 +93,25 @@ export class Supervisor {
       this.start(server, 500 + this.random.integer(3_000))
       return
     }
+
     if (error instanceof OutdatedCodeError && server.release === 1) {
       // The cluster has already enabled the new code revision, so the rollback fails. Like an operator, restart with release 2.
       server.release = 2
       this.start(server, 200 + this.random.integer(1_000))
       return
     }
+
     const isCorrupt = this.atlas.corruptMembers.has(server.id)
     const wasLeader = this.lastToEnd.server === server && this.lastToEnd.role === 'leader'
     const isFenced =
       isCorrupt
       && CopycatError.is(error)
       && ['COPYCAT_STORAGE_CORRUPTION', 'COPYCAT_STORAGE_MISMATCH', 'COPYCAT_IDENTITY'].includes(error.code)
+
     // Invariant I48: after any crash, a server must not report corruption of an intact disk.
     if (!isCorrupt && CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION'))
       this.ports.fail('I48', `${server.process.name} reports a corrupt disk, but the disk is intact: ${errorText(error)}`)
+
     const isFine = isFenced || isCorrupt || CopycatError.is(error, 'COPYCAT_TIMEOUT') || hadDiskFault(server, error)
     if (!isFine) this.ports.fail('assertion', `${server.process.name} stopped: ${errorText(error)}`)
     else if (!isFenced) this.start(server, 50 + this.random.integer(1_000))

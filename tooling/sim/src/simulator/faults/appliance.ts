@@ -24,6 +24,7 @@ export async function slowDownAllDisks(world: ApplianceWorld): Promise<void> {
   for (const { disk } of servers) disk.change({ syncLatency: { least: millis * 800, most: millis * 1_000 } })
   await world.pass(3_000)
   await expectProgress(world, 'V12', `with syncs of ${millis} ms`)
+
   for (const server of servers) if (server.server?.state === 'leader') supervisor.holdDown(server)
   await world.pass(20_000)
   await expectProgress(world, 'V12', `with syncs of ${millis} ms, 20 s after the leader died`)
@@ -35,6 +36,7 @@ export async function runClone(world: ApplianceWorld): Promise<void> {
   const clone = world.cloneOf(random.pick(servers))
   clone.start()
   await expectProgress(world, 'I106', `beside a clone of member ${clone.id}`)
+
   const hosts = servers.flatMap(({ server }) => server?.cluster.members ?? []).map(({ host }) => host)
   if (clone.server !== undefined || hosts.includes(clone.process.name))
     world.fail('I106', `a clone has taken the place of member ${clone.id}, which is running`)
@@ -48,6 +50,7 @@ export async function expectProgress(world: ApplianceWorld, invariant: string, s
   const acknowledged = world.acknowledged()
   const index = committed()
   await world.pass(15_000)
+
   if (world.highestTerm() > term) world.fail(invariant, `the term grew from ${term} to ${world.highestTerm()} ${situation}`)
   if (world.acknowledged() === acknowledged || committed() === index)
     world.fail(invariant, `clients made no progress ${situation}`)

@@ -34,13 +34,16 @@ export function drawEditPlan(seed: number, servers: number): PlannedFault[] {
   const count = { minority, majority: minority + 1, all: servers }[editScenario(seed).updated]
   const first = random.integer(servers)
   const gap = random.pick([0, 1_500])
+
   const draw = (): Pick<PlannedFault, 'strength' | 'duration'> => ({
     strength: random.integer(1_000),
     duration: random.logBetween(20, 400),
   })
+
   const deploy = Array.from({ length: count }, (_, at): PlannedFault => {
     return { at: editPhases.deployFrom + gap * at, fault: 'edit', target: first + at, ...draw() }
   })
+
   // The handover comes so soon after the first affected command that only the leader's last hash may cover it.
   return [...deploy, { at: editPhases.deployedBy + random.between(5, 120), fault: 'handover', target: 0, ...draw() }]
 }
@@ -61,6 +64,7 @@ export class EditedDeploy {
   /** Restarts a server with the edited release. */
   update({ target, strength, duration }: PlannedFault): void {
     if (this.rightRelease !== undefined) return
+
     const server = this.world.servers[target % this.world.servers.length]!
     this.hasBegun = true
     this.windows.count('edit')
@@ -85,6 +89,7 @@ export class EditedDeploy {
       this.world.fail('I65', `${server.process.name} stops with the release of the leader: ${error.message}`)
       return true
     }
+
     const right = (this.rightRelease = server.release === 1 ? 2 : 1)
     for (const other of this.world.servers) if (other.release !== right) this.restart(other, 'kill', 300, right)
     return true
@@ -95,10 +100,12 @@ export class EditedDeploy {
     const { life } = process
     const end = (): void => {
       if (process.life !== life) return
+
       server.kill()
       server.release = this.rightRelease ?? release
       this.world.revive(server, downMillis)
     }
+
     if (how === 'kill' || running === undefined) end()
     else process.after(0, 'timer', () => void running[how]().then(end))
   }

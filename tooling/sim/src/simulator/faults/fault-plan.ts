@@ -57,6 +57,7 @@ export function drawPlan(options: RunOptions): PlannedFault[] {
   const { seed, profile, faults, rates } = options
   if (profile === 'quiet') return drawQuietPlan(seed, options.servers).filter(({ fault }) => faults.includes(fault))
   if (profile !== 'edits') return drawAtRandom(options)
+
   const early = drawAtRandom({
     ...options,
     faultMillis: editPhases.faultsUntil,
@@ -80,5 +81,6 @@ function drawAtRandom({ seed, profile, faultMillis, faultFreeMillis, faults, rat
       })
     }
   }
+
   return plan.sort((a, b) => a.at - b.at)
 }

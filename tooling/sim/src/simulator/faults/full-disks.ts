@@ -32,6 +32,7 @@ export class FullDisks {
       strength % 3 === 0 ? true : strength % 3 === 1 ? server !== leader : server === leader,
     )
     if (servers.length === 0) return
+
     this.windows.count('fullDisks')
     for (const server of servers) this.limit(server, duration)
     if (strength % 2 === 0) this.windows.later(duration / 2, () => this.restart(this.random.pick(servers)))
@@ -41,6 +42,7 @@ export class FullDisks {
   fillLeader({ duration }: PlannedFault): void {
     const leader = this.leader()
     if (leader === undefined || this.isOneFull) return
+
     this.isOneFull = true
     this.windows.count('fullLeaderDisk')
     this.limit(leader, duration)

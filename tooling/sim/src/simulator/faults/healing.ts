@@ -45,6 +45,7 @@ export class Healing {
     const victims = [...servers]
       .sort((a, b) => Number(atlas.corruptMembers.has(b.id)) - Number(atlas.corruptMembers.has(a.id)))
       .slice(0, Math.floor((servers.length - 1) / 2))
+
     for (const victim of victims) {
       const { name } = victim.process
       if (random.chance(1, 2)) supervisor.holdDown(victim)

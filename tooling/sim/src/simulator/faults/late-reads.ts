@@ -44,25 +44,31 @@ export class LateReads {
     const first = followers[target % Math.max(1, followers.length)]
     const second = followers.find((server) => server !== first)
     if (this.isBusy || leader === undefined || first === undefined || second === undefined) return
+
     this.isBusy = true
     this.windows.count('lateReads')
+
     const lives = [first, second].map(({ process }) => process.life)
     const until = this.world.scheduler.now + 1_000 * duration
     const course = this.course(first, second)
     let isReached = (): boolean => true
+
     const look = (): void => {
       const haveEnded = [first, second].some(({ process }, at) => !process.isUp || process.life !== lives[at])
       if (haveEnded || this.world.scheduler.now > until) {
         course.return()
         return
       }
+
       if (isReached()) {
         const next = course.next()
         if (next.done === true) return
         isReached = next.value
       }
+
       this.windows.later(pollMillis, look)
     }
+
     look()
   }
 
@@ -75,10 +81,12 @@ export class LateReads {
       yield () => ofLog.count > 0
       connect = this.network.isolate(first)
       yield () => (this.leader()?.server?.status.firstIndex ?? 0) > lastIndexOf(first) + 1
+
       const ofSnapshot = first.disk.holdReads(snapshotFolder)
       const lastIndex = lastIndexOf(first)
       connect()
       connect = undefined
+
       yield () => ofSnapshot.count > 0
       this.operator.transferLeadership(second.id)
       yield () => lastIndexOf(first) > lastIndex

@@ -23,6 +23,7 @@ export class Nemesis {
   constructor(world: NemesisWorld) {
     this.world = world
     this.random = SeededRandom.of(world.seed, 'nemesis')
+
     const leader = (): SimServer | undefined => this.leader()
     const windows = (this.windows = new FaultWindows(world.scheduler))
     const network = (this.network = new NetworkFaults(world, windows, this.random, leader))
@@ -55,6 +56,7 @@ export class Nemesis {
     this.windows.isOver = true
     this.network.heal()
     this.staged.update.finish()
+
     for (const { disk, process } of servers) {
       disk.change({
         capacity: Infinity,
@@ -67,6 +69,7 @@ export class Nemesis {
         resurrectedFile: 0,
         ...usualPace,
       })
+
       disk.calm()
       process.killAfterCalls(Infinity)
       calm(process)
@@ -80,15 +83,18 @@ export class Nemesis {
     const { network, servers } = this.world
     const totals = new Map(this.counts)
     const { losses, duplicates, replays, reorders, chunksCorrupted, stuckWindows } = network.faultCounts
+
     const add = (fault: FaultClass, count: number): void => {
       if (count > 0) totals.set(fault, (totals.get(fault) ?? 0) + count)
     }
+
     add('loss', losses)
     add('duplicate', duplicates)
     add('replay', replays)
     add('reorder', reorders)
     add('corruptChunk', chunksCorrupted)
     add('stuckWindow', stuckWindows)
+
     for (const {
       disk: { faultCounts },
     } of servers) {
@@ -108,15 +114,18 @@ export class Nemesis {
       }
       add('noSpace', faultCounts.noSpace)
     }
+
     return totals
   }
 
   private restartWithCopy(planned: PlannedFault): void {
     const { fault, target, strength, duration } = planned
     const { world } = this
+
     // Inject no permanent corruption before every member has run once: until then, the cluster cannot repair a member's lost
     // data.
     if (lastingFaultClasses.has(fault) && !world.isBootstrapped()) return
+
     const server = this.serverFor(target, strength)
     const client = world.clients[target % world.clients.length]!
     switch (fault) {
@@ -147,6 +156,7 @@ export class Nemesis {
       }
       case 'clientKill': {
         if (!client.process.isUp) return
+
         client.kill()
         world.reviveClient(client, duration)
         return this.windows.count(fault)
@@ -237,6 +247,7 @@ export class Nemesis {
 
   private kill(server: SimServer, duration: number): void {
     if (!server.process.isUp) return
+
     this.world.end(server, 'kill')
     this.world.revive(server, duration)
     this.windows.count('kill')
@@ -265,6 +276,7 @@ export class Nemesis {
 
   private cutPower(server: SimServer, duration: number): void {
     if (!server.process.isUp) return
+
     this.world.end(server, 'power')
     this.world.revive(server, duration)
     this.windows.count('powerCut')
@@ -323,8 +335,10 @@ export class Nemesis {
       () => server.disk.change({ [fault]: chance }),
       () => server.disk.change({ [fault]: 0 }),
     )
+
     // Restart the server so that the read errors have an effect: most disk reads happen during startup.
     if (fault !== 'readError' || !server.process.isUp) return
+
     this.world.end(server, 'kill')
     this.world.revive(server, Math.min(duration, 50))
   }
@@ -341,6 +355,7 @@ export class Nemesis {
       for (const { process } of paused)
         process.pauseFor(((sessionTimeout * 2) / 3 + this.random.integer(Math.round(sessionTimeout / 3) + 300)) * 1_000)
     }
+
     this.windows.count('clientPause')
   }
 

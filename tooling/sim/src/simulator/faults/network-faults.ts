@@ -47,6 +47,7 @@ export class NetworkFaults {
       tailPerMille: 20,
       maxTailMicros: 20_000 + strength * 400,
     }
+
     const links = this.allLinks()
     this.windows.during(
       'latency',
@@ -91,6 +92,7 @@ export class NetworkFaults {
     const kinds: readonly Partition[] = Object.values(partitions)
     const leader = this.leader()
     if (leader !== undefined && strength % 2 === 0) return this.partitionLeader(leader.process.name, strength, duration)
+
     const links = kinds[strength % kinds.length]!(this.hosts, this.random)
     this.cutLinks('partition', links.length > 0 ? links : this.linksOf(server.process.name), duration)
   }
@@ -103,6 +105,7 @@ export class NetworkFaults {
     const { network, scheduler } = this.world
     const cut = (): void => this.cutLinks('partition', this.linksOf(name), duration)
     if (strength % 4 === 0) return cut()
+
     for (const host of this.hosts) if (host !== name) network.breakConnections(name, host, 'reset')
     scheduler.at(scheduler.now + 1_000, 'timer', undefined, () => {
       if (!this.windows.isOver) cut()
@@ -116,6 +119,7 @@ export class NetworkFaults {
 
   cutLinks(fault: FaultClass, links: readonly DirectedLink[], duration: number): void {
     if (links.length === 0) return
+
     this.windows.count(fault)
     for (const link of links) this.cut(link)
     this.windows.later(duration, () => {
@@ -142,11 +146,13 @@ export class NetworkFaults {
         if (isCut) this.cut(link)
         else this.uncut(link)
     }
+
     for (let at = 0; at < duration; at += 20 + this.random.integer(180)) {
       scheduler.at(scheduler.now + at * 1_000, 'timer', undefined, () => {
         if (!this.windows.isOver) turn()
       })
     }
+
     this.windows.later(duration, () => {
       if (isCut) turn()
     })
@@ -188,6 +194,7 @@ export class NetworkFaults {
     const links = this.allLinks()
     const link = links[target % Math.max(1, links.length)]
     if (link === undefined) return
+
     this.world.network.clog(link.from, link.to, duration * 1_000)
     this.windows.count('clog')
   }
@@ -201,6 +208,7 @@ export class NetworkFaults {
         else network.unclog(from, to)
       })
     }
+
     this.windows.count('swizzleClog')
   }
 

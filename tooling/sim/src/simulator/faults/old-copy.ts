@@ -38,6 +38,7 @@ export class OldCopy {
     const { servers, supervisor, random } = this.world
     const [member, missing] = random.shuffle(servers.filter(({ server }) => server !== undefined && server.state !== 'leader'))
     if (member === undefined || missing === undefined) return
+
     this.member = member
     this.copy = member.disk.snapshot()
     if (this.situation !== 'leader') supervisor.holdDown(missing)
@@ -48,15 +49,18 @@ export class OldCopy {
     const { member, copy, situation } = this
     const { servers, supervisor, hasLostWrites } = this.world
     if (member === undefined || copy === undefined) return
+
     const leader = servers.find(({ server }) => server?.state === 'leader')
     member.cutPower()
     member.disk.restore(copy)
+
     hasLostWrites(member)
     if (situation === 'leader' && leader !== undefined && leader !== member) supervisor.holdDown(leader)
     if (situation === 'everybody') {
       for (const server of servers) server.kill()
       supervisor.release()
     }
+
     supervisor.startAll(servers, 100)
   }
 
@@ -66,6 +70,7 @@ export class OldCopy {
   turn(): void {
     const { servers, supervisor } = this.world
     if (this.member === undefined || this.situation !== 'follower') return
+
     supervisor.release()
     const leader = servers.find(({ server }) => server?.state === 'leader')
     if (leader !== undefined) supervisor.holdDown(leader)

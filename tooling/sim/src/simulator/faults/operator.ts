@@ -58,6 +58,7 @@ export class Operator {
         this.world.promoting(id)
         await cluster.promote(id, timeout)
       }
+
       this.windows.count('memberChange')
     })
   }

@@ -42,8 +42,10 @@ const hideLeader: PartialFailure = (world) => {
 /** The disk of one follower takes 200 to 300 ms for each sync. This must not slow down the rest of the cluster. */
 const slowFollower: PartialFailure = (world) => {
   const leader = leaderOf(world)
+
   // Only slow down a known follower: a slow leader would transfer its leadership, and the check would count that as a failure.
   if (leader === undefined) return cutTopology(world)
+
   const followers = world.servers.filter((server) => server !== leader)
   world.random.pick(followers).disk.change({ syncLatency: { least: 200_000, most: 300_000 } })
 }

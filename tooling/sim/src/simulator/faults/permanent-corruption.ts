@@ -24,18 +24,22 @@ export class PermanentCorruption {
     const { disk } = server
     const paths = disk.durablePaths()
     if (paths.length === 0) return
+
     for (let attempt = 0; attempt < 20; attempt++) {
       const path = this.random.pick(paths)
       const bytes = disk.durableFile(path)
       if (bytes === undefined || bytes.length === 0) continue
+
       const { offset, length } = path === `${dataDirectory}/meta` ? this.placeInMeta(bytes) : this.placeIn(bytes)
       if (length > 0 && disk.rot(path, offset, length, strength % 2 === 0)) break
     }
+
     this.restartLater(server, duration)
   }
 
   older(target: number, duration: number): void {
     const { servers } = this.world
+
     // An older disk silently loses all later votes and entries. So choose a server whose loss no guarantee of the cluster depends
     // on.
     const server = servers
@@ -43,6 +47,7 @@ export class PermanentCorruption {
       .find((candidate) => (this.snapshots.get(candidate)?.length ?? 0) > 0 && this.world.mayLoseWrites(candidate))
     for (const each of servers) this.snapshots.set(each, [...(this.snapshots.get(each) ?? []), each.disk.snapshot()].slice(-4))
     if (server === undefined) return
+
     const taken = this.snapshots.get(server)!
     this.world.end(server, 'power')
     server.disk.restore(this.random.pick(taken.slice(0, Math.max(1, taken.length - 1))))
@@ -52,6 +57,7 @@ export class PermanentCorruption {
 
   wipe(server: SimServer, duration: number): void {
     if (!this.world.atlas.allowsCorruption(server.id)) return
+
     this.world.end(server, 'power')
     server.disk.wipe()
     this.world.revive(server, duration)

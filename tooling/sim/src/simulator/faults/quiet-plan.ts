@@ -19,6 +19,7 @@ export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
   const random = SeededRandom.of(seed, 'plan', 'quiet')
   const plan: PlannedFault[] = []
   let at = 0
+
   let offset = 0
   const setClocks = (to: number): void => {
     for (let target = 0; target < servers; target++)
@@ -26,17 +27,21 @@ export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
     offset = to
     at += random.between(3_000, 15_000)
   }
+
   const wrong = (): number => random.pick([1, 1, -1]) * random.logBetween(1, 249)
   for (let period = 0; period < 3; period++) {
     at += period === 1 && seed % 32 === 0 ? 3_600_000 : random.between(60_000, 180_000)
     const hasJumps = random.chance(1, 2)
     if (hasJumps) setClocks(wrong())
+
     // `strength: 4` makes the nemesis choose the leader as its target, without also partitioning it.
     plan.push({ at, fault: random.pick(outages), target: 0, strength: 4, duration: random.logBetween(300, 8_000) })
     at += recoveryMillis
     if (!hasJumps) continue
+
     for (let more = random.integer(3); more > 0; more--) setClocks(random.chance(1, 3) ? 0 : wrong())
     setClocks(0)
   }
+
   return plan
 }

@@ -51,8 +51,10 @@ export class SnapshotFaults {
   leaveBehind({ target, strength, duration }: PlannedFault): void {
     const followers = this.world.servers.filter((server) => server !== this.leader())
     const server = followers[target % Math.max(1, followers.length)]
+
     // Skip the fault unless the cluster can do without a server. Until every member has run once, it needs all of them.
     if (server === undefined || this.world.servers.length < 3 || !this.world.isBootstrapped()) return
+
     const { name } = server.process
     if (strength % 3 > 0) {
       const others = this.world.servers.filter((other) => other !== server).map(({ process }) => process.name)
@@ -98,6 +100,7 @@ export class SnapshotFaults {
       onWritten?.(path, position, bytes, ticket)
       if (path.startsWith(folder)) this.reached(server, path.endsWith('.part') ? 'receive' : 'write')
     }
+
     hooks.onDurable = (path, ticket) => {
       onDurable?.(path, ticket)
       if (path.startsWith(folder) && path.endsWith('.part')) this.corruptUnverified(server, path)
@@ -107,6 +110,7 @@ export class SnapshotFaults {
       if (to.startsWith(folder)) this.reached(server, 'publish')
       if (to.startsWith(folder) && from.endsWith('.part')) this.reached(server, 'install')
     }
+
     hooks.onRemoved = (path) => {
       onRemoved?.(path)
       if (path.startsWith(folder)) this.reached(server, 'remove')
@@ -127,12 +131,15 @@ export class SnapshotFaults {
     const crash = this.crashes.get(step)
     const { scheduler } = this.world
     if (crash === undefined || scheduler.now > crash.until || this.windows.isOver) return
+
     this.crashes.delete(step)
     const victim = (step === 'receive' || step === 'install') && this.random.chance(1, 2) ? (this.leader() ?? server) : server
     const { life } = victim.process
+
     const wait = step === 'install' ? this.random.between(1, maxInstallWait) : this.random.logBetween(1, maxWait)
     scheduler.at(scheduler.now + wait, 'timer', undefined, () => {
       if (this.windows.isOver || !victim.process.isUp || victim.process.life !== life) return
+
       this.world.end(victim, this.random.chance(1, 2) ? 'kill' : 'power')
       this.world.revive(victim, crash.duration)
       this.windows.count('crashAtSnapshot')

@@ -44,6 +44,7 @@ export class StagedFaults {
     this.network = network
     this.leader = leader
     this.random = SeededRandom.of(world.seed, 'staged')
+
     this.operator = new Operator(world, windows, leader)
     this.update = new RollingUpdate(world, windows, this.operator)
     this.deploy = new EditedDeploy(world, windows)
@@ -117,6 +118,7 @@ export class StagedFaults {
   private cutLeader(fault: FaultClass, duration: number, isReset: boolean): void {
     const leader = this.leader()
     if (leader === undefined) return
+
     const { name } = leader.process
     const others = this.others(leader)
     const cut = (): void =>
@@ -129,6 +131,7 @@ export class StagedFaults {
         duration,
       )
     if (!isReset) return cut()
+
     for (const other of others) this.world.network.breakConnections(name, other, 'reset')
     this.windows.later(1, cut)
   }
@@ -140,8 +143,10 @@ export class StagedFaults {
   private drift(fault: FaultClass, duration: number): void {
     const leader = this.leader()
     if (leader === undefined) return
+
     const { servers } = this.world
     for (const server of servers) server.process.clock.setRate(server === leader ? slowest : fastest)
+
     const drift = ++this.lastDrift
     this.windows.later(duration, () => this.cutLeader(fault, 2 * duration, false))
     this.windows.later(3 * duration, () => {
@@ -157,10 +162,12 @@ export class StagedFaults {
   private hideLog(fault: FaultClass, { duration, target }: PlannedFault): void {
     const leader = this.leader()
     if (leader === undefined) return
+
     const {
       disk,
       process: { name },
     } = leader
+
     const others = this.others(leader)
     const other = others[target % Math.max(1, others.length)]
     this.network.cutLinks(fault, other === undefined ? [] : [{ from: name, to: other }], duration / 2)
@@ -186,15 +193,18 @@ export class StagedFaults {
     const { scheduler, servers } = this.world
     const before = this.leader()
     if (before === undefined) return
+
     const { name } = before.process
     const others = this.others(before)
     for (const to of others) this.delay(name, to, commitDelayMillis)
+
     const look = (until: number): void => {
       if (scheduler.now > until) return
       if (servers.every((server) => server === before || server.server?.state !== 'leader'))
         this.windows.later(pollMillis, () => look(until))
       else for (const { disk } of servers) disk.hangUntil(scheduler.now + duration * 1_000)
     }
+
     this.windows.later(4 * commitDelayMillis, () => {
       this.cutLeader(fault, 2 * duration, true)
       for (const to of others) this.delay(name, to, 0)
@@ -209,11 +219,13 @@ export class StagedFaults {
   private delayAnswers(fault: FaultClass, duration: number): void {
     const leader = this.leader()
     if (leader === undefined) return
+
     const { name } = leader.process
     const others = this.others(leader)
     const delay = (millis: number): void => {
       for (const from of others) this.delay(from, name, millis)
     }
+
     const most = duration * delayPerMilli
     for (let millis = 0; millis < duration; millis += delayStep) this.windows.later(millis, () => delay(millis * delayPerMilli))
     this.windows.later(duration, () =>
@@ -241,6 +253,7 @@ export class StagedFaults {
     const until = this.world.scheduler.now + 1_000 * armedMillis
     this.crashes.set(crash, { until, duration })
     if (this.isWatching) return
+
     this.isWatching = true
     for (const server of this.world.servers) this.watch(server)
   }
@@ -263,10 +276,12 @@ export class StagedFaults {
     const set = this.crashes.get(crash)
     const { scheduler } = this.world
     if (set === undefined || scheduler.now > set.until || this.windows.isOver) return
+
     this.crashes.delete(crash)
     const { life } = server.process
     scheduler.at(scheduler.now + this.random.logBetween(1, maxWait[crash]), 'timer', undefined, () => {
       if (this.windows.isOver || !server.process.isUp || server.process.life !== life) return
+
       this.world.end(server, this.random.chance(1, 2) ? 'kill' : 'power')
       this.world.revive(server, set.duration)
       this.windows.count(crash)

@@ -24,6 +24,7 @@ export function snapshotOptions(options: RunOptions, random: SeededRandom): RunO
     // An installation takes so long that servers crash, leaders change and newer snapshots arrive meanwhile.
     ...(options.seed % 2 === 1 ? ['raft-node.slow-install'] : []),
   ]
+
   const servers = random.pick([1, 3, 3, 3, 3, 5, 5])
   const rates = {
     laggard: random.between(6, 12),
@@ -31,6 +32,7 @@ export function snapshotOptions(options: RunOptions, random: SeededRandom): RunO
     killInside: random.between(6, 12),
     powerCut: random.between(4, 8),
   }
+
   const shape = {
     ...options,
     servers,
@@ -40,14 +42,17 @@ export function snapshotOptions(options: RunOptions, random: SeededRandom): RunO
     always,
   }
   if (servers < 3) return withFaults(shape, { ...rates, laggard: 0 })
+
   const which = random.integer(12)
   if (which < 5) return withLateReads(shape, random)
+
   const corrupt = withFaults(shape, {
     ...rates,
     corruptSnapshot: random.between(16, 24),
     // Sessions end while their commands are on the way.
     endSession: random.chance(1, 2) ? random.between(28, 40) : 0,
   })
+
   // Leaders must read from their disks what others have missed, and often cannot.
   return which < 7 ? withFaults({ ...corrupt, cacheBytes: 1 }, { unreadableLog: random.between(40, 56) }) : corrupt
 }

@@ -53,17 +53,20 @@ export function drawOptions(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'bullmq')
     return { ...workerOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-bullmq')), profile }
   if (profile === 'quotas') return quotasOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-quotas'))
+
   const drawn = drawAll(seed, profile)
   if (profile === 'edits') return editsOptions(drawn, SeededRandom.of(seed, 'swarm-edits'))
   if (profile === 'quiet') return quietOptions(drawn, SeededRandom.of(seed, 'swarm-quiet'))
   if (profile === 'snapshots') return snapshotOptions(drawn, SeededRandom.of(seed, 'swarm-snapshots'))
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
+
   if (profile === 'membership') return membershipOptions(drawn, SeededRandom.of(seed, 'swarm-membership'))
   if (profile === 'appliance') return applianceOptions(drawn, SeededRandom.of(seed, 'swarm-appliance'))
   if (profile === 'sick') return sickOptions(drawn, SeededRandom.of(seed, 'swarm-sick'))
   if (profile === 'partial') return partialOptions(drawn, SeededRandom.of(seed, 'swarm-partial'))
   if (profile === 'sessions' || profile === 'events') return withRareThings(withEndedSessions(drawn))
   if (profile === 'reads' || profile === 'overload' || profile === 'resources') return withRareThings(drawn)
+
   // Without this, only one in some hundred runs has a leader that cannot read the entries which a follower needs.
   const isUnreadable = profile === 'default' && seed % 16 === 9 && drawn.servers >= 3
   return isUnreadable ? withUnreadableLog(drawn, SeededRandom.of(seed, 'swarm-unreadable')) : drawn
@@ -107,6 +110,7 @@ function sickOptions(options: RunOptions, random: SeededRandom): RunOptions {
 function withOldCopy(options: RunOptions): RunOptions {
   const random = SeededRandom.of(options.seed, 'swarm-old-copy', options.profile)
   if (options.servers < 3 || !random.chance(1, 3)) return options
+
   const faults = options.faults.filter((fault) => !lastingFaultClasses.has(fault))
   return { ...options, faults, healing: 'oldCopy', partlyHealedMillis: 18_000, healedMillis: 46_000 }
 }
@@ -145,6 +149,7 @@ function drawAll(seed: number, profile: ProfileName): RunOptions {
                 burst: 1,
               }
             : { servers: random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 7]), ...drawLoad(random) }
+
   const faults =
     profile === 'overload'
       ? drawFaults(profile, depth, random).filter((fault) => !lastingFaultClasses.has(fault))
@@ -152,6 +157,7 @@ function drawAll(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'reads') addReadFaults(faults, seed)
   if (profile === 'sessions' || profile === 'resources') addSessionFaults(faults)
   if (profile === 'events' || profile === 'resources') addEventFaults(faults)
+
   return {
     seed,
     profile,
@@ -217,10 +223,12 @@ function drawOverload(random: SeededRandom): Partial<RunOptions> {
 function membershipOptions(options: RunOptions, random: SeededRandom): RunOptions {
   const servers = random.pick([1, 3, 3, 4, 5])
   const faults = options.faults.filter((fault) => !lastingFaultClasses.has(fault))
+
   // With even seeds, extra servers join by being started with a longer member list.
   const shape = { servers, joiners: random.between(1, 3) * (1 - (options.seed % 2)), faults, healing: 'all' } as const
   const changing = withFault({ ...options, ...shape }, 'kill', random.between(6, 12))
   const busy = withFault(changing, 'memberChange', random.between(12, 30))
+
   // Without permanent corruption, recovery from a half-done log truncation is only tested if a crash is aimed at the truncation.
   return options.seed % 4 === 3 ? withCrashesAtTruncation(busy) : busy
 }
@@ -242,9 +250,11 @@ function partialOptions(options: RunOptions, random: SeededRandom): RunOptions {
     partlyHealedMillis: 45_000,
     healedMillis: 63_000,
   } as const
+
   // These runs have no permanent corruption, so add targeted faults for unreadable log entries and for half-done truncations.
   if (options.seed % 4 === 1) return withFault({ ...short, cacheBytes: 1 }, 'unreadableLog', 72)
   if (options.seed % 4 > 1) return withCrashesAtTruncation(short)
+
   // Sessions end while their commands are on the way, or are renewed just before that.
   return withFault(withFault({ ...short, sessionTimeout: 1_000 }, 'endSession', 90), 'clientPause', 60)
 }
@@ -275,6 +285,7 @@ function drawFaults(profile: ProfileName, depth: RunOptions['depth'], random: Se
     if (onlyCorruption !== undefined && lastingFaultClasses.has(fault) && fault !== onlyCorruption) return false
     if (depth === 'message' ? streamFaultClasses.has(fault) : messageFaultClasses.has(fault)) return false
     if (profile === 'lite') return fault === 'kill' || fault === 'killInside' || fault === 'killAll'
+
     // Runs with byte streams exist to test these faults, so they have all of them.
     return isDrawn || (depth === 'stream' && streamFaultClasses.has(fault))
   })
@@ -348,6 +359,7 @@ function moreOf(fault: FaultClass, profile: ProfileName): number {
 function withRareThings(options: RunOptions): RunOptions {
   const random = SeededRandom.of(options.seed, 'swarm-rare', options.profile)
   if (options.servers < 3) return options
+
   const which = random.integer(16)
   if (options.overload !== undefined) {
     if (which < 6) return withUnreadableLog(options, random)
@@ -356,7 +368,9 @@ function withRareThings(options: RunOptions): RunOptions {
       ? withFault({ ...options, maxInFlight: 1_024, overload: { ...options.overload, factor: 24 } }, 'buggify', 36)
       : options
   }
+
   const corrupt = withOneCorruption(options, random)
+
   // These runs publish few session events, so make `buggify` fire more often, and let some clients get several events at once.
   if (options.profile === 'resources' && which >= 12)
     return withFault({ ...corrupt, ...(which >= 14 ? { clients: 2, loops: 6 } : {}) }, 'buggify', random.between(36, 60))
@@ -365,6 +379,7 @@ function withRareThings(options: RunOptions): RunOptions {
   if (which < 5 && options.profile === 'reads') return withManyEnds(corrupt, random)
   if (which >= 6) return corrupt
   if (options.profile === 'sessions') return withNewSessionsAtOldLeaders(corrupt, random)
+
   return options.profile === 'events' ? withTransfersDuringReads(corrupt, random) : corrupt
 }
 
@@ -375,6 +390,7 @@ function withRareThings(options: RunOptions): RunOptions {
 function withOneCorruption(options: RunOptions, random: SeededRandom): RunOptions {
   const faults = options.faults.filter((fault) => !lastingFaultClasses.has(fault))
   if (options.faults.length - faults.length < 2 || random.chance(1, 4)) return options
+
   const corruption = random.pick([
     'staleDisk',
     'staleDisk',
@@ -421,6 +437,7 @@ function withNewSessionsAtOldLeaders(options: RunOptions, random: SeededRandom):
     heartbeatInterval: 300,
     recovery: 'recover',
   } as const
+
   const withOldLeaders = withFault(
     withFault({ ...options, ...shape }, 'deposedLeader', random.between(30, 40)),
     'reset',
@@ -449,12 +466,15 @@ function withFault(options: RunOptions, fault: FaultClass, rate: number): RunOpt
 
 function rateOf(fault: FaultClass, random: SeededRandom): number {
   if (fault === 'killAll' || fault === 'powerCutAll') return random.between(2, 4)
+
   // An older disk is usually not permitted, because the cluster still needs the data that it would lose. So try often.
   if (fault === 'staleDisk') return random.between(40, 72)
+
   // `FaultAtlas` refuses many corruption faults, because the cluster could not survive them. So try often.
   if (lastingFaultClasses.has(fault)) return random.between(24, 48)
   if (fault === 'noSpace') return random.between(16, 28)
   if (fault === 'shortWrite' || fault === 'writeError' || fault === 'syncError') return random.between(10, 20)
   if (streamFaultClasses.has(fault)) return random.between(14, 24)
+
   return brief.has(fault) ? random.logBetween(4, 16) : random.logBetween(2, 8)
 }

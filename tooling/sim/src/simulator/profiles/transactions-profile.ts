@@ -28,6 +28,7 @@ export function transactionsOptions(resources: RunOptions, random: SeededRandom)
     reset: 15,
     endSession: 9,
   }
+
   for (const fault of disturbances) if (random.chance(1, 2)) rates[fault] = random.between(10, 16)
   return {
     ...resources,

@@ -20,6 +20,7 @@ const disturbances: readonly FaultClass[] = [
 export function upgradeOptions(resources: RunOptions, random: SeededRandom): RunOptions {
   const rates: Partial<Record<FaultClass, number>> = { release: random.between(30, 60), wallJump: 9 }
   for (const fault of disturbances) if (random.chance(1, 2)) rates[fault] = random.between(9, 15)
+
   // Membership changes create learners, and members that join with the old code release.
   if (random.chance(2, 3)) rates.memberChange = random.between(12, 24)
   const options: RunOptions = {
@@ -37,6 +38,7 @@ export function upgradeOptions(resources: RunOptions, random: SeededRandom): Run
     faults: Object.keys(rates) as FaultClass[],
     rates,
   }
+
   // Every third run restores backups instead.
   return options.seed % 3 === 0 ? withRestores(options) : options
 }

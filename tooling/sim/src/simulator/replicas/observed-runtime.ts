@@ -47,6 +47,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     this.label = label
     this.inner = inner
     this.events = events
+
     // A replay never calls `attach`. Attach a no-op host, so that published events still enter its hash as they do on servers.
     this.attach({ publish: () => {} })
   }
@@ -176,6 +177,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
       [Symbol.iterator]: () => iterator,
       next: () => {
         if (first === undefined) return chunks.next()
+
         const value = first
         first = undefined
         return { done: false, value }
@@ -197,6 +199,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     const iterator = chunks[Symbol.iterator]()
     const first = iterator.next()
     if (first.done === true) throw new RangeError('the snapshot has no chunks')
+
     const [hash, lastIndex] = new Float64Array(first.value.slice().buffer)
     this.hash = hash!
     this.lastIndex = lastIndex!

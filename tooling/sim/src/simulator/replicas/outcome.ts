@@ -22,9 +22,11 @@ const shownBytes = 80
 export function isSameOutcome(a: Outcome, b: Outcome): boolean {
   if (a.error !== undefined || b.error !== undefined)
     return a.error !== undefined && b.error !== undefined && shortErrorText(a.error) === shortErrorText(b.error)
+
   const left = a.result
   const right = b.result
   if (typeof left !== 'object' || typeof right !== 'object') return left === right
+
   return left.length === right.length && left.every((byte, at) => byte === right[at])
 }
 

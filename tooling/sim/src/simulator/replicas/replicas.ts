@@ -69,11 +69,13 @@ export class Replicas<M> {
       sessionEnded: (session) => this.ports.sessionEnded?.(session),
       installed: () => void (this.installedSnapshots += 1),
     })
+
     this.machineOf.set(observed, machine)
     if (id !== undefined) {
       this.machines.set(id, machine)
       this.runtimes.set(id, observed)
     }
+
     return observed
   }
 
@@ -81,13 +83,16 @@ export class Replicas<M> {
   settled(): Map<MemberId, M> {
     const settled = new Map<MemberId, M>()
     const last = Math.max(0, ...Array.from(this.runtimes.values(), ({ lastIndex }) => lastIndex))
+
     // Sessions that ended after the last command have changed the state since it was digested.
     this.digests.delete(last)
+
     for (const [id, runtime] of this.runtimes) {
       if (runtime.lastIndex !== last) continue
       this.compareStates(runtime, last)
       settled.set(id, this.machines.get(id)!)
     }
+
     return settled
   }
 
@@ -97,6 +102,7 @@ export class Replicas<M> {
       this.lastIndex = index
       if (hasEffect) this.effects.set(session, 1 + (this.effects.get(session) ?? 0))
     }
+
     this.compareOutcomes(runtime, outcome)
     if (index % this.stride === 0) this.compareStates(runtime, index)
   }
@@ -117,8 +123,10 @@ export class Replicas<M> {
   private compareStates(runtime: ObservedRuntime, index: LogIndex): void {
     const state = this.ports.state(this.machineOf.get(runtime)!, runtime)
     if (state === undefined) return
+
     const { value, parts } = stateDigest(state)
     while (this.stride * partsPerCommand < parts) this.stride *= 2
+
     const first = this.digests.get(index)
     if (first === undefined) this.digests.set(index, { label: runtime.label, value })
     else if (first.value !== value) {

@@ -54,6 +54,7 @@ class Digesting {
       this.parts += 1
       this.add(this.open.pop())
     }
+
     return { value: this.value, parts: this.parts }
   }
 
@@ -81,8 +82,10 @@ class Digesting {
 
   private addObject(value: object): void {
     if (value instanceof StateMachineExecutor) return
+
     const before = this.seen.get(value)
     if (before !== undefined) return this.mix(tags.seen, before)
+
     this.seen.set(value, this.seen.size)
     if (ArrayBuffer.isView(value))
       this.mix(tags.bytes, crc32(new Uint8Array(value.buffer, value.byteOffset, value.byteLength)), value.byteLength)

@@ -6,6 +6,7 @@ export function serverState({ id, process, server }: SimServer, { core, applied 
   const corruption = isCorrupt ? ', corrupt' : ''
   if (!process.isUp) return `member ${id} is down${corruption}`
   if (core === undefined) return `member ${id} is ${server?.state ?? 'starting'}${corruption}`
+
   const { role, currentTerm, leader = 'unknown', lastIndex, commitIndex } = core
   const log = `log to ${lastIndex}, committed ${commitIndex}, applied ${applied}`
   return `member ${id} is ${role} in term ${currentTerm}, leader ${leader}, ${log}${corruption}`

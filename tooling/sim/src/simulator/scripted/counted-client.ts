@@ -127,11 +127,13 @@ export class CountedClient implements OperationClient {
     call: (options: ReadOptions) => Promise<R>,
   ): Promise<R> {
     if (this.hasEnded) return new Promise<R>(() => {})
+
     const { tally, world } = this
     const count = isCommand ? tally.command(this.client.session.id) : undefined
     const startedAt = world.now()
     tally.submitted += 1
     this.open += 1
+
     try {
       const result = await call({ timeout: deadline, ...options })
       tally.acknowledged += 1
@@ -144,11 +146,13 @@ export class CountedClient implements OperationClient {
       else tally.failed += 1
       if (count !== undefined && outcome === 'applied') count.acknowledged += 1
       if (count !== undefined && outcome === 'not-applied') count.denied += 1
+
       // The caller has chosen a timeout or an abort signal, so the failure is no fault of the cluster.
       const isOwnLimit = options.timeout !== undefined || options.signal !== undefined
       if (CopycatError.is(error, unannounced)) tally.submitted -= 1
       else if (isCausedByFaults(error) && outcome !== 'applied' && !isOwnLimit)
         this.ports.missed(startedAt, `${what}: ${error.code}, ${error.message}`)
+
       await world.sleep(errorMillis)
       throw error
     } finally {

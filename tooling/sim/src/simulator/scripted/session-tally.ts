@@ -37,6 +37,7 @@ export class SessionTally {
           invariant: 'I30',
           text: `session ${session} was told that ${acknowledged} commands took effect, but only ${count} did`,
         }
+
       if (count > submitted - denied) {
         const text =
           `${count} commands of session ${session} took effect: ${submitted} were submitted, `

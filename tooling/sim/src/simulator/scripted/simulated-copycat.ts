@@ -22,6 +22,7 @@ export function simulatedCopycat(session: CountedClient, types: readonly Resourc
           types.map((known) => known.type).join(', '),
           `must include ${type.type}, which the workload creates`,
         )
+
       return resources.create(path, type, options)
     },
     delete: (path, options) => resources.delete(path, options),

@@ -54,6 +54,7 @@ export class UserWorkload implements Workload {
     while (world.mayStart) {
       const client = await this.open(world)
       if (client === undefined) continue
+
       const session = new CountedClient(client, world, this.counts, this.ports)
       const state = { isClosing: false }
       const loops = Array.from({ length: this.settings.loops }, (_, at) =>
@@ -90,11 +91,13 @@ export class UserWorkload implements Workload {
     while (!session.hasEnded && !state.isClosing) {
       await world.sleep(1 + random.integer(this.settings.thinkMillis))
       if (session.hasEnded || state.isClosing) return
+
       try {
         await this.settings.round(client, session)
       } catch (error) {
         if (!isCausedByFaults(error)) this.ports.fail('workload', `${client.name}: ${errorText(error)}`, error)
       }
+
       // Sometimes close the session. All its loops then finish their current call of the workload and stop.
       if (random.chance(1, roundsPerSession)) state.isClosing = true
     }

@@ -112,10 +112,12 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
       index,
       time,
     } = commit
+
     const before = this.state.applied[operation.id]
     if (before !== undefined) this.report('I30', `command ${operation.id} took effect at ${before} and again at ${index}`)
     this.state.applied[operation.id] = index
     this.onApplied(operation.id, index)
+
     const order = this.state.orders.get(session)
     if (order === undefined)
       this.report('I39', `command ${operation.id} at ${index} took effect for session ${session}, which is not open`)
@@ -124,8 +126,10 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
         this.report('I31', `command ${operation.order} of session ${session} took effect at ${index} after ${order.last}`)
       order.last = operation.order
     }
+
     if (time < this.state.lastTime) this.report('I21', `logged time went back from ${this.state.lastTime} to ${time} at ${index}`)
     this.state.lastTime = time
+
     const result = this.run(operation, commit)
     if (this.state.subscribers.size > 0) this.tell(index, `${operation.action} ${operation.key}`)
     this.mix(operation.id, index, hashOf(result))
@@ -202,6 +206,7 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
   private compareAndSet(key: string, expected: number, value: number, index: number): StoreOutput {
     const register = this.state.registers.get(key) ?? { value: null, version: 0 }
     if (register.value !== expected) return [register.value, register.version]
+
     this.state.registers.set(key, { value, version: index })
     return [expected, index]
   }
@@ -215,6 +220,7 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
   private insert(key: string, value: number): number {
     const set = this.setOf(key)
     if (set.has(value)) return 0
+
     set.add(value)
     return 1
   }

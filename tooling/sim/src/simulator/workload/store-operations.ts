@@ -124,6 +124,7 @@ class KeyTexts {
     const place = hash & 1_023
     const known = this.known[place]!
     if (isText(known, bytes, start, end)) return known
+
     return (this.known[place] = latin1FromBytes(bytes, start, end))
   }
 }
@@ -158,9 +159,11 @@ function codecOf<O extends StoreInput>(
       const next = (): number => {
         const value = readVarint(bytes, at, end)
         if (value === undefined) throw new RangeError('an operation of the store is incomplete')
+
         at += varintLength(value)
         return value
       }
+
       return make(
         { action: actions[bytes[start]!]!, key: keys.text(bytes, start + 2, keyEnd), value: next(), expected: next() },
         next,

@@ -12,6 +12,7 @@ describe('SimFileSystem', () => {
       await machine.done(machine.fileSystem.makeDirectory('data'))
       await machine.done(machine.fileSystem.syncDirectory('data'))
       const clock = runClock(machine)
+
       return {
         fileSystem: machine.fileSystem,
         directory: 'data',
@@ -35,6 +36,7 @@ function runClock(machine: Machine): { readonly stop: () => Promise<void> } {
       await new Promise((resolve) => setImmediate(resolve))
     }
   }
+
   const ended = run()
   return {
     stop: () => {

@@ -73,6 +73,7 @@ async function runBytes(seed: number, steps: readonly ByteStep[]): Promise<Machi
   const model = new ByteModel()
   const open = (): Promise<File> => machine.done(machine.fileSystem.open('data/file'))
   let file = await open()
+
   for (const [number, step] of steps.entries()) {
     if (step.type === 'write') {
       const bytes = new Uint8Array(Math.min(step.length, fileBytes - step.position)).fill(1 + (number % 255))
@@ -87,11 +88,13 @@ async function runBytes(seed: number, steps: readonly ByteStep[]): Promise<Machi
       if (step.type === 'kill') machine.restart()
       else machine.powerCycle()
       file = await open()
+
       const bytes = await machine.done(file.read(0, fileBytes))
       if (step.type === 'kill') expect([...bytes]).toEqual(model.seen)
       else model.checkAfterPowerLoss(bytes, machine.disk.faultCounts.tornSector > torn)
     }
   }
+
   return machine
 }
 
@@ -102,6 +105,7 @@ type NameStep =
 
 const names = ['a', 'b', 'c', 'd']
 const name = fc.nat(names.length - 1)
+
 const nameStep: fc.Arbitrary<NameStep> = fc.oneof(
   { weight: 4, arbitrary: fc.record({ type: fc.constantFrom('create' as const, 'unlink' as const), name }) },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('rename' as const), name, to: name }) },
@@ -117,6 +121,7 @@ class NameModel {
   set(path: string, file: number | undefined): void {
     const touched = this.touched.get(path) ?? new Set()
     this.touched.set(path, touched)
+
     if (file === undefined) this.seen.delete(path)
     else {
       this.seen.set(path, file)
@@ -136,7 +141,9 @@ class NameModel {
       if (touched === undefined) expect(file, path).toBe(this.synced.get(path))
       else if (file !== undefined && file !== this.synced.get(path)) expect([...touched], path).toContain(file)
     }
+
     expect(new Set(actual.values()).size, 'no file has two names').toBe(actual.size)
+
     this.seen = new Map(actual)
     this.sync()
   }
@@ -145,6 +152,7 @@ class NameModel {
 async function runNames(seed: number, steps: readonly NameStep[]): Promise<void> {
   const machine = new Machine(seed)
   await machine.done(machine.fileSystem.makeDirectory('data'))
+
   const model = new NameModel()
   for (const [number, step] of steps.entries()) {
     const { fileSystem } = machine
@@ -167,6 +175,7 @@ async function runNames(seed: number, steps: readonly NameStep[]): Promise<void>
     } else if (step.type === 'powerLoss') {
       machine.powerCycle()
       await machine.done(machine.fileSystem.makeDirectory('data'))
+
       const actual = new Map<string, number>()
       for (const found of await machine.done(machine.fileSystem.list('data')))
         actual.set(found, (await machine.read(`data/${found}`))[0]!)
@@ -201,7 +210,9 @@ describe('SimDisk against a naive model', () => {
       const bytes = Buffer.from(machine.disk.durableFile('data/file')!).toString('base64')
       return `${bytes} ${machine.scheduler.now} ${machine.scheduler.trace.digest}`
     }
+
     const first = await image(1)
+
     expect(await image(1)).toBe(first)
     expect(await image(2)).not.toBe(first)
   })

@@ -19,6 +19,7 @@ describe('SimDisk: bytes', () => {
       const file = await machine.done(machine.fileSystem.open('data/file'))
       file.write(filled(512, 2), 0)
       machine.powerCycle()
+
       const values = new Set(await machine.read('data/file'))
       return values.size > 1 ? 'torn' : values.has(1) ? 'old' : 'new'
     })
@@ -33,6 +34,7 @@ describe('SimDisk: bytes', () => {
       machine.powerCycle()
       return (await machine.read('data/file')).subarray(0, 256).every((byte) => byte === 1) ? 'kept' : 'torn'
     }
+
     expect(await tally(40, trial)).toEqual({ kept: 40 })
     expect((await tally(40, trial, { tearsWholeSectors: true }))['torn']).toBeGreaterThan(0)
   })
@@ -43,7 +45,9 @@ describe('SimDisk: bytes', () => {
       const file = await machine.done(machine.fileSystem.open('data/file'))
       file.write(filled(512, 2), 0)
       machine.restart()
+
       expect((await machine.read('data/file'))[0]).toBe(2)
+
       machine.powerCycle()
       return (await machine.read('data/file'))[0] === 1 ? 'lost' : 'other'
     })
@@ -52,13 +56,16 @@ describe('SimDisk: bytes', () => {
 
   it('syncs exactly the writes before the call', async () => {
     const machine = new Machine(1)
+
     await machine.durableFile('data/file', filled(1_024, 1))
     const file = await machine.done(machine.fileSystem.open('data/file'))
     file.write(filled(512, 2), 0)
+
     const synced = file.sync()
     file.write(filled(512, 3), 0)
     file.write(filled(512, 3), 512)
     await machine.done(synced)
+
     expect(machine.disk.durableFile('data/file')).toEqual(Uint8Array.from([...filled(512, 2), ...filled(512, 1)]))
     expect(await machine.read('data/file')).toEqual(filled(1_024, 3))
   })
@@ -71,6 +78,7 @@ describe('SimDisk: bytes', () => {
       void file.sync()
       machine.powerCycle()
       const bytes = await machine.read('data/file')
+
       return [0, 512]
         .map((start) => {
           const values = new Set(bytes.subarray(start, start + 512))
@@ -83,15 +91,18 @@ describe('SimDisk: bytes', () => {
 
   it('finishes a sync although the process was killed, and does not answer it', async () => {
     const machine = new Machine(1)
+
     await machine.durableFile('data/file', filled(512, 1))
     const file = await machine.done(machine.fileSystem.open('data/file'))
     file.write(filled(512, 2), 0)
+
     let answered = false
     void file.sync().finally(() => {
       answered = true
     })
     machine.process.kill()
     await machine.pass(100_000)
+
     expect(machine.disk.durableFile('data/file')).toEqual(filled(512, 2))
     expect(answered).toBe(false)
   })
@@ -100,12 +111,14 @@ describe('SimDisk: bytes', () => {
     for (let seed = 0; seed < 20; seed++) {
       const machine = new Machine(seed)
       await machine.durableFile('data/file', filled(512, 1))
+
       const file = await machine.done(machine.fileSystem.open('data/file'))
       const order: number[] = []
       const syncs = [1, 2, 3].map((number) => {
         file.write(filled(100, number), 100 * number)
         return file.sync().then(() => order.push(number))
       })
+
       machine.disk.hangUntil(machine.scheduler.now + 1_000 * seed)
       await machine.done(Promise.all(syncs))
       expect(order).toEqual([1, 2, 3])
@@ -119,6 +132,7 @@ describe('SimDisk: bytes', () => {
       await machine.done(file.truncate(0))
       file.write(filled(900, 2), 0)
       machine.powerCycle()
+
       return String((await machine.read('data/file')).length)
     })
     expect(Object.keys(counts).sort()).toEqual(['0', '700', '900'])
@@ -132,6 +146,7 @@ describe('SimDisk: names', () => {
       await machine.durableFile('data/meta.tmp', filled(1, 2))
       await machine.done(machine.fileSystem.rename('data/meta.tmp', 'data/meta'))
       machine.powerCycle()
+
       const names = [...(await machine.done(machine.fileSystem.list('data')))].sort()
       return `${(await machine.read('data/meta'))[0]} ${names.join(' ')}`
     })
@@ -153,6 +168,7 @@ describe('SimDisk: names', () => {
     const counts = await tally(40, async (machine) => {
       await machine.done(machine.fileSystem.makeDirectory('data'))
       await machine.done(machine.fileSystem.open('data/before', { create: true }))
+
       const synced = machine.fileSystem.syncDirectory('data')
       const after = machine.fileSystem.open('data/after', { create: true })
       await machine.done(Promise.all([synced, after]))
@@ -175,6 +191,7 @@ describe('SimDisk: names', () => {
 
   it('finds no file in a folder that was never created', async () => {
     const machine = new Machine(1)
+
     await expect(machine.done(machine.fileSystem.open('data/file', { create: true }))).rejects.toMatchObject({ code: 'ENOENT' })
     await expect(machine.done(machine.fileSystem.open('data/file'))).rejects.toMatchObject({ code: 'ENOENT' })
     expect(await machine.done(machine.fileSystem.list('data'))).toEqual([])
@@ -184,10 +201,13 @@ describe('SimDisk: names', () => {
 describe('SimDisk: lives', () => {
   it('gives a lock to one life at a time, and to the next one after that life has ended (D19)', async () => {
     const machine = new Machine(1)
+
     await machine.done(machine.fileSystem.lock('data/lock'))
     const refused = machine.done(machine.fileSystem.lock('data/lock'))
+
     await expect(refused).rejects.toBeInstanceOf(StorageLockedError)
     await expect(refused).rejects.toMatchObject({ pid: 7 })
+
     machine.restart()
     const lock = await machine.done(machine.fileSystem.lock('data/lock'))
     await machine.done(lock.release())
@@ -196,10 +216,12 @@ describe('SimDisk: lives', () => {
 
   it('throws in every call of a life that has ended', async () => {
     const machine = new Machine(1)
+
     await machine.durableFile('data/file', filled(1, 1))
     const { fileSystem } = machine
     const file = await machine.done(fileSystem.open('data/file'))
     machine.restart()
+
     const calls: (() => unknown)[] = [
       () => file.write(filled(1, 2), 0),
       () => file.sync(),
@@ -216,6 +238,7 @@ describe('SimDisk: lives', () => {
       () => fileSystem.syncDirectory('data'),
       () => fileSystem.lock('data/lock'),
     ]
+
     for (const call of calls) expect(call).toThrow(ProcessEnded)
   })
 
@@ -224,14 +247,17 @@ describe('SimDisk: lives', () => {
     await machine.durableFile('data/file', filled(1, 1))
     const file = await machine.done(machine.fileSystem.open('data/file'))
     file.write(filled(1, 2), 0)
+
     let answeredAt = 0
     const synced = file.sync().then(() => {
       answeredAt = machine.scheduler.now
     })
     const start = machine.scheduler.now
+
     machine.process.pauseFor(500_000)
     await machine.pass(100_000)
     expect(machine.disk.durableFile('data/file')).toEqual(filled(1, 2))
+
     await machine.done(synced)
     expect(answeredAt - start).toBe(500_000)
   })
@@ -243,6 +269,7 @@ describe('SimDisk: lives', () => {
       machine.process.kill()
       await machine.pass(100_000)
       machine.restart()
+
       return [...(await machine.done(machine.fileSystem.list('data')))].join(' ')
     })
     expect(Object.keys(counts).sort()).toEqual(['a', 'b'])

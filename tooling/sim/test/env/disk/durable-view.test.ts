@@ -5,6 +5,7 @@ import { filled, Machine } from './machine.ts'
 async function recorded(): Promise<{ machine: Machine; heard: string[] }> {
   const machine = new Machine(1)
   await machine.durableFile('data/file', filled(4, 1))
+
   const heard: string[] = []
   Object.assign(machine.disk.hooks, {
     onWritten: (path: string, position: number, bytes: Uint8Array, ticket: number) =>
@@ -17,6 +18,7 @@ async function recorded(): Promise<{ machine: Machine; heard: string[] }> {
     onCorrupted: (path: string, offset: number, length: number) => heard.push(`corrupted ${path} ${offset}+${length}`),
     onReset: () => heard.push('reset'),
   })
+
   return { machine, heard }
 }
 
@@ -24,19 +26,23 @@ describe('SimDisk: hooks', () => {
   it('report writes, and when they become durable', async () => {
     const { machine, heard } = await recorded()
     const file = await machine.done(machine.fileSystem.open('data/file'))
+
     file.write(filled(3, 2), 4)
     const synced = file.sync()
     file.write(filled(2, 3), 7)
     await machine.done(synced)
     await machine.done(file.sync())
+
     expect(heard).toEqual(['written data/file 4+3 2', 'written data/file 7+2 3', 'durable data/file 2', 'durable data/file 3'])
   })
 
   it('report which writes a failed sync leaves undecided', async () => {
     const { machine, heard } = await recorded()
     const file = await machine.done(machine.fileSystem.open('data/file'))
+
     file.write(filled(3, 2), 4)
     machine.disk.change({ syncError: 1_000_000 })
+
     await expect(machine.done(file.sync())).rejects.toMatchObject({ code: 'EIO' })
     expect(heard).toEqual(['written data/file 4+3 2', 'failed data/file 1 2'])
   })
@@ -44,20 +50,24 @@ describe('SimDisk: hooks', () => {
   it('report names when they become durable', async () => {
     const { machine, heard } = await recorded()
     const { fileSystem } = machine
+
     await machine.done(fileSystem.open('data/new', { create: true }))
     await machine.done(fileSystem.rename('data/file', 'data/moved'))
     await machine.done(fileSystem.unlink('data/new'))
     expect(heard).toEqual([])
+
     await machine.done(fileSystem.syncDirectory('data'))
     expect(heard).toEqual(['created data/new', 'renamed data/file data/moved', 'removed data/new'])
   })
 
   it('report corruption, and when everything must be read again', async () => {
     const { machine, heard } = await recorded()
+
     machine.disk.rot('data/file', 1, 2)
     machine.disk.powerLoss()
     machine.disk.restore(machine.disk.snapshot())
     machine.disk.wipe()
+
     expect(heard).toEqual(['corrupted data/file 1+2', 'reset', 'reset', 'reset'])
   })
 })
@@ -65,11 +75,13 @@ describe('SimDisk: hooks', () => {
 describe('SimDisk: views of the durable files', () => {
   it('show what a power loss would certainly leave', async () => {
     const machine = new Machine(1)
+
     await machine.durableFile('data/file', filled(4, 1))
     const file = await machine.done(machine.fileSystem.open('data/file'))
     file.write(filled(4, 2), 0)
     await machine.done(machine.fileSystem.open('data/new', { create: true }))
     await machine.done(machine.fileSystem.rename('data/file', 'data/moved'))
+
     expect(machine.disk.durablePaths()).toEqual(['data/file'])
     expect(machine.disk.durableFile('data/file')).toEqual(filled(4, 1))
   })

@@ -21,6 +21,7 @@ async function openMember(machine: Machine): Promise<Member> {
     maxSegmentSize: 2_048,
     ...tuned({ cacheBytes: 1_000 }),
   })
+
   const member = await machine.done(storage.open({ memberId: 1, context: machine.context, logger: silentLogger }))
   await machine.done(member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] }))
   return { storage: member, log: await machine.done(member.openLog()) }
@@ -51,6 +52,7 @@ async function memberWith(
     log.append(blockOf(machine, index))
     await machine.done(synced(log))
   }
+
   const atlas = new FaultAtlas(3)
   machine.disk.guard = atlas.add(1, machine.disk, 'data')
   return { machine, atlas, segments: segmentPaths(machine.disk, 'data/log') }
@@ -73,26 +75,32 @@ describe('FaultAtlas: which members may be corrupt', () => {
   ])('of %i members at most %i', (members, most) => {
     const atlas = new FaultAtlas(members)
     let corrupt = 0
+
     for (let member = 1; member <= members; member++) {
       if (!atlas.allowsCorruption(member)) continue
       atlas.corrupt(member)
       corrupt += 1
     }
+
     expect(corrupt).toBe(most)
   })
 
   it('allows more corruption of a member that is already corrupt', () => {
     const atlas = new FaultAtlas(3)
+
     atlas.corrupt(2)
+
     expect([1, 2, 3].map((member) => atlas.allowsCorruption(member))).toEqual([false, true, false])
     expect([...atlas.corruptMembers]).toEqual([2])
   })
 
   it('refuses an older or empty disk for the other members', async () => {
     const { machine, atlas } = await memberWith(1)
+
     atlas.corrupt(2)
     const snapshot = machine.disk.snapshot()
     machine.process.kill()
+
     expect(machine.disk.restore(snapshot)).toBe(false)
     expect(machine.disk.wipe()).toBe(false)
     expect(machine.disk.durablePaths()).not.toEqual([])
@@ -100,7 +108,9 @@ describe('FaultAtlas: which members may be corrupt', () => {
 
   it('counts an empty disk as corruption', async () => {
     const { machine, atlas } = await memberWith(1)
+
     machine.process.kill()
+
     expect(machine.disk.wipe()).toBe(true)
     expect([...atlas.corruptMembers]).toEqual([1])
   })
@@ -108,6 +118,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
   it('allows everything when it is unrestricted', () => {
     const atlas = new FaultAtlas(3, 'unrestricted')
     atlas.corrupt(2)
+
     expect(atlas.allowsCorruption(1) && atlas.mayCorrupt(1, 'data/meta', 0, 1) && atlas.mayLose(1, 'data/meta')).toBe(true)
   })
 })
@@ -115,6 +126,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
 describe('FaultAtlas: which bytes may be corrupt', () => {
   it('allows corruption of blocks that a mark in the same segment covers, but not to the last ones', async () => {
     const { machine, segments } = await memberWith(4)
+
     // The fourth block says that the third one is synced. Nothing says that the fourth one is.
     expect([0, 1, 2, 3].map((block) => machine.disk.rot(segments[0]!, offsetOf(block) + 70, 1))).toEqual([
       true,
@@ -122,8 +134,10 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
       false,
       false,
     ])
+
     const other = await memberWith(4, 2)
     expect(other.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 1)).toBe(true)
+
     const third = await memberWith(4, 3)
     expect(third.machine.disk.rot(segments[0]!, offsetOf(3) + 70, 1)).toBe(false)
     expect(third.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 264)).toBe(false)
@@ -131,7 +145,9 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
 
   it('allows corruption of the last block once the mark of an idle writer covers it, but not to that mark', async () => {
     const { machine, atlas, segments } = await memberWith(4)
+
     await machine.pass(3_000_000)
+
     expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(3) + 70, 1)).toBe(true)
     expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(4) + 10, 1)).toBe(false)
     expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(3) + 70, 264)).toBe(false)
@@ -140,14 +156,17 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
   it('allows no corruption of a mark before a block without a mark: recovery would treat both as unfinished writes', async () => {
     const machine = new Machine(1)
     const { log } = await openMember(machine)
+
     log.append(blockOf(machine, 1))
     await machine.done(synced(log))
     await machine.pass(3_000_000)
     log.append(blockOf(machine, 2))
     await machine.done(synced(log))
+
     const atlas = new FaultAtlas(3)
     atlas.add(1, machine.disk, 'data')
     const [segment] = segmentPaths(machine.disk, 'data/log')
+
     expect(machine.disk.durableFile(segment!)!.subarray(offsetOf(1), offsetOf(1) + 4)).toEqual(
       machine.disk.durableFile(segment!)!.subarray(offsetOf(0), offsetOf(0) + 4),
     )
@@ -159,6 +178,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     const { atlas, segments } = await memberWith(4)
     expect(atlas.mayCorrupt(1, segments[0]!, 100, 4)).toBe(true)
     expect(atlas.mayCorrupt(1, 'data/identity', 3, 1)).toBe(true)
+
     const ranges = [
       [0, metaBytes],
       [0, 512],
@@ -167,6 +187,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
       [4_095, 1],
       [1, metaBytes - 1],
     ] as const
+
     const allowed = ranges.map(([offset, length]) => atlas.mayCorrupt(1, 'data/meta', offset, length))
     expect(allowed).toEqual([true, true, true, false, false, false])
     expect(atlas.mayCorrupt(1, 'data/other', 0, 1)).toBe(false)
@@ -174,6 +195,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
 
   it('allows to lose a segment only from the middle of the log', async () => {
     const { atlas, segments } = await memberWith(16)
+
     expect(segments.length).toBeGreaterThan(2)
     expect(segments.map((path) => atlas.mayLose(1, path))).toEqual(segments.map((_, at) => at > 0 && at < segments.length - 1))
     expect(atlas.mayLose(1, 'data/identity') && atlas.mayLose(1, 'data/meta')).toBe(true)
@@ -182,36 +204,43 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
 
   it('allows only corruption that the member notices (D2)', async () => {
     let rotten = 0
+
     for (let seed = 1; seed <= 60; seed++) {
       const { machine, segments } = await memberWith(1 + (seed % 14), seed)
       const path = ['data/identity', 'data/meta', ...segments][seed % (2 + segments.length)]!
       const length = path === 'data/meta' ? metaBytes : 1 + (seed % 5)
       const offset = path === 'data/meta' ? 0 : (seed * 37) % machine.disk.durableFile(path)!.length
       if (!machine.disk.rot(path, offset, length, seed % 2 === 0)) continue
+
       rotten += 1
       machine.powerCycle()
       await expect(openMember(machine), `${path} ${offset}+${length}`).rejects.toBeInstanceOf(StorageCorruptionError)
     }
+
     expect(rotten).toBeGreaterThan(15)
   })
 
   it('allows misdirected writes only where the member notices them (D16)', async () => {
     let pending = 0
+
     for (let seed = 1; seed <= 40; seed++) {
       const { machine } = await memberWith(6, seed)
       machine.restart()
       const { log } = await openMember(machine)
       machine.disk.change({ misdirectedWrite: 300_000 })
+
       for (let index = 7; index <= 20; index++) {
         log.append(blockOf(machine, index))
         await machine.done(synced(log))
       }
       if (machine.disk.faultCounts.misdirectedWrite === 0) continue
+
       pending += 1
       machine.disk.change({ misdirectedWrite: 0 })
       machine.powerCycle()
       await expect(openMember(machine), `seed ${seed}`).rejects.toBeInstanceOf(StorageCorruptionError)
     }
+
     expect(pending).toBeGreaterThan(5)
   })
 })
@@ -220,16 +249,20 @@ describe('a repaired disk', () => {
   it('has its corrupt and lost files again, and may be corrupt again', async () => {
     const { machine, atlas, segments } = await memberWith(30)
     const before = contentOf(machine)
+
     machine.process.kill()
     expect(machine.disk.rot(segments[0]!, 0, 100)).toBe(true)
+
     machine.disk.change({ lostFile: 1_000_000 })
     machine.disk.powerLoss()
     machine.disk.change({ lostFile: 0 })
+
     expect(contentOf(machine)).not.toEqual(before)
     expect([...atlas.corruptMembers]).toEqual([1])
     expect(machine.disk.repair()).toBe(true)
     expect(contentOf(machine)).toEqual(before)
     expect([...atlas.corruptMembers]).toEqual([])
+
     machine.restart()
     expect((await openMember(machine)).log.lastIndex).toBe(30)
     expect(machine.disk.repair()).toBe(false)
@@ -238,6 +271,7 @@ describe('a repaired disk', () => {
   it('stays corrupt if a corrupt range was written again', async () => {
     const { machine, atlas, segments } = await memberWith(30)
     expect(machine.disk.rot(segments[0]!, 0, 100)).toBe(true)
+
     const file = await machine.done(machine.fileSystem.open(segments[0]!))
     file.write(new Uint8Array(100), 0)
     await machine.done(file.sync())
@@ -248,7 +282,9 @@ describe('a repaired disk', () => {
   it('stays corrupt if it was replaced by an older disk', async () => {
     const { machine, atlas, segments } = await memberWith(30)
     const snapshot = machine.disk.snapshot()
+
     machine.process.kill()
+
     expect(machine.disk.rot(segments[0]!, 0, 100)).toBe(true)
     expect(machine.disk.restore(snapshot)).toBe(true)
     expect(machine.disk.repair()).toBe(false)

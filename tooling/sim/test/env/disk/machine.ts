@@ -36,9 +36,11 @@ export class Machine {
       settled = true
       this.scheduler.stop()
     })
+
     watched.catch(() => {})
     await this.scheduler.run(this.scheduler.now + never)
     if (!settled) throw new Error('it is not settled after ten minutes')
+
     return watched
   }
 
@@ -65,6 +67,7 @@ export class Machine {
   async durableFile(path: string, bytes: Uint8Array): Promise<void> {
     const folder = path.slice(0, path.lastIndexOf('/'))
     await this.done(this.fileSystem.makeDirectory(folder))
+
     const file = await this.done(this.fileSystem.open(path, { create: true }))
     file.write(bytes, 0)
     await this.done(file.sync())
@@ -94,5 +97,6 @@ export async function tally(
     const answer = await trial(new Machine(seed, options))
     counts[answer] = (counts[answer] ?? 0) + 1
   }
+
   return counts
 }

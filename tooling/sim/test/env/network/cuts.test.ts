@@ -8,10 +8,12 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
     const { near, far } = await world.pair(depth)
     const seenNear = arrivals(near)
     const seenFar = arrivals(far)
+
     world.network.cut('server-1', 'server-2')
     near.send(1, [body(1)])
     far.send(1, [body(2)])
     await world.run(500)
+
     expect(seenNear).toEqual([2])
     expect(seenFar).toEqual([])
     expect(world.network.faultCounts.heldByCut).toBeGreaterThan(0)
@@ -21,12 +23,14 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
     const world = new World(2)
     const { near, far } = await world.pair(depth)
     const seen = arrivals(far)
+
     world.network.cut('server-1', 'server-2')
     for (const number of [1, 2, 3]) near.send(1, [body(number)])
     await world.run(500)
     world.network.heal('server-1', 'server-2')
     near.send(1, [body(4)])
     await world.run(550)
+
     expect(seen).toEqual([1, 2, 3, 4])
     expect(near.isOpen).toBe(true)
   })
@@ -36,9 +40,11 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
     const { near, far } = await world.pair(depth)
     const reasons: CloseReason[] = []
     near.onClose((reason) => reasons.push(reason))
+
     world.network.cut('server-2', 'server-1')
     await world.run(2500)
     expect(near.isOpen).toBe(true)
+
     await world.run(2500)
     expect(reasons).toEqual([{ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' }) }])
     expect(far.isOpen).toBe(false)
@@ -48,12 +54,14 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
   it('makes a connection attempt time out, or succeed if the cut ends in time', async () => {
     const world = new World(4)
     await world.pair(depth)
+
     const dialer = world.start('client-1', depth)
     world.network.cut('server-2', 'client-1')
     await expect(world.until(dialer.connect({ host: 'server-2', port: 5001 }))).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT',
     })
     expect(world.network.faultCounts.connectsTimedOut).toBe(1)
+
     const dial = dialer.connect({ host: 'server-2', port: 5001 })
     await world.run(100)
     world.network.heal('server-2', 'client-1')
@@ -62,14 +70,17 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
 
   it('frees the messages of closed connections', async () => {
     const world = new World(5)
+
     await world.pair(depth)
     world.network.partition([
       { from: 'server-1', to: 'server-2' },
       { from: 'server-2', to: 'server-1' },
     ])
+
     await world.run(10_000)
     world.network.healAll()
     await world.run(5000)
+
     expect(world.network.connections).toBe(0)
   })
 })
@@ -79,10 +90,12 @@ describe.each(['message', 'stream'] as const)('a clogged link, at %s depth', (de
     const world = new World(6)
     const { near, far } = await world.pair(depth)
     const seen = arrivals(far)
+
     world.network.clog('server-1', 'server-2', 300_000)
     near.send(1, [body(1)])
     await world.run(299)
     expect(seen).toEqual([])
+
     await world.run(30)
     expect(seen).toEqual([1])
     expect(world.network.faultCounts.clogs).toBe(1)
@@ -92,10 +105,12 @@ describe.each(['message', 'stream'] as const)('a clogged link, at %s depth', (de
     const world = new World(7)
     const { near, far } = await world.pair(depth)
     const seen = arrivals(far)
+
     world.network.clog('server-1', 'server-2', Infinity)
     near.send(1, [body(1)])
     await world.run(1000)
     expect(seen).toEqual([])
+
     world.network.unclog('server-1', 'server-2')
     await world.run(30)
     expect(seen).toEqual([1])
@@ -107,10 +122,12 @@ describe('a slow link', () => {
     const world = new World(8)
     const { near, far } = await world.pair()
     const seen = arrivals(far)
+
     world.network.change('server-1', 'server-2', { bandwidth: 1000 })
     near.send(1, [body(1, 100_000)])
     await world.run(99)
     expect(seen).toEqual([])
+
     await world.run(30)
     expect(seen).toEqual([1])
   })
@@ -119,12 +136,14 @@ describe('a slow link', () => {
     const world = new World(9)
     const { near, far } = await world.pair()
     const seen = arrivals(far)
+
     world.network.change('server-1', 'server-2', {
       latency: { leastMicros: 40_000, spreadMicros: 0, tailPerMille: 0, maxTailMicros: 1 },
     })
     near.send(1, [body(1)])
     await world.run(39)
     expect(seen).toEqual([])
+
     await world.run(2)
     expect(seen).toEqual([1])
   })
@@ -132,13 +151,16 @@ describe('a slow link', () => {
   it('makes send return false, reports when there is space again, and disconnects a sender that ignores this (T5)', async () => {
     const world = new World(10)
     const { near, far } = await world.pair()
+
     arrivals(far)
     let drains = 0
     near.onDrain(() => (drains += 1))
+
     world.network.change('server-1', 'server-2', { bandwidth: 10_000 })
     while (near.send(1, [body(1, 65_536)]));
     await world.run(10)
     expect(drains).toBe(1)
+
     while (near.isOpen) near.send(1, [body(1, 65_536)])
     await world.run(3000)
     expect(world.network.faultCounts.overflows).toBe(1)

@@ -17,8 +17,10 @@ async function story(
   })
   const events: NetworkEvent[] = []
   if (isWatched) world.network.onMessage = (event) => events.push(event)
+
   const { near, far } = await world.pair(depth)
   arrivals(far)
+
   const random = SeededRandom.of(seed)
   for (let number = 0; number < 300; number++) {
     near.send(1, [body(number, random.between(4, 2000))])
@@ -27,6 +29,7 @@ async function story(
     if (number % 60 === 30) world.network.healAll()
     await world.run(2)
   }
+
   world.kill('server-2', 'reset')
   await world.run(5000)
   return { digest: world.scheduler.trace.digest, counts: world.network.faultCounts, events }
@@ -35,7 +38,9 @@ async function story(
 describe.each(['message', 'stream'] as const)('a run at %s depth', (depth) => {
   it('is equal for equal seeds, with or without an observer, and different for different seeds', async () => {
     const first = await story(11, depth)
+
     const second = await story(11, depth, true)
+
     expect(second.digest).toBe(first.digest)
     expect(second.counts).toEqual(first.counts)
     expect((await story(12, depth)).digest).not.toBe(first.digest)
@@ -48,13 +53,16 @@ describe('onMessage', () => {
     const events: NetworkEvent[] = []
     world.network.onMessage = (event) => events.push(event)
     const { near, far } = await world.pair()
+
     arrivals(far)
     await world.until(near.request(1, [body(1, 100)], { timeout: 1000 }))
+
     world.network.chaos.lossPerMille = 1000
     near.send(3, [body(1)])
     near.close()
     await world.run(50)
     const between = { from: 'server-1', to: 'server-2', fate: 'delivered', type: 1, bytes: 100 }
+
     expect(events).toMatchObject([
       { ...between, kind: 'connect', type: 0, bytes: 0 },
       { ...between, kind: 'request' },

@@ -9,8 +9,10 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const world = new World(1)
     const { near } = await world.pair(depth)
     const reason = closing(near)
+
     world.kill('server-2', 'reset')
     await world.run(30)
+
     expect(reason()).toEqual({ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' }) })
     expect(world.network.faultCounts.connectionsReset).toBe(1)
   })
@@ -18,11 +20,13 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('fails pending requests with an unknown outcome', async () => {
     const world = new World(2)
     const { near, far } = await world.pair(depth)
+
     far.handle(1, () => {})
     const request = near.request(1, [], { timeout: 5000 })
     request.catch(() => {})
     await world.run(30)
     world.kill('server-2', 'reset')
+
     await expect(world.until(request)).rejects.toMatchObject({ outcome: 'unknown' })
   })
 
@@ -30,9 +34,11 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const world = new World(3)
     const { near } = await world.pair(depth)
     const reason = closing(near)
+
     world.kill('server-2', 'silent')
     await world.run(2000)
     expect(near.isOpen).toBe(true)
+
     await world.run(3000)
     expect(reason()).toEqual({ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' }) })
     expect(world.network.faultCounts).toMatchObject({ connectionsLost: 1, connectionsReset: 0 })
@@ -41,10 +47,12 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('goes unnoticed across a cut, and is reported by a reset after the cut', async () => {
     const world = new World(4)
     const { near } = await world.pair(depth)
+
     world.network.cut('server-2', 'server-1')
     world.kill('server-2', 'reset')
     await world.run(500)
     expect(near.isOpen).toBe(true)
+
     world.network.heal('server-2', 'server-1')
     near.send(1, [body(1)])
     await world.run(50)
@@ -54,10 +62,12 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('lets a restarted machine reset connections that it does not know', async () => {
     const world = new World(5)
     const { near } = await world.pair(depth)
+
     world.kill('server-2', 'silent')
     near.send(1, [body(1)])
     await world.run(300)
     expect(near.isOpen).toBe(true)
+
     world.start('server-2', depth)
     near.send(1, [body(2)])
     await world.run(50)
@@ -70,6 +80,7 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const client = world.start('client-1', depth)
     world.kill('server-2', 'reset')
     await expect(world.until(client.connect(address))).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
+
     world.start('server-2', depth)
     world.kill('server-2', 'silent')
     await expect(world.until(client.connect(address))).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' })
@@ -78,16 +89,20 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
 
   it('delivers no message of the previous life to the next one, which can use the same address', async () => {
     const world = new World(7)
+
     const { near } = await world.pair(depth)
     near.send(1, [body(1)])
     world.kill('server-2', 'reset')
+
     let seen: number[] = []
     await world.start('server-2', depth).listen(address, (connection) => {
       seen = arrivals(connection)
     })
+
     const again = await world.until(world.start('client-1', depth).connect(address))
     again.send(1, [body(2)])
     await world.run(50)
+
     expect(seen).toEqual([2])
   })
 
@@ -95,8 +110,10 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const world = new World(8)
     const { near } = await world.pair(depth)
     const transport = world.start('client-1', depth)
+
     world.kill('client-1', 'reset')
     world.kill('server-1', 'reset')
+
     expect(() => near.send(1, [])).toThrow('server-1 has ended')
     expect(() => transport.connect(address)).toThrow('client-1 has ended')
     await expect(transport.close()).rejects.toThrow('client-1 has ended')
@@ -106,10 +123,12 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const world = new World(9)
     const { near, far } = await world.pair(depth)
     const seen = arrivals(far)
+
     world.process('server-2').pauseFor(1_500_000)
     for (const number of [1, 2, 3]) near.send(1, [body(number)])
     await world.run(1400)
     expect(seen).toEqual([])
+
     await world.run(200)
     expect(seen).toEqual([1, 2, 3])
     expect(near.isOpen && far.isOpen).toBe(true)
@@ -122,6 +141,7 @@ describe('the end of a process, at message depth', () => {
       const world = new World(calls)
       const { near, far } = await world.pair()
       const reason = closing(near)
+
       let answers = 0
       near.handle(2, () => (answers += 1))
       far.handle(1, (_, respond) => {
@@ -129,6 +149,7 @@ describe('the end of a process, at message depth', () => {
         respond!([])
         for (let call = 0; call < 10; call++) far.send(2, [])
       })
+
       world.process('server-2').killAfterCalls(calls)
       near.request(1, [], { timeout: 5000 }).catch(() => {})
       await world.run(100)
@@ -144,6 +165,7 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
     const world = new World(10)
     const { near, far } = await world.pair(depth)
     expect(world.network.breakConnections('server-2', 'server-1', 'reset')).toBe(1)
+
     await world.run(10)
     expect(near.isOpen || far.isOpen).toBe(false)
     expect((await world.until(world.start('client-1', depth).connect(address))).isOpen).toBe(true)
@@ -152,10 +174,12 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
   it('leaves a half-open connection to the heartbeats of both sides (T2)', async () => {
     const world = new World(11)
     const { near, far } = await world.pair(depth)
+
     world.network.breakConnections('server-1', 'server-2', 'silent')
     near.send(1, [body(1)])
     await world.run(1500)
     expect(near.isOpen && far.isOpen).toBe(true)
+
     await world.run(3500)
     expect(near.isOpen || far.isOpen).toBe(false)
     expect(world.network.faultCounts).toMatchObject({ connectionsLost: 1, heartbeatsMissed: 2 })

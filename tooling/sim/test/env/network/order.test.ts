@@ -41,6 +41,7 @@ describe.each([
         const seen = arrivals(far)
         const answers: Promise<number>[] = []
         let next = 0
+
         for (const { send, request, fault, millis } of steps) {
           happen(world, fault)
           for (let count = 0; count < send; count++) near.send(1, [body(next++)])
@@ -48,9 +49,11 @@ describe.each([
             answers.push(near.request(1, [body(next++, 3000)], { timeout: 60_000 }).then(numberIn))
           await world.run(millis)
         }
+
         world.network.healAll()
         const answered = await world.until(Promise.all(answers))
         await world.run(3000)
+
         expect(seen).toEqual(Array.from({ length: next }, (_, number) => number))
         expect(answered).toEqual(answered.toSorted((a, b) => a - b))
         expect(new Set(answered).size).toBe(answers.length)

@@ -37,6 +37,7 @@ describe('partitions', () => {
     for (let seed = 0; seed < 20; seed++) {
       const cuts = partitions.oneWayIsolation(named(5), SeededRandom.of(seed))
       expect(cuts).toHaveLength(4)
+
       const senders = new Set(cuts.map(({ from }) => from))
       const receivers = new Set(cuts.map(({ to }) => to))
       expect(Math.min(senders.size, receivers.size)).toBe(1)
@@ -48,7 +49,9 @@ describe('partitions', () => {
       fc.property(fc.integer({ min: 4, max: 9 }), fc.integer(), (count, seed) => {
         const hosts = named(count)
         const cuts = new Set(partitions.majoritiesRing(hosts, SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`))
+
         const seen = hosts.map((host) => hosts.filter((other) => !cuts.has(`${host}>${other}`)).join())
+
         expect(new Set(seen).size).toBe(count)
         for (const size of neighbours(hosts, partitions.majoritiesRing, seed)) {
           expect(size).toBeGreaterThan(count / 2)
@@ -66,7 +69,9 @@ describe('partitions', () => {
         fc.integer(),
         (partition, count, seed) => {
           const possible = everyLink(named(count)).map(({ from, to }) => `${from}>${to}`)
+
           const cuts = partition(named(count), SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`)
+
           expect(new Set(cuts).size).toBe(cuts.length)
           expect(cuts.every((link) => possible.includes(link))).toBe(true)
         },
@@ -80,6 +85,7 @@ describe('swizzleClog', () => {
     const steps = swizzleClog(named(5), SeededRandom.of(3), 1_000_000)
     const links = (action: string): string[] =>
       steps.filter((step) => step.action === action).map(({ from, to }) => `${from}>${to}`)
+
     expect(links('clog').length).toBeGreaterThan(0)
     expect(links('unclog').toSorted()).toEqual(links('clog').toSorted())
     expect(links('unclog')).not.toEqual(links('clog'))

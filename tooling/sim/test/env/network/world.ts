@@ -32,6 +32,7 @@ export class World {
       })
       this.processes.set(name, process)
     }
+
     return process
   }
 
@@ -64,9 +65,11 @@ export class World {
   /** Lets time pass by itself until {@link stop}. */
   pump(): this {
     this.isPumping = true
+
     const turn = async (): Promise<void> => {
       while (this.isPumping) await this.run(1)
     }
+
     void turn()
     return this
   }
@@ -85,6 +88,7 @@ export class World {
     await this.start(listener, depth).listen({ host: listener, port: 5001 }, (connection) => {
       far = connection
     })
+
     const near = await this.until(this.start(dialer, depth).connect({ host: listener, port: 5001 }))
     for (let millis = 0; millis < 1000 && far === undefined; millis++) await this.run(1)
     return { near, far: far! }

@@ -46,29 +46,35 @@ describe('storage bugs that the simulator found', () => {
   it.each(seeds)('entries that recovery finds only in the cache become durable before they count, seed %i (D4)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
+
     log.append(block(machine, 1, 1, 'written, not synced'))
     await machine.pass(1)
     machine.restart()
+
     const found = (await open(machine)).log
     const { lastIndex } = found
     await synced(machine, found)
     machine.powerCycle()
+
     expect((await open(machine)).log.lastIndex).toBe(lastIndex)
   })
 
   it.each(seeds)('a term that is read after a kill survives a power cut, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member } = await open(machine)
+
     member.storeHardState({ currentTerm: 7, votedFor: 'a2' }, () => {})
     machine.restart()
     const { currentTerm } = (await open(machine)).member.hardState
     machine.powerCycle()
+
     expect((await open(machine)).member.hardState.currentTerm).toBe(currentTerm)
   })
 
   it.each(seeds)('interrupted writes of the term never overwrite the only durable slot, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member, log } = await open(machine)
+
     log.append(block(machine, 1, 1, 'entry'))
     await synced(machine, log)
     await machine.done(
@@ -78,36 +84,45 @@ describe('storage bugs that the simulator found', () => {
         })
       }),
     )
+
     for (let start = 0; start < 3; start++) {
       machine.restart()
       machine.disk.change({ shortWrite: 1_000_000 })
       await expect(open(machine)).rejects.toThrow()
+
       machine.disk.change({ shortWrite: 0 })
     }
+
     machine.powerCycle()
+
     expect((await open(machine)).member.hardState.currentTerm).toBe(7)
   })
 
   it.each(seeds)('a power cut during a truncation loses none of the remaining entries, seed %i (C7)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
+
     for (let index = 1; index <= 20; index++) log.append(block(machine, index, 1, `entry ${index}`))
     await synced(machine, log)
     log.truncate(15)
     await machine.pass(200 * seed)
+
     machine.powerCycle()
     const found = (await open(machine)).log
+
     expect(found.lastIndex).toBeGreaterThanOrEqual(14)
     expect((await machine.done(found.read(14, 1))).map(textOf)).toEqual(['entry 14'])
   })
 
   it.each(seeds)('a sync that started before a truncation does not cover later entries, seed %i (R8)', async (seed) => {
     const machine = new Machine(seed)
+
     // The cache is so small that all synced entries are read from the disk.
     const { log } = await open(machine, 0)
     for (let index = 1; index <= 10; index++) log.append(block(machine, index, 1, `old ${index}`))
     log.sync(() => {})
     await machine.pass(40)
+
     log.truncate(5)
     for (let index = 5; index <= 10; index++) log.append(block(machine, index, 2, `new ${index}`))
     for (let wait = 0; wait < 30; wait++) {
@@ -119,25 +134,31 @@ describe('storage bugs that the simulator found', () => {
   it.each(seeds)('a mark whose sync failed leaves no gap before later entries, seed %i (D5)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
+
     // The length makes the mark end at the end of a sector, so that no later write includes it.
     log.append(block(machine, 1, 1, 'x'.repeat(2 * 512 - 64 - segmentHeaderBytes - blockHeaderBytes - 4)))
     await synced(machine, log)
     machine.disk.change({ syncError: 1_000_000 })
     await machine.pass(2_000_000)
+
     machine.disk.change({ syncError: 0 })
     machine.restart()
+
     const again = (await open(machine)).log
     again.append(block(machine, 2, 1, 'acknowledged'))
     await synced(machine, again)
     machine.powerCycle()
+
     expect((await open(machine)).log.lastIndex).toBe(2)
   })
 
   it('writes wait for what must be durable before them, but reads do not (R7)', async () => {
     const machine = new Machine(1)
     const { log } = await open(machine)
+
     log.append(block(machine, 1, 1, 'old'))
     await synced(machine, log)
+
     let store: (() => void) | undefined
     log.wait(
       () =>
@@ -145,8 +166,10 @@ describe('storage bugs that the simulator found', () => {
           store = resolve
         }),
     )
+
     log.truncate(1)
     log.append(block(machine, 1, 2, 'new'))
+
     let isSynced = false
     log.sync(() => {
       isSynced = true
@@ -154,6 +177,7 @@ describe('storage bugs that the simulator found', () => {
     await machine.pass(100_000)
     expect(isSynced).toBe(false)
     expect(log.recent(1, 100)?.map(textOf)).toEqual(['new'])
+
     store!()
     await machine.pass(100_000)
     expect(isSynced).toBe(true)

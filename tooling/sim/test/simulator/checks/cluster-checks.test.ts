@@ -6,7 +6,9 @@ import { acknowledgement, appendEntries, commands } from './watched-cluster.ts'
 describe('the checks, on a correct cluster', () => {
   it('report nothing while entries are committed and applied', () => {
     const cluster = correctCluster()
+
     cluster.checks.acknowledged(3, 'a command')
+
     expect(cluster.texts).toEqual([])
     expect(cluster.checks.elections.termsLed).toBe(1)
     expect(cluster.checks.committed.log.lastIndex).toBe(3)
@@ -19,12 +21,15 @@ describe('the checks, on a correct cluster', () => {
     const two = cluster.server(2)
     const three = cluster.server(3)
     const lost = commands(4, 1, 'lost')
+
     one.stores(lost).is({})
     two.votes(2, 2).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
     three.votes(2, 2).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true })
     two.is({ role: 'leader' })
+
     const other = commands(4, 2, 'other')
     two.stores(other).is({})
+
     const request = appendEntries({ term: 2, prevLogIndex: 3, prevLogTerm: 1, blocks: [other], commitIndex: 3 })
     two.sends(1, request)
     one
@@ -35,17 +40,21 @@ describe('the checks, on a correct cluster', () => {
       .syncs([other])
       .is({})
       .sends(2, acknowledgement(2, 4))
+
     two.core.matches.set(1, 4)
     two.receives(1, acknowledgement(2, 4)).is({ commitIndex: 4 }).applies(other, 13)
+
     expect(cluster.texts).toEqual([])
   })
 
   it('report nothing when a server restarts with its durable entries', () => {
     const cluster = correctCluster()
     const two = cluster.server(2)
+
     two.stops()
     two.starts([1, 1, 1])
     two.is({})
+
     expect(cluster.texts).toEqual([])
   })
 })
@@ -142,6 +151,7 @@ describe('the checks of elections', () => {
     const one = cluster.server(1)
     const two = cluster.server(2)
     const three = cluster.server(3)
+
     // Member 3 gets the votes for term 2 and is paused, while member 1 leads term 3 and commits there.
     three
       .votes(2, 3)
@@ -150,8 +160,10 @@ describe('the checks of elections', () => {
     two.votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
     cluster.elect(3).replicate(commands(4, 3, 'of term 3'))
     expect(one.core.commitIndex).toBe(4)
+
     three.is({ role: 'leader' })
     expect(cluster.texts).toEqual([])
+
     // A leader of a later term needs it.
     three.votes(4, 3)
     two.votes(4, 3).sends(3, { type: 'RequestVoteResponse', term: 4, granted: true })
@@ -166,6 +178,7 @@ describe('the checks of elections', () => {
         cluster.server(1).is({})
       }),
     ).toBeUndefined()
+
     expect(
       violationAfter((cluster) => {
         cluster.now += 900
@@ -204,6 +217,7 @@ describe('the checks of replication', () => {
 
   it('report a leader that commits an entry without a majority, or an entry of an earlier term (I8)', () => {
     const third = commands(4, 1, 'd')
+
     expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('I8')
     expect(
       violationAfter((cluster) => {
@@ -249,6 +263,7 @@ describe('the checks of replication', () => {
 
   it('report an acknowledgement of an entry that is not durable, by a server or to a client (I12)', () => {
     const third = commands(4, 1, 'd')
+
     expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe('I12')
     expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe('I12')
     expect(
@@ -260,6 +275,7 @@ describe('the checks of replication', () => {
           .sends(1, { ...acknowledgement(2, 4), success: false }),
       ),
     ).toBeUndefined()
+
     expect(
       violationAfter((cluster) => {
         cluster.server(1).stores(third).is({})
@@ -297,6 +313,7 @@ describe('the checks of replication', () => {
 
   it('accept a late answer to a deposed leader about entries that the follower has removed since (I13)', () => {
     const third = commands(4, 1, 'd')
+
     expect(
       violationAfter((cluster) => {
         cluster.server(1).stores(third).is({})

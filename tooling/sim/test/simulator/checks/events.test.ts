@@ -24,16 +24,19 @@ function start(): {
 describe('EventChecks', () => {
   it('accept servers that publish the same events at different times, and again after a restart', () => {
     const { publish, restored, broken } = start()
+
     for (const [index, content] of [
       [3, 1],
       [3, 2],
       [5, 3],
     ] as const)
       publish(1, index, content)
+
     publish(2, 3, 1)
     restored(1, 0)
     publish(1, 3, 1)
     publish(1, 3, 2)
+
     expect(broken).toEqual([])
   })
 
@@ -43,6 +46,7 @@ describe('EventChecks', () => {
     restored(2, 4)
     publish(2, 5, 5)
     expect(broken).toEqual([])
+
     restored(3, 4)
     publish(3, 6, 6)
     expect(broken).toEqual(['I21'])
@@ -53,8 +57,10 @@ describe('EventChecks', () => {
     ['another index', 6, 3],
   ])('find %s (I21)', (_, index, content) => {
     const { publish, broken } = start()
+
     publish(1, 5, 3)
     publish(2, index, content)
+
     expect(broken).toEqual(['I21'])
   })
 })

@@ -38,9 +38,11 @@ describe('the checks of reads', () => {
   it('report a server that has not heard the leader within the allowed staleness (I34)', () => {
     const scene = new Scene()
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
+
     scene.hears(2, 5)
     scene.now += 500
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual([])
+
     scene.now += 30
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
     expect(scene.answers(2, 'SERIALIZABLE', 5, 1_000)).toEqual([])
@@ -51,6 +53,7 @@ describe('the checks of reads', () => {
     const scene = new Scene()
     scene.hears(2, 5)
     expect(scene.answers(2, 'SERIALIZABLE', 4)).toEqual(['I34'])
+
     scene.cores[2]!.currentTerm = 2
     scene.hears(3, 5, 1)
     expect(scene.answers(3, 'SERIALIZABLE', 5)).toEqual(['I34'])
@@ -58,14 +61,18 @@ describe('the checks of reads', () => {
 
   it('forget what a server heard before a restart (I34)', () => {
     const scene = new Scene()
+
     scene.hears(2, 5)
     scene.checks.ended(scene.views[1]!)
+
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
   })
 
   it('report a leader that has not applied its committed entries (I34)', () => {
     const scene = new Scene()
+
     scene.cores[0]!.commitIndex = 7
+
     expect(scene.answers(1, 'SERIALIZABLE', 6)).toEqual(['I34'])
     expect(scene.answers(1, 'SERIALIZABLE', 7)).toEqual([])
   })
@@ -73,13 +80,16 @@ describe('the checks of reads', () => {
   it('report a read under a lease while another server leads a later term (I35)', () => {
     const scene = new Scene()
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual([])
+
     Object.assign(scene.cores[1]!, { role: 'leader', currentTerm: 2 })
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])
   })
 
   it('report a read under a lease that misses an acknowledged entry (I35)', () => {
     const scene = new Scene()
+
     scene.checks.acknowledged(8)
+
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 8)).toEqual([])
   })

@@ -63,6 +63,7 @@ describe('the checks of recovery', () => {
       const cluster = correctCluster()
       const two = cluster.server(2)
       two.writes([commands(4, 1, 'd')]).is({})
+
       two.stops()
       two.hooks.onReset?.()
       two.starts(terms)
@@ -76,12 +77,14 @@ describe('mayLoseWrites', () => {
   it('is true if a majority without the member holds its entries and cannot need its vote', () => {
     const cluster = correctCluster()
     expect(cluster.checks.mayLoseWrites(2)).toBe(false)
+
     cluster
       .server(3)
       .receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
       .stores(first, second)
       .is({ currentTerm: 1 })
     expect(cluster.checks.mayLoseWrites(2)).toBe(false)
+
     cluster.server(3).votes(1, 1)
     expect(cluster.checks.mayLoseWrites(2)).toBe(true)
   })
@@ -94,8 +97,10 @@ describe('mayLoseWrites', () => {
       .stores(first, second)
       .is({ currentTerm: 1 })
       .votes(1, 1)
+
     cluster.corrupt.add(2)
     expect(cluster.checks.mayLoseWrites(2)).toBe(true)
+
     cluster.server(2).writes([commands(4, 1, 'acknowledged, perhaps')])
     expect(cluster.checks.mayLoseWrites(2)).toBe(false)
   })

@@ -24,6 +24,7 @@ describe('the checks of sessions', () => {
       if (!isOpen) one.sessions.delete(4)
       one.applies(expiry(lastRenewal), 15)
     }
+
     expect(violationAfter((cluster) => applied(cluster, 4, false))).toBe('I40')
     expect(violationAfter((cluster) => applied(cluster, 4, true))).toBeUndefined()
     expect(violationAfter((cluster) => applied(cluster, 5, false))).toBeUndefined()
@@ -37,6 +38,7 @@ describe('the checks of sessions', () => {
       replaces: 0,
       origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
     })
+
     const applied = (cluster: WatchedCluster, isOpen: boolean): void => {
       const one = cluster.server(1)
       for (const block of [registered, again, expiry(4)]) cluster.replicate(block)
@@ -45,6 +47,7 @@ describe('the checks of sessions', () => {
       if (!isOpen) one.sessions.delete(4)
       one.applies(expiry(4), 15)
     }
+
     expect(violationAfter((cluster) => applied(cluster, true))).toBeUndefined()
     expect(violationAfter((cluster) => applied(cluster, false))).toBe('I40')
   })
@@ -57,6 +60,7 @@ describe('the checks of sessions', () => {
       replaces: 4,
       origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
     })
+
     const replaced = (cluster: WatchedCluster, isOpen: boolean): void => {
       const one = cluster.server(1)
       for (const block of [registered, successor]) cluster.replicate(block)
@@ -65,6 +69,7 @@ describe('the checks of sessions', () => {
       if (!isOpen) one.sessions.delete(4)
       one.applies(successor, 14)
     }
+
     expect(violationAfter((cluster) => replaced(cluster, false))).toBeUndefined()
     expect(violationAfter((cluster) => replaced(cluster, true))).toBe('I39')
   })
@@ -84,9 +89,11 @@ describe('the checks of sessions', () => {
         server.machine.endOf = () => at
         server.applies(decision, 14)
       }
+
       expect(cluster.checks.wasEndedByOperator(4)).toBe(true)
       expect(cluster.checks.wasEndedByOperator(5)).toBe(false)
     }
+
     expect(violationAfter((cluster) => ends(cluster, 5))).toBeUndefined()
     expect(violationAfter((cluster) => ends(cluster, 4))).toBe('I39')
     expect(violationAfter((cluster) => ends(cluster, undefined))).toBe('I39')
@@ -101,6 +108,7 @@ describe('the checks of sessions', () => {
       one.core.role = role
       one.writes([expiry(0, 4)])
     }
+
     expect(violationAfter((cluster) => ends(cluster, false))).toBe('I40')
     expect(violationAfter((cluster) => ends(cluster, true))).toBeUndefined()
     // A leader that was replaced meanwhile copies the decision of its successor.

@@ -23,10 +23,12 @@ describe('the checks of snapshots', () => {
     const cluster = correctCluster()
     const three = follower(cluster).keeps(last).installs(last, 12).resets(last).is({}).sends(1, installed)
     const next = commands(4, 1, 'd')
+
     cluster.server(1).sends(3, request(last)).core.matches.set(3, 3)
     cluster.server(1).receives(3, installed).is({})
     three.stores(next).is({})
     expect(cluster.checks.view(3).durable.index).toBe(4)
+
     three.stops()
     three.starts([1, 1, 1, 1], last)
     three.is({})
@@ -82,6 +84,7 @@ describe('the checks of snapshots', () => {
         two.logStart = { index: 2, term: 1 }
         two.is({})
       }
+
     expect(violationAfter(compacted(undefined))).toBe('I24')
     expect(violationAfter(compacted({ index: 1, term: 1 }))).toBe('I24')
     expect(violationAfter(compacted(last))).toBeUndefined()

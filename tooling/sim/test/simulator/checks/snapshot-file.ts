@@ -18,5 +18,6 @@ export function snapshotFile(position: LogPosition): Uint8Array {
   const bytes = new Uint8Array(size)
   bytes.set(encodeSnapshotHeader(subject, size, crc32))
   bytes.set(encodeSnapshotEnd({ chunks: 0, size, chain: seed }, seed, crc32), snapshotHeaderBytes)
+
   return bytes
 }

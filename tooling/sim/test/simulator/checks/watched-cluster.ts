@@ -71,6 +71,7 @@ export class ScriptedServer {
         return cluster.now * 1_000
       },
     }
+
     this.process = {
       name: `server-${id}`,
       isUp: true,
@@ -78,6 +79,7 @@ export class ScriptedServer {
       clock: { monotonic: () => cluster.now, busyUntil: 0 },
       scheduler,
     }
+
     const matches = new Map<MemberId, LogIndex>()
     const servers = Array.from({ length: count }, (_, at) => ({
       incarnation: incarnationOf(at + 1),
@@ -86,6 +88,7 @@ export class ScriptedServer {
       port: 5_001 + at,
       role: 'voter' as const,
     }))
+
     this.core = {
       incarnation: incarnationOf(id),
       configuration: { servers, settings: { leases: false } },
@@ -123,6 +126,7 @@ export class ScriptedServer {
       lastTerm: terms.at(-1) ?? 0,
     })
     this.terms = terms
+
     const start = (): LogPosition => this.logStart
     const log = {
       get start() {
@@ -146,12 +150,14 @@ export class ScriptedServer {
     view.setUint32(0, 0x56544343, true)
     view.setUint32(8, this.ticket + 1, true)
     view.setUint32(24, term, true)
+
     bytes.set(new TextEncoder().encode(incarnationOf(vote)), 32)
     view.setUint32(48, crc32(bytes.subarray(0, 48)), true)
     this.vote = bytes
     this.hooks.onDurable?.(meta, ++this.ticket)
     if (term >= this.core.currentTerm) this.core.votedFor = incarnationOf(vote)
     this.core.currentTerm = Math.max(this.core.currentTerm, term)
+
     return this
   }
 
@@ -179,6 +185,7 @@ export class ScriptedServer {
       effect: { type: 'persist', id: 1, epoch: 1, blocks: [], resetTo: position },
       blocks: [],
     })
+
     Object.assign(this.core, { lastIndex: position.index, lastTerm: position.term })
     this.logStart = position
     return this
@@ -192,8 +199,10 @@ export class ScriptedServer {
       effect: { type: 'persist', id: 1, epoch: 1, blocks, ...(truncateFrom === undefined ? {} : { truncateFrom }) },
       blocks,
     })
+
     const last = blocks.at(-1)
     if (last === undefined) return this
+
     this.core.lastIndex = last.firstIndex + last.count - 1
     this.core.lastTerm = last.term
     return this
@@ -206,6 +215,7 @@ export class ScriptedServer {
       this.hooks.onWritten?.(segment, this.position, bytes, ++this.ticket)
       this.position += bytes.length
     }
+
     this.hooks.onDurable?.(segment, this.ticket)
     return this
   }
@@ -289,6 +299,7 @@ export class WatchedCluster {
   elect(term: Term): this {
     const first = this.server(1).votes(term, 1)
     const second = this.server(2).votes(term, 1)
+
     first
       .is({ role: 'candidate' })
       .sends(2, { type: 'RequestVoteRequest', term, lastLogIndex: first.core.lastIndex, lastLogTerm: first.core.lastTerm })
@@ -308,10 +319,12 @@ export class WatchedCluster {
       blocks: [block],
       commitIndex: leader.core.commitIndex,
     })
+
     leader.stores(block).is({}).sends(2, request)
     follower.receives(1, request).stores(block).is({}).sends(1, acknowledgement(leader.core.currentTerm, last))
     leader.core.matches.set(2, last)
     leader.receives(2, acknowledgement(leader.core.currentTerm, last)).is({ commitIndex: last })
+
     const heartbeat = appendEntries({ term: leader.core.currentTerm, prevLogIndex: last, commitIndex: last })
     leader.sends(2, heartbeat)
     follower.receives(1, heartbeat).is({ commitIndex: last })
@@ -363,10 +376,12 @@ function onDisk({ firstIndex, count, term, body }: Block): Uint8Array {
   const view = new DataView(bytes.buffer)
   view.setUint32(0, 0x4b4c4243, true)
   view.setUint8(4, 1)
+
   view.setUint32(8, firstIndex, true)
   view.setUint32(16, count, true)
   view.setUint32(24, term, true)
   view.setUint32(48, body.length, true)
   bytes.set(body, 64)
+
   return bytes
 }

@@ -14,11 +14,13 @@ async function restarted(mayStart: boolean): Promise<string[]> {
     note: () => {},
     leaderFenced: () => {},
   })
+
   const server = {
     process: { isUp: false, life: 1 },
     disk: { repair: () => done.push('repaired') > 0 },
     start: () => void done.push('started'),
   } as unknown as SimServer
+
   supervisor.start(server, 10, true)
   await scheduler.run(20_000)
   return done

@@ -43,6 +43,7 @@ describe('drawPlan', () => {
       const options = drawOptions(seed, 'default')
       const plan = drawPlan(options)
       expect(new Set(plan.map(({ fault }) => fault))).toEqual(new Set(options.faults))
+
       for (const [at, planned] of plan.entries()) {
         expect(planned.at).toBeGreaterThanOrEqual(plan[at - 1]?.at ?? options.faultFreeMillis)
         expect(planned.at).toBeLessThan(options.faultMillis)
@@ -87,6 +88,7 @@ describe('drawOptions', () => {
       if (staged === 'unreadableLog') expect(Math.abs(having - 1 / 16)).toBeLessThan(0.04)
       else expect(having).toBe(0)
     }
+
     const plan = drawPlan({ ...drawOptions(1, 'default'), faults: stagedFaultClasses, rates: {} })
     expect(new Set(plan.map(({ fault }) => fault))).toEqual(new Set(stagedFaultClasses))
   })

@@ -14,11 +14,13 @@ class Counter extends StateMachine {
 describe('stateDigest', () => {
   it('is equal for equal values and different for others', () => {
     const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true })
+
     fc.assert(
       fc.property(fc.clone(anything, 2), ([a, b]) => {
         expect(value(a)).toBe(value(b))
       }),
     )
+
     const different = [
       0,
       -0,
@@ -65,6 +67,7 @@ describe('stateDigest', () => {
       2 ** 53,
       NaN,
     ]
+
     expect(new Set(different.map(value)).size).toBe(different.length)
   })
 
@@ -73,6 +76,7 @@ describe('stateDigest', () => {
     circle['self'] = circle
     expect(value(circle)).toBe(value(circle))
     expect(value(circle)).not.toBe(value({ name: 'a', self: { name: 'a' } }))
+
     let list: unknown
     for (let at = 0; at < 100_000; at++) list = { at, next: list }
     expect(stateDigest(list).parts).toBeGreaterThan(100_000)
@@ -82,11 +86,13 @@ describe('stateDigest', () => {
     const machine = new Counter()
     const alone = value(machine)
     const executor = new StateMachineExecutor(machine)
+
     Object.assign(machine, { executor, handler: () => {} })
     Object.assign(executor, { serial: 1 })
     const withExecutor = value(machine)
     Object.assign(executor, { serial: 2 })
     expect(value(machine)).toBe(withExecutor)
+
     machine.state.value = 5
     expect(value(machine)).not.toBe(withExecutor)
     expect(alone).not.toBe(withExecutor)

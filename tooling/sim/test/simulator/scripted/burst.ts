@@ -30,6 +30,7 @@ export async function simulateBurst(seed: number): Promise<{ result: RunResult; 
     faultMillis: 4_000,
     healedMillis: 10_000,
   }
+
   const result = await runOnce(options, {
     workload: (ports) => {
       const replicas = new Replicas({
@@ -37,6 +38,7 @@ export async function simulateBurst(seed: number): Promise<{ result: RunResult; 
         state: () => undefined,
         fail: (invariant, text) => ports.fail(invariant, text),
       })
+
       let isOver = false
       return new UserWorkload(
         {
@@ -55,6 +57,7 @@ export async function simulateBurst(seed: number): Promise<{ result: RunResult; 
           },
           round: async (_, session) => {
             if (isOver) return
+
             // While a member has not told what it knows, no resource can be created: then the next round tries again.
             const topic = await simulatedCopycat(session, [DistributedTopic]).create('/topic', DistributedTopic<number>)
             await topic.onMessage(() => void (received += 1))

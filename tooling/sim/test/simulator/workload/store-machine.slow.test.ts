@@ -20,6 +20,7 @@ const actions: readonly StoreAction[] = [
   'sum',
   'has',
 ]
+
 const keys = ['a', 'b']
 
 testStateMachine({
