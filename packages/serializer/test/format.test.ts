@@ -114,8 +114,7 @@ describe('the format', () => {
   it('of other versions can be read', () => {
     const serializer = create()
     for (const [name, bytes] of Object.entries(golden)) {
-      expect(name).toStrictEqual(name)
-      expect(serializer.readObject(Buffer.from(bytes, 'hex'))).toStrictEqual(values[name])
+      expect(serializer.readObject(Buffer.from(bytes, 'hex')), `name ${name}`).toStrictEqual(values[name])
     }
   })
 

@@ -95,8 +95,7 @@ it('with a full disk, no file stays open after the directory is closed (D9)', as
   for (let step = 1; ; step++) {
     const disk = failingDisk(step, 'writes', new MemoryFileSystem())
     await run(disk.fileSystem)
-    expect(step).toEqual(step)
-    expect(disk.open()).toBe(0)
+    expect(disk.open(), `step ${step}`).toBe(0)
 
     if (!disk.hasFailed()) break
   }
@@ -109,8 +108,7 @@ it('leaves no file open when a read fails while a member opens', async () => {
   for (let step = 1; ; step++) {
     const disk = failingDisk(step, 'reads', memory)
     await run(disk.fileSystem)
-    expect(step).toEqual(step)
-    expect(disk.open()).toBe(0)
+    expect(disk.open(), `step ${step}`).toBe(0)
 
     if (!disk.hasFailed()) break
   }

@@ -16,9 +16,8 @@ describe.each(kindNames)('fuzzing %s', (kind) => {
     // This decoder never refuses: for malformed bytes it returns a protocol error.
     const neverRefused = ['decodeError']
     for (const [decoder, { accepted, refused }] of Object.entries(counts.decoders)) {
-      expect(decoder).toEqual(decoder)
-      expect(accepted).toBeGreaterThan(0)
-      expect(Object.keys(refused).length > 0).toBe(!neverRefused.includes(decoder))
+      expect(accepted, `decoder ${decoder}`).toBeGreaterThan(0)
+      expect(Object.keys(refused).length > 0, `decoder ${decoder}`).toBe(!neverRefused.includes(decoder))
     }
   })
 

@@ -137,8 +137,10 @@ describe('the remaining one of two voters', () => {
         cluster.run(3_000)
         if (!isBack) remainingVoter.step(continueWithout(2))
         cluster.run(3_000)
-        expect(writes).toEqual(writes)
-        expect(cluster.leader.applied.some((entry) => entry.value === value)).toBe(true)
+        expect(
+          cluster.leader.applied.some((entry) => entry.value === value),
+          `writes ${writes}`,
+        ).toBe(true)
       }
     }
   })

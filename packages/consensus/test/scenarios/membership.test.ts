@@ -48,8 +48,7 @@ describe('changes of members: the leader ends', () => {
 
       // Two voters cannot miss one.
       if (count > 2) {
-        expect(messages).toEqual(messages)
-        expect(has(cluster.leader, value)).toBe(true)
+        expect(has(cluster.leader, value), `messages ${messages}`).toBe(true)
       }
 
       leader.restart()
@@ -60,9 +59,7 @@ describe('changes of members: the leader ends', () => {
       expect([goal.toString(), upTo(count).toString()]).toContain(voters.toString())
 
       for (const id of voters) {
-        expect(messages).toEqual(messages)
-        expect(id).toEqual(id)
-        expect(has(cluster.server(id), value)).toBe(true)
+        expect(has(cluster.server(id), value), `messages ${messages}, id ${id}`).toBe(true)
       }
     }
   })
