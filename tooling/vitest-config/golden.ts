@@ -9,30 +9,57 @@ export interface Sample {
   decode(bytes: Uint8Array): unknown
 }
 
-/** Whether tests rewrite the golden files that the code no longer matches. They leave all others alone. */
+/** Whether tests add the golden files and samples that are missing. They never change or remove one. */
 export const updatesGolden: boolean = process.env['UPDATE_GOLDEN'] === '1'
 
 /** What a test says when the code does not match a golden file. */
 export const goldenAdvice: string =
-  'To update the golden files, run `UPDATE_GOLDEN=1 pnpm test` in this package, and read the diff. New entries are fine. A '
-  + 'changed entry may break the files and messages of earlier releases: see "Golden files" in CONTRIBUTING.md.'
+  'If you have added a sample, record it with `UPDATE_GOLDEN=1 pnpm test` in this package. A released sample never changes, '
+  + 'so if one differs, undo the change or introduce it with a new revision: see "Golden files" in CONTRIBUTING.md.'
+
+/** What a test says when the code would apply a log differently than a release did. */
+export const replayAdvice: string =
+  'Members must apply a log exactly as the release that wrote it did, or they diverge when they restart or are upgraded. Undo '
+  + 'the change, or keep the old behavior and put the new one behind a revision: see "Changing a command" in CONTRIBUTING.md. '
+  + 'Never edit, delete or re-record a released golden file.'
 
 /**
- * Reads a golden JSON file. Under `UPDATE_GOLDEN=1`, it first writes `current()` to the file, if that is different.
+ * Reads a golden JSON file. Under `UPDATE_GOLDEN=1`, it first adds the samples of `current()` that the file lacks.
  * @throws if the file is missing.
  */
 export function readGolden<T>(file: URL, current: () => T): T {
-  const read = (): T | undefined => (existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as T) : undefined)
-  if (updatesGolden) {
-    const text = JSON.stringify(current(), undefined, 2)
-    mkdirSync(new URL('.', file), { recursive: true })
-    if (!isDeepStrictEqual(JSON.parse(text), read())) writeFileSync(file, `${text}\n`)
-  }
+  if (updatesGolden) addToGolden(file, current())
 
-  const golden = read()
-  if (golden === undefined) throw new Error(`${file.pathname} is missing. ${goldenAdvice}`)
+  if (!existsSync(file)) throw new Error(`${file.pathname} is missing. ${goldenAdvice}`)
+  return JSON.parse(readFileSync(file, 'utf8')) as T
+}
 
-  return golden
+/** Adds the samples that a golden JSON file lacks. Samples are the properties of objects, or the items of a top-level list. */
+export function addToGolden(file: URL, samples: unknown): void {
+  const recorded: unknown = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
+  const current: unknown = JSON.parse(JSON.stringify(samples))
+
+  const isList = Array.isArray(recorded) && Array.isArray(current)
+  const merged = isList ? Object.values(mergeProperties(recorded, current)) : merge(recorded, current)
+  if (isDeepStrictEqual(merged, recorded)) return
+
+  mkdirSync(new URL('.', file), { recursive: true })
+  writeFileSync(file, `${JSON.stringify(merged, undefined, 2)}\n`)
+}
+
+function merge(recorded: unknown, current: unknown): unknown {
+  if (recorded === undefined) return current
+  return isRecord(recorded) && isRecord(current) ? mergeProperties(recorded, current) : recorded
+}
+
+function mergeProperties(recorded: object, current: object): object {
+  const merged = new Map<string, unknown>(Object.entries(recorded))
+  for (const [name, value] of Object.entries(current)) merged.set(name, merge(merged.get(name), value))
+  return Object.fromEntries(merged)
+}
+
+function isRecord(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Compares plain data with a golden JSON file. */

@@ -1,4 +1,5 @@
 import { SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'
+import { hashFormat } from '@copycat/state-machine/runtime'
 import { expectGolden } from '@copycat-tooling/vitest-config/golden'
 import { expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
@@ -55,5 +56,7 @@ function hashesOf(value: unknown): number[] {
 
 it('each kind of value has a fixed hash as plain data, in a VersionedMap and in a SnapshotList, also after a snapshot', () => {
   const hashes = Object.entries(values).map(([name, value]) => `${name}: ${hashesOf(value).join(' ')}`)
-  expectGolden(new URL('golden/hashes.json', import.meta.url), hashes)
+  const file = hashFormat === 1 ? 'golden/hashes.json' : `golden/hashes-${hashFormat}.json`
+
+  expectGolden(new URL(file, import.meta.url), hashes)
 })

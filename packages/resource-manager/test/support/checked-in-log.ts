@@ -1,11 +1,14 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
+import { replayAdvice } from '@copycat-tooling/vitest-config/golden'
 import { Resource } from '@copycat/core'
+import { StateMachineExecutor } from '@copycat/executor'
+import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/protocol/wire'
 import { ReplicatedState } from '@copycat/replicated-state'
 import { ResourceManager } from '@copycat/resource-manager'
 import type { StateMachine } from '@copycat/state-machine'
-import { hashFormat } from '@copycat/state-machine/runtime'
-import { CopycatError, silentLogger, SystemContext } from '@copycat/utils'
+import { capabilitiesAt, hashFormat } from '@copycat/state-machine/runtime'
+import { CopycatError, type SessionId, silentLogger, SystemContext } from '@copycat/utils'
 import type { BlockKind } from '@copycat/raft-types'
 import { expect } from 'vitest'
 
@@ -15,26 +18,48 @@ export type StoredEntry = `${BlockKind} ${number} ${string}`
 /** A log with the leader's hashes, as a release wrote it. */
 export interface StoredLog {
   readonly hashFormat: number
+  /** The revision of the state machine. A log that names none has revision 1. */
+  readonly revision?: number
   readonly entries: readonly StoredEntry[]
 }
 
 /** The type under which a log creates its resource. */
 export const loggedType = 'logged'
 
-const advice =
-  'Members stop if they cannot reproduce a logged hash. If a release wrote such logs, undo the change, introduce it '
-  + 'with a new revision (for new behaviour), or raise `hashFormat` (if the same state only hashes differently). Then, or if '
-  + 'no release has this resource, record the log again with `pnpm update-golden` at the root.'
-
-/** The file with the log of a state machine, in the `golden` folder next to the running test. */
-export function logFileOf(create: () => StateMachine): string {
-  return path.join(expect.getState().testPath!, '../golden/logs', `${create().constructor.name}.json`)
+/** The newest revision that the code of a state machine has. */
+export function revisionOf(create: () => StateMachine): number {
+  return new StateMachineExecutor(create()).revision
 }
 
-/** The replicated state of a member that runs one resource. */
-export function memberOf(create: () => StateMachine): ReplicatedState {
+/** The file for the log that the current code of a state machine writes, in the `golden` folder next to the running test. */
+export function logFileOf(create: () => StateMachine): string {
+  const revision = revisionOf(create)
+  const suffix = revision === 1 && hashFormat === 1 ? '' : `.revision-${revision}.hash-${hashFormat}`
+  return path.join(expect.getState().testPath!, '../golden/logs', `${create().constructor.name}${suffix}.json`)
+}
+
+/** The replicated state of a member that runs one resource at this revision. */
+export function memberOf(create: () => StateMachine, revision: number): ReplicatedState {
+  // These logs have no entry that activates a revision, and without one a member would run its newest.
+  class Manager extends ResourceManager {
+    override activate(): void {
+      super.activate(new Map([[loggedType, capabilitiesAt(revision, this.capabilities.get(loggedType)!)]]))
+    }
+  }
+
   const type = Object.assign(class extends Resource {}, { type: loggedType, stateMachine: create })
-  return new ReplicatedState(new ResourceManager([type]), { memberId: 1, context: new SystemContext(), logger: silentLogger })
+  return new ReplicatedState(new Manager([type]), { memberId: 1, context: new SystemContext(), logger: silentLogger })
+}
+
+/** The body of an entry with one command. */
+export function commandRecord(session: SessionId, sequence: number, payload: Uint8Array, acknowledged?: number): Uint8Array {
+  const acknowledgementBytes = acknowledged === undefined ? 0 : 8
+  const bytes = new Uint8Array(recordHeaderBytes + acknowledgementBytes + payload.length)
+  const view = new DataView(bytes.buffer)
+
+  bytes.set(payload, writeRecordHeader(view, 0, session, sequence, acknowledged))
+  finishRecord(view, 0, bytes.length)
+  return bytes
 }
 
 export function applyEntry(state: ReplicatedState, entry: StoredEntry): void {
@@ -45,29 +70,37 @@ export function applyEntry(state: ReplicatedState, entry: StoredEntry): void {
 }
 
 /**
- * Replays the checked-in log of a state machine, and so checks every hash in it.
+ * Replays the checked-in logs of a state machine, each at its own revision, and so checks every hash in them.
  * @param restartEvery entries after which the member restarts from a snapshot, which also passivates an idle resource.
  */
-export function replayCheckedInLog(create: () => StateMachine, restartEvery: number = Infinity): void {
-  const file = logFileOf(create)
+export function replayCheckedInLogs(create: () => StateMachine, restartEvery: number = Infinity): void {
+  const current = logFileOf(create)
+  const folder = path.dirname(current)
+  const names = existsSync(folder) ? readdirSync(folder) : []
 
-  if (!existsSync(file)) throw new Error(`${file} is missing. Record it with \`pnpm update-golden\` at the root.`)
+  for (const name of names) {
+    if (name.startsWith(`${create().constructor.name}.`)) replayLog(path.join(folder, name), create, restartEvery)
+  }
 
+  if (!existsSync(current)) throw new Error(`${current} is missing. Add it with \`pnpm update-golden\` at the root.`)
+}
+
+function replayLog(file: string, create: () => StateMachine, restartEvery: number): void {
   const log = JSON.parse(readFileSync(file, 'utf8')) as StoredLog
-  if (log.hashFormat !== hashFormat) throw new Error(`${file} has an old hash format. Run \`pnpm update-golden\` at the root.`)
+  const { revision = 1 } = log
 
-  let state = memberOf(create)
+  let state = memberOf(create, revision)
   for (const entry of log.entries) {
     try {
       applyEntry(state, entry)
     } catch (cause) {
       const problem = CopycatError.is(cause, 'COPYCAT_DIVERGED') ? 'computes another hash' : 'fails'
-      throw new Error(`This code ${problem} at entry ${state.lastApplied + 1} of ${file}. ${advice}`, { cause })
+      throw new Error(`This code ${problem} at entry ${state.lastApplied + 1} of ${file}. ${replayAdvice}`, { cause })
     }
     if (state.lastApplied % restartEvery !== 0) continue
 
     const chunks = [...state.snapshot()]
-    state = memberOf(create)
+    state = memberOf(create, revision)
     state.install(chunks)
   }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
@@ -6,7 +6,6 @@ import { HeapBuffer } from '@copycat/buffer'
 import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
 import { type StateMachineSuiteOptions, testStateMachine as testContract } from '@copycat/executor/conformance'
 import { Query, writeOperation } from '@copycat/protocol'
-import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/protocol/wire'
 import { encodeControlRecord, encodeSessionRecord } from '@copycat/replicated-state'
 import { Serializer } from '@copycat/serializer'
 import { hashFormat } from '@copycat/state-machine/runtime'
@@ -16,10 +15,11 @@ import { SeededRandom } from '@copycat/utils/testing'
 import { it } from 'vitest'
 import {
   applyEntry,
+  commandRecord,
   loggedType,
   logFileOf,
   memberOf,
-  replayCheckedInLog,
+  revisionOf,
   type StoredEntry,
   type StoredLog,
 } from './checked-in-log.ts'
@@ -30,33 +30,24 @@ const hashEvery = 6
 
 /**
  * The conformance suite, for a built-in resource. `describeFormats` replays a log of its random operations, which this function
- * records under `UPDATE_GOLDEN=1` if the present one fails.
+ * records under `UPDATE_GOLDEN=1` if there is none for the current revision and hash format.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
   testContract({ ...options, logs: runCount(options.logs ?? 50) })
   if (!updatesGolden) return
-
-  it('updates its golden log', () => {
-    if (replays(options.create)) return
-
+  it('adds its golden log', () => {
     const file = logFileOf(options.create)
+    if (existsSync(file)) return
+
     mkdirSync(path.dirname(file), { recursive: true })
     writeFileSync(file, `${JSON.stringify(recordLog(options), undefined, 2)}\n`)
   })
 }
 
-function replays(create: StateMachineSuiteOptions['create']): boolean {
-  try {
-    replayCheckedInLog(create)
-    return true
-  } catch {
-    return false
-  }
-}
-
 /** Acts as a leader whose clients come and go, and send random commands to one resource. The result is the same in every run. */
 function recordLog({ create, operation, serializer = new Serializer() }: StateMachineSuiteOptions): StoredLog {
-  const state = memberOf(create)
+  const revision = revisionOf(create)
+  const state = memberOf(create, revision)
   const random = SeededRandom.of(1)
   const entries: StoredEntry[] = []
 
@@ -79,7 +70,10 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
   const submit = (session: SessionId, write: (out: HeapBuffer) => unknown): void => {
     const sequence = sessions.get(session)! + 1
     sessions.set(session, sequence)
-    append('commands', commandRecord(session, sequence, write))
+
+    const out = HeapBuffer.allocate()
+    write(out)
+    append('commands', commandRecord(session, sequence, out.flip().readBytes(out.remaining)))
   }
 
   register()
@@ -106,19 +100,5 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
         })
     }
   }
-
-  return { hashFormat, entries }
-}
-
-function commandRecord(session: SessionId, sequence: number, write: (out: HeapBuffer) => unknown): Uint8Array {
-  const out = HeapBuffer.allocate()
-  write(out)
-
-  const payload = out.flip().readBytes(out.remaining)
-  const bytes = new Uint8Array(recordHeaderBytes + payload.length)
-  const view = new DataView(bytes.buffer)
-  bytes.set(payload, writeRecordHeader(view, 0, session, sequence, undefined))
-  finishRecord(view, 0, bytes.length)
-
-  return bytes
+  return { hashFormat, revision, entries }
 }

@@ -3,7 +3,7 @@ import { StateMachineExecutor } from '@copycat/executor'
 import type { StateMachine } from '@copycat/state-machine'
 import { describe, it } from 'vitest'
 import { encodeFormats, type Formats, testFormats } from '../../src/conformance/index.ts'
-import { replayCheckedInLog } from './checked-in-log.ts'
+import { replayCheckedInLogs } from './checked-in-log.ts'
 
 /**
  * Compares formats with the files in `golden` beside the test: bytes with `formats.json`, the commands that work over quota with
@@ -17,14 +17,14 @@ export function describeFormats(test: string, formats: Formats): void {
 
   // Members must agree on these, so changing the flag of an existing command needs a new revision.
   it('accepts the same commands over quota as earlier versions', () => {
-    const allowed = machines.map(([name, { create }]) => [name, allowedOverQuota(create())])
+    const allowed = machines.flatMap(([name, { create }]) => sampleOverQuota(name, create()))
     expectGolden(new URL('golden/over-quota.json', test), Object.fromEntries(allowed))
   })
 
-  // During an update, `testStateMachine` replays the logs, because it has the random operations to record them again.
+  // During an update, `testStateMachine` may still be adding a log.
   describe.skipIf(updatesGolden).each(machines)('the checked-in log of %s', (_, { create }) => {
-    it('reproduces its logged hashes', () => replayCheckedInLog(create))
-    it('reproduces them on a member that keeps restarting from snapshots', () => replayCheckedInLog(create, 5))
+    it('reproduces its logged hashes', () => replayCheckedInLogs(create))
+    it('reproduces them on a member that keeps restarting from snapshots', () => replayCheckedInLogs(create, 5))
   })
 }
 
@@ -38,11 +38,22 @@ function itWithAdvice(name: string, run: () => Promise<void>): void {
   )
 }
 
-/** The names of the commands that are always accepted over quota, and of those that may use the reserve. */
-function allowedOverQuota(machine: StateMachine): { always: string[]; reserve: string[] } {
+/** One sample for the operations of revision 1, and one for each later operation, so that adding one changes no sample. */
+function sampleOverQuota(name: string, machine: StateMachine): [name: string, sample: object][] {
   const executor = new StateMachineExecutor(machine)
+  const original = executor.operations.filter((operation) => executor.revisions.code.operations.get(operation) === 1)
+  const later = executor.operations.filter((operation) => !original.includes(operation))
+
+  return [
+    [name, allowedOverQuota(executor, original)],
+    ...later.map((operation): [string, object] => [`${name}: ${operation}`, allowedOverQuota(executor, [operation])]),
+  ]
+}
+
+/** The names of the commands that are always accepted over quota, and of those that may use the reserve. */
+function allowedOverQuota(executor: StateMachineExecutor, operations: string[]): { always: string[]; reserve: string[] } {
   const namesWhere = (test: (bytes: Uint8Array) => boolean): string[] =>
-    executor.operations.filter((name) => test(Uint8Array.of(name.length, ...Buffer.from(name)))).sort()
+    operations.filter((name) => test(Uint8Array.of(name.length, ...Buffer.from(name)))).sort()
   return {
     always: namesWhere((bytes) => executor.allowedOverQuota(bytes, 0, bytes.length) === true),
     reserve: namesWhere((bytes) => executor.growthOf(bytes, 0, bytes.length)[0]?.mayUseReserve === true),
