@@ -1,0 +1,198 @@
+import { permanent, type Retention } from '@copycat/kit'
+import type { Command } from '@copycat/protocol'
+import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
+import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
+import { DistributedMap, DistributedMultiMap, DistributedQueue, DistributedSet, DistributedSortedMap } from '../src/index.ts'
+import * as maps from '../src/map/map-operations.ts'
+import { DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
+import { Add, AwaitItem, ClearQueue, Poll, StopWaiting, Take } from '../src/queue/queue-operations.ts'
+import { DeleteRange, prefixEnd } from '../src/sorted-map/sorted-map-operations.ts'
+
+const { url } = import.meta
+const watchAll = new Subscribe({ id: 1, topic: '' })
+
+function setMany(count: number, retention: Retention = permanent, value: string = 'v'): Command<unknown> {
+  return new maps.SetAll({ fields: range(count).flatMap((key) => [String(key), value]), retention })
+}
+
+function pickRetention({ random }: Recorder): Retention {
+  return {
+    ttl: random.pick([0, 0, 1, 100, 1_000]),
+    isEphemeral: random.chance(0.3),
+    keepsTtl: random.chance(0.5),
+    keepsOwner: random.chance(0.5),
+  }
+}
+
+function mapCommands(log: Recorder, keys: string[], topics: string[]): Command<unknown>[] {
+  const { random } = log
+  const key = random.chance(0.03) ? '' : random.pick(keys)
+  const values = ['1', '2', 'not a number, and longer than what is hashed']
+  const value = random.pick(values)
+  const retention = pickRetention(log)
+  const write = { key, value, retention }
+  const version = random.pick([0, log.index, log.index - 1])
+
+  return [
+    new Subscribe({ id: random.integer(3), topic: random.pick(topics) }),
+    new maps.SetValue(write),
+    new maps.SetIfAbsent(write),
+    new maps.GetAndSet(write),
+    new maps.Replace(write),
+    new maps.SetIfVersion({ ...write, version }),
+    new maps.CompareAndSet({ ...write, expected: random.pick(values), acceptsNone: random.chance(0.5) }),
+    new maps.SetAll({ fields: [random.pick(keys), '1', key, value], retention }),
+    new maps.Increment({ key, by: random.pick([0, 1, -200, 2 ** 40, Number.MAX_SAFE_INTEGER]), retention }),
+    new maps.DeleteIfVersion({ key, version }),
+    new maps.CompareAndDelete({ key, value }),
+    random.pick([new maps.Delete(key), new maps.GetAndDelete(key), new maps.DeleteAll([key, random.pick(keys)])]),
+    random.pick([new maps.Clear(), new Unsubscribe(0), new Unsubscribe(1)]),
+  ]
+}
+
+describeReleasedOperations(url, [DistributedMap, DistributedMultiMap, DistributedQueue, DistributedSet, DistributedSortedMap])
+
+describeReplay(url, 'map', [DistributedMap], (log) =>
+  log.sendRandomly(DistributedMap, 800, () => mapCommands(log, ['a', 'b', 'c'], ['', 'a', 'b'])),
+)
+
+describeReplay(url, 'sorted-map', [DistributedSortedMap], (log) => {
+  // The last levels of these keys are just too deep, and just too long, to be topics.
+  const deep = 'd/'.repeat(8)
+  const long = `${'l'.repeat(255)}/`
+  const keys = ['a/1', 'a/2', `${deep}d/1`, `${long}/1`, prefixEnd]
+
+  return log.sendRandomly(DistributedSortedMap, 400, () => [
+    ...mapCommands(log, keys, ['a/', deep, `${deep}d/`, long, `${long}/`]),
+    new DeleteRange({ from: log.random.pick(keys), to: log.random.pick(keys) }),
+  ])
+})
+
+describeReplay(url, 'multi-map', [DistributedMultiMap], (log) =>
+  log.sendRandomly(DistributedMultiMap, 300, () => {
+    const { random } = log
+    const key = random.pick(['\x01a', '\x01a', '\x02ab', '\x09cut'])
+    const pickPair = (): string => `${key}${random.integer(4)}`
+    const retention = pickRetention(log)
+
+    return [
+      new maps.SetIfAbsent({ key: pickPair(), value: '', retention }),
+      new ReplaceAllOf({ key, pairs: [pickPair(), pickPair(), random.pick([pickPair(), '\x01a0'])], retention }),
+      random.pick([new maps.Delete(pickPair()), new DeleteAllOf(key), new Subscribe({ id: 1, topic: key })]),
+    ]
+  }),
+)
+
+describeReplay(url, 'queue', [DistributedQueue], (log) =>
+  log.sendRandomly(DistributedQueue, 400, () => {
+    const { random } = log
+    const request = random.integer(3)
+
+    return [
+      new Add(random.pick(['', 'a', 'long '.repeat(20)])),
+      new AwaitItem(request),
+      new Take(request),
+      random.pick([new Add('b'), new Poll(), new StopWaiting(request), new ClearQueue()]),
+    ]
+  }),
+)
+
+describeReplay(url, 'many-waiters', [DistributedQueue], (log) => {
+  const queue = log.create(DistributedQueue)
+  const waiter = log.register()
+  for (const request of range(1_100)) log.send(queue, new AwaitItem(request), waiter)
+  log.send(queue, new AwaitItem(1))
+
+  log.endSession(waiter)
+  log.send(queue, new Add('a'))
+  log.takeSnapshot()
+  log.advance(1)
+})
+
+describeReplay(url, 'full-history', [DistributedMap], (log) => {
+  const map = log.create(DistributedMap)
+  log.send(map, watchAll)
+  log.send(map, new Unsubscribe(1))
+
+  for (let round = 0; round < 150; round++) log.send(map, setMany(16))
+  for (let round = 0; round < 40; round++) log.send(map, setMany(1, permanent, 'v'.repeat(9_000)))
+})
+
+describeReplay(url, 'mass-expiry', [DistributedMap], (log) => {
+  const brief = { ttl: 100, isEphemeral: false }
+  const watched = log.create(DistributedMap)
+  const plain = log.create(DistributedMap)
+  const large = log.create(DistributedMap)
+  log.send(watched, watchAll)
+  log.send(large, watchAll)
+  log.send(large, setMany(20, brief, 'v'.repeat(5_000)))
+  for (const map of [watched, plain, log.create(DistributedMap)]) log.send(map, setMany(2_000, brief))
+
+  // Commands help with the timers that one tick leaves over.
+  log.tick(100)
+  log.send(watched, new maps.Delete('none'))
+  log.time += 1
+  log.send(plain, setMany(100, brief))
+
+  log.advance(200)
+  for (const map of [watched, large]) log.send(map, new maps.Clear())
+  log.acknowledge(log.session)
+})
+
+describeReplay(url, 'many-ephemeral-keys', [DistributedSortedMap], (log) => {
+  const map = log.create(DistributedSortedMap)
+  const owner = log.register()
+  log.send(map, setMany(2_100, { ttl: 0, isEphemeral: true }), owner)
+  log.send(map, watchAll)
+
+  // These commands find keys whose owner has gone, but which are not removed yet.
+  log.endSession(owner)
+  log.send(map, new maps.SetIfAbsent({ key: '2000', value: 'new', retention: permanent }))
+  log.send(map, new maps.Delete('2001'))
+  log.send(map, new DeleteRange({ from: '19', to: '20' }))
+
+  log.advance(1)
+  log.acknowledge(log.session)
+})
+
+describeReplay(url, 'large-deletions', [DistributedSortedMap], (log) => {
+  const map = log.create(DistributedSortedMap)
+  const deleteEverything = new DeleteRange({ from: '', to: prefixEnd })
+
+  log.send(map, setMany(40, permanent, 'v'.repeat(9_000)))
+  log.send(map, deleteEverything)
+  log.send(map, setMany(1_100))
+  log.send(map, deleteEverything)
+
+  // With one key less, listeners would get an event for each key instead of a gap.
+  log.send(map, setMany(10_000))
+  log.send(map, new maps.SetValue({ key: 'last', value: 'v', retention: permanent }))
+  log.send(map, watchAll)
+  log.send(map, new maps.Clear())
+})
+
+describeReplay(url, 'transactions', [DistributedMap, DistributedSet, DistributedQueue], async (log) => {
+  const copycat = log.connect()
+  const stock = await copycat.create('/stock', DistributedMap<string, number>)
+  const sold = await copycat.create('/sold', DistributedSet<string>)
+  const mails = await copycat.create('/mails', DistributedQueue<string>)
+  await stock.onChange(() => {})
+
+  await copycat.transaction(async (t) => {
+    const apples = (await t.on(stock).get('apples')) ?? 0
+    const isSold = await t.on(sold).has('apples')
+    const position = await t.on(mails).size()
+
+    // This write makes the first attempt fail.
+    if (apples === 0) await stock.set('apples', 5)
+
+    t.on(stock.withOptions({ ttl: 100 })).set('apples', apples - 1)
+    t.on(stock).delete('pears')
+    if (!isSold) t.on(sold).add('apples')
+    t.on(mails).add(`receipt ${position}`)
+    t.on(mails).add('thanks')
+  })
+
+  log.takeSnapshot()
+  log.advance(100)
+})

@@ -1,0 +1,285 @@
+import type { Command } from '@copycat/protocol'
+import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
+import type { Calendar } from '../src/calendar/calendar.ts'
+import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
+import * as jobs from '../src/formats/operations.ts'
+import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { noRateLimit } from '../src/formats/settings.ts'
+import * as workers from '../src/formats/worker-operations.ts'
+import { DistributedJobQueue, type JobState } from '../src/index.ts'
+import { byId, input, page, report, schedule, startWorker } from './samples.ts'
+
+const { url } = import.meta
+const types = [DistributedJobQueue]
+const hour = 3_600_000
+const day = 24 * hour
+const outcomes = ['completed', 'failed', 'unrecoverable', 'snoozed', 'returned', 'stopped', 'stalled'] as const
+const error = `${'Long'.repeat(10)}Error\n{"message":"no"}`
+
+function listJobs(log: Recorder, queue: number, state: JobState): JobRecord[] {
+  return log.ask(queue, new jobs.ListJobs({ ...page(state), isBrief: true })).jobs.map(({ job }) => job)
+}
+
+function finishActiveJobs(log: Recorder, queue: number, outcome: workers.AttemptOutcome): void {
+  for (const { id, token } of listJobs(log, queue, 'active')) log.send(queue, new workers.Finish(report({ id, token, outcome })))
+}
+
+function pickJob({ random, timeOfDay }: Recorder): JobInput {
+  const spec = {
+    data: random.pick(['d', 'data that is longer than its hash']),
+    group: random.pick(['', 'a', 'a', 'b']),
+    key: random.pick(['', '', 'k', 'l']),
+    keyTtl: random.pick([0, 200]),
+    priority: random.pick([-1, 0, 0, 1]),
+    maxAttempts: random.pick([1, 2, 5]),
+    backoffDelay: random.pick([0, 50, 200]),
+    attemptTimeout: random.pick([0, 0, 100]),
+    maxInterruptions: random.pick([1, 2, 10]),
+    atMostOnce: random.chance(0.15),
+  }
+  const runAt = random.chance(0.1) ? timeOfDay + 200 : 0
+
+  return input(spec, { runAt, delay: random.pick([0, 0, 0, 100]), replaces: random.chance(0.5) })
+}
+
+function pickSettings({ random }: Recorder): Command<unknown> {
+  const limit = random.pick([noRateLimit, { max: 2, duration: 150 }, { max: 5, duration: 1_234 }])
+  const change = random.pick([
+    { groupConcurrency: 1 + random.integer(3), orderedGroups: random.chance(0.3) },
+    { globalConcurrency: random.pick([2, 100]), isPaused: random.chance(0.1) },
+    { completedCount: random.integer(4), completedAge: 5_000, failedCount: random.integer(4), failedAge: 3_000 },
+    { rateLimit: limit },
+    { groupRateLimit: limit },
+  ])
+
+  return new jobs.Configure(change)
+}
+
+function pickSchedule({ random }: Recorder): Command<unknown> {
+  const name = random.pick(['s', 't'])
+  if (random.chance(0.5)) return new Unschedule(name)
+
+  const spec = schedule(name, { every: random.pick([999, 1_000, 3_000]) })
+  return new SetSchedule({ ...spec, mayOverlap: random.chance(0.3), catchesUp: random.chance(0.5) })
+}
+
+/** Commands for the jobs that the queue really has, so that most of them take effect. */
+function queueCommands(log: Recorder, queue: number): Command<unknown>[] {
+  const { random } = log
+  const pickFrom = (state: JobState): { id: number; token: number } => {
+    const found = listJobs(log, queue, state)
+    return found.length === 0 ? { id: 1, token: 1 } : random.pick(found)
+  }
+  const { id, token } = pickFrom('active')
+  const any = pickFrom(random.pick(['waiting', 'delayed', 'retrying', 'active', 'completed', 'failed'] as const))
+  const worker = startWorker(random.integer(3), random.integer(4)).input
+
+  return [
+    new jobs.Add([pickJob(log)]),
+    new jobs.Add([pickJob(log), pickJob(log)]),
+    new workers.StartWorker({ ...worker, abandoned: random.pick([0, 0, 1]) }),
+    new workers.Finish(report({ id, token, error, outcome: 'failed' })),
+    new workers.Finish(report({ id, token, error, outcome: random.pick(outcomes), delay: random.pick([0, 100]) })),
+    new workers.FinishWithResult(report({ id, token, result: 'a result that is longer than its hash' })),
+    random.pick([
+      new workers.UpdateProgress({ id, token, progress: 'half' }),
+      new workers.SaveSteps({ id, token, steps: [{ name: random.pick(['a', 'b']), value: 'v', next: 'n' }] }),
+      new workers.Finish(report({ id: any.id, token: any.token })),
+    ]),
+    random.pick([new jobs.Cancel(byId(any.id)), new jobs.Cancel({ ...byId(0), key: 'k' }), new jobs.Requeue(byId(id))]),
+    random.pick([new jobs.Retry(byId(pickFrom('failed').id)), new jobs.Remove(byId(any.id)), pickSchedule(log)]),
+    random.pick([new jobs.AwaitEnd({ request: random.integer(4), id: any.id }), new jobs.Withdraw(1)]),
+    random.chance(0.6)
+      ? pickSettings(log)
+      : new workers.StopWorker({ ...worker, stage: random.pick(['draining', 'interrupted', 'closed']) }),
+  ]
+}
+
+describeReleasedOperations(url, types)
+
+describeReplay(url, 'job-queue', types, async (log) => {
+  for (let round = 0; round < 5; round++) await log.sendRandomly(DistributedJobQueue, 500, (queue) => queueCommands(log, queue))
+})
+
+// Every way to end an attempt, and so every error text that the queue itself stores.
+describeReplay(url, 'ends-of-attempts', types, (log) => {
+  const variants = [{}, { atMostOnce: true }, { maxInterruptions: 1 }]
+
+  for (const stop of ['none', 'timeout', 'cancel', 'requeue'] as const) {
+    for (const end of [...outcomes, 'crashed', 'silent'] as const) {
+      const queue = log.create(DistributedJobQueue)
+      const worker = log.register()
+      const attemptTimeout = stop === 'timeout' ? 100 : 0
+      const added = log.send(queue, new jobs.Add(variants.map((variant) => input({ ...variant, attemptTimeout }))))
+      log.send(queue, startWorker(1, 3), worker)
+
+      log.advance(100)
+      for (const { id } of added) {
+        if (stop === 'cancel') log.send(queue, new jobs.Cancel(byId(id)))
+        if (stop === 'requeue') log.send(queue, new jobs.Requeue(byId(id)))
+      }
+
+      if (end === 'crashed') log.endSession(worker)
+      else if (end !== 'silent') finishActiveJobs(log, queue, end)
+      log.advance(200)
+    }
+  }
+})
+
+describeReplay(url, 'long-backoffs', types, (log) => {
+  for (const outcome of ['failed', 'stalled'] as const) {
+    const queue = log.create(DistributedJobQueue)
+    log.send(queue, startWorker(1))
+    log.send(queue, new jobs.Add([input({ maxAttempts: 14, maxInterruptions: 14, backoffDelay: 999, backoffMaxDelay: hour })]))
+
+    for (let round = 0; round < 14; round++) {
+      finishActiveJobs(log, queue, outcome)
+      log.setTimeOfDay(log.timeOfDay - 10_000)
+      log.advance(2 * hour)
+    }
+  }
+
+  log.takeSnapshot()
+  log.advance(30 * day)
+})
+
+describeReplay(url, 'large-jobs', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1))
+
+  for (const length of [512, 513, 16_384, 16_385]) {
+    log.send(queue, new jobs.Add([input({ data: 'd'.repeat(length) })]))
+    finishActiveJobs(log, queue, 'completed')
+  }
+
+  log.setOverQuota(true)
+  for (const outcome of ['completed', 'unrecoverable'] as const) {
+    log.send(queue, new jobs.Add([input()]))
+    const { id, token } = listJobs(log, queue, 'active')[0]!
+    log.send(queue, new workers.FinishWithResult(report({ id, token, outcome, error, result: 'r' })))
+  }
+  log.setOverQuota(false)
+
+  log.send(queue, new jobs.Add([input(), input({}, { runAt: 2 ** 50 })]))
+  const { id, token } = listJobs(log, queue, 'active')[0]!
+  const steps = range(1_001).map((number) => ({ name: String(number), value: '', next: '' }))
+  log.send(queue, new workers.SaveSteps({ id, token, steps: steps.slice(0, -1) }))
+  log.trySend(queue, new workers.SaveSteps({ id, token, steps: steps.slice(-1) }))
+  finishActiveJobs(log, queue, 'completed')
+
+  for (const length of [1_024, 1_025]) log.trySend(queue, new jobs.Add([input({ name: 'n'.repeat(length) })]))
+  for (const abandoned of [2_000, 2_001]) log.trySend(queue, new workers.StartWorker({ ...startWorker(1).input, abandoned }))
+  for (const number of range(65)) log.trySend(queue, startWorker(number))
+})
+
+// Promoting, starting, failing and removing this many jobs each takes several slices of work.
+describeReplay(url, 'many-jobs', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const worker = log.register()
+  const steps = range(9).map((number) => ({ name: String(number), value: '', next: '' }))
+  log.send(queue, new jobs.Add(range(700).map(() => input({ atMostOnce: true }, { delay: 100, steps }))))
+  log.send(queue, startWorker(1, 1_000), worker)
+  log.setTimeOfDay(log.timeOfDay - 10)
+  log.advance(110)
+
+  log.endSession(worker)
+  log.advance(200)
+
+  log.send(queue, new jobs.Configure({ failedCount: 1 }))
+  log.advance(1)
+})
+
+describeReplay(url, 'many-schedules', types, async (log) => {
+  const queue = log.create(DistributedJobQueue)
+  for (const number of range(220)) {
+    const job = input({ data: 'd'.repeat(number < 10 ? 6_144 : 1) }).spec
+    log.send(queue, new SetSchedule({ ...schedule(String(number), { every: hour }), job }))
+  }
+
+  log.advance(hour)
+  log.setTimeOfDay(log.timeOfDay - day)
+  log.advance(1)
+  await log.connect().delete(`/${queue}`)
+})
+
+describeReplay(url, 'missed-occurrences', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const untilNextHour = (): number => hour - (log.timeOfDay % hour)
+  for (const catchesUp of [true, false])
+    log.send(queue, new SetSchedule({ ...schedule(String(catchesUp), { every: hour }), catchesUp, mayOverlap: true }))
+
+  for (const lateness of [60_000, 60_001]) log.advance(untilNextHour() + lateness)
+
+  for (const stepBack of [5_000, 5_001]) {
+    log.advance(untilNextHour())
+    log.setTimeOfDay(log.timeOfDay - stepBack)
+    log.advance(10_000)
+  }
+})
+
+describeReplay(url, 'calendars', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const start = log.timeOfDay
+  // The clocks skip 02:30 on the second day, and repeat it on the fourth.
+  const offsets = [
+    { at: 0, seconds: 0 },
+    { at: start + day + 2 * hour, seconds: 3_600 },
+    { at: start + 3 * day + 2 * hour, seconds: 0 },
+  ]
+  const daily = { minutes: [30], hours: [2], days: range(32).slice(1), months: range(12), weekdays: range(7), offsets }
+  const calendars: Record<string, Partial<Calendar>> = {
+    daily: {},
+    hourly: { hours: range(24) },
+    mondays: { weekdays: [1] },
+    'last second of a month': { days: [32], hours: [23], minutes: [59], seconds: [59] },
+    'Saturdays and the fifth': { days: [5], weekdays: [6] },
+    'leap days': { days: [29], months: [1], offsets: [] },
+    never: { days: [30], months: [1] },
+    'out of order': { hours: [2, 1] },
+  }
+
+  for (const [name, changes] of Object.entries(calendars))
+    log.trySend(queue, new SetSchedule(schedule(name, { ...daily, ...changes })))
+
+  for (let round = 0; round < 200; round++) log.advance(hour / 2)
+  for (let round = 0; round < 30; round++) log.advance(29 * day)
+})
+
+describeReplay(url, 'transactions', types, async (log) => {
+  const copycat = log.connect()
+  const id = log.create(DistributedJobQueue)
+  const queue = await copycat.create(`/${id}`, DistributedJobQueue<string>)
+  log.send(id, startWorker(1))
+
+  // The worker gets a job only after the last part, so it gets the urgent one.
+  await copycat.transaction((t) => {
+    for (const priority of [0, -1, 1]) t.on(queue).add('job', { priority })
+  })
+})
+
+describeReplay(url, 'skipped-occurrences', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const job = input({ maxAttempts: 5, backoffDelay: hour, backoffMaxDelay: hour }).spec
+  log.send(queue, new SetSchedule({ ...schedule('s', { every: 1_000 }), job }))
+  log.send(queue, startWorker(1))
+
+  // An occurrence ends the backoff of a failed job, but not the delay of an interrupted one.
+  for (const outcome of ['failed', 'completed', 'stalled', 'stalled', 'completed'] as const) {
+    log.advance(1_000)
+    finishActiveJobs(log, queue, outcome)
+  }
+})
+
+describeReplay(url, 'default-retention', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1, 10))
+
+  for (let round = 0; round < 101; round++) {
+    log.send(queue, new jobs.Add(range(10).map(() => input())))
+    finishActiveJobs(log, queue, 'completed')
+  }
+
+  log.advance(60_000)
+  log.send(queue, new jobs.Configure({ completedCount: 0 }))
+  log.advance(1)
+})
