@@ -50,6 +50,9 @@ export class LoneLeader {
   readonly service: ClientService
   readonly requests: ClientRequests
   readonly connections: Connection[] = []
+  /** The calls that append deferred entries. They wait here while `appendsDeferred` is false. */
+  readonly deferred: (() => void)[] = []
+  appendsDeferred = true
   commits = true
   confirmsReads = true
   private readonly uncommitted: Parameters<ReplicatedState['apply']>[0][] = []
@@ -149,6 +152,7 @@ export class LoneLeader {
           placed((lastIndex += count) - count + 1)
           proceedSoon()
         },
+        deferred: { add: (append) => (this.appendsDeferred ? append() : void this.deferred.push(append)) },
         whenPlaced: (done) => done(true),
         close() {},
       },

@@ -218,7 +218,8 @@ describe('events', () => {
     const leader = await cluster.leader()
     while ((await leader.cluster.session(client.session.id))?.events !== 0) await cluster.time.sleep(10)
 
-    // Once that is logged an idle session costs no log.
+    // Once that and the state hash after it are logged, an idle session costs no log.
+    await cluster.time.sleep(300)
     const { lastIndex } = leader.status
     await cluster.time.sleep(250)
 

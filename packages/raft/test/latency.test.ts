@@ -50,6 +50,10 @@ async function writeSteadily(slow: Partial<Delays>, seconds: number, bytes: numb
   )
 
   const client = await cluster.clientAt('follower')
+
+  // The network slows down in two steps. One step would be a silence longer than the election timeout, which deposes the leader.
+  delays.network = (slow.network ?? 0) / 2
+  await cluster.time.sleep(1_000)
   Object.assign(delays, slow)
 
   const { context } = cluster.time

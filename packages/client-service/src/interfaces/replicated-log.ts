@@ -17,6 +17,11 @@ export interface EntryAppender {
   /** The index of the last added entry that is in the log. */
   readonly lastPlaced: LogIndex
   /**
+   * For entries that nobody waits for. `append` is called when they can share the sync of another block, or when the log has been
+   * quiet for about 100 ms. It is never called if the leadership ends first.
+   */
+  readonly deferred: { add(append: () => void): void }
+  /**
    * Adds `count` entries, which stay together.
    * @param body the caller must not write to it again.
    * @param placed gets the index of the first entry, or undefined if this member no longer leads.

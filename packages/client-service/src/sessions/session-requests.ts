@@ -35,6 +35,12 @@ import { decodeEndSession, decodeSessionListRequest, encodeSessionList, maxSessi
 const maxIdleResultBytes = 64 * 1024
 
 /**
+ * If a session stores more than this many bytes of events, their acknowledgement is logged at once. Otherwise the next block's
+ * events would come on top of them, and might exceed the session's limit.
+ */
+const maxDeferredEventBytes = 32 * 1024
+
+/**
  * Options of {@link SessionRequests}, in milliseconds. A client that asks for no timeout gets `sessionTimeout`, and none gets
  * more than `maxSessionTimeout`. `heartbeatInterval` is how long a renewal may have to wait for its confirmation.
  */
@@ -59,7 +65,7 @@ export class SessionRequests {
   private readonly expiry: SessionExpiry
   /** Callbacks for the session records that are logged but not applied. They get undefined if leadership is lost. */
   private readonly records = new Map<LogIndex, (result: SessionRecordResult | undefined) => void>()
-  /** Each session's latest acknowledgement that is logged but not applied. */
+  /** Each session's latest acknowledgement that is deferred or logged, but not applied. */
   private readonly acknowledgements = new Map<SessionId, Acknowledgement>()
   private isLeading = false
 
@@ -93,6 +99,7 @@ export class SessionRequests {
   stop(): void {
     this.isLeading = false
     this.leases.clear()
+    this.acknowledgements.clear()
 
     if (this.records.size > 0) cover('session-requests.leadership-lost-with-records')
     const records = [...this.records.values()]
@@ -180,8 +187,12 @@ export class SessionRequests {
     const isIdle = this.leases.isIdle(session, receivedAt)
     const holdsQuota = session.resultBytes > maxIdleResultBytes || !this.state.hasQuotaFor(session)
     const freesResults = acknowledgedSequence > session.acknowledgedSequence && acknowledgedSequence <= session.lastSequence
-    const isAcknowledging = ((isIdle || holdsQuota) && freesResults) || session.events?.isUnacknowledged(eventIndex) === true
-    if (isAcknowledging) this.acknowledge({ kind: 'keepAlive', session: session.id, acknowledgedSequence, eventIndex })
+    const acknowledgesResults = (isIdle || holdsQuota) && freesResults
+    const isAcknowledging = acknowledgesResults || session.events?.isUnacknowledged(eventIndex) === true
+    if (isAcknowledging) {
+      const isUrgent = acknowledgesResults || (session.events?.bytes ?? 0) > maxDeferredEventBytes
+      this.acknowledge({ kind: 'keepAlive', session: session.id, acknowledgedSequence, eventIndex }, isUrgent)
+    }
 
     const mayWait = !isAcknowledging && request.binding === 0 && this.hasTime(session)
     this.replicatedLog.reads.add(
@@ -229,7 +240,7 @@ export class SessionRequests {
   }
 
   /** Logs an acknowledgement, unless it is on its way already: renewals must not pile up entries for a stalled disk. */
-  private acknowledge(record: Acknowledgement): void {
+  private acknowledge(record: Acknowledgement, isUrgent: boolean): void {
     const { session, acknowledgedSequence, eventIndex } = record
     const pending = this.acknowledgements.get(session)
     if (pending !== undefined && pending.acknowledgedSequence >= acknowledgedSequence && pending.eventIndex >= eventIndex) return
@@ -237,8 +248,16 @@ export class SessionRequests {
     cover('session-requests.keep-alive-acknowledges')
     this.acknowledgements.set(session, record)
 
+    if (isUrgent) this.logAcknowledgement(record)
+    else this.replicatedLog.openBlock.deferred.add(() => this.logAcknowledgement(record))
+  }
+
+  private logAcknowledgement(record: Acknowledgement): void {
+    const isLatest = (): boolean => this.acknowledgements.get(record.session) === record
+    if (!isLatest()) return
+
     const forget = (): void => {
-      if (this.acknowledgements.get(session) === record) this.acknowledgements.delete(session)
+      if (isLatest()) this.acknowledgements.delete(record.session)
     }
     this.replicatedLog.openBlock.add('session', encodeSessionRecord(record), 1, (index) => {
       if (index === undefined) forget()

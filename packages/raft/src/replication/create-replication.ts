@@ -96,6 +96,7 @@ export function createReplication(
     leadershipStarted() {
       driver.openBlock.lastPlaced = core.lastIndex
     },
+    leadershipEnded: () => driver.openBlock.deferred.clear(),
     roleChanged({ leader, term }) {
       state.leaderWarnings.isLeader = leader === core.id
       metrics.handleRoleChange(leader, term)

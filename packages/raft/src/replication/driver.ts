@@ -79,7 +79,16 @@ export interface DriverOptions {
 /** What the driver uses of the core. */
 export type DrivenCore = Pick<
   RaftCore,
-  'id' | 'incarnation' | 'role' | 'currentTerm' | 'lastIndex' | 'nextTick' | 'configuration' | 'refusalOf' | 'step'
+  | 'id'
+  | 'incarnation'
+  | 'role'
+  | 'currentTerm'
+  | 'lastIndex'
+  | 'commitIndex'
+  | 'nextTick'
+  | 'configuration'
+  | 'refusalOf'
+  | 'step'
 >
 
 /** A change of settings or members. */
@@ -142,6 +151,11 @@ export class Driver {
     this.reads = new PendingReads(context, this)
     this.diskReads = new DiskReads(context, logger)
     this.channel = context.channel(raftChannel)
+  }
+
+  /** Whether the log has entries that are not committed yet. */
+  get isCommitting(): boolean {
+    return this.core.lastIndex > this.core.commitIndex
   }
 
   /** Starts the core. The persister is passed here and not to the constructor, because it needs the driver to be built. */

@@ -2,6 +2,7 @@ import type { Block } from '@copycat/raft-types'
 import { retainBytes } from '@copycat/transport'
 import { type Context, joinBytes, type LogIndex } from '@copycat/utils'
 import { buggify } from '@copycat/utils/instruments'
+import { DeferredEntries } from './deferred-entries.ts'
 import type { LoggedClock } from './logged-clock.ts'
 
 /** Maximum size in bytes of a block's body (a batch of log entries). A block with a single entry may be larger. */
@@ -9,6 +10,8 @@ export const maxBlockBytes: number = 256 * 1024
 
 /** Proposes each closed block to the consensus core. */
 interface Proposer {
+  /** Whether the log has entries that are not committed yet. */
+  readonly isCommitting: boolean
   propose(block: ClosedBlock): void
 }
 
@@ -41,6 +44,8 @@ interface Waiting {
  * follower. The block is closed when the turn has read all sockets, or earlier if it is full or an entry of another kind comes.
  */
 export class OpenBlock {
+  /** Housekeeping entries, which follow the next block and share its sync. */
+  readonly deferred: DeferredEntries
   private readonly context: Context
   private readonly clock: LoggedClock
   private readonly driver: Proposer
@@ -61,6 +66,7 @@ export class OpenBlock {
     this.context = context
     this.clock = clock
     this.driver = driver
+    this.deferred = new DeferredEntries(context, () => driver.isCommitting)
   }
 
   /**
@@ -81,6 +87,7 @@ export class OpenBlock {
     if (this.scheduled) return
     this.scheduled = true
     this.context.nextTurn(() => {
+      this.deferred.flush()
       this.scheduled = false
       this.close()
     })

@@ -258,8 +258,7 @@ describe('a leader', () => {
       return server(1).status.lastIndex - lastIndex
     }
     await cluster.time.sleep(1_000)
-    expect(await entriesOf(() => book('one', 1, () => 1).then(() => cluster.time.sleep(20)))).toBe(2)
-
+    expect(await entriesOf(() => book('one', 1, () => 1).then(() => cluster.time.sleep(120)))).toBe(2)
     await cluster.time.sleep(1_000)
     const busy = await entriesOf(async () => {
       const calls: Promise<unknown>[] = []

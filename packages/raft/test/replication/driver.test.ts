@@ -29,6 +29,7 @@ function drive(decide: (input: Input) => Effect[]) {
     role: 'leader' as Role,
     currentTerm: 3,
     lastIndex: 5,
+    commitIndex: 0,
     nextTick: Infinity,
     configuration: { servers: [], settings: { leases: false } },
     refusalOf: () => undefined,
@@ -207,8 +208,10 @@ describe('OpenBlock', () => {
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: string[] = []
     let place: ((index: number | undefined) => void) | undefined
-    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => void (place = onPlaced) })
-
+    const open = new OpenBlock(context, fake({ now: () => 0 }), {
+      isCommitting: false,
+      propose: ({ onPlaced }) => void (place = onPlaced),
+    })
     open.add('commands', body, 1, (index) => told.push(`placed at ${index}`))
     open.whenPlaced((isLogged) => told.push(`same turn: ${isLogged}`))
     turns.shift()!()
@@ -224,8 +227,10 @@ describe('OpenBlock', () => {
     const turns: (() => void)[] = []
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: (boolean | number | undefined)[] = []
-    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => onPlaced(undefined) })
-
+    const open = new OpenBlock(context, fake({ now: () => 0 }), {
+      isCommitting: false,
+      propose: ({ onPlaced }) => onPlaced(undefined),
+    })
     open.add('commands', body, 1, (index) => told.push(index))
     open.whenPlaced((isLogged) => told.push(isLogged))
     turns.shift()!()
