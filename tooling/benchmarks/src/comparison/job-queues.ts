@@ -92,10 +92,15 @@ export const addOnly: JobWorkload = async (queue, count) => {
 }
 
 /** Runs jobs that were added before. The time includes the start of the worker. */
-export const workOffBacklog: JobWorkload = async (queue, count) => {
+export const workOffBacklog: JobWorkload = (queue, count) => measureBacklog(queue, count, backlogConcurrency)
+
+/** As {@link workOffBacklog}, with a worker that runs one job at a time. */
+export const workOneByOne: JobWorkload = (queue, count) => measureBacklog(queue, count, 1)
+
+async function measureBacklog(queue: JobQueue, count: number, concurrency: number): Promise<number> {
   for (let added = 0; added < count; added += bulkSize) await queue.addBulk(Math.min(bulkSize, count - added))
   const start = performance.now()
-  const worker = await drain(queue)
+  const worker = await drain(queue, concurrency)
   const rate = rateSince(start, count)
   await worker.close()
 
@@ -124,8 +129,8 @@ async function addEach(queue: JobQueue, count: number): Promise<void> {
 }
 
 /** Starts a worker, and returns it when it has run all jobs. */
-async function drain(queue: JobQueue): ReturnType<JobQueue['work']> {
-  const worker = await queue.work(backlogConcurrency)
+async function drain(queue: JobQueue, concurrency = backlogConcurrency): ReturnType<JobQueue['work']> {
+  const worker = await queue.work(concurrency)
   await untilFinished(queue)
   return worker
 }

@@ -9,6 +9,7 @@ import {
   openBullmqOnCopycat,
   openCopycatJobs,
   workOffBacklog,
+  workOneByOne,
 } from './job-queues.ts'
 import { type OpenProbe, type Probe, withFasterPipelining } from './probe.ts'
 import type { Connection, Operation } from '../rows.ts'
@@ -64,8 +65,8 @@ export const lines: readonly Line[] = [
   jobs('jobs added per second, 64 in flight', addOnly),
   jobs('queued jobs processed per second, 100 at a time', workOffBacklog),
   jobs('jobs added and processed per second, 64 at a time', addAndWork),
-  jobs('queued BullMQ jobs processed per second', workOffBacklog, openBullmqOnCopycat),
-  jobs('BullMQ jobs added and processed per second', addAndWork, openBullmqOnCopycat),
+  jobs('queued BullMQ jobs processed per second', workOffBacklog, { openOnCopycat: openBullmqOnCopycat }),
+  jobs('BullMQ jobs added and processed per second', addAndWork, { openOnCopycat: openBullmqOnCopycat }),
   { title: 'server CPU time per write (µs)', best: 'lowest', figures: 3, needsWarmUp: true, open: processorTime },
   { title: 'memory used by the leader (MiB)', best: 'lowest', figures: 1, open: memory },
   {
@@ -83,6 +84,22 @@ export const lines: readonly Line[] = [
     open: outage('SIGSTOP'),
   },
 ]
+
+/** A line that is measured while each sync takes `syncMillis` longer. */
+export interface SlowDiskLine extends Line {
+  readonly syncMillis: number
+}
+
+export const slowDiskLines: readonly SlowDiskLine[] = [
+  onSlowDisk(10, rate('writes per second, one at a time', 'write', 1)),
+  onSlowDisk(50, rate('writes per second, one at a time', 'write', 1)),
+  onSlowDisk(10, jobs('queued jobs processed per second, one at a time', workOneByOne, { count: 100 })),
+  onSlowDisk(10, jobs('jobs added and processed per second, 64 at a time', addAndWork, { count: 2_000 })),
+]
+
+function onSlowDisk(syncMillis: number, line: Line): SlowDiskLine {
+  return { ...line, syncMillis, title: `${line.title}, ${syncMillis} ms syncs` }
+}
 
 function rate(title: string, operation: Operation, inFlight: number, connection: Connection = 'leader'): Line {
   const open = async ({ system, kind, client }: Contender): Promise<Probe> => {
@@ -111,12 +128,12 @@ function embedded(title: string, inFlight: number, role: Connection): Line {
   }
 }
 
-function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCopycatJobs = openCopycatJobs): Line {
+function jobs(title: string, workload: JobWorkload, { openOnCopycat = openCopycatJobs, count = 10_000 } = {}): Line {
   const open: Line['open'] = async ({ system, kind }, isQuick) => {
     const address = await system.address('leader')
     const connect: OpenProbe = async (enableAutoPipelining) => {
       const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq({ ...address, enableAutoPipelining })
-      return { take: () => workload(queue, isQuick ? 500 : 10_000), close: async () => queue[Symbol.asyncDispose]() }
+      return { take: () => workload(queue, isQuick ? count / 20 : count), close: async () => queue[Symbol.asyncDispose]() }
     }
 
     return kind === 'copycat' ? connect(false) : withFasterPipelining(connect)

@@ -7,38 +7,39 @@ import { parseArgs } from 'node:util'
 import { measureDisk } from '../calibration/disk.ts'
 import { measureLatency } from '../latency/measure-latency.ts'
 import { latencyPlot, latencyTable } from '../latency/report.ts'
+import { SlowSyncs } from '../latency/slow-syncs.ts'
 import { LoadClient } from '../load/load-client.ts'
 import { CopycatSystem } from '../systems/copycat-system.ts'
 import { startEtcd } from '../systems/etcd-system.ts'
 import { findProgram } from '../systems/programs.ts'
-import { redisSetups, startRedis } from '../systems/redis-system.ts'
+import { redisSetups, startRedis, syncedRedis } from '../systems/redis-system.ts'
 import type { System } from '../systems/system.ts'
 import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
 import { whole } from '../table.ts'
 import { warmUp } from '../warm-up.ts'
-import { type Contender, keys, type Line, lines } from './lines.ts'
+import { type Contender, keys, type Line, lines, type SlowDiskLine, slowDiskLines } from './lines.ts'
 import type { Probe } from './probe.ts'
 import { settings } from './settings.ts'
 import { type Result, tableOf } from './table.ts'
 
 const usage = `pnpm compare [options]
   --lines TEXT   only the lines of the table whose title contains TEXT (or several texts, separated by commas);
-                 'latency' selects the table of latencies
+                 'latency' selects the table of latencies, and 'syncs' the one for slow disks
   --plot FILE    also write a plot of the latencies as SVG; FILE is relative to the repository's root
   --quick        one figure of each instead of the median of several, a short warm-up, and few jobs`
 
-/** Starts the systems that are installed, one after the other. */
-async function* startSystems(directory: string): AsyncGenerator<System> {
+/** Starts the systems that are installed, one after the other. With slow syncs, only those that the delay affects. */
+async function* startSystems(directory: string, { hasSlowSyncs = false } = {}): AsyncGenerator<System> {
   const missing = (name: string): void => console.error(`not measured, because it is not installed: apt-get install ${name}`)
   yield CopycatSystem.start(path.join(directory, 'copycat'))
 
   const [etcd, java, redis] = ['etcd', 'java', 'redis-server'].map(findProgram)
   if (etcd === undefined) missing('etcd-server')
-  else yield startEtcd(etcd, directory)
+  else if (!hasSlowSyncs) yield startEtcd(etcd, directory)
   if (java === undefined || !existsSync(zooKeeperJar)) missing('zookeeper')
   else yield startZooKeeper(java, directory)
   if (redis === undefined) missing('redis-server')
-  else for (const setup of redisSetups) yield startRedis(redis, directory, setup)
+  else for (const setup of hasSlowSyncs ? [syncedRedis] : redisSetups) yield startRedis(redis, directory, setup)
 }
 
 /** Fills the store, and lets Java and Node.js compile their code. */
@@ -94,6 +95,7 @@ async function describeRun(directory: string): Promise<string> {
 /** What the command line asks for. */
 interface Options {
   readonly chosen: readonly Line[]
+  readonly chosenOnSlowDisk: readonly SlowDiskLine[]
   readonly hasLatency: boolean
   readonly plot: string | undefined
   readonly isQuick: boolean
@@ -107,30 +109,61 @@ async function reportLatency(directory: string, { plot, isQuick }: Options): Pro
   if (plot !== undefined) await writeFile(path.resolve(import.meta.dirname, '../../../..', plot), latencyPlot(latencies))
 }
 
-async function main(options: Options): Promise<void> {
-  const { chosen, hasLatency, isQuick } = options
-  const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
+/** Starts the systems, prints a table of the lines, and stops the systems again. */
+async function reportLines<Chosen extends Line>(
+  starting: AsyncIterable<System>,
+  chosen: readonly Chosen[],
+  { isQuick, beforeLine }: { readonly isQuick: boolean; readonly beforeLine?: (line: Chosen) => void },
+): Promise<void> {
   const systems: System[] = []
   const contenders: Contender[] = []
 
   try {
-    const description = await describeRun(directory)
-    if (hasLatency) await reportLatency(directory, options)
-    if (chosen.length === 0) return console.log(`\n${description}`)
-
-    for await (const system of startSystems(directory)) {
+    for await (const system of starting) {
       systems.push(system)
-      contenders.push({ system, kind: (await system.address('leader')).kind, client: new LoadClient() })
+      const { kind } = await system.address('leader')
+      contenders.push({ system, kind, client: new LoadClient() })
     }
     for (const contender of contenders) await prepare(contender, isQuick ? 500 : 6_000)
+
     const results: Result[] = []
-    for (const line of chosen) results.push(await measure(line, contenders, isQuick))
+    for (const line of chosen) {
+      beforeLine?.(line)
+      results.push(await measure(line, contenders, isQuick))
+    }
+
     const names = contenders.map(({ system, kind }) =>
       kind === 'copycat' ? `Copycat ${versionIn('node_modules/@copycat/core')}` : system.name,
     )
-    console.log(`\n${tableOf(names, results)}\n\n${description}\n\n${settings}`)
+    console.log(`\n${tableOf(names, results)}`)
   } finally {
     await Promise.all([...contenders.map(({ client }) => client.stop()), ...systems.map((system) => system.stop())])
+  }
+}
+
+async function reportSlowDisk(parent: string, { chosenOnSlowDisk, isQuick }: Options): Promise<void> {
+  const directory = await mkdtemp(path.join(parent, 'slow-disk-'))
+  const syncs = SlowSyncs.compile(directory)
+  if (syncs === undefined) return
+
+  const systems = startSystems(directory, { hasSlowSyncs: true })
+  const beforeLine = ({ syncMillis }: SlowDiskLine): void => syncs.setDelay(syncMillis)
+  await syncs.applyTo(() => reportLines(systems, chosenOnSlowDisk, { isQuick, beforeLine }))
+}
+
+async function main(options: Options): Promise<void> {
+  const { chosen, chosenOnSlowDisk, hasLatency, isQuick } = options
+  const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
+
+  try {
+    const description = await describeRun(directory)
+
+    if (hasLatency) await reportLatency(directory, options)
+    if (chosenOnSlowDisk.length > 0) await reportSlowDisk(directory, options)
+    if (chosen.length > 0) await reportLines(startSystems(directory), chosen, { isQuick })
+
+    console.log(`\n${description}\n\n${settings}`)
+  } finally {
     await rm(directory, { recursive: true, force: true })
   }
 }
@@ -143,10 +176,11 @@ try {
   })
   const isChosen = (title: string): boolean => values.lines.split(',').some((part) => title.includes(part))
   const chosen = lines.filter(({ title }) => isChosen(title))
+  const chosenOnSlowDisk = slowDiskLines.filter(({ title }) => isChosen(title))
   const hasLatency = isChosen('latency')
-  if (chosen.length === 0 && !hasLatency) throw new Error(`no line of the table contains '${values.lines}'`)
-
-  parsed = { chosen, hasLatency, plot: values.plot, isQuick: values.quick }
+  if (chosen.length + chosenOnSlowDisk.length === 0 && !hasLatency)
+    throw new Error(`no line of the table contains '${values.lines}'`)
+  parsed = { chosen, chosenOnSlowDisk, hasLatency, plot: values.plot, isQuick: values.quick }
 } catch (error) {
   console.error(`${(error as Error).message}\n\n${usage}`)
   process.exitCode = 2

@@ -22,15 +22,12 @@ interface Run {
 
 /** Measures what three instances of a web application see, on each installed system whose syncs can be slowed down. */
 export async function measureLatency(parent: string, isQuick: boolean): Promise<SystemLatency[]> {
-  const compiler = findProgram('cc')
-  if (compiler === undefined || process.platform !== 'linux') {
-    console.error('latency is not measured, because slowing down syncs needs Linux and a C compiler: apt-get install gcc')
-    return []
-  }
-  console.error("etcd's latency is not measured, because its syncs cannot be slowed down")
-
   const directory = await mkdtemp(path.join(parent, 'latency-'))
-  const run = { syncs: new SlowSyncs(compiler, directory), directory, duration: isQuick ? 1_000 : 8_000 }
+  const syncs = SlowSyncs.compile(directory)
+  if (syncs === undefined) return []
+
+  console.error("etcd's latency is not measured, because its syncs cannot be slowed down")
+  const run = { syncs, directory, duration: isQuick ? 1_000 : 8_000 }
   const java = findProgram('java')
   const redis = findProgram('redis-server')
 

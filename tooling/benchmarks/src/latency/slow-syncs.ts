@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { findProgram } from '../systems/programs.ts'
 
 /** Replaces the C library's sync functions. They first sleep for the microseconds that the file `DELAY_FILE` holds. */
 const source = `
@@ -30,7 +31,16 @@ export class SlowSyncs {
   private readonly library: string
   private readonly delayFile: string
 
-  constructor(compiler: string, directory: string) {
+  /** Builds the library in `directory`. If this machine cannot do that, it says so and returns undefined. */
+  static compile(directory: string): SlowSyncs | undefined {
+    const compiler = findProgram('cc')
+    if (compiler !== undefined && process.platform === 'linux') return new SlowSyncs(compiler, directory)
+
+    console.error('slow disks are not measured, because slowing down syncs needs Linux and a C compiler: apt-get install gcc')
+    return undefined
+  }
+
+  private constructor(compiler: string, directory: string) {
     this.library = path.join(directory, 'slow-syncs.so')
     this.delayFile = path.join(directory, 'sync-delay')
     writeFileSync(this.delayFile, Uint32Array.of(0))
