@@ -872,15 +872,9 @@ importers:
       '@copycat/raft':
         specifier: workspace:*
         version: link:../raft
-      '@copycat/resources-collections':
-        specifier: workspace:*
-        version: link:../resources-collections
       '@copycat/testing':
         specifier: workspace:*
         version: link:../testing
-      '@copycat/transport-tcp':
-        specifier: workspace:*
-        version: link:../transport-tcp
       '@electric-sql/pglite':
         specifier: 0.6.3
         version: 0.6.3
@@ -905,6 +899,9 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@7.2.0)
+      fdir:
+        specifier: 6.5.0
+        version: 6.5.0(picomatch@4.0.7)
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
@@ -942,9 +939,6 @@ importers:
       '@copycat/transport-stream':
         specifier: workspace:*
         version: link:../transport-stream
-      cross-env:
-        specifier: 'catalog:'
-        version: 10.1.0
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

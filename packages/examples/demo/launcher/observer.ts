@@ -1,0 +1,75 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import {
+  CopycatClient,
+  DistributedAtomicLong,
+  DistributedJobQueue,
+  DistributedMap,
+  type JobInfo,
+  TcpTransport,
+} from '@copycat/all'
+import { AdminClient } from '@copycat/client'
+import type { Index } from './check.ts'
+
+type FileQueue = DistributedJobQueue<string, void>
+
+/** Watches the application from outside, as a client of its cluster. */
+export class Observer {
+  readonly admin: AdminClient
+  private readonly client: CopycatClient
+  private readonly files: FileQueue
+
+  private constructor(admin: AdminClient, client: CopycatClient, files: FileQueue) {
+    this.admin = admin
+    this.client = client
+    this.files = files
+  }
+
+  static async connect(members: readonly string[]): Promise<Observer> {
+    const transport = new TcpTransport({ logger: {} })
+    const admin = new AdminClient({ members, transport })
+    await waitForLeader(admin)
+
+    const client = await CopycatClient.open({ members, transport, logger: {} })
+    const files = await client.create('/files', DistributedJobQueue<string, void>)
+
+    // Completed jobs are kept, because they show afterwards which ones were taken over.
+    await files.configure({ retention: { completed: { count: Infinity } } })
+    return new Observer(admin, client, files)
+  }
+
+  async countJobs(): Promise<{ finished: number; unfinished: number }> {
+    const { completed, failed, waiting, delayed, retrying, active } = await this.files.counts()
+    return { finished: completed + failed, unfinished: waiting + delayed + retrying + active }
+  }
+
+  async listJobs(state: 'completed' | 'failed'): Promise<JobInfo<string, void>[]> {
+    return collect(this.files.jobs(state))
+  }
+
+  async readIndex(): Promise<Index> {
+    const hashes = await this.client.create('/hashes', DistributedMap<string, string>)
+    const indexed = await this.client.create('/indexed', DistributedAtomicLong)
+
+    return { hashes: new Map(await collect(hashes)), count: Number(await indexed.get()) }
+  }
+}
+
+/** Returns the id of the leader, as soon as there is one. */
+export async function waitForLeader(admin: AdminClient): Promise<number> {
+  const deadline = performance.now() + 60_000
+
+  while (performance.now() < deadline) {
+    for (const { report } of await admin.reports()) {
+      if (report?.state === 'leader') return report.memberId
+    }
+    await delay(10)
+  }
+
+  throw new Error('The instances did not elect a leader within a minute.')
+}
+
+async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const collected: Item[] = []
+  for await (const item of items) collected.push(item)
+  return collected
+}
