@@ -8,8 +8,10 @@ import { allResources } from './all-resources.ts'
  * `COPYCAT_SECRET` and `COPYCAT_DATA_DIR`, it is a member or a client of that cluster.
  *
  * @example
+ * ```ts
  * const copycat = await openCopycat()
  * const mails = await copycat.create('/mails', DistributedJobQueue)
+ * ```
  *
  * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
  * `CopycatReplica.open` and `CopycatClient.open` do.

@@ -1,6 +1,9 @@
 import { CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 
-/** Files cannot be mapped on this system, or the native library cannot be loaded. This affects nothing else. */
+/**
+ * Files cannot be mapped on this system, or the native library cannot be loaded. This affects nothing else.
+ * @experimental
+ */
 export class MappingUnavailableError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'MappingUnavailableError')
 

@@ -7,6 +7,7 @@ import type { MappedStore } from './mapped-store.ts'
  * A buffer in a memory-mapped file. Accesses are as fast as those to memory. The system writes changes to the disk at some time,
  * at the latest with {@link flush} or {@link sync}, and also when the process is killed. Several buffers of the same file, also
  * in other processes, see each other's writes.
+ * @experimental
  */
 export class MappedBuffer extends MemoryBuffer {
   readonly #store: MappedStore

@@ -4,7 +4,10 @@ import { MappedBuffer } from './mapped-buffer.ts'
 import { mappedMemory } from './mapped-store.ts'
 import type { MappedStore } from './mapped-store.ts'
 
-/** The bytes of a memory-mapped file. The guarantees are those of {@link MappedBuffer}. */
+/**
+ * The bytes of a memory-mapped file. The guarantees are those of {@link MappedBuffer}.
+ * @experimental
+ */
 export class MappedBytes extends MemoryBytes {
   readonly #memory: Memory
   readonly #store: MappedStore

@@ -22,22 +22,34 @@ export interface BufferInput {
    * @throws {MalformedBytesError} for any other byte.
    */
   readBoolean(at?: number): boolean
+  /** An integer from -128 to 127 in one byte. */
   readInt8(at?: number): number
+  /** An integer from 0 to 255 in one byte. */
   readUint8(at?: number): number
+  /** An integer from -32,768 to 32,767 in 2 bytes, in the buffer's byte order. */
   readInt16(at?: number): number
+  /** An integer from 0 to 65,535 in 2 bytes, in the buffer's byte order. */
   readUint16(at?: number): number
+  /** An integer from -2^23 to 2^23 - 1 in 3 bytes, in the buffer's byte order. */
   readInt24(at?: number): number
+  /** An integer from 0 to 2^24 - 1 in 3 bytes, in the buffer's byte order. */
   readUint24(at?: number): number
+  /** An integer from -2^31 to 2^31 - 1 in 4 bytes, in the buffer's byte order. */
   readInt32(at?: number): number
+  /** An integer from 0 to 2^32 - 1 in 4 bytes, in the buffer's byte order. */
   readUint32(at?: number): number
+  /** An integer from -2^63 to 2^63 - 1 in 8 bytes, in the buffer's byte order. */
   readInt64(at?: number): bigint
+  /** An integer from 0 to 2^64 - 1 in 8 bytes, in the buffer's byte order. */
   readUint64(at?: number): bigint
   /**
    * An integer from 0 to 2^53 - 1 in 8 bytes.
    * @throws {MalformedBytesError} for a larger one.
    */
   readSafeInteger(at?: number): number
+  /** An IEEE 754 number in 4 bytes, in the buffer's byte order. */
   readFloat(at?: number): number
+  /** An IEEE 754 number in 8 bytes, in the buffer's byte order. */
   readDouble(at?: number): number
   /**
    * Unsigned LEB128 up to 2^53 - 1.

@@ -2,7 +2,16 @@ import { heapMemory } from './heap-store.ts'
 import { MemoryBuffer } from './memory-buffer.ts'
 import { largestCapacity, checkCapacities } from './memory.ts'
 
-/** A buffer in the memory of this thread. */
+/**
+ * A buffer in the memory of this thread.
+ *
+ * @example
+ * ```ts
+ * const buffer = HeapBuffer.allocate(16, 1024)
+ * buffer.writeString('copycat').writeVarint(300).flip()
+ * console.log(buffer.readString(), buffer.readVarint()) // copycat 300
+ * ```
+ */
 export class HeapBuffer extends MemoryBuffer {
   /**
    * Creates a buffer of zeros.

@@ -175,6 +175,7 @@ export abstract class MemoryBuffer implements Buffer {
     this.memory.close()
   }
 
+  /** Closes it at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.close()
   }

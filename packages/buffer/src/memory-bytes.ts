@@ -62,6 +62,7 @@ export abstract class MemoryBytes implements Bytes {
     this.#memory.close()
   }
 
+  /** Closes it at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.close()
   }

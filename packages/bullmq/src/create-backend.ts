@@ -5,7 +5,10 @@ import { CopycatBackend } from './client/copycat-backend.ts'
 import { Host } from './client/host.ts'
 import type { BackendOptions } from './client/job-processing.ts'
 
-/** Options for {@link createBackend}. */
+/**
+ * Options for {@link createBackend}.
+ * @experimental
+ */
 export interface BullMQBackendOptions {
   /**
    * The path of the resource that holds the queues, or a function that gives the path for each queue. Each resource has its own
@@ -22,6 +25,7 @@ export interface BullMQBackendOptions {
  * The resource is created when a queue is first used. The replicas must have `BullMQQueues` among their `resources`.
  * @param copycat a client or a replica. Closing a queue leaves it open.
  * @throws {ConfigurationError}
+ * @experimental
  */
 export function createBackend(copycat: Copycat, options: BullMQBackendOptions = {}): BackendFactory<IQueueBackend> {
   checkOptions(options, { path: checkPath }, 'createBackend(options)')
@@ -51,6 +55,7 @@ export function createBackend(copycat: Copycat, options: BullMQBackendOptions = 
  * @param returnValue the result of the job, in place of what the processor returns.
  * @throws {ConfigurationError} when the job is not on Copycat, or has no lock. The transaction rejects with `LockLostError`
  * if the lock was lost, and with `ApplicationError` if the job has unprocessed or failed children.
+ * @experimental
  */
 export function completeInTransaction<Data, Result>(
   transaction: Transaction,

@@ -87,6 +87,13 @@ const maxBackups = 5
 /**
  * Administers a cluster from outside. It needs no session, so it can also report status while there is no leader. It connects to
  * each member on first use.
+ *
+ * @example
+ * ```ts
+ * const admin = new AdminClient({ members: ['127.0.0.1:5001'], transport: new TcpTransport() })
+ * for (const { address, report } of await admin.reports()) console.log(address, report?.state)
+ * await admin.close()
+ * ```
  */
 export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'AdminClient')
@@ -165,6 +172,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     for (const connection of connections) if (connection.status === 'fulfilled') connection.value.close()
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

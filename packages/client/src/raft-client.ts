@@ -11,6 +11,16 @@ import type { ClientStall } from './stall-watch.ts'
 /**
  * A client of a Raft cluster. It has one session at a time. The cluster applies its commands once and in the order they were
  * submitted, whichever server the client talks to. Every call settles.
+ *
+ * @example
+ * ```ts
+ * class Increment extends Command<number> {
+ *   static readonly operation = 'increment'
+ * }
+ *
+ * const client = await RaftClient.open({ members: ['127.0.0.1:5001'], transport: new TcpTransport() })
+ * const count = await client.submit(new Increment())
+ * ```
  */
 export class RaftClient {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'RaftClient')
@@ -93,6 +103,7 @@ export class RaftClient {
     return this.core.drain(options)
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

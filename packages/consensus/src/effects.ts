@@ -2,7 +2,10 @@ import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import type { AcknowledgedEntry, HardState, Incarnation, LogPosition } from '@copycat/raft-types'
 import type { BlockRange, InstallSnapshotRequest, RaftMessage } from './messages.ts'
 
-/** The id of a `persist` effect. Ids ascend from 1. */
+/**
+ * The id of a `persist` effect. Ids ascend from 1.
+ * @experimental
+ */
 export type PersistId = number
 
 /** Counts the truncations of the log. A write that began before one must not mark the replacing entries as durable. */
@@ -14,6 +17,7 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 /**
  * Tells the driver to write to disk, as one write: first term and vote if `hardState` is set; then truncate the log if
  * `truncateFrom` is set, or empty it if `resetTo` is set; then append the blocks.
+ * @experimental
  */
 export interface PersistEffect {
   readonly type: 'persist'
@@ -26,7 +30,10 @@ export interface PersistEffect {
   readonly blocks: readonly BlockRange[]
 }
 
-/** Tells the driver to send `message`: at once or, if `after` is set, when the persist effect with that id is durable. */
+/**
+ * Tells the driver to send `message`: at once or, if `after` is set, when the persist effect with that id is durable.
+ * @experimental
+ */
 export interface SendEffect {
   readonly type: 'send'
   readonly to: Incarnation
@@ -37,6 +44,7 @@ export interface SendEffect {
 /**
  * Send entries from `fromIndex` on in an AppendEntriesRequest with these fields: at most `maxBytes` bytes, but at least one
  * entry. Then give the core a `sent` input. Until then the core asks for no further entries for this server.
+ * @experimental
  */
 export interface ReplicateEffect {
   readonly type: 'replicate'
@@ -53,6 +61,7 @@ export interface ReplicateEffect {
  * Send one chunk of the snapshot that ends at `lastIndex`, from `offset` on, in an InstallSnapshotRequest with this term and
  * round. If `lastIndex` is 0, or if that snapshot is gone, send the newest one from its start. Then give the core a
  * `snapshotSent` input. Until then the core asks for nothing else for this server.
+ * @experimental
  */
 export interface SendSnapshotEffect {
   readonly type: 'sendSnapshot'
@@ -67,6 +76,7 @@ export interface SendSnapshotEffect {
  * Store the chunk that came with `request`, the message of this step. When the file is whole and durable, put its state in place
  * of the old one and give the core a `snapshotInstalled` input, unless entries up to `lastIndex` are applied by then. In any case
  * give it one `snapshotReceived` input at the end. Until then the core asks to store no other chunk.
+ * @experimental
  */
 export interface ReceiveSnapshotEffect {
   readonly type: 'receiveSnapshot'
@@ -89,7 +99,10 @@ export interface ReadReadyEffect {
   readonly through: number
 }
 
-/** The role, the term or the known leader changed. */
+/**
+ * The role, the term or the known leader changed.
+ * @experimental
+ */
 export interface RoleEffect {
   readonly type: 'role'
   readonly role: Role
@@ -123,6 +136,7 @@ export interface LostWritesEffect {
  * 2. carry out each `send` without `after`, each `replicate` and each `sendSnapshot`; a `send` with `after` leaves when that
  *    persist is durable;
  * 3. carry out `receiveSnapshot`, `apply`, `readReady`, `transfer`, `role` and `lostWrites`.
+ * @experimental
  */
 export type Effect =
   | PersistEffect

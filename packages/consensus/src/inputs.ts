@@ -9,7 +9,10 @@ export interface SentSnapshot extends LogPosition {
   readonly size: number
 }
 
-/** Everything that the driver can tell the core. */
+/**
+ * Everything that the driver can tell the core.
+ * @experimental
+ */
 export type Input =
   /** A message of another server, whose identity the driver has checked. */
   | { readonly type: 'message'; readonly from: Incarnation; readonly message: RaftMessage }

@@ -1,7 +1,10 @@
 import type { LogIndex, Term } from '@copycat/utils'
 import type { AcknowledgedEntry, BlockKind, Configuration } from '@copycat/raft-types'
 
-/** A block as the core knows it: its place in the log, never its bytes. */
+/**
+ * A block as the core knows it: its place in the log, never its bytes.
+ * @experimental
+ */
 export interface BlockRange {
   readonly kind: BlockKind
   readonly firstIndex: LogIndex
@@ -46,7 +49,10 @@ export interface RequestVoteResponse {
   readonly granted: boolean
 }
 
-/** §3.5, Figure 3.1. Without blocks it is a heartbeat. The driver fills in the blocks that a `replicate` effect asks for. */
+/**
+ * §3.5, Figure 3.1. Without blocks it is a heartbeat. The driver fills in the blocks that a `replicate` effect asks for.
+ * @experimental
+ */
 export interface AppendEntriesRequest {
   readonly type: 'AppendEntriesRequest'
   readonly term: Term
@@ -61,7 +67,10 @@ export interface AppendEntriesRequest {
   readonly respond: boolean
 }
 
-/** A follower's answer to an {@link AppendEntriesRequest}. */
+/**
+ * A follower's answer to an {@link AppendEntriesRequest}.
+ * @experimental
+ */
 export interface AppendEntriesResponse {
   readonly type: 'AppendEntriesResponse'
   readonly term: Term
@@ -79,6 +88,7 @@ export interface AppendEntriesResponse {
 /**
  * §5.1, Figure 5.3: part of the leader's snapshot, for a follower whose next entry is gone from the leader's log. A snapshot is a
  * file that is the same on every server that has it. The driver adds the bytes from `offset` on.
+ * @experimental
  */
 export interface InstallSnapshotRequest {
   readonly type: 'InstallSnapshotRequest'
@@ -93,7 +103,10 @@ export interface InstallSnapshotRequest {
   readonly round: number
 }
 
-/** A follower's answer to an {@link InstallSnapshotRequest}. */
+/**
+ * A follower's answer to an {@link InstallSnapshotRequest}.
+ * @experimental
+ */
 export interface InstallSnapshotResponse {
   readonly type: 'InstallSnapshotResponse'
   readonly term: Term
@@ -117,6 +130,7 @@ export interface TimeoutNowRequest {
  * Reports which entries each server has acknowledged, as far as the sender knows. A leader sends it with its heartbeats when they
  * have changed, and every server sends it first on a new stream. From it, a server whose directory is an old copy learns that it
  * has lost entries. It is not answered.
+ * @experimental
  */
 export interface AckReport {
   readonly type: 'AckReport'
@@ -140,7 +154,10 @@ export interface ReceivingReport {
   readonly term: Term
 }
 
-/** All messages between servers, except for hello and forwarded requests. */
+/**
+ * All messages between servers, except for hello and forwarded requests.
+ * @experimental
+ */
 export type RaftMessage =
   | PreVoteRequest
   | PreVoteResponse

@@ -1,7 +1,10 @@
 import type { LogIndex, MemberId } from '@copycat/utils'
 import type { AcknowledgedEntry, HardState, Incarnation, LoggedConfiguration, LogPosition, TermRun } from '@copycat/raft-types'
 
-/** What a core starts from. All options except `trace` are required, because the server has the defaults. */
+/**
+ * What a core starts from. All options except `trace` are required, because the server has the defaults.
+ * @experimental
+ */
 export interface RaftCoreOptions {
   readonly id: MemberId
   /** The incarnation of this server's data directory. Votes and answers belong to it. */

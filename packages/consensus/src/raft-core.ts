@@ -38,6 +38,7 @@ import { settleTransfer } from './replication/transfer.ts'
  *
  * Steps must not overlap. The caller carries out effects in the order that {@link Effect} documents. If a step throws an
  * `InvariantError`, the state is wrong and the server must stop.
+ * @experimental
  */
 export class RaftCore {
   readonly #state: RaftState

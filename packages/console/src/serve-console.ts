@@ -16,6 +16,11 @@ export interface ServedConsole extends AsyncDisposable {
 /**
  * Serves the console by HTTP, on this machine only unless `host` says otherwise. Resolves when it listens.
  * @throws (rejects) {ConfigurationError}, and what listening throws, such as `EADDRINUSE`.
+ *
+ * @example
+ * ```ts
+ * const { url } = await serveConsole({ ...copycat.connection, token: process.env.CONSOLE_TOKEN! })
+ * ```
  */
 export async function serveConsole({ host = '127.0.0.1', port = 0, ...options }: ServeConsoleOptions): Promise<ServedConsole> {
   const server = createServer(consoleHandler(options))

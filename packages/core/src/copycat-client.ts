@@ -37,7 +37,15 @@ interface Parts {
   readonly resources: ResourceClient
 }
 
-/** A {@link Copycat} that is only a client: it runs no server and stores nothing. */
+/**
+ * A {@link Copycat} that is only a client: it runs no server and stores nothing.
+ *
+ * @example
+ * ```ts
+ * const copycat = await CopycatClient.open({ members: ['127.0.0.1:5001'], transport: new TcpTransport() })
+ * const lock = await copycat.create('/invoices', DistributedLock)
+ * ```
+ */
 export class CopycatClient extends ForwardingCopycat implements Copycat {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatClient')
 

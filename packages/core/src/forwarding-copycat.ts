@@ -40,8 +40,10 @@ export abstract class ForwardingCopycat implements ResourceCalls {
     return this.forward(options, (target) => target.transaction(body, options))
   }
 
+  /** Ends the session and releases what this object owns. `await using` calls it too. */
   abstract close(): Promise<void>
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

@@ -23,13 +23,19 @@ function oneOf(names: Readonly<Record<string, string>>): OptionRule {
   }
 }
 
-/** Options of calls that change something but store no value. */
+/**
+ * Options of calls that change something but store no value.
+ * @experimental
+ */
 export const callRules: OptionRules<CallOptions> = Object.freeze({
   signal: checkSignal,
   timeout: (option: string, value: unknown) => checkDuration(option, value, { allowInfinity: true }),
 })
 
-/** Options of calls that only read. */
+/**
+ * Options of calls that only read.
+ * @experimental
+ */
 export const readRules: OptionRules<ReadOptions> = Object.freeze({ ...callRules, consistency: oneOf(Consistency) })
 
 /** Options that say how long a value stays. */
@@ -40,7 +46,10 @@ export const retentionRules: OptionRules<RetentionOptions> = Object.freeze({
   persistence: oneOf(PersistenceMode),
 })
 
-/** Options of calls that store a value. */
+/**
+ * Options of calls that store a value.
+ * @experimental
+ */
 export const writeRules: OptionRules<WriteOptions> = Object.freeze({ ...callRules, ...retentionRules })
 
 /** Options of deleting a resource. */

@@ -47,6 +47,7 @@ export class ResourceClient {
     return this.creator.waits
   }
 
+  /** Whether there is a resource of any type at the path. */
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     checkResourcePath(path)
     checkOptions(options, readRules, 'exists(options)')
@@ -60,6 +61,7 @@ export class ResourceClient {
     return namingCall('exists', path, call)
   }
 
+  /** The type name of the resource at the path, or undefined if there is none. */
   async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
     checkOptions(options, readRules, 'typeOf(options)')
 
@@ -67,6 +69,7 @@ export class ResourceClient {
     return creation?.type
   }
 
+  /** Opens the resource at the path, or returns undefined if there is none. Rejects with `ResourceTypeError` for another type. */
   async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
     checkOptions(options, readRules, 'get(options)')
     checkResourceType(type, 'type')
@@ -75,6 +78,7 @@ export class ResourceClient {
     return creation === undefined ? undefined : this.instantiate(path, type, idOf(creation, path, type))
   }
 
+  /** Opens the resource at the path, and creates it if there is none. Rejects with `ResourceTypeError` for another type. */
   async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
     checkResourcePath(path)
     checkOptions(options, callRules, 'create(options)')
@@ -89,6 +93,7 @@ export class ResourceClient {
     await this.client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(''), isTrue, options)
   }
 
+  /** Deletes the resource at the path with its state, and returns whether there was one. */
   async delete(path: string, options?: DeleteOptions): Promise<boolean> {
     checkResourcePath(path)
     checkOptions(options, deleteRules, 'delete(options)')
@@ -106,6 +111,7 @@ export class ResourceClient {
     return namingCall('delete', path, this.events.copies.write([], send, options))
   }
 
+  /** The paths of the resources that start with `prefix`. */
   async keys(prefix = '', options?: ReadOptions): Promise<string[]> {
     checkPathPrefix(prefix)
     checkOptions(options, readRules, 'keys(options)')
@@ -130,6 +136,7 @@ export class ResourceClient {
     return namingCall('keys', prefix === '' ? '/' : prefix, all)
   }
 
+  /** Runs `body` and commits its writes atomically. It runs again if something that it read has changed meanwhile. */
   async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
     checkCallback('transaction(body)', body)
     checkOptions(options, callRules, 'transaction(options)')

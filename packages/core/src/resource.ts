@@ -72,7 +72,8 @@ export abstract class Resource {
   }
 
   /**
-   * The resource's context, for transactions and local copies, which are implemented outside this class. Not for applications.
+   * The resource's connection to its state machine. Authors of resources may use it, for example in helpers that can't reach the
+   * protected methods, and it is as stable as this class. The tilde sorts it last in an editor, since applications don't need it.
    */
   get '~context'(): ResourceContext {
     return this.#context

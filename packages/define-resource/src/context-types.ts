@@ -20,7 +20,9 @@ export interface TableRange {
  */
 export interface ReadonlyTable<V> {
   readonly size: number
+  /** The row's value, or undefined if there is no such row. */
   get(key: string): Frozen<V> | undefined
+  /** Whether there is a row with this key. */
   has(key: string): boolean
   /**
    * The rows in the order of their keys, by UTF-16 code units. The table may change during the iteration. Each row counts as one
@@ -31,6 +33,7 @@ export interface ReadonlyTable<V> {
 
 /** A part of the state that may be large: values under keys. As in a `Map`, changing a row's object changes the row. */
 export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
+  /** The row's value, or undefined if there is no such row. Changing the returned object changes the row. */
   get(key: string): V | undefined
   /** See {@link ReadonlyTable.entries}. */
   entries(range?: TableRange): Iterable<[key: string, value: V]>

@@ -3,7 +3,10 @@ import type { DistributedMap } from '@copycat/resources-collections'
 import { checkInteger, checkOptions, SystemContext } from '@copycat/utils'
 import { type SessionData, Store } from 'express-session'
 
-/** Options of a {@link CopycatStore}. */
+/**
+ * Options of a {@link CopycatStore}.
+ * @experimental
+ */
 export interface CopycatStoreOptions {
   /**
    * How long an unused session lasts if its cookie has no `maxAge`, in milliseconds.
@@ -17,6 +20,7 @@ type Callback<T = void> = (error: unknown, result?: T) => void
 /**
  * A session store on a replicated map. The cluster removes sessions that nobody has used for the `maxAge` of their cookie.
  * Errors of the map's calls are passed to the callbacks unchanged.
+ * @experimental
  */
 export class CopycatStore extends Store {
   private readonly map: DistributedMap<string, string>

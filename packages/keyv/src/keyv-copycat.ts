@@ -12,7 +12,10 @@ export interface KeyvCopycatEntry {
   readonly ttl?: number | undefined
 }
 
-/** Options of a {@link KeyvCopycat}. */
+/**
+ * Options of a {@link KeyvCopycat}.
+ * @experimental
+ */
 export interface KeyvCopycatOptions {
   /**
    * Whether `clear()` of an instance without a namespace empties the map even if it has keys of namespaces.
@@ -35,6 +38,7 @@ const maxBatchCharacters = 128 * 1024
  *
  * Keyv puts the namespace before each key, so several instances of Keyv can share a map. Calls reject as those of the map do.
  * Keyv then emits `error`, or throws if its options say so.
+ * @experimental
  */
 export class KeyvCopycat {
   /** Keyv 5 iterates only over stores whose `dialect` it knows, and expects a `url`. */

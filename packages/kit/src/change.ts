@@ -21,10 +21,16 @@ export type PublishedChange = readonly [
   previous: Uint8Array | undefined | null,
 ]
 
-/** The event by which a resource tells its listeners that a stored value has changed. */
+/**
+ * The event by which a resource tells its listeners that a stored value has changed.
+ * @experimental
+ */
 export const changed: EventType<PublishedChange> = new EventType<PublishedChange>('changed')
 
-/** A change as servers store it. */
+/**
+ * A change as servers store it.
+ * @experimental
+ */
 export interface StoredChange {
   readonly type: ChangeType
   readonly version: LogIndex
@@ -36,6 +42,7 @@ export interface StoredChange {
 /**
  * The change that a write makes.
  * @param previous the value before, if there was one.
+ * @experimental
  */
 export function writtenChange(version: LogIndex, key: string, value: string, previous: string | undefined): StoredChange {
   return { type: previous === undefined ? 'set' : 'update', version, key, value, previous }
@@ -48,14 +55,20 @@ export function writtenChange(version: LogIndex, key: string, value: string, pre
  */
 const maxChangeBytes = 4 * 1024 * 1024
 
-/** The change as it is published: without its previous value if it would be too large. */
+/**
+ * The change as it is published: without its previous value if it would be too large.
+ * @experimental
+ */
 export function publishedChange({ type, version, key, value, previous }: StoredChange): PublishedChange {
   const isTooLarge = key.length + (value?.length ?? 0) + (previous?.length ?? 0) > maxChangeBytes
   const before = isTooLarge && previous !== undefined ? null : optionalBytes(previous)
   return [type, version, opaqueBytes(key), optionalBytes(value), before]
 }
 
-/** Decodes bytes that may be missing. */
+/**
+ * Decodes bytes that may be missing.
+ * @experimental
+ */
 export function decodedOptional<T>(serializer: Serializer, bytes: Uint8Array | undefined | null): T | undefined {
   return bytes === undefined || bytes === null ? undefined : serializer.readObject<T>(bytes)
 }

@@ -1,4 +1,7 @@
 import type { Commit } from '@copycat/state-machine'
 
-/** What the handler of a defined operation receives, as in `put(commit: CommitOf<typeof SetValue>)`. */
+/**
+ * What the handler of a defined operation receives, as in `put(commit: CommitOf<typeof SetValue>)`.
+ * @experimental
+ */
 export type CommitOf<Type extends { readonly prototype: unknown }> = Commit<Type['prototype']>

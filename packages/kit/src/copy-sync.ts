@@ -53,7 +53,10 @@ export interface LocalOptions extends CallOptions, DecodeErrorOptions {
   readonly onDelete?: (() => void) | undefined
 }
 
-/** The rules of {@link LocalOptions}. */
+/**
+ * The rules of {@link LocalOptions}.
+ * @experimental
+ */
 export const localRules: OptionRules<LocalOptions> = Object.freeze({
   ...callRules,
   maxAge: (option: string, value: unknown) => {

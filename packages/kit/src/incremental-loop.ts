@@ -5,6 +5,7 @@ import type { SessionId } from '@copycat/utils'
 /**
  * Defines the command that continues a loop after it has yielded. Its input is the ended session whose data the loop is removing,
  * or 0 if the work belongs to no session.
+ * @experimental
  */
 export function defineResume(name: string): ScheduledCommandType<SessionId> {
   return defineScheduledCommand(name, countField, { allowedOverQuota: true })
@@ -16,6 +17,7 @@ export const Resume: ScheduledCommandType<SessionId> = defineResume('resume')
 /**
  * Cuts a loop of a state machine into slices, between which other entries are applied. The loop asks {@link shouldYield} before
  * each step. It must find its next step in the state alone, because a server may restart between two slices.
+ * @experimental
  */
 export class IncrementalLoop {
   private readonly resume: (session: SessionId, position: Position) => void

@@ -59,10 +59,12 @@ export abstract class LocalCopy<K, V> implements AsyncDisposable, Disposable {
     this.sync.close()
   }
 
+  /** Closes it at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.sync.close()
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

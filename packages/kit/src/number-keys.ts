@@ -1,7 +1,13 @@
-/** Length of the strings that {@link numberKey} returns. */
+/**
+ * Length of the strings that {@link numberKey} returns.
+ * @experimental
+ */
 export const numberKeyLength = 8
 
-/** Encodes a non-negative safe integer as a part of a string key. The strings have one length, and sort like the numbers. */
+/**
+ * Encodes a non-negative safe integer as a part of a string key. The strings have one length, and sort like the numbers.
+ * @experimental
+ */
 export function numberKey(number: number): string {
   // Each character is one digit in base 128. Bit operators take only 32 bits, so the number is split into halves of four digits.
   const high = Math.floor(number / 2 ** 28)
@@ -19,7 +25,10 @@ export function numberKey(number: number): string {
   )
 }
 
-/** Decodes the {@link numberKey} that begins at offset `start` of a key. */
+/**
+ * Decodes the {@link numberKey} that begins at offset `start` of a key.
+ * @experimental
+ */
 export function numberAt(key: string, start: number): number {
   let number = 0
   for (let offset = start; offset < start + numberKeyLength; offset++) number = number * 128 + key.charCodeAt(offset)

@@ -65,6 +65,7 @@ interface Leaf<V> {
  * Entries are ordered by `key`, and then by `subkey`, which is 0 unless it is given. Both may be any number but `NaN`. Replace
  * values; never change them in place. The map may change during an iteration, and while a snapshot is written: its leaves are
  * copied on write.
+ * @experimental
  */
 export class NumberMap<V> implements Snapshottable, MemoryUser {
   private leaves: Leaf<V>[] = []

@@ -7,6 +7,7 @@ import { checkCallback, checkOptions, ConfigurationError, type OptionRule } from
  * because a variable that is missing by mistake would widen the call.
  * @param narrowing the rules of the options that select what is removed.
  * @throws {ConfigurationError}
+ * @experimental
  */
 export function checkClearOptions(
   options: object | undefined,
@@ -30,6 +31,7 @@ export function checkClearOptions(
 /**
  * Checks what a caller passes to a method that listens.
  * @throws {ConfigurationError}
+ * @experimental
  */
 export function checkListening(method: string, listener: unknown, options: ListenerOptions | undefined): void {
   checkCallback(`${method}(listener)`, listener)
@@ -41,6 +43,7 @@ export function checkListening(method: string, listener: unknown, options: Liste
  * @param usage the right call, such as `set(key, value)`.
  * @param maximum set it where a caller may pass options or a callback that the method would ignore.
  * @throws {ConfigurationError}
+ * @experimental
  */
 export function checkArgumentCount(usage: string, count: number, minimum: number, maximum: number = Infinity): void {
   if (count >= minimum && count <= maximum) return

@@ -5,6 +5,7 @@ import { checkOptions } from '@copycat/utils'
 /**
  * A `VersionedMap` whose values `field` encodes for snapshots, and {@link hashRecord} hashes.
  * @param codec replaces parts of that, for example by a quicker hash.
+ * @experimental
  */
 export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCodec<T>> = {}): VersionedMap<T> {
   checkOptions(codec, { encode: true, decode: true, hash: true, memoryBytes: true }, 'versionedMapOf(codec)')
@@ -15,6 +16,7 @@ export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCode
 /**
  * A 32-bit hash of a number, a string, or a record of such values. It reads a few characters of each string. It ignores the order
  * of fields and those that are `undefined`, because both may differ after a record was decoded from a snapshot.
+ * @experimental
  */
 export function hashRecord(value: unknown): number {
   if (typeof value === 'string') return hashText(value, 8)

@@ -15,6 +15,7 @@ import { KeySequence } from './key-sequence.ts'
 /**
  * A record that belongs to a session, such as a lock request or a subscription. Further fields must be numbers, booleans or
  * well-formed strings.
+ * @experimental
  */
 export interface SessionRequest {
   readonly session: SessionId
@@ -27,6 +28,7 @@ const serializer = /* @__PURE__ */ new Serializer()
 /**
  * The requests that sessions have in a resource: lock holders, waiters, members, subscriptions. No operation scans the requests
  * of other sessions, and capturing or hashing the table takes the same short time whatever its size.
+ * @experimental
  */
 export class RequestTable<T extends SessionRequest> implements Snapshottable {
   /** Keyed by strings, because a malicious client could choose request numbers whose hashes all collide in a `Map`. */

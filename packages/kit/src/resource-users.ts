@@ -10,6 +10,7 @@ const maxRequests = 500
 /**
  * Lists the first 10 distinct sessions among `requests`, for `summarize()` of a state machine.
  * @param requests the oldest first. `since` is a wall-clock time.
+ * @experimental
  */
 export function usersOf(
   role: ResourceUser['role'],

@@ -3,7 +3,10 @@ import type { FieldCodec } from '@copycat/protocol/codecs'
 import { retentionRules } from '@copycat/core/internal'
 import { PersistenceMode, type RetentionOptions, type WriteOptions } from '@copycat/core'
 
-/** How long a value stays. In operations it is a varint: ttl × 2, plus 1 for ephemeral values. */
+/**
+ * How long a value stays. In operations it is a varint: ttl × 2, plus 1 for ephemeral values.
+ * @experimental
+ */
 export interface Retention {
   /** Milliseconds; 0: no limit. */
   readonly ttl: number
@@ -14,12 +17,16 @@ export interface Retention {
   readonly keepsOwner?: boolean
 }
 
-/** The value stays until it is removed. */
+/**
+ * The value stays until it is removed.
+ * @experimental
+ */
 export const permanent: Retention = Object.freeze({ ttl: 0, isEphemeral: false })
 
 /**
  * The time to live and persistence that a call's `options` ask for. Both arguments must be validated already.
  * @param defaults used for options that the call does not set.
+ * @experimental
  */
 export function retentionOf(defaults: WriteOptions, options: WriteOptions | undefined): Retention {
   const { ttl, persistence } = options === undefined ? defaults : { ...defaults, ...definedOptions(options) }
@@ -30,6 +37,7 @@ export function retentionOf(defaults: WriteOptions, options: WriteOptions | unde
 /**
  * As {@link retentionOf}, for a call that reads a value and writes it back. The key keeps its time to live and its owner unless
  * an option overrides them.
+ * @experimental
  */
 export function updateRetentionOf(defaults: WriteOptions, options: WriteOptions | undefined): Retention {
   return {
@@ -42,13 +50,17 @@ export function updateRetentionOf(defaults: WriteOptions, options: WriteOptions 
 /**
  * As {@link retentionOf}, for a write in a transaction.
  * @throws {ConfigurationError}
+ * @experimental
  */
 export function checkedRetention(defaults: RetentionOptions, options: RetentionOptions | undefined): Retention {
   checkOptions(options, retentionRules)
   return retentionOf(defaults, options)
 }
 
-/** A {@link Retention} as a field of an operation. */
+/**
+ * A {@link Retention} as a field of an operation.
+ * @experimental
+ */
 export const retentionField: FieldCodec<Retention> = {
   write: (out, { ttl, isEphemeral }) => void out.writeVarint(ttl * 2 + (isEphemeral ? 1 : 0)),
   read: (input) => {
@@ -57,7 +69,10 @@ export const retentionField: FieldCodec<Retention> = {
   },
 }
 
-/** As {@link retentionField}, followed by a varint of flags: 1 for `keepsTtl`, plus 2 for `keepsOwner`. */
+/**
+ * As {@link retentionField}, followed by a varint of flags: 1 for `keepsTtl`, plus 2 for `keepsOwner`.
+ * @experimental
+ */
 export const updateRetentionField: FieldCodec<Retention> = {
   write: (out, retention) => {
     retentionField.write(out, retention)

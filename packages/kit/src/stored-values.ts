@@ -39,7 +39,10 @@ const tableBytes = 56
 /** Estimated bytes of memory of one value in the `ExpiryIndex`. */
 const expiryBytes = 48
 
-/** A stored value. */
+/**
+ * A stored value.
+ * @experimental
+ */
 export interface StoredValue {
   readonly value: string
   /** Index of the log entry that wrote it. */
@@ -66,6 +69,7 @@ export type ValueEnded = (key: string, stored: StoredValue, position: Position) 
  *
  * The values of a session that has ended are removed in slices. Until then they are *orphans*, which no read returns: so all
  * of them vanish together with the session.
+ * @experimental
  */
 export class StoredValues implements Snapshottable {
   private readonly values = new VersionedMap<Entry>({

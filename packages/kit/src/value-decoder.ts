@@ -20,7 +20,10 @@ interface Origin {
   readonly client: { monotonic(): number }
 }
 
-/** Decodes the values of one iteration or listener, so that an undecodable value does not stop the others. */
+/**
+ * Decodes the values of one iteration or listener, so that an undecodable value does not stop the others.
+ * @experimental
+ */
 export class ValueDecoder {
   private readonly origin: Origin
   private readonly listeners: Listeners<DecodeFailure>

@@ -273,6 +273,7 @@ export interface AdminCall {
 /**
  * Encodes an admin call as a JSON array: first the method, or `[method, name]`; then the arguments. An `undefined` argument is
  * sent as `null`, and decoded as `undefined` again.
+ * @experimental
  */
 export function encodeAdminCall({ method, args, name }: AdminCall): Uint8Array {
   return encodeJson([name === undefined ? method : [method, name], ...args])
@@ -281,6 +282,7 @@ export function encodeAdminCall({ method, args, name }: AdminCall): Uint8Array {
 /**
  * Decodes an operator's call, without checking its method or arguments.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   const call = decodeJson(bytes)
@@ -291,7 +293,10 @@ export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   return { method, args: args.map((arg) => arg ?? undefined), ...(typeof name === 'string' ? { name } : {}) }
 }
 
-/** Encodes an {@link AdminCall} or its result as JSON in UTF-8. */
+/**
+ * Encodes an {@link AdminCall} or its result as JSON in UTF-8.
+ * @experimental
+ */
 export function encodeJson(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value ?? null))
 }
@@ -299,6 +304,7 @@ export function encodeJson(value: unknown): Uint8Array {
 /**
  * Decodes the result of an admin call.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeJson(bytes: Uint8Array): unknown {
   try {
@@ -308,7 +314,10 @@ export function decodeJson(bytes: Uint8Array): unknown {
   }
 }
 
-/** Requests bytes of a `ReadableSnapshot`: u64 index, u64 offset, little-endian. The response has at least one byte. */
+/**
+ * Requests bytes of a `ReadableSnapshot`: u64 index, u64 offset, little-endian. The response has at least one byte.
+ * @experimental
+ */
 export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array {
   const view = new DataView(new ArrayBuffer(16))
   view.setBigUint64(0, BigInt(index), true)
@@ -319,6 +328,7 @@ export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array 
 /**
  * Decodes a request for part of a snapshot.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeSnapshotRead(bytes: Uint8Array): SnapshotRead {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -5,6 +5,7 @@ import { isRecord, recordEnd, recordSequence, recordSession } from './record.ts'
 /**
  * A message of type `commands`: u64 session, u64 first sequence, u32 count, then the records of this many commands of this
  * session. Their sequence numbers follow each other without a gap.
+ * @experimental
  */
 export interface CommandFrame {
   readonly session: number
@@ -12,10 +13,16 @@ export interface CommandFrame {
   readonly count: number
 }
 
-/** The size in bytes of a command frame's header, which precedes the first record. */
+/**
+ * The size in bytes of a command frame's header, which precedes the first record.
+ * @experimental
+ */
 export const commandFrameHeaderBytes = 20
 
-/** Encodes the header only. The records follow it in the message. */
+/**
+ * Encodes the header only. The records follow it in the message.
+ * @experimental
+ */
 export function encodeCommandFrameHeader(frame: CommandFrame): Uint8Array {
   const bytes = new Uint8Array(commandFrameHeaderBytes)
   const view = new DataView(bytes.buffer)
@@ -28,6 +35,7 @@ export function encodeCommandFrameHeader(frame: CommandFrame): Uint8Array {
 /**
  * Reads the header and checks every record. After that the leader may log the records as they are.
  * @throws {ProtocolError} when the frame does not contain what its header says.
+ * @experimental
  */
 export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFrame {
   if (bytes.length < commandFrameHeaderBytes) throw new ProtocolError('a command frame is truncated')

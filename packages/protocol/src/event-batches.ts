@@ -4,6 +4,7 @@ import { ProtocolError } from './errors.ts'
 
 /**
  * The events that one log entry published to one session, including those of timers and session hooks that ran with the entry.
+ * @experimental
  */
 export interface EventBatch {
   readonly index: LogIndex
@@ -41,7 +42,10 @@ function eventBatchBytes({ events }: EventBatch): number {
   return bytes
 }
 
-/** Encodes events for the client of one session. */
+/**
+ * Encodes events for the client of one session.
+ * @experimental
+ */
 export function encodeEvents({ session, binding, batches }: EventsMessage): Uint8Array {
   const bytes = new Uint8Array(batches.reduce((sum, batch) => sum + eventBatchBytes(batch), messageHeaderBytes))
   const view = new DataView(bytes.buffer)
@@ -65,7 +69,10 @@ export function encodeEvents({ session, binding, batches }: EventsMessage): Uint
   return bytes
 }
 
-/** Reads the session id from a message of events, or returns 0 if it is too short. Several clients may share a connection. */
+/**
+ * Reads the session id from a message of events, or returns 0 if it is too short. Several clients may share a connection.
+ * @experimental
+ */
 export function eventsSession(bytes: Uint8Array): SessionId {
   return bytes.length < messageHeaderBytes ? 0 : readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0)
 }
@@ -74,6 +81,7 @@ export function eventsSession(bytes: Uint8Array): SessionId {
  * Decodes the events that a server has sent.
  * @param bytes the decoded events are views of these bytes.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -1,4 +1,7 @@
-/** Types of the messages between clients and servers. Servers use 64 and above among themselves. */
+/**
+ * Types of the messages between clients and servers. Servers use 64 and above among themselves.
+ * @experimental
+ */
 export const MessageType: Readonly<{
   register: 1
   keepAlive: 2

@@ -63,12 +63,14 @@ export type EncodedResult = Uint8Array | string | undefined
 
 /** Encodes and decodes the operations of one class and their results. Worth writing by hand where speed matters. */
 export interface OperationCodec<O, Result> {
+  /** Appends the operation's fields to `out`, without its name. */
   write(operation: O, out: BufferOutput): void
   /**
    * Decodes an operation. `bytes` may be reused after the call, so copy any part that you keep.
    * @throws any error if the bytes are not a valid operation of this class.
    */
   read(bytes: Uint8Array, start: number, end: number): O
+  /** Encodes what the handler returned, for the response to the client. */
   encodeResult(result: Result): EncodedResult
   /** Decodes a result. `bytes` may be reused after the call, so copy any part that you keep. */
   decodeResult(bytes: Uint8Array | undefined): Result

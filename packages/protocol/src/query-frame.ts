@@ -5,6 +5,7 @@ import { ProtocolError } from './errors.ts'
 /**
  * A message of type `queries`: u64 session, u64 index, u64 sequence, u8 level, u32 staleness, u32 count, then for each query u32
  * length and payload.
+ * @experimental
  */
 export interface QueryFrame {
   readonly session: number
@@ -24,14 +25,20 @@ export interface QueryFrame {
   readonly count: number
 }
 
-/** The size in bytes of a query frame's header, which precedes the first query. */
+/**
+ * The size in bytes of a query frame's header, which precedes the first query.
+ * @experimental
+ */
 export const queryFrameHeaderBytes = 33
 
 /** The wire values of `maxStaleness` for undefined and for Infinity. All values between them are milliseconds. */
 const stalenessUnnamed = 0
 const stalenessUnlimited = 0xffff_ffff
 
-/** Encodes the header only. The queries follow it in the message. */
+/**
+ * Encodes the header only. The queries follow it in the message.
+ * @experimental
+ */
 export function encodeQueryFrameHeader(frame: QueryFrame): Uint8Array {
   const bytes = new Uint8Array(queryFrameHeaderBytes)
   const view = new DataView(bytes.buffer)
@@ -47,6 +54,7 @@ export function encodeQueryFrameHeader(frame: QueryFrame): Uint8Array {
 /**
  * Reads the header and checks the lengths of all queries.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function checkQueryFrame(bytes: Uint8Array, view: DataView): QueryFrame {
   if (bytes.length < queryFrameHeaderBytes) throw new ProtocolError('a query frame is truncated')

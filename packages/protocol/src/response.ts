@@ -5,7 +5,10 @@ import { ProtocolError, ResultTooLargeError } from './errors.ts'
 import type { EncodedResult } from './operation.ts'
 import { decodeError, encodeError } from './wire-error.ts'
 
-/** The result of one operation: its encoded value, or the error with which it failed. */
+/**
+ * The result of one operation: its encoded value, or the error with which it failed.
+ * @experimental
+ */
 export type OperationResult = EncodedResult | CopycatError
 
 const ok = 0
@@ -25,17 +28,26 @@ const maxAnswerBytes = 1024 * 1024
 /** The maximum size of a single result in bytes: a little less than a message can hold. */
 const maxResultBytes = 16 * 1024 * 1024 - 64 * 1024
 
-/** A successful answer: u8 0, then the content. */
+/**
+ * A successful answer: u8 0, then the content.
+ * @experimental
+ */
 export function encodeOk(content: Uint8Array = new Uint8Array(0)): readonly Uint8Array[] {
   return [new Uint8Array([ok]), content]
 }
 
-/** Whether an answer is a successful one. */
+/**
+ * Whether an answer is a successful one.
+ * @experimental
+ */
 export function isOk([first]: readonly Uint8Array[]): boolean {
   return first?.[0] === ok
 }
 
-/** The answer to a request that failed as a whole: u8 1, then the error. */
+/**
+ * The answer to a request that failed as a whole: u8 1, then the error.
+ * @experimental
+ */
 export function encodeFailure(error: CopycatError): readonly Uint8Array[] {
   return [new Uint8Array([failed]), encodeError(error)]
 }
@@ -43,6 +55,7 @@ export function encodeFailure(error: CopycatError): readonly Uint8Array[] {
 /**
  * Returns the content of a successful response, without its status byte.
  * @throws the {@link CopycatError} that the answer carries.
+ * @experimental
  */
 export function decodeResponse(bytes: Uint8Array): Uint8Array {
   if (bytes[0] === failed) throw decodeError(bytes.subarray(1))
@@ -54,6 +67,7 @@ export function decodeResponse(bytes: Uint8Array): Uint8Array {
  * Builds the answer to a frame of commands or queries: u8 0, u64 applied index, u64 index of the session's last event, u32 count,
  * then for each result u8 kind and, unless there is no value, u32 length and the bytes. The answer holds the first results, at
  * least one. The client asks again for the others.
+ * @experimental
  */
 export class ResultsWriter {
   private bytes: Uint8Array
@@ -137,13 +151,19 @@ export interface ResultSink {
   error(position: number, error: CopycatError): void
 }
 
-/** Size of a result in an answer. An error counts as a fixed small size, because errors are rare. */
+/**
+ * Size of a result in an answer. An error counts as a fixed small size, because errors are rare.
+ * @experimental
+ */
 export function resultBytesOf(result: OperationResult): number {
   if (result === undefined) return 1
   return typeof result === 'string' || result instanceof Uint8Array ? 5 + result.length : 256
 }
 
-/** The header fields of a response to a frame of commands or queries. */
+/**
+ * The header fields of a response to a frame of commands or queries.
+ * @experimental
+ */
 export interface ResultsHeader {
   readonly appliedIndex: number
   readonly eventIndex: number
@@ -151,12 +171,18 @@ export interface ResultsHeader {
   readonly count: number
 }
 
-/** Reads the log index of the session's latest event from a response. Returns 0 if the response carries no results. */
+/**
+ * Reads the log index of the session's latest event from a response. Returns 0 if the response carries no results.
+ * @experimental
+ */
 export function resultsEventIndex(bytes: Uint8Array): number {
   return indexAt(bytes, 9)
 }
 
-/** Reads the server's last applied index from a response. Returns 0 if the response carries no results. */
+/**
+ * Reads the server's last applied index from a response. Returns 0 if the response carries no results.
+ * @experimental
+ */
 export function resultsAppliedIndex(bytes: Uint8Array): number {
   return indexAt(bytes, 1)
 }
@@ -170,6 +196,7 @@ function indexAt(bytes: Uint8Array, offset: number): number {
  * Reads the answer to a frame of `expected` operations. It may hold fewer results. `sink` is called only after the whole answer
  * has been checked.
  * @throws the {@link CopycatError} that the answer carries; {ProtocolError} when it is malformed.
+ * @experimental
  */
 export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultSink): ResultsHeader {
   if (bytes[0] !== ok) {

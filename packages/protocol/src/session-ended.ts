@@ -13,7 +13,10 @@ export interface SessionEndedMessage {
   readonly error: CopycatError
 }
 
-/** Encodes the message that tells a client why its session has ended. */
+/**
+ * Encodes the message that tells a client why its session has ended.
+ * @experimental
+ */
 export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uint8Array {
   const content = encodeError(error)
   const bytes = new Uint8Array(8 + content.length)
@@ -25,6 +28,7 @@ export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uin
 /**
  * Decodes which session has ended, and why.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeSessionEnded(bytes: Uint8Array): SessionEndedMessage {
   if (bytes.length < 8) throw new ProtocolError('a session-ended message is truncated')

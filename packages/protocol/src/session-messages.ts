@@ -5,10 +5,16 @@ import { decodeWhole } from './decode-whole.ts'
 import { ProtocolError } from './errors.ts'
 import type { Member } from './member.ts'
 
-/** The size in bytes of a session's secret key. */
+/**
+ * The size in bytes of a session's secret key.
+ * @experimental
+ */
 export const sessionKeyBytes = 16
 
-/** Registers a session: u8[16] key, u32 timeout, u64 replaces, u8[16] replaced key, string name (may be left out). */
+/**
+ * Registers a session: u8[16] key, u32 timeout, u64 replaces, u8[16] replaced key, string name (may be left out).
+ * @experimental
+ */
 export interface RegisterRequest {
   /**
    * Random bytes that only the client and the servers know: whoever has them may use the session. The client repeats them when it
@@ -32,7 +38,10 @@ export interface RegisterResponse extends ClusterView {
   readonly timeout: number
 }
 
-/** Renews a session: u64 session, u64 acknowledged sequence, u64 event index, u32 binding, u8[16] key. */
+/**
+ * Renews a session: u64 session, u64 acknowledged sequence, u64 event index, u32 binding, u8[16] key.
+ * @experimental
+ */
 export interface KeepAliveRequest {
   readonly session: SessionId
   /** Every result up to this sequence has reached the client. */
@@ -49,7 +58,10 @@ export interface KeepAliveRequest {
   readonly key: Uint8Array
 }
 
-/** Answer to {@link KeepAliveRequest}: u64 event index, then the cluster view. */
+/**
+ * Answer to {@link KeepAliveRequest}: u64 event index, then the cluster view.
+ * @experimental
+ */
 export interface KeepAliveResponse extends ClusterView {
   /**
    * Index of the last event that was published to the session; 0: none was. It shows a client that its server has failed to
@@ -70,7 +82,10 @@ export interface ClusterView {
   readonly clusterId?: string | undefined
 }
 
-/** Encodes a request for a new session. */
+/**
+ * Encodes a request for a new session.
+ * @experimental
+ */
 export function encodeRegisterRequest(request: RegisterRequest): Uint8Array {
   const out = HeapBuffer.allocate(128)
   out.writeBytes(request.key).writeUint32(request.timeout).writeSafeInteger(request.replaces).writeBytes(request.replacedKey)
@@ -81,6 +96,7 @@ export function encodeRegisterRequest(request: RegisterRequest): Uint8Array {
 /**
  * Decodes a request for a new session.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeRegisterRequest(bytes: Uint8Array): RegisterRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
@@ -92,7 +108,10 @@ export function decodeRegisterRequest(bytes: Uint8Array): RegisterRequest {
   }))
 }
 
-/** Encodes the content of the answer, without the status byte. */
+/**
+ * Encodes the content of the answer, without the status byte.
+ * @experimental
+ */
 export function encodeRegisterResponse(response: RegisterResponse): Uint8Array {
   const out = HeapBuffer.allocate(256, 1 << 20)
   out.writeSafeInteger(response.session).writeUint32(response.timeout)
@@ -103,6 +122,7 @@ export function encodeRegisterResponse(response: RegisterResponse): Uint8Array {
 /**
  * Decodes the content that `decodeResponse` returns for a registration.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
   return decodeWhole(bytes, 'a message', (input) => ({
@@ -112,7 +132,10 @@ export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
   }))
 }
 
-/** Encodes a request to renew a session. */
+/**
+ * Encodes a request to renew a session.
+ * @experimental
+ */
 export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
   const out = HeapBuffer.allocate(44, 44)
   out
@@ -127,6 +150,7 @@ export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
 /**
  * Decodes a request to renew a session.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeKeepAliveRequest(bytes: Uint8Array): KeepAliveRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
@@ -138,7 +162,10 @@ export function decodeKeepAliveRequest(bytes: Uint8Array): KeepAliveRequest {
   }))
 }
 
-/** Encodes the content of the answer, without the status byte. */
+/**
+ * Encodes the content of the answer, without the status byte.
+ * @experimental
+ */
 export function encodeKeepAliveResponse(response: KeepAliveResponse): Uint8Array {
   const out = HeapBuffer.allocate(256, 1 << 20)
   out.writeSafeInteger(response.eventIndex)
@@ -149,6 +176,7 @@ export function encodeKeepAliveResponse(response: KeepAliveResponse): Uint8Array
 /**
  * Decodes the content that `decodeResponse` returns for a renewal.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
   return decodeWhole(bytes, 'a message', (input) => ({ eventIndex: input.readSafeInteger(), ...readClusterView(input) }))
@@ -157,13 +185,17 @@ export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
 /**
  * Reads the session id from the first 8 bytes of a `commands`, `queries` or `unregister` request.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function requestSession(bytes: Uint8Array): SessionId {
   if (bytes.length < 8) throw new ProtocolError('a request is truncated')
   return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, 8), 0)
 }
 
-/** Encodes the message that ends a session: u64 session. */
+/**
+ * Encodes the message that ends a session: u64 session.
+ * @experimental
+ */
 export function encodeUnregisterRequest(session: SessionId): Uint8Array {
   const out = HeapBuffer.allocate(8, 8)
   out.writeSafeInteger(session)
@@ -173,12 +205,16 @@ export function encodeUnregisterRequest(session: SessionId): Uint8Array {
 /**
  * Decodes which session a client wants to close.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeUnregisterRequest(bytes: Uint8Array): SessionId {
   return decodeWhole(bytes, 'a message', (input) => input.readSafeInteger())
 }
 
-/** Encodes the leader and the members, so that a client can follow changes. */
+/**
+ * Encodes the leader and the members, so that a client can follow changes.
+ * @experimental
+ */
 export function encodeClusterView(view: ClusterView): Uint8Array {
   const out = HeapBuffer.allocate(256, 1 << 20)
   writeClusterView(out, view)
@@ -188,6 +224,7 @@ export function encodeClusterView(view: ClusterView): Uint8Array {
 /**
  * Decodes the leader and the members that a server knows.
  * @throws {ProtocolError}
+ * @experimental
  */
 export function decodeClusterView(bytes: Uint8Array): ClusterView {
   return decodeWhole(bytes, 'a message', readClusterView)

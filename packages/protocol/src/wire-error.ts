@@ -28,7 +28,10 @@ const maxMessageLength = 1024
 /** The maximum size of an encoded error, in bytes. Each character of its code and message takes up to three. */
 export const maxErrorBytes = 4_096
 
-/** Largest `data` of an `ApplicationError` that reaches the caller, in bytes when it is serialized. */
+/**
+ * Largest `data` of an `ApplicationError` that reaches the caller, in bytes when it is serialized.
+ * @experimental
+ */
 export const maxErrorDataBytes = 2_048
 
 const dataSerializer = /* @__PURE__ */ new Serializer()
@@ -39,6 +42,7 @@ const loneSurrogates = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[
 /**
  * Encodes an error: string code, u8 outcome, string message, u64 datum (the leader, the expected sequence number, or 0). The
  * serialized `data` of an `ApplicationError` follows, and then the message is truncated to half its usual maximum length.
+ * @experimental
  */
 export function encodeError(error: CopycatError): Uint8Array {
   const out = HeapBuffer.allocate(256, maxErrorBytes)
@@ -75,7 +79,10 @@ function writable(text: string, maxLength: number): string {
   return text.slice(0, maxLength).replace(loneSurrogates, '?')
 }
 
-/** Decodes an error into an instance of its own class, if this package knows the code, or else a plain `CopycatError`. */
+/**
+ * Decodes an error into an instance of its own class, if this package knows the code, or else a plain `CopycatError`.
+ * @experimental
+ */
 export function decodeError(bytes: Uint8Array): CopycatError {
   const input = HeapBuffer.wrap(bytes)
   try {

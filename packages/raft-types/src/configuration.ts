@@ -1,7 +1,10 @@
 import type { ClientLimits, LogIndex, MemberId } from '@copycat/utils'
 import type { Incarnation } from './incarnation.ts'
 
-/** A server as the configuration of its cluster lists it. */
+/**
+ * A server as the configuration of its cluster lists it.
+ * @experimental
+ */
 export interface Server {
   /**
    * Empty if the cluster was bootstrapped without this server and it has not connected yet. Until then it cannot vote or
@@ -59,10 +62,16 @@ export interface ClusterLimits {
   readonly maxStateBytes: number
 }
 
-/** A client with limits of its own. It is identified by its authenticated name, or else by `@` and its host. */
+/**
+ * A client with limits of its own. It is identified by its authenticated name, or else by `@` and its host.
+ * @experimental
+ */
 export type LimitedClient = readonly [client: string, limits: ClientLimits]
 
-/** Settings that hold for a whole cluster. */
+/**
+ * Settings that hold for a whole cluster.
+ * @experimental
+ */
 export interface ClusterSettings {
   /** Whether leaders may answer reads by their lease, without asking the other servers. */
   readonly leases: boolean
@@ -77,6 +86,7 @@ export interface ClusterSettings {
 /**
  * The servers of a cluster and its settings. The log holds whole configurations, and the newest one in the log counts, committed
  * or not (dissertation §4.1).
+ * @experimental
  */
 export interface Configuration {
   /** While a wiped member rejoins, its old and its new incarnation are both listed, with the same id. */
@@ -88,7 +98,10 @@ export interface Configuration {
   readonly settings: ClusterSettings
 }
 
-/** A configuration with the index of its log entry. Index 0: the initial configuration from the bootstrap. */
+/**
+ * A configuration with the index of its log entry. Index 0: the initial configuration from the bootstrap.
+ * @experimental
+ */
 export interface LoggedConfiguration {
   readonly index: LogIndex
   readonly configuration: Configuration

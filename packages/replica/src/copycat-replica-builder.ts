@@ -25,26 +25,32 @@ export class CopycatReplicaBuilder<Replica> {
     this.#options = options
   }
 
+  /** Sets this replica's id, which must be one of the members' ids. */
   withMemberId(memberId: MemberId): CopycatReplicaBuilder<Replica> {
     return this.with({ memberId })
   }
 
+  /** Sets the initial members of the cluster, including this replica. */
   withMembers(...members: readonly Member[]): CopycatReplicaBuilder<Replica> {
     return this.with({ members })
   }
 
+  /** Sets the transport for members and clients. A worker thread needs a module reference. */
   withTransport(transport: Transport | ModuleReference): CopycatReplicaBuilder<Replica> {
     return this.with({ transport })
   }
 
+  /** Sets where the log and the snapshots are kept. A worker thread needs a module reference. */
   withStorage(storage: Storage | ModuleReference): CopycatReplicaBuilder<Replica> {
     return this.with({ storage })
   }
 
+  /** Sets the resource types that this replica runs, replacing those of an earlier call. */
   withResources(...resources: readonly ResourceType[] | readonly ModuleReference[]): CopycatReplicaBuilder<Replica> {
     return this.with({ resources })
   }
 
+  /** Sets the serializer, in which the application's own classes are registered. */
   withSerializer(serializer: NonNullable<AnyReplicaOptions['serializer']>): CopycatReplicaBuilder<Replica> {
     return this.with({ serializer })
   }
@@ -54,26 +60,32 @@ export class CopycatReplicaBuilder<Replica> {
     return this.with({ thread })
   }
 
+  /** Replaces the clock, the timers and the random numbers, for example in a test. */
   withContext(context: Context): CopycatReplicaBuilder<Replica> {
     return this.with({ context })
   }
 
+  /** Sets where messages go, such as `console` or a pino logger. */
   withLogger(logger: LoggerTarget): CopycatReplicaBuilder<Replica> {
     return this.with({ logger })
   }
 
+  /** Sets for how many milliseconds a follower waits for its leader, at least, before it starts an election. */
   withElectionTimeout(electionTimeout: number): CopycatReplicaBuilder<Replica> {
     return this.with({ electionTimeout })
   }
 
+  /** Sets the milliseconds between the leader's heartbeats. */
   withHeartbeatInterval(heartbeatInterval: number): CopycatReplicaBuilder<Replica> {
     return this.with({ heartbeatInterval })
   }
 
+  /** Sets after how many milliseconds of silence a session expires and loses its locks. */
   withSessionTimeout(sessionTimeout: number): CopycatReplicaBuilder<Replica> {
     return this.with({ sessionTimeout })
   }
 
+  /** Sets for how many milliseconds opening waits for the cluster. */
   withOpenTimeout(openTimeout: number): CopycatReplicaBuilder<Replica> {
     return this.with({ openTimeout })
   }

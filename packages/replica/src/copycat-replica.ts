@@ -66,6 +66,17 @@ type OpeningServer = Pick<HostedServer, 'server' | 'health'>
 /**
  * A member of a cluster, embedded in an application. It votes, stores the log and runs the resources. The application uses the
  * resources through it, as through any {@link Copycat}; the replica's own client reaches the server without a socket.
+ *
+ * @example
+ * ```ts
+ * const replica = await CopycatReplica.open({
+ *   memberId: 1,
+ *   members: [1, 2, 3].map((id) => ({ id, host: '127.0.0.1', port: 5000 + id })),
+ *   transport: new TcpTransport(),
+ *   storage: new Storage({ directory: 'data/1' }),
+ *   resources: [DistributedMap],
+ * })
+ * ```
  */
 export class CopycatReplica extends ForwardingCopycat implements Copycat {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplica')

@@ -75,6 +75,14 @@ let drainsInFlight = 0
  * @param copycat need not be open yet: opening is then aborted, and rejects with `COPYCAT_CLOSED`.
  * @returns a listener; after its `close()`, signals have their usual effect again.
  * @throws {ConfigurationError}
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http'
+ *
+ * const server = createServer().listen(3000)
+ * drainOnSignals(copycat, { before: () => new Promise((resolve) => server.close(resolve)) })
+ * ```
  */
 export function drainOnSignals(
   copycat: Pick<Copycat, 'drain'> & Partial<Pick<Copycat, 'onFailure'>>,

@@ -23,21 +23,30 @@ export interface AtomicLongView {
  * A replicated 64-bit integer. It starts at 0. Results are of type `bigint`, because a `number` is not exact above 2^53.
  * Arguments can be a `bigint`, or a `number` that is a safe integer. If a result does not fit in 64 bits (-2^63 to 2^63 - 1),
  * the call rejects with `ApplicationError` and changes nothing.
+ *
+ * @example
+ * ```ts
+ * const visits = await copycat.create('/visits', DistributedAtomicLong)
+ * console.log(await visits.increment()) // 1n
+ * ```
  */
 export class DistributedAtomicLong extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedAtomicLong')
 
   static readonly type = 'atomic-long'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new LongStateMachine()
   }
 
+  /** The current value, which is `0n` until it is first changed. */
   async get(options?: ReadOptions): Promise<bigint> {
     checkOptions(options, readRules, 'get(options)')
     return this.submit(new GetLong(), options)
   }
 
+  /** Replaces the value with a signed 64-bit integer. */
   async set(value: bigint | number, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'set(options)')
     await this.submit(new SetLong(long('set(value)', value)), options)

@@ -76,12 +76,20 @@ export interface AtomicValueView<T> {
 /**
  * A replicated variable. Its value can be anything that the serializer supports. Two values are equal if their serialized bytes
  * are equal. At first there is no value, and reads return `undefined`.
+ *
+ * @example
+ * ```ts
+ * const release = await copycat.create('/release', DistributedAtomicValue<string>)
+ * await release.set('1.4')
+ * console.log(await release.compareAndSet('1.4', '1.5')) // true
+ * ```
  */
 export class DistributedAtomicValue<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedAtomicValue')
 
   static readonly type = 'atomic-value'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new ValueStateMachine()
   }

@@ -98,6 +98,12 @@ interface Block {
  *
  * If the generator is deleted and created again, it may repeat ids. Instances of the deleted generator discard their ids as
  * soon as their session learns of the deletion. From then on they reject every call.
+ *
+ * @example
+ * ```ts
+ * const orderIds = await copycat.create('/order-ids', DistributedIdGenerator)
+ * const id = await orderIds.nextId()
+ * ```
  */
 export class DistributedIdGenerator extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedIdGenerator')
@@ -110,6 +116,7 @@ export class DistributedIdGenerator extends Resource {
   /** Number of requests for blocks that are not answered yet. */
   private inFlight = 0
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new IdStateMachine()
   }

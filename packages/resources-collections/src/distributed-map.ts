@@ -17,12 +17,20 @@ import { MapResource } from './map/map-resource.ts'
  *
  * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link has} to
  * distinguish them.
+ *
+ * @example
+ * ```ts
+ * const stock = await copycat.create('/stock', DistributedMap<string, number>)
+ * await stock.set('apples', 3)
+ * console.log(await stock.get('apples')) // 3
+ * ```
  */
 export class DistributedMap<K, V> extends MapResource<K, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedMap')
 
   static readonly type = 'map'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new MapStateMachine()
   }
@@ -78,6 +86,7 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
     return decodeFields(readPages(this.query, 'values', options), (value) => decoder.decode<V>(value))
   }
 
+  /** Iterates as {@link entries} does. */
   [Symbol.asyncIterator](): AsyncGenerator<[K, V], void, undefined> {
     return this.entries()
   }

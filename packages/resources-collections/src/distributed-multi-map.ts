@@ -48,12 +48,21 @@ export interface MultiMapChange<K, V> {
 /**
  * A replicated map in which a key can have several different values. They keep the order in which they were added. Keys and
  * values can be anything that the serializer supports. They are equal if their serialized bytes are equal.
+ *
+ * @example
+ * ```ts
+ * const roles = await copycat.create('/roles', DistributedMultiMap<string, string>)
+ * await roles.add('ada', 'admin')
+ * await roles.add('ada', 'author')
+ * console.log(await roles.count('ada')) // 2
+ * ```
  */
 export class DistributedMultiMap<K, V> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedMultiMap')
 
   static readonly type = 'multi-map'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new MultiMapStateMachine()
   }
@@ -120,6 +129,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     )
   }
 
+  /** Whether the key has at least one value. */
   async has(key: K, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('has(key)', arguments.length, 1)
     checkOptions(options, readRules, 'has(options)')
@@ -153,6 +163,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     guardSize(this.prototype)
   }
 
+  /** Whether {@link size} is 0. */
   async isEmpty(options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
@@ -198,6 +209,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     for await (const [, value] of this.entries(options)) yield value
   }
 
+  /** Iterates as {@link entries} does. */
   [Symbol.asyncIterator](): AsyncGenerator<[K, V], void, undefined> {
     return this.entries()
   }

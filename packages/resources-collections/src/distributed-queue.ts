@@ -21,6 +21,13 @@ export interface QueueView<T> {
  * A replicated first-in, first-out queue. It delivers each item **at most once**: {@link poll} and {@link take} remove the item
  * permanently. The item is lost if the process then crashes or cannot decode it, and may be lost if the call fails with the
  * outcome `unknown`. For work that must be done, use `DistributedJobQueue`.
+ *
+ * @example
+ * ```ts
+ * const codes = await copycat.create('/codes', DistributedQueue<string>)
+ * await codes.add('WELCOME-1')
+ * console.log(await codes.take()) // WELCOME-1
+ * ```
  */
 export class DistributedQueue<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedQueue')
@@ -28,6 +35,7 @@ export class DistributedQueue<T> extends Resource {
   static readonly type = 'queue'
   static readonly hasMetrics = true
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new QueueStateMachine()
   }
@@ -86,6 +94,7 @@ export class DistributedQueue<T> extends Resource {
     guardSize(this.prototype)
   }
 
+  /** Whether {@link size} is 0. */
   async isEmpty(options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0

@@ -33,6 +33,13 @@ import { guardSize } from './size-guard.ts'
 /**
  * A replicated set. Its values can be anything that the serializer supports. Two values are equal if their serialized bytes are
  * equal. So `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` are different values, and so are `1` and `1n`.
+ *
+ * @example
+ * ```ts
+ * const blocked = await copycat.create('/blocked', DistributedSet<string>)
+ * await blocked.add('spam@example.org')
+ * console.log(await blocked.has('spam@example.org')) // true
+ * ```
  */
 export class DistributedSet<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSet')
@@ -66,6 +73,7 @@ export class DistributedSet<T> extends Resource {
     return this.submit(new Delete(this.bytesOf(value)), options)
   }
 
+  /** Whether the set contains the value. Values are compared by their serialized bytes. */
   async has(value: T, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('has(value)', arguments.length, 1)
     checkOptions(options, readRules, 'has(options)')
@@ -73,6 +81,7 @@ export class DistributedSet<T> extends Resource {
     return this.submit(new Has(this.bytesOf(value)), options)
   }
 
+  /** The number of values. Unlike `Set.size`, it is a method, because it asks the cluster. */
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
@@ -82,6 +91,7 @@ export class DistributedSet<T> extends Resource {
     guardSize(this.prototype)
   }
 
+  /** Whether {@link size} is 0. */
   async isEmpty(options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
@@ -103,6 +113,7 @@ export class DistributedSet<T> extends Resource {
     return decodeFields(readPages(this.query, 'keys', options), (value) => decoder.decode<T>(value))
   }
 
+  /** Iterates as {@link values} does. */
   [Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
     return this.values()
   }

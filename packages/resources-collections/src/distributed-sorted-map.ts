@@ -25,12 +25,20 @@ import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
 /**
  * A replicated map whose keys are strings, in the order of their code points. It has all the methods of `DistributedMap`, and can
  * also read, watch, copy and remove keys by their prefix. A key must not be empty, and must not contain a lone surrogate.
+ *
+ * @example
+ * ```ts
+ * const users = await copycat.create('/users', DistributedSortedMap<string>)
+ * await users.set('eu/ada', 'Ada Lovelace')
+ * for await (const [key, name] of users.entries({ prefix: 'eu/' })) console.log(key, name)
+ * ```
  */
 export class DistributedSortedMap<V> extends MapResource<string, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSortedMap')
 
   static readonly type = 'sorted-map'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new SortedMapStateMachine()
   }
@@ -56,6 +64,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
     for await (const [, value] of this.entries(options)) yield value
   }
 
+  /** Iterates as {@link entries} does. */
   [Symbol.asyncIterator](): AsyncGenerator<[string, V], void, undefined> {
     return this.entries()
   }

@@ -153,12 +153,20 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
 /**
  * A barrier at which a fixed number of parties wait for each other, round after round. If a party cancels its wait or its session
  * ends, the round is broken: the calls of all other waiting parties reject. They may arrive again.
+ *
+ * @example
+ * ```ts
+ * const barrier = await copycat.create('/warmed-up', DistributedBarrier)
+ * await barrier.initialize(3)
+ * await barrier.await() // resolves when three callers are waiting
+ * ```
  */
 export class DistributedBarrier extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedBarrier')
 
   static readonly type = 'barrier'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new BarrierStateMachine()
   }

@@ -127,12 +127,23 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
   }
 }
 
-/** A latch with a count. Clients wait until the other clients have counted it down to 0. */
+/**
+ * A latch with a count. Clients wait until the other clients have counted it down to 0.
+ *
+ * @example
+ * ```ts
+ * const imports = await copycat.create('/imports', DistributedCountDownLatch)
+ * await imports.trySetCount(3)
+ * await imports.countDown()
+ * await imports.await() // resolves when two others have counted down too
+ * ```
+ */
 export class DistributedCountDownLatch extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedCountDownLatch')
 
   static readonly type = 'count-down-latch'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new LatchStateMachine()
   }

@@ -183,12 +183,22 @@ export type JoinOptions = CallOptions & Pick<ListenerOptions, 'onDelete'>
 
 const joinRules: OptionRules<JoinOptions> = Object.freeze({ ...callRules, onDelete: checkCallback })
 
-/** A group of members with metadata. A member leaves the group when it asks to, or when its session ends. */
+/**
+ * A group of members with metadata. A member leaves the group when it asks to, or when its session ends.
+ *
+ * @example
+ * ```ts
+ * const servers = await copycat.create('/servers', DistributedGroup<{ port: number }>)
+ * await servers.join({ port: 3000 })
+ * console.log(await servers.members())
+ * ```
+ */
 export class DistributedGroup<T> extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedGroup')
 
   static readonly type = 'group'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new GroupStateMachine()
   }

@@ -54,6 +54,14 @@ const candidacyRules: OptionRules<CandidacyOptions<unknown>> = Object.freeze({ o
 /**
  * Elects one leader at a time. Candidates are elected in the order in which they arrived.
  * @typeParam T the type of the candidates' `data`.
+ *
+ * @example
+ * ```ts
+ * const election = await copycat.create('/poller', DistributedLeaderElection)
+ * const leadership = await election.campaign() // waits until this process leads
+ * await fetch('https://example.org/feed', { signal: leadership.signal })
+ * await leadership.resign()
+ * ```
  */
 export class DistributedLeaderElection<T = unknown> extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLeaderElection')
@@ -62,6 +70,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   private readonly losses = new Listeners<LogIndex>(this.logger)
   private readonly candidacies = new Set<Candidacy>()
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new ElectionStateMachine()
   }

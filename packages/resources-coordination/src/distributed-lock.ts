@@ -16,6 +16,14 @@ import { type StrongReadOptions, strongReadRules } from './coordination-resource
  * the first is released.
  *
  * To lock many things separately, such as each order, use {@link forKey} instead of a resource for each.
+ *
+ * @example
+ * ```ts
+ * const lock = await copycat.create('/invoices', DistributedLock)
+ * await lock.withLock(async ({ signal }) => {
+ *   await fetch('https://example.org/invoices', { method: 'POST', signal })
+ * })
+ * ```
  */
 export class DistributedLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLock')
@@ -25,6 +33,7 @@ export class DistributedLock extends PermitResource {
   /** Handles whose lock was lost, and whose tasks may not have noticed. The next {@link unlock} may come from such a task. */
   private lost: LeasedLockHandle[] = []
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new LockStateMachine()
   }

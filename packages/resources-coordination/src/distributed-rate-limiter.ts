@@ -41,6 +41,13 @@ const limitRules: OptionRules<RateLimitOptions> = Object.freeze({
  * window is longer than 200 round trips.
  *
  * Over quota, the limiter forgets its oldest keys instead of growing, and the replicas' `health()` reports that.
+ *
+ * @example
+ * ```ts
+ * const limits = await copycat.create('/limits', DistributedRateLimiter)
+ * const logins = limits.of('logins', { max: 5, duration: 60_000 })
+ * const { allowed, retryAfter } = await logins.take('ada')
+ * ```
  */
 export class DistributedRateLimiter extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedRateLimiter')
@@ -48,6 +55,7 @@ export class DistributedRateLimiter extends Resource {
   static readonly type = 'rate-limiter'
   static readonly evictsOverQuota = true
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new TokenStateMachine()
   }

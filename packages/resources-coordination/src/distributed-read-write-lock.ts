@@ -11,12 +11,20 @@ const maxReaders = 2 ** 32
 /**
  * A lock for either many readers or one writer. It is granted strictly in request order. A reader waits for a writer that came
  * before it, so that writers do not starve. The lock is not reentrant, and a reader cannot upgrade to a write lock.
+ *
+ * @example
+ * ```ts
+ * const catalog = await copycat.create('/catalog', DistributedReadWriteLock)
+ * const handle = await catalog.readLock() // other readers may hold it too
+ * await handle.release()
+ * ```
  */
 export class DistributedReadWriteLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedReadWriteLock')
 
   static readonly type = 'read-write-lock'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new PermitStateMachine(maxReaders, 'fixed')
   }

@@ -12,12 +12,21 @@ import { type AcquireOptions, PermitResource, tryRules } from './permits/permit-
  * A number of permits that clients hold and release. Permits are granted strictly in request order, so a small request waits
  * until an earlier large one is granted. At first there are no permits: call {@link initialize}. When a session ends, its permits
  * are released.
+ *
+ * @example
+ * ```ts
+ * const uploads = await copycat.create('/uploads', DistributedSemaphore)
+ * await uploads.initialize(3)
+ * const permit = await uploads.acquire() // waits while all three permits are taken
+ * await permit.release()
+ * ```
  */
 export class DistributedSemaphore extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSemaphore')
 
   static readonly type = 'semaphore'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new PermitStateMachine(0)
   }

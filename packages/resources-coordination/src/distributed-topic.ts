@@ -91,12 +91,20 @@ export interface TopicView<T> {
  *
  * The topic does not store messages. A client that subscribes later gets none of the earlier ones, and neither does a new session
  * that replaces one that has ended. Use `DistributedJobQueue` if every message must be processed.
+ *
+ * @example
+ * ```ts
+ * const news = await copycat.create('/news', DistributedTopic<string>)
+ * await news.onMessage((message) => console.log(message))
+ * await news.publish('the prices have changed')
+ * ```
  */
 export class DistributedTopic<T> extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedTopic')
 
   static readonly type = 'topic'
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new TopicStateMachine()
   }

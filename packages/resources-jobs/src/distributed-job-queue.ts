@@ -82,6 +82,13 @@ const checkState = /* @__PURE__ */ oneOf(jobStates)
  *
  * Data, progress, steps and results keep the types that the serializer knows, such as dates, URLs and registered classes. Other
  * objects arrive as what their `toJSON` returns, or else as their enumerable fields. An object with neither is rejected.
+ *
+ * @example
+ * ```ts
+ * const mails = await copycat.create('/mails', DistributedJobQueue<{ to: string }>)
+ * await mails.work((job) => console.log(`sending to ${job.data.to}`), { concurrency: 3 })
+ * await mails.add({ to: 'ada@example.org' }, { delay: 60_000 })
+ * ```
  */
 export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedJobQueue')
@@ -89,6 +96,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   static readonly type = 'job-queue'
   static readonly hasMetrics = true
 
+  /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
     return new JobQueueStateMachine()
   }
@@ -296,6 +304,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return this.submit(new Configure({ isPaused: true }), options)
   }
 
+  /** Lets jobs start again after {@link pause}, on all workers. */
   async resume(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'resume(options)')
     return this.submit(new Configure({ isPaused: false }), options)

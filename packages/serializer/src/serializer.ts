@@ -13,6 +13,18 @@ import { ValueWriter } from './value-writer.ts'
 /**
  * Converts typed values to bytes and back. The same value always gives the same bytes. The order of an object's fields and of a
  * collection's entries is a part of the value. Types are registered for one serializer, not for the process.
+ *
+ * @example
+ * ```ts
+ * class Point {
+ *   x = 0
+ *   y = 0
+ * }
+ *
+ * const serializer = new Serializer().register(Point, 1000)
+ * const bytes = serializer.writeObject(new Point())
+ * const point = serializer.readObject<Point>(bytes)
+ * ```
  */
 export class Serializer {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Serializer')

@@ -3,9 +3,11 @@ import type { Type, TypeOptions, TypeSerializer, TypeSerializerFactory } from '.
 
 /** The methods of a `Serializer` that register types. */
 export interface TypeRegistrar {
+  /** Registers a class, as `Serializer.register` does. Throws `RegistrationError` if the class or its id is taken. */
   register<T>(type: Type<T>, id?: number): this
   register<T>(type: Type<T>, typeSerializer: TypeSerializer<T> | TypeSerializerFactory<T>, id?: number): this
   register<T>(type: Type<T>, options: TypeOptions<T>): this
+  /** Lets each resolver register its types, in order. */
   resolve(...resolvers: readonly TypeResolver[]): this
   /** Only for the resolvers of this package. */
   addBuiltins(types: readonly BuiltinType[]): void

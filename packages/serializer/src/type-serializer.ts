@@ -2,11 +2,15 @@ import type { BufferInput, BufferOutput } from '@copycat/buffer'
 
 /** The methods of a `Serializer` with which a type writes and reads the values that it contains. */
 export interface NestedSerializer {
+  /** Encodes a value together with its type. With an `output`, it appends the bytes there instead of returning them. */
   writeObject(value: unknown): Uint8Array
   writeObject<O extends BufferOutput>(value: unknown, output: O): O
+  /** Encodes a value into bytes of its own, as `Serializer.encode` does. */
   encode(value: unknown): Uint8Array
+  /** Decodes a value that {@link writeObject} wrote. `T` is not checked. */
   readObject<T = unknown>(input: Uint8Array, start?: number, end?: number): T
   readObject<T = unknown>(input: BufferInput): T
+  /** A deep copy, as if the value had been written and read again. */
   copy<T>(value: T): T
 }
 
@@ -36,7 +40,9 @@ export type TypeSerializerFactory<T> = (type: Type<T>) => TypeSerializer<T>
  * factory, or taken from a pool. For bytes that are missing or were added, see {@link TypeSerializer.read}.
  */
 export interface Serializable {
+  /** Writes this object's fields. Use `serializer.writeObject(value, output)` for nested values. */
   writeObject(output: BufferOutput, serializer: NestedSerializer): void
+  /** Reads the fields into this object, in the order in which {@link writeObject} wrote them. */
   readObject(input: BufferInput, serializer: NestedSerializer): void
 }
 

@@ -19,7 +19,10 @@ import {
 import { encodeMessage } from './message-encoding.ts'
 import { MessagePublisher } from './message-publisher.ts'
 
-/** Options of {@link createAdapter}. */
+/**
+ * Options of {@link createAdapter}.
+ * @experimental
+ */
 export interface AdapterOptions extends ClusterAdapterOptions {
   /** Receives warnings about messages that did not reach the other servers. */
   readonly logger?: LoggerTarget
@@ -38,6 +41,7 @@ const optionRules: OptionRules<AdapterOptions> = { heartbeatInterval: true, hear
  * @param topic the same one for all servers that belong together. Nothing else may use it.
  * @returns what the option `adapter` of the server takes.
  * @throws (rejects) as `topic.onMessage` does.
+ * @experimental
  */
 export async function createAdapter(
   topic: DistributedTopic<unknown>,

@@ -15,7 +15,10 @@ export type Capabilities = ReadonlyMap<string, TypeCapabilities>
  */
 export type UnavailableReasons = ReadonlyMap<string, { readonly message: string; readonly isActivating?: boolean }>
 
-/** The operations of `code` that may be used while the cluster runs the code revision `revision`. */
+/**
+ * The operations of `code` that may be used while the cluster runs the code revision `revision`.
+ * @experimental
+ */
 export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCapabilities {
   return { revision, operations: new Map([...code.operations].filter(([, since]) => since <= revision)) }
 }

@@ -2,6 +2,7 @@
  * Identifies how this release hashes state. The log stores hashes, and a member that computes a different one stops, so raise
  * this number with any change that gives the same state another hash: here, in the executor, in sessions or in a built-in
  * resource. Members skip hashes in other formats.
+ * @experimental
  */
 export const hashFormat: number = 1
 

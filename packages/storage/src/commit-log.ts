@@ -24,6 +24,14 @@ const lengthBytes = 4
  * order of the calls, and readers see them at once; they are on disk when their promise resolves.
  *
  * After a `StorageFailedError` from {@link append} or {@link truncate}, close the log and open it again to see what it holds.
+ *
+ * @example
+ * ```ts
+ * const log = await CommitLog.open({ directory: 'data/orders' })
+ * const index = await log.append(Buffer.from('placed'))
+ * const entry = await log.get(index)
+ * await log.close()
+ * ```
  */
 export class CommitLog implements AsyncDisposable {
   private readonly member: MemberStorage
@@ -136,6 +144,7 @@ export class CommitLog implements AsyncDisposable {
     return this.closing
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

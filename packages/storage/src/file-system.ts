@@ -13,6 +13,7 @@ export interface File {
   allocate(size: number, from?: number): Promise<void>
   /** Sets the size. */
   truncate(size: number): Promise<void>
+  /** The file's length in bytes, including writes that are not synced yet. */
   size(): Promise<number>
   /**
    * Makes everything durable that was written before the call. After a failure, the state of unsynced bytes is unknown: never
@@ -21,6 +22,7 @@ export interface File {
   sync(): Promise<void>
   /** Reads `length` bytes, or fewer at the end of the file. */
   read(position: number, length: number): Promise<Uint8Array>
+  /** Releases the file without syncing it. */
   close(): Promise<void>
 }
 
@@ -39,6 +41,7 @@ export interface FileLease {
 export interface FileLock {
   /** Present if another process can take the lock while this one is still running, for example from another machine. */
   readonly lease?: FileLease
+  /** Gives up the lock, so that another process can take it. */
   release(): Promise<void>
 }
 

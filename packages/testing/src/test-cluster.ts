@@ -53,7 +53,20 @@ const segmentSize = 1024 * 1024
 
 const hostOf = (id: MemberId): string => `member-${id}`
 
-/** A cluster for tests: replicas and clients in this process, with a network and disks in memory. */
+/**
+ * A cluster for tests: replicas and clients in this process, with a network and disks in memory.
+ *
+ * @example
+ * ```ts
+ * const cluster = await TestCluster.open({ size: 3, resources: [DistributedMap] })
+ * const client = await cluster.client()
+ * const stock = await client.create('/stock', DistributedMap<string, number>)
+ *
+ * await cluster.kill(await cluster.leader())
+ * await cluster.until(stock.set('apples', 3))
+ * await cluster.close()
+ * ```
+ */
 export class TestCluster implements AsyncDisposable {
   /** Ids of all members, starting at 1, whether or not they are running. */
   readonly members: readonly MemberId[]
@@ -277,6 +290,7 @@ export class TestCluster implements AsyncDisposable {
     await this.until(Promise.all([...closing, ...this.ending]))
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

@@ -14,10 +14,13 @@ export interface ByteStream {
   write(parts: Parts): boolean
   /** Bytes that are queued here and were not yet given to the operating system. */
   readonly queuedBytes: number
+  /** Sets the callback for when the queue has room again after {@link write} returned false. */
   onDrain(callback: () => void): void
   /** Sets the callback for received chunks of any size. A chunk may be kept, because nothing writes to it again. */
   onData(callback: (chunk: Uint8Array) => void): void
+  /** Stops delivering chunks until {@link resume}, which slows down the peer. */
   pause(): void
+  /** Delivers chunks again after {@link pause}. */
   resume(): void
   /** Called once when the stream has ended in either direction, or failed. */
   onClose(callback: (reason: CloseReason) => void): void

@@ -29,6 +29,12 @@ import { tcpTransportName } from './transport-name.ts'
  * Connects processes over TCP. With `secrets` or `tls`, every connection is encrypted with TLS 1.3.
  *
  * After {@link close} has resolved, nothing keeps the process alive.
+ *
+ * @example
+ * ```ts
+ * const transport = new TcpTransport({ secrets: { members: [process.env.CLUSTER_SECRET!] } })
+ * const copycat = await CopycatClient.open({ members: ['10.0.0.1:5001'], transport })
+ * ```
  */
 export class TcpTransport extends StreamTransport {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TcpTransport')

@@ -18,7 +18,10 @@ export interface WebSocketTlsOptions {
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[]
 }
 
-/** Options of `WebSocketTransport`. */
+/**
+ * Options of `WebSocketTransport`.
+ * @experimental
+ */
 export interface WebSocketTransportOptions extends WebSocketDialOptions, AdmissionLimits, AccessOptions {
   /**
    * Certificates for TLS (`wss`). To connect to a server that Node.js trusts, an empty object is enough.

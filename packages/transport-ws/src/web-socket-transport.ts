@@ -22,6 +22,7 @@ import { WebSocketListener } from './web-socket-listener.ts'
  * Connects processes over WebSocket, and accepts connections from browsers.
  *
  * After {@link close} has resolved, nothing keeps the process alive.
+ * @experimental
  */
 export class WebSocketTransport extends StreamTransport {
   /** The options for `moduleReference`. A `#private` field, so that printing the transport does not reveal secrets. */

@@ -18,6 +18,7 @@ export interface Timer {
 export interface Channel {
   /** Whether anybody listens. If not, callers should skip building the message. */
   readonly hasSubscribers: boolean
+  /** Passes the message to all subscribers, synchronously. */
   publish(message: unknown): void
 }
 

@@ -6,6 +6,7 @@ import type { Logger } from './logger.ts'
 export interface Listener {
   /** No callback starts after this returns. Closing twice does nothing. */
   close(): void
+  /** Closes it at the end of a `using` block. */
   [Symbol.dispose](): void
 }
 

@@ -3,6 +3,7 @@ import { TokenBucket } from './token-bucket.ts'
 /**
  * Limits the rate of one source of log lines, so that it cannot fill the disk: a burst, and then one line per interval. It counts
  * the lines that it leaves out. It reads no clock: callers pass monotonic milliseconds.
+ * @experimental
  */
 export class LogLimit {
   private readonly bucket: TokenBucket

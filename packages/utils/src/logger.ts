@@ -7,10 +7,15 @@ import { RepeatedWarnings } from './repeated-warnings.ts'
 
 /** Receives log lines. Most loggers have these five methods. `details` is data, often an error. */
 export interface Logger {
+  /** Logs a single step, in more detail than `debug`. */
   trace(message: string, details?: unknown): void
+  /** Logs something that only matters when looking for a problem. */
   debug(message: string, details?: unknown): void
+  /** Logs a normal event, such as a new leader. */
   info(message: string, details?: unknown): void
+  /** Logs a problem that somebody should look at. */
   warn(message: string, details?: unknown): void
+  /** Logs a failure. */
   error(message: string, details?: unknown): void
 }
 
@@ -19,10 +24,15 @@ export interface Logger {
  * or Nest's. Levels without a method are left out.
  */
 export interface LoggerTarget {
+  /** Logs a single step, in more detail than `debug`. */
   trace?(message: string, details?: unknown): unknown
+  /** Logs something that only matters when looking for a problem. */
   debug?(message: string, details?: unknown): unknown
+  /** Logs a normal event, such as a new leader. */
   info?(message: string, details?: unknown): unknown
+  /** Logs a problem that somebody should look at. */
   warn?(message: string, details?: unknown): unknown
+  /** Logs a failure. */
   error?(message: string, details?: unknown): unknown
 }
 

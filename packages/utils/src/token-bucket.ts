@@ -1,6 +1,7 @@
 /**
  * A token bucket: it allows a burst of `capacity`, and `perSecond` in the long run. It begins full. It reads no clock: the caller
  * passes monotonic milliseconds to {@link refill} before it asks for tokens.
+ * @experimental
  */
 export class TokenBucket {
   /** The bucket refills up to this many tokens. Changing it changes the current tokens by the same amount. */

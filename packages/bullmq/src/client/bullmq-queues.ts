@@ -20,6 +20,7 @@ export interface Port {
 /**
  * The resource that holds BullMQ's queues. List it among the `resources` of your replicas. It has no methods of its own: use
  * BullMQ's classes with `createBackend`.
+ * @experimental
  */
 export class BullMQQueues extends Resource {
   static readonly type = 'bullmq'

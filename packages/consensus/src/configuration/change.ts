@@ -61,7 +61,10 @@ export function withRemovedIds(previous: Configuration, { removedIds: _, ...next
   return former.size === 0 ? next : { ...next, removedIds: [...former].slice(-maxRemovedIds) }
 }
 
-/** The servers as they will be once the membership change is finished: each `targetRole` is applied. */
+/**
+ * The servers as they will be once the membership change is finished: each `targetRole` is applied.
+ * @experimental
+ */
 export function finishedServers({ servers }: Pick<Configuration, 'servers'>): Server[] {
   return servers.flatMap((server): Server[] => {
     const { targetRole } = server
@@ -70,7 +73,10 @@ export function finishedServers({ servers }: Pick<Configuration, 'servers'>): Se
   })
 }
 
-/** Whether a change is in progress, that is, whether any server is marked to be promoted, demoted or removed. */
+/**
+ * Whether a change is in progress, that is, whether any server is marked to be promoted, demoted or removed.
+ * @experimental
+ */
 export function isChanging({ servers }: Configuration): boolean {
   return servers.some(({ targetRole }) => targetRole !== undefined)
 }

@@ -4,7 +4,10 @@ import type { Input } from '../inputs.ts'
 import type { RaftState } from '../raft-state.ts'
 import { configure } from '../finish-change.ts'
 
-/** Why a membership change cannot start now. */
+/**
+ * Why a membership change cannot start now.
+ * @experimental
+ */
 export type ChangeRefusal =
   /** This server does not lead. */
   | 'not-leader'

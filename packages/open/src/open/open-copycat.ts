@@ -39,8 +39,10 @@ const registryKey = Symbol.for('copycat.instances')
  * A second call for the same cluster returns the same object, even from another bundle or after a hot reload.
  *
  * @example
+ * ```ts
  * const copycat = await openCopycat({ resources: [DistributedJobQueue] })
  * const mails = await copycat.create('/mails', DistributedJobQueue)
+ * ```
  *
  * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
  * `CopycatReplica.open` and `CopycatClient.open` do. Joining with a token fails with `COPYCAT_INVALID_TOKEN`,

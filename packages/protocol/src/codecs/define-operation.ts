@@ -12,7 +12,10 @@ type ClassOf<Base extends Operation<unknown>, Input, Result> = Omit<OperationTyp
 /** The class that {@link defineCommand} returns. Its constructor takes the command's `input`. */
 export type CommandType<Input = void, Result = void> = ClassOf<Command<Result>, Input, Result>
 
-/** The class that {@link defineQuery} returns. Its constructor takes the query's `input`. */
+/**
+ * The class that {@link defineQuery} returns. Its constructor takes the query's `input`.
+ * @experimental
+ */
 export type QueryType<Input, Result> = ClassOf<Query<Result>, Input, Result>
 
 /** The class that {@link defineScheduledCommand} returns. Its constructor takes the command's `input`. */
@@ -41,6 +44,7 @@ const flagRules: OptionRules<Flags<unknown>> = {
  * a loop, so the busiest commands are a little faster with one hand-written field for the whole object.
  * @param result a field, or a result codec such as `noResult`.
  * @param flags see `OperationType`, for example `{ allowedOverQuota: true }` for a command that never grows the state.
+ * @experimental
  *
  * @example
  * const Move = defineCommand('move', { from: textField, to: textField }, booleanResult)
@@ -56,7 +60,10 @@ export function defineCommand<Input, Result>(
   return define(Command, name, input, result, flags) as CommandType<Input, Result>
 }
 
-/** Like {@link defineCommand}, for an operation that only reads. */
+/**
+ * Like {@link defineCommand}, for an operation that only reads.
+ * @experimental
+ */
 export function defineQuery<Input, Result>(
   name: string,
   input: FieldCodec<Input> | Fields<Input>,
@@ -66,7 +73,10 @@ export function defineQuery<Input, Result>(
   return define(Query, name, input, result, flags) as QueryType<Input, Result>
 }
 
-/** Like {@link defineCommand}, for a command that a state machine schedules for itself. It has no result. */
+/**
+ * Like {@link defineCommand}, for a command that a state machine schedules for itself. It has no result.
+ * @experimental
+ */
 export function defineScheduledCommand<Input>(
   name: string,
   input: FieldCodec<Input> | Fields<Input>,

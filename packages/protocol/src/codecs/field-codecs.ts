@@ -3,23 +3,35 @@ import { ConfigurationError } from '@copycat/utils'
 import { maxListLength, OpaqueReader } from './opaque-reader.ts'
 import { type Opaque, writeOpaque, writeSizedOpaque } from './opaque.ts'
 
-/** The codec of each field of a record, in the order in which they are written. */
+/**
+ * The codec of each field of a record, in the order in which they are written.
+ * @experimental
+ */
 export type Fields<T> = { readonly [Name in keyof T]-?: FieldCodec<T[Name]> }
 
-/** How a field of an operation or a message is written and read. */
+/**
+ * How a field of an operation or a message is written and read.
+ * @experimental
+ */
 export interface FieldCodec<T> {
   write(out: BufferOutput, value: T): void
   /** @throws {RangeError} if the bytes are not a valid encoding of this field. */
   read(input: OpaqueReader): T
 }
 
-/** A codec for a non-negative safe integer, encoded as a varint. */
+/**
+ * A codec for a non-negative safe integer, encoded as a varint.
+ * @experimental
+ */
 export const countField: FieldCodec<number> = {
   write: (out, value) => void out.writeVarint(value),
   read: (input) => input.varint(),
 }
 
-/** A boolean, in one byte. */
+/**
+ * A boolean, in one byte.
+ * @experimental
+ */
 export const flagField: FieldCodec<boolean> = {
   write: (out, value) => void out.writeVarint(value ? 1 : 0),
   read: (input) => {
@@ -29,13 +41,19 @@ export const flagField: FieldCodec<boolean> = {
   },
 }
 
-/** A string, as its length and its UTF-8 bytes. */
+/**
+ * A string, as its length and its UTF-8 bytes.
+ * @experimental
+ */
 export const textField: FieldCodec<string> = {
   write: (out, value) => void out.writeString(value),
   read: (input) => input.text(),
 }
 
-/** A codec for an integer from `min` to `max`. Decoding rejects other values, so handlers need no range checks. */
+/**
+ * A codec for an integer from `min` to `max`. Decoding rejects other values, so handlers need no range checks.
+ * @experimental
+ */
 export function rangeField(min: number, max: number): FieldCodec<number> {
   return {
     write: countField.write,
@@ -47,13 +65,19 @@ export function rangeField(min: number, max: number): FieldCodec<number> {
   }
 }
 
-/** A codec for one of a fixed list of values, encoded as its index in `choices`. */
+/**
+ * A codec for one of a fixed list of values, encoded as its index in `choices`.
+ * @experimental
+ */
 export function choiceField<T>(choices: readonly T[]): FieldCodec<T> {
   const position = rangeField(0, choices.length - 1)
   return { write: (out, value) => position.write(out, choices.indexOf(value)), read: (input) => choices[position.read(input)]! }
 }
 
-/** A field that may be `undefined`. */
+/**
+ * A field that may be `undefined`.
+ * @experimental
+ */
 export function optionalField<T>(field: FieldCodec<T>): FieldCodec<T | undefined> {
   const isPresent = rangeField(0, 1)
   return {
@@ -65,7 +89,10 @@ export function optionalField<T>(field: FieldCodec<T>): FieldCodec<T | undefined
   }
 }
 
-/** A list of at most `maxLength` items. */
+/**
+ * A list of at most `maxLength` items.
+ * @experimental
+ */
 export function listField<T>(item: FieldCodec<T>, maxLength: number): FieldCodec<readonly T[]> {
   const length = rangeField(0, maxLength)
   return {
@@ -82,7 +109,10 @@ export function listField<T>(item: FieldCodec<T>, maxLength: number): FieldCodec
   }
 }
 
-/** An object whose fields are written in the given order. */
+/**
+ * An object whose fields are written in the given order.
+ * @experimental
+ */
 export function recordField<T>(fields: Fields<T>): FieldCodec<T> {
   const names = Object.keys(fields) as (keyof T)[]
   return {
@@ -102,7 +132,10 @@ const scratchBytes = 4_096
 /** The buffer that `encodeField` reuses, because allocating one takes longer than encoding a small value. */
 let scratch: HeapBuffer | undefined
 
-/** Encodes one value with a field codec. The bytes belong to the caller. */
+/**
+ * Encodes one value with a field codec. The bytes belong to the caller.
+ * @experimental
+ */
 export function encodeField<T>(field: FieldCodec<T>, value: T): Uint8Array {
   const out = scratch?.clear() ?? HeapBuffer.allocate(scratchBytes)
   // The codec may call this function too.
@@ -119,6 +152,7 @@ export function encodeField<T>(field: FieldCodec<T>, value: T): Uint8Array {
 /**
  * Reads a field.
  * @throws {RangeError} unless the bytes are exactly one such field.
+ * @experimental
  */
 export function decodeField<T>(field: FieldCodec<T>, bytes: Uint8Array, start: number = 0, end: number = bytes.length): T {
   const input = new OpaqueReader(bytes, start, end)
@@ -127,16 +161,25 @@ export function decodeField<T>(field: FieldCodec<T>, bytes: Uint8Array, start: n
   return value
 }
 
-/** No bytes: the input of an operation that has none. */
+/**
+ * No bytes: the input of an operation that has none.
+ * @experimental
+ */
 export const noField: FieldCodec<void> = { write: () => {}, read: () => {} }
 
-/** A safe integer: its sign, then its magnitude as a varint. */
+/**
+ * A safe integer: its sign, then its magnitude as a varint.
+ * @experimental
+ */
 export const signedField: FieldCodec<number> = {
   write: (out, value) => void out.writeVarint(value < 0 ? 1 : 0).writeVarint(Math.abs(value)),
   read: (input) => (flagField.read(input) ? -input.varint() : input.varint()),
 }
 
-/** A bigint of 64 bits with a sign. */
+/**
+ * A bigint of 64 bits with a sign.
+ * @experimental
+ */
 export const longField: FieldCodec<bigint> = {
   write: (out, value) => {
     // The message does not contain the number: converting a number of 8 MB to digits takes ten seconds.
@@ -149,21 +192,31 @@ export const longField: FieldCodec<bigint> = {
   },
 }
 
-/** An opaque value with its length. It is written from either form, and read as a string with one character for each byte. */
+/**
+ * An opaque value with its length. It is written from either form, and read as a string with one character for each byte.
+ * @experimental
+ */
 export const opaqueField: FieldCodec<string> & FieldCodec<Opaque> = { write: writeSizedOpaque, read: (input) => input.sized() }
 
-/** Bytes that servers do not decode. */
+/**
+ * Bytes that servers do not decode.
+ * @experimental
+ */
 export const bytesField: FieldCodec<Uint8Array> = {
   write: (out, value) => void out.writeVarint(value.length).writeBytes(value),
   read: (input) => new Uint8Array(input.sizedView()),
 }
 
-/** An opaque value without a length. It takes all remaining bytes, so it must be the last field. */
+/**
+ * An opaque value without a length. It takes all remaining bytes, so it must be the last field.
+ * @experimental
+ */
 export const restField: FieldCodec<Opaque> = { write: writeOpaque, read: (input) => input.rest() }
 
 /**
  * At most 20,000 opaque values: a varint of the count, then each value with its length. It must be the last field. Writing a
  * longer list throws a `ConfigurationError`.
+ * @experimental
  */
 export const opaqueListField: FieldCodec<readonly Opaque[]> = {
   write(out, list) {

@@ -7,7 +7,10 @@ import { latin1FromBytes } from '@copycat/buffer/internal'
  */
 export const maxListLength = 20_000
 
-/** Reads the fields of one operation or message, in order. */
+/**
+ * Reads the fields of one operation or message, in order.
+ * @experimental
+ */
 export class OpaqueReader {
   private readonly bytes: Uint8Array
   private readonly end: number

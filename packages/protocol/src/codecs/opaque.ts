@@ -7,12 +7,18 @@ import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
  */
 export type Opaque = string | Uint8Array
 
-/** Converts an encoded value to the form that servers store: a string with one character per byte. */
+/**
+ * Converts an encoded value to the form that servers store: a string with one character per byte.
+ * @experimental
+ */
 export function opaqueText(opaque: Opaque): string {
   return typeof opaque === 'string' ? opaque : latin1FromBytes(opaque)
 }
 
-/** Converts an encoded value to the form that clients send and receive: a byte array. */
+/**
+ * Converts an encoded value to the form that clients send and receive: a byte array.
+ * @experimental
+ */
 export function opaqueBytes(opaque: Opaque): Uint8Array {
   if (typeof opaque !== 'string') return opaque
 
@@ -27,7 +33,10 @@ export function writeOpaque(out: BufferOutput, opaque: Opaque): void {
   else out.writeBytes(opaque)
 }
 
-/** Writes a varint of the length, then the bytes. */
+/**
+ * Writes a varint of the length, then the bytes.
+ * @experimental
+ */
 export function writeSizedOpaque(out: BufferOutput, opaque: Opaque): void {
   out.writeVarint(opaque.length)
   writeOpaque(out, opaque)

@@ -7,19 +7,28 @@ import { decodeField, type FieldCodec } from './field-codecs.ts'
 import { OpaqueReader } from './opaque-reader.ts'
 import { type Opaque, opaqueText } from './opaque.ts'
 
-/** Encodes and decodes the results of an operation. */
+/**
+ * Encodes and decodes the results of an operation.
+ * @experimental
+ */
 export type ResultCodec<Result> = Pick<OperationCodec<unknown, Result>, 'encodeResult' | 'decodeResult'>
 
 const yes = '\x01'
 const no = '\x00'
 
-/** Encodes a boolean result as one byte. */
+/**
+ * Encodes a boolean result as one byte.
+ * @experimental
+ */
 export const booleanResult: ResultCodec<boolean> = Object.freeze({
   encodeResult: (result: boolean): EncodedResult => (result ? yes : no),
   decodeResult: (bytes: Uint8Array | undefined): boolean => bytes?.[0] === 1,
 })
 
-/** Encodes a non-negative integer result as a varint. */
+/**
+ * Encodes a non-negative integer result as a varint.
+ * @experimental
+ */
 export const countResult: ResultCodec<number> = Object.freeze({
   encodeResult: (result: number): EncodedResult => {
     const bytes = new Uint8Array(varintLength(result))
@@ -30,7 +39,10 @@ export const countResult: ResultCodec<number> = Object.freeze({
     new OpaqueReader(bytes ?? new Uint8Array(0), 0, bytes?.length ?? 0).varint(),
 })
 
-/** A varint, or no bytes for `undefined`. */
+/**
+ * A varint, or no bytes for `undefined`.
+ * @experimental
+ */
 export const optionalCountResult: ResultCodec<number | undefined> = Object.freeze({
   encodeResult: (result: number | undefined): EncodedResult =>
     result === undefined ? undefined : countResult.encodeResult(result),
@@ -38,13 +50,19 @@ export const optionalCountResult: ResultCodec<number | undefined> = Object.freez
     bytes === undefined ? undefined : countResult.decodeResult(bytes),
 })
 
-/** A value with the index of the log entry that wrote it. */
+/**
+ * A value with the index of the log entry that wrote it.
+ * @experimental
+ */
 export interface Versioned {
   readonly version: LogIndex
   readonly value: Opaque
 }
 
-/** A varint of the version, then the bytes of the value; no bytes when there is no value. */
+/**
+ * A varint of the version, then the bytes of the value; no bytes when there is no value.
+ * @experimental
+ */
 export const versionedResult: ResultCodec<Versioned | undefined> = Object.freeze({
   encodeResult: (result: Versioned | undefined): EncodedResult => {
     if (result === undefined) return undefined
@@ -63,7 +81,10 @@ export const versionedResult: ResultCodec<Versioned | undefined> = Object.freeze
 /** Shared by all {@link plainResult} codecs, because each serializer takes some kilobytes of memory. */
 const plainSerializer = /* @__PURE__ */ new Serializer()
 
-/** Any plain value, as the serializer writes it. Only clients decode results. */
+/**
+ * Any plain value, as the serializer writes it. Only clients decode results.
+ * @experimental
+ */
 export function plainResult<Result>(): ResultCodec<Result> {
   return {
     encodeResult: (result) => plainSerializer.encode(result),
@@ -71,13 +92,19 @@ export function plainResult<Result>(): ResultCodec<Result> {
   }
 }
 
-/** No result. */
+/**
+ * No result.
+ * @experimental
+ */
 export const noResult: ResultCodec<void> = Object.freeze({
   encodeResult: (): EncodedResult => undefined,
   decodeResult: (): void => undefined,
 })
 
-/** The bytes of a stored value, not copied; no bytes when there is no value. A stored `undefined` has bytes. */
+/**
+ * The bytes of a stored value, not copied; no bytes when there is no value. A stored `undefined` has bytes.
+ * @experimental
+ */
 export const opaqueResult: ResultCodec<Opaque | undefined> = Object.freeze({
   encodeResult: (result: Opaque | undefined): EncodedResult => result,
   decodeResult: (bytes: Uint8Array | undefined): Opaque | undefined => bytes?.slice(),
@@ -106,7 +133,10 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
   }
 }
 
-/** Writes strings of one character per byte into an array of known size. */
+/**
+ * Writes strings of one character per byte into an array of known size.
+ * @experimental
+ */
 export class OpaqueWriter {
   readonly bytes: Uint8Array
   private offset = 0
@@ -130,7 +160,10 @@ export class OpaqueWriter {
   }
 }
 
-/** Size of what {@link OpaqueWriter.sized} writes. */
+/**
+ * Size of what {@link OpaqueWriter.sized} writes.
+ * @experimental
+ */
 export function sizedLength(opaque: string): number {
   return varintLength(opaque.length) + opaque.length
 }

@@ -27,6 +27,7 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
     return this.content.byId.size
   }
 
+  /** Whether this copy has the key. It doesn't ask the cluster. */
   has(key: K): boolean {
     return this.find(key) !== undefined
   }
@@ -68,6 +69,7 @@ export class LocalMap<K, V> extends LocalCollection<K, V> {
       .values()
   }
 
+  /** Iterates as {@link entries} does. */
   [Symbol.iterator](): IterableIterator<[K, V]> {
     return this.entries()
   }
@@ -86,6 +88,7 @@ export class LocalSortedMap<V> extends LocalMap<string, V> {
 
 /** A local copy of a set. In its changes, `key` is the value that was added or removed. */
 export class LocalSet<T> extends LocalCollection<T, T> {
+  /** Iterates as {@link values} does. */
   [Symbol.iterator](): IterableIterator<T> {
     return this.values()
   }

@@ -344,6 +344,7 @@ export abstract class MapResource<K, V> extends Resource {
     })
   }
 
+  /** The number of entries. Unlike `Map.size`, it is a method, because it asks the cluster. */
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
@@ -353,6 +354,7 @@ export abstract class MapResource<K, V> extends Resource {
     guardSize(this.prototype)
   }
 
+  /** Whether {@link size} is 0. */
   async isEmpty(options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0

@@ -36,14 +36,17 @@ export class KeyTable<V> {
     return this.count
   }
 
+  /** The key's value, or undefined if there is none. */
   get(key: string): V | undefined {
     return this.partOf(key).get(key)
   }
 
+  /** Whether the key has an entry, even one whose value is undefined. */
   has(key: string): boolean {
     return this.partOf(key).has(key)
   }
 
+  /** Adds an entry or replaces its value. The value is not copied. */
   set(key: string, value: V): void {
     const part = this.partOf(key)
     const before = part.size
@@ -60,6 +63,7 @@ export class KeyTable<V> {
     return isDeleted
   }
 
+  /** Removes all entries at once. */
   clear(): void {
     this.whole.clear()
     this.parts = undefined

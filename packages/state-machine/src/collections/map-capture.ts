@@ -15,6 +15,7 @@ const smallMapSize = 256
  * @inline
  */
 export interface ValueCodec<V> {
+  /** The bytes that a snapshot stores for the value. They must be the same on every member. */
   encode(value: V): Uint8Array
   /** `bytes` is a view: copy what the value keeps. */
   decode(bytes: Uint8Array): V

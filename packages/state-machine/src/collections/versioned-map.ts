@@ -63,10 +63,12 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     return emptyBytes + this.store.bytes
   }
 
+  /** The key's value, or undefined if there is none. The `codec` option says which values may be changed in place. */
   get(key: string): V | undefined {
     return this.readFrom(this.store.values, key)
   }
 
+  /** Whether the key has a value. It decodes nothing. */
   has(key: string): boolean {
     return this.store.values.has(key)
   }
@@ -206,6 +208,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     for (let key = keys.previous(to); key !== undefined; key = keys.previous(key)) yield [key, this.readFrom(values, key)]
   }
 
+  /** Iterates as {@link entries} does. */
   [Symbol.iterator](): Generator<[key: string, value: V], void, undefined> {
     return this.entries()
   }

@@ -8,7 +8,10 @@ import { StandardSocket } from './standard-socket.ts'
 import type { StandardWebSocketClass } from './standard-socket.ts'
 import { wsTransportName } from './transport-name.ts'
 
-/** Options of {@link WebSocketClient}. */
+/**
+ * Options of {@link WebSocketClient}.
+ * @experimental
+ */
 export interface WebSocketClientOptions extends WebSocketDialOptions {
   /**
    * Whether to encrypt (`wss`). A page that was loaded over HTTPS must use this.
@@ -40,6 +43,7 @@ const optionRules: OptionRules<WebSocketClientOptions> = {
  *
  * A browser does not tell a page why a WebSocket failed. Errors that have the code `…_HANDSHAKE` elsewhere have
  * `…_CONNECT_FAILED` here.
+ * @experimental
  */
 export class WebSocketClient implements Transport {
   readonly name: string = wsTransportName

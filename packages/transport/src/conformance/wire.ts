@@ -2,6 +2,7 @@ import type { Address } from '../transport.ts'
 
 /** The byte stream below the messages, but above TLS and other encryption. */
 export interface Wire {
+  /** Sends the bytes as they are, without framing. */
   write(bytes: Uint8Array): void
   /** Sets the callback for received chunks. Nothing writes to a chunk again. */
   onData(callback: (chunk: Uint8Array) => void): void

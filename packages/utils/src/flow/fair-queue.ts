@@ -1,4 +1,7 @@
-/** A queue for each client. Clients are served round robin, so one with many items delays the others by one item each. */
+/**
+ * A queue for each client. Clients are served round robin, so one with many items delays the others by one item each.
+ * @experimental
+ */
 export class FairQueue<Client, Item> {
   /** The queued items of each client, least recently served client first. A client without items has no entry. */
   private readonly lists = new Map<Client, Item[]>()

@@ -12,6 +12,7 @@ const nothing: Usage = { count: 0, bytes: 0 }
  * Counts items and their bytes against a limit, in total and for each client. Checking and counting are separate steps, so that a
  * caller can check several quotas before it charges any. An empty quota admits anything, so that a single request larger than the
  * limit still gets through.
+ * @experimental
  */
 export class Quota<Client = string> {
   readonly limit: Usage

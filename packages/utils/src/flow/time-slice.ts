@@ -14,6 +14,7 @@ export interface SliceMeasurement {
 /**
  * Signals when work has run long enough in one turn of the event loop and should yield. It reads the clock after every operation
  * while they are slow, and less often while they are fast.
+ * @experimental
  */
 export class TimeSlice {
   /** Monotonic time of the last {@link begin}. */

@@ -22,12 +22,18 @@ export interface Tuning {
 /** A symbol, so that it cannot come from a configuration file, and is not reported as an unknown option. */
 const key = Symbol.for('copycat.tuning')
 
-/** Spread the result into the options of a client, a `RaftServer` or a `Storage` to override its constants. */
+/**
+ * Spread the result into the options of a client, a `RaftServer` or a `Storage` to override its constants.
+ * @experimental
+ */
 export function tuned(tuning: Tuning): object {
   return { [key]: tuning }
 }
 
-/** Returns `constants`, with the values that {@link tuned} has put into `options`. */
+/**
+ * Returns `constants`, with the values that {@link tuned} has put into `options`.
+ * @experimental
+ */
 export function withTuning<T extends Tuning>(constants: T, options: object): T {
   const tuning = (options as { readonly [key]?: Tuning })[key] ?? {}
   return Object.fromEntries(Object.entries(constants).map(([name, value]) => [name, tuning[name as keyof Tuning] ?? value])) as T

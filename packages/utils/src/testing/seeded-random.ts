@@ -74,6 +74,7 @@ export class SeededRandom implements Random {
     return Math.min(most, Math.max(least, 2 ** magnitude + this.integer(2 ** magnitude)))
   }
 
+  /** One of the choices, each equally likely. There must be at least one. */
   pick<T>(choices: readonly T[]): T {
     return choices[this.integer(choices.length)]!
   }

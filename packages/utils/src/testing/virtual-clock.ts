@@ -13,10 +13,12 @@ export abstract class VirtualClock {
   /** Sorted by time. Timers of the same time are in the order in which they were set. */
   protected readonly timers: VirtualTimer[] = []
 
+  /** The virtual time in milliseconds. */
   monotonic(): number {
     return this.now
   }
 
+  /** Calls `callback` when the virtual time reaches `at`. Timers for the same time run in the order in which they were set. */
   timer(at: number, callback: () => void): Timer {
     const timer = { setAt: this.now, at, callback }
     this.timers.splice(this.countDueBy(at), 0, timer)
