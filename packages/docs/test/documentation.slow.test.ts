@@ -9,6 +9,9 @@ const root = path.resolve(import.meta.dirname, '../../..')
 const folders = publishedFolders(root).map((name) => `packages/${name}`)
 const pages = ['README.md', 'SECURITY.md', ...folders.sort().map((folder) => path.join(folder, 'README.md'))]
 
+const map = JSON.parse(readFileSync(path.join(root, 'tooling/tidy/map.json'), 'utf8')) as Record<string, { status?: string }>
+const isOfBuildingBlock = (page: string): boolean => map[path.basename(path.dirname(page))]?.status === 'building block'
+
 const programsOf = (page: string): Map<string, string> => namedPrograms(readFileSync(path.join(root, page), 'utf8'))
 
 describe('documentation', () => {
@@ -45,11 +48,12 @@ describe('documentation', () => {
     expect(linesOf(programsOf('README.md').get('mails.mjs')!)).toBeLessThanOrEqual(7)
   })
 
-  it.concurrent.each(pages)('%s has snippets, and each passes the type check and runs to its end', async (page) => {
+  it.each(pages.filter((page) => !isOfBuildingBlock(page)))('%s has an example', (page) => {
+    expect(snippets.get(page)?.length).toBeGreaterThan(0)
+  })
+
+  it.concurrent.each(pages)('each snippet of %s passes the type check and runs to its end', async (page) => {
     const files = snippets.get(page) ?? []
-
-    expect(files.length, 'number of ts blocks').toBeGreaterThan(0)
-
     for (const file of files) {
       expect(messages.get(file) ?? []).toEqual([])
 

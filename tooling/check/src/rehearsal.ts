@@ -6,7 +6,7 @@ import { execa } from 'execa'
 import { startCluster } from './cluster-process.ts'
 import { ConsumerReport } from './consumer-report.ts'
 import { PnpmProjects } from './pnpm-projects.ts'
-import { readmeInstall, selectiveInstalls } from './selective-installs.ts'
+import { hasExample, readmeInstall, selectiveInstalls } from './selective-installs.ts'
 
 // Publishes the built packages to a temporary registry on this machine, and tries the documented installs from there.
 // An argument selects the installs that have this text in their name.
@@ -53,7 +53,7 @@ try {
     const projects = new PnpmProjects(root, scratch, `http://${registry.members[0]}/`)
     for (const folder of publishedFolders(root)) {
       const readme = readFileSync(path.join(root, 'packages', folder, 'README.md'), 'utf8')
-      await report.try(`the README of ${folder}`, () => projects.run(readmeInstall(folder, readme)))
+      if (hasExample(readme)) await report.try(`the README of ${folder}`, () => projects.run(readmeInstall(folder, readme)))
     }
     for (const install of selectiveInstalls) await report.try(`a program that ${install.row}`, () => projects.run(install))
   } finally {

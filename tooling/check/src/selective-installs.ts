@@ -68,6 +68,11 @@ export function exampleOf(readme: string, containing: string = ''): { language: 
   return { language: block[1]!, code: block[2]! }
 }
 
+/** A building block's README needs no example. */
+export function hasExample(readme: string): boolean {
+  return /^```(ts|js)$/m.test(readme)
+}
+
 /** What the commands above a README's first example install. */
 export function readmeInstall(folder: string, readme: string): SelectiveInstall {
   const head = readme.slice(0, readme.indexOf(exampleOf(readme).code))

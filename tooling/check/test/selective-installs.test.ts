@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { publishedFolders } from '@copycat-tooling/release'
 import { expect, it } from 'vitest'
-import { exampleOf, lonePackages, readmeInstall, selectiveInstalls } from '../src/selective-installs.ts'
+import { exampleOf, hasExample, lonePackages, readmeInstall, selectiveInstalls } from '../src/selective-installs.ts'
 
 const read = (file: string): string => readFileSync(new URL(`../../../packages/${file}`, import.meta.url), 'utf8')
 const packagesIn = (text: string): string[] => Array.from(text.matchAll(/@copycat\/([\w.-]+)/g), (match) => match[1]!)
@@ -27,7 +27,8 @@ it.each(selectiveInstalls)('the example of $readme imports only $packages', ({ p
   expect(packages).toEqual(expect.arrayContaining(packagesIn(exampleOf(read(`${readme}/README.md`), containing).code)))
 })
 
-const folders = publishedFolders(path.resolve(import.meta.dirname, '../../..'))
+const root = path.resolve(import.meta.dirname, '../../..')
+const folders = publishedFolders(root).filter((folder) => hasExample(read(`${folder}/README.md`)))
 
 it.each(folders)('the README of %s installs every package that its first example imports', (folder) => {
   const readme = read(`${folder}/README.md`)
