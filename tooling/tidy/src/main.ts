@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { checkFolderCycles } from './cycles.ts'
-import { checkDecisionRecords, recordListPath, withRecordTable } from './decision-records.ts'
 import { checkEmbeddedCode, withCode } from './embedded-code.ts'
 import { checkEntryPoints, withEntryPoints } from './entry-points.ts'
 import { checkErrorCodes } from './error-codes.ts'
@@ -27,7 +26,6 @@ const checks: readonly ((workspace: Workspace) => Finding[])[] = [
   (workspace: Workspace) => checkPackageTable(workspace, packagesReadmePath),
   checkEmbeddedCode,
   checkFaultCatalogue,
-  checkDecisionRecords,
   checkFileNames,
   checkWording,
 ]
@@ -51,8 +49,6 @@ function fix(root: string): void {
   rewrite(path.join(root, packagesPagePath), (text) => withPackageTable(text, workspace))
   rewrite(path.join(root, packagesReadmePath), (text) => withPackageTable(text, workspace, packagesReadmePath))
   rewrite(path.join(root, cataloguePath), (text) => withFaultTable(text, workspace))
-  rewrite(path.join(root, recordListPath), (text) => withRecordTable(text, workspace))
-
   const read = (source: string): string => readFileSync(path.join(root, source), 'utf8')
   for (const { path: page } of workspace.files.filter(({ path: file }) => file.endsWith('.md')))
     rewrite(path.join(root, page), (text) => withCode(text, page, read))
