@@ -1,7 +1,7 @@
 import type { Address } from '@copycat/transport'
 import type { Context, Logger, Timer } from '@copycat/utils'
 
-/** Length of the pause in milliseconds after the process has run out of file descriptors. */
+/** Milliseconds between a listener's error and each attempt to bind again. */
 const acceptPause = 200
 
 /** A socket that accepts connections. */
@@ -19,8 +19,10 @@ export interface BoundListener {
 export type Bind = (address: Address, failed: (error: Error) => void) => Promise<BoundListener>
 
 /**
- * A listener that survives when the process runs out of file descriptors. To accept further connections would fail again and
- * again, so the listener releases the port for a moment. Clients are then refused immediately and can try another server.
+ * Binds its address again after the listener has reported an error. It releases the port for a moment first, so that clients are
+ * refused immediately and can try another server.
+ *
+ * Running out of file descriptors doesn't cause such an error on Linux, where libuv closes the waiting connections by itself.
  */
 export class PausingListener {
   private readonly bind: Bind

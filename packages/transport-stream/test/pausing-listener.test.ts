@@ -31,7 +31,7 @@ class Port {
   }
 
   fail(): void {
-    this.failed!(new Error('accept EMFILE'))
+    this.failed!(new Error('accept ENOBUFS'))
   }
 }
 
@@ -41,8 +41,7 @@ describe('PausingListener', () => {
     port.fail()
     port.fail()
     expect(port.closed).toBe(1)
-    expect(lines).toEqual([expect.stringMatching(/here:4711 for 200 ms: accept EMFILE/)])
-
+    expect(lines).toEqual([expect.stringMatching(/here:4711 for 200 ms: accept ENOBUFS/)])
     await advance(context, 199)
     expect(port.bindings).toBe(1)
 
