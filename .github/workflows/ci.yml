@@ -14,12 +14,17 @@ concurrency:
 
 jobs:
   check:
+    name: ${{ matrix.stage }} on Node.js ${{ matrix.node }}
     runs-on: ubuntu-latest
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         node: [20, 22, 24, 26]
+        stage: [smoke, packages, tooling, slow]
+        include:
+          - node: 24
+            stage: static
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
@@ -28,10 +33,10 @@ jobs:
           # `engines` asks for recent patches, and the image of the runner may have older ones.
           check-latest: true
           package-manager-cache: false
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
 
   # The commands of the README, as somebody would run them on a laptop.
-  smoke:
+  platforms:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
