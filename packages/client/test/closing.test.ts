@@ -2,7 +2,7 @@ import { MessageType } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import type { ClientCore } from '../src/internal.ts'
-import { command, end, fate, query } from './fates.ts'
+import { closeClient, command, query, statusesOf, track, type TrackedCall, write } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 /** States in which a client can be when it is closed. */
@@ -11,7 +11,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
   [
     'without a majority',
     async (cluster) => {
-      cluster.mood = 'leaderless'
+      cluster.behavior = 'leaderless'
     },
   ],
   [
@@ -25,7 +25,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
   [
     'in the middle of an election',
     async (cluster, client) => {
-      cluster.mood = 'leaderless'
+      cluster.behavior = 'leaderless'
       command(client)
       await cluster.context.advance(100)
     },
@@ -34,7 +34,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
     'in the middle of dialing',
     async (cluster) => {
       cluster.kill()
-      cluster.mood = 'undialled'
+      cluster.behavior = 'unreachable'
       await cluster.context.advance(50)
     },
   ],
@@ -48,7 +48,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
   [
     'while it recovers',
     async (cluster, client) => {
-      cluster.mood = 'expired'
+      cluster.behavior = 'expired'
       cluster.unanswered.add(MessageType.register)
       command(client)
       await cluster.context.advance(50)
@@ -64,16 +64,15 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
   [
     'suspended',
     async (cluster, client) => {
-      cluster.mood = 'silent'
+      cluster.behavior = 'silent'
       await cluster.context.advance(900)
-
       expect(client.session.state).toBe('SUSPENDED')
     },
   ],
   [
     'after its session has ended',
     async (cluster, client) => {
-      cluster.mood = 'expired'
+      cluster.behavior = 'expired'
       command(client)
       await cluster.context.advance(1)
     },
@@ -95,7 +94,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
   [
     'with a server that never answers',
     async (cluster) => {
-      cluster.mood = 'silent'
+      cluster.behavior = 'silent'
     },
   ],
 ]
@@ -107,11 +106,11 @@ describe('RaftClient.close', () => {
 
     await prepare(cluster, client)
     const last = command(client)
-    const closed = fate(client.close())
+    const closed = track(client.close())
     await cluster.context.advance(1_100)
 
-    expect(closed.text).toBe('ok')
-    expect(last.text).not.toBe('open')
+    expect(closed.status).toBe('ok')
+    expect(last.status).not.toBe('pending')
     expect(['CLOSED', 'EXPIRED']).toContain(client.session.state)
     expect(cluster.context.timerCount).toBe(0)
     expect(cluster.connections.filter(({ isOpen }) => isOpen)).toEqual([])
@@ -125,15 +124,15 @@ describe('RaftClient.close', () => {
     const sent = command(client)
     await cluster.context.settle()
 
-    const calls = [sent, command(client), fate(client.close()), command(client)]
+    const calls = [sent, command(client), track(client.close()), command(client)]
     cluster.kill()
     await cluster.context.advance(100)
     expect(client.stopping.aborted).toBe(true)
 
     cluster.unanswered.clear()
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(500)
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'ok', 'ok', 'CLOSED not-applied'])
+    expect(statusesOf(calls)).toEqual(['ok', 'ok', 'ok', 'CLOSED not-applied'])
     expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
     expect(cluster.context.timerCount).toBe(0)
   })
@@ -144,13 +143,13 @@ describe('RaftClient.close', () => {
 
     cluster.unanswered.add(MessageType.commands)
     const call = command(client)
-    const closed = fate(client.close())
+    const closed = track(client.close())
     await cluster.context.advance(390)
-    expect(call.text).toBe('open')
+    expect(call.status).toBe('pending')
 
     await cluster.context.advance(20)
-    expect(call.text).toBe('CLOSED unknown')
-    expect(closed.text).toBe('ok')
+    expect(call.status).toBe('CLOSED unknown')
+    expect(closed.status).toBe('ok')
   })
 
   it('ends the session at the next server when its own is gone', async () => {
@@ -159,11 +158,11 @@ describe('RaftClient.close', () => {
 
     cluster.kill()
     await cluster.context.advance(50)
-    const closed = fate(client.close())
-    cluster.mood = 'serving'
+    const closed = track(client.close())
+    cluster.behavior = 'serving'
     await cluster.context.advance(500)
 
-    expect(closed.text).toBe('ok')
+    expect(closed.status).toBe('ok')
     expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
 
@@ -172,18 +171,18 @@ describe('RaftClient.close', () => {
     async (steps) => {
       const cluster = new ScriptedCluster()
       const client = await cluster.client({ recovery: 'recover' })
-      let closed: { text: string } | undefined
+      let closed: TrackedCall | undefined
       const closeLater = async (): Promise<void> => {
         for (let step = 0; step < steps; step++) await Promise.resolve()
-        closed = fate(client.close())
+        closed = track(client.close())
       }
 
       client.onRecover(() => void closeLater())
 
-      cluster.mood = 'expired'
+      cluster.behavior = 'expired'
       await cluster.context.advance(700)
 
-      expect(closed?.text).toBe('ok')
+      expect(closed?.status).toBe('ok')
       expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
     },
   )
@@ -191,16 +190,16 @@ describe('RaftClient.close', () => {
   it('ends the session while the session moves to another server', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    let closed: { text: string } | undefined
-    cluster.asked = (type) => {
-      if (type === MessageType.keepAlive) closed ??= fate(client.close())
+    let closed: TrackedCall | undefined
+    cluster.onRequest = (type) => {
+      if (type === MessageType.keepAlive) closed ??= track(client.close())
     }
 
     cluster.kill()
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(100)
 
-    expect(closed?.text).toBe('ok')
+    expect(closed?.status).toBe('ok')
     expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
 
@@ -208,15 +207,14 @@ describe('RaftClient.close', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const { signal } = client.lease
-
-    let isTold: boolean | undefined
-    cluster.asked = (type) => {
-      if (type === MessageType.unregister) isTold = signal.aborted
+    let wasAbortedFirst: boolean | undefined
+    cluster.onRequest = (type) => {
+      if (type === MessageType.unregister) wasAbortedFirst = signal.aborted
     }
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
 
-    expect(isTold).toBe(true)
+    expect(wasAbortedFirst).toBe(true)
     expect(client.session.state).toBe('CLOSED')
   })
 })
@@ -230,17 +228,17 @@ describe('RaftClient.drain', () => {
     const inFlight = command(client)
     await cluster.context.settle()
 
-    const drained = fate(client.drain())
+    const drained = track(client.drain())
     const refused = command(client)
     await cluster.context.advance(50)
-    expect(inFlight.text).toBe('open')
-    expect(drained.text).toBe('open')
-    expect(refused.text).toBe('CLOSED not-applied')
+    expect(inFlight.status).toBe('pending')
+    expect(drained.status).toBe('pending')
+    expect(refused.status).toBe('CLOSED not-applied')
 
     cluster.unanswered.clear()
     await cluster.context.advance(500)
-    expect(inFlight.text).toBe('ok')
-    expect(drained.text).toBe('ok')
+    expect(inFlight.status).toBe('ok')
+    expect(drained.status).toBe('ok')
     expect(cluster.context.timerCount).toBe(0)
   })
 
@@ -252,104 +250,103 @@ describe('RaftClient.drain', () => {
     query(client)
     await cluster.context.settle()
 
-    const drained = fate(client.drain({ timeout: 200 }))
+    const drained = track(client.drain({ timeout: 200 }))
     const released = command(client, { whileDraining: true })
     await cluster.context.advance(50)
-    expect(released.text).toBe('ok')
+    expect(released.status).toBe('ok')
 
     await cluster.context.advance(1_300)
-    expect(drained.text).toBe('ok')
+    expect(drained.status).toBe('ok')
 
     const late = command(client, { whileDraining: true })
     await cluster.context.settle()
-    expect(late.text).toBe('CLOSED not-applied')
+    expect(late.status).toBe('CLOSED not-applied')
   })
 
   it('accepts calls while the application has work in progress, and waits for the work', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const one = client.beginWork()
-    const other = client.beginWork()
-    const drained = fate(client.drain())
+    const finishFirst = client.beginWork()
+    const finishSecond = client.beginWork()
+    const drained = track(client.drain())
 
     expect(client.closing.aborted).toBe(true)
     expect(client.isOpen).toBe(false)
 
-    one()
-    one()
+    // Finishing the same work twice counts once.
+    finishFirst()
+    finishFirst()
     await cluster.context.advance(6_000)
 
     const needed = command(client)
     await cluster.context.advance(50)
-    expect(needed.text).toBe('ok')
-    expect(drained.text).toBe('open')
+    expect(needed.status).toBe('ok')
+    expect(drained.status).toBe('pending')
 
-    other()
+    finishSecond()
     await cluster.context.advance(50)
-    expect(drained.text).toBe('ok')
+    expect(drained.status).toBe('ok')
   })
 
-  it('does not wait for work after the timeout, or that belongs to an ended session', async () => {
+  it('does not wait for work after the timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
 
     client.beginWork()
-    const drained = fate(client.drain({ timeout: 200 }))
+    const drained = track(client.drain({ timeout: 200 }))
     await cluster.context.advance(150)
-    expect(drained.text).toBe('open')
+    expect(drained.status).toBe('pending')
 
     await cluster.context.advance(100)
-    expect(drained.text).toBe('ok')
+    expect(drained.status).toBe('ok')
+  })
 
+  it('does not wait for work that belongs to an expired session', async () => {
+    const cluster = new ScriptedCluster()
     const recovering = await cluster.client()
     recovering.beginWork()
 
     const sessions: number[] = []
     recovering.onRecover(({ session }) => sessions.push(session.id))
-    cluster.mood = 'expired'
+    cluster.behavior = 'expired'
     await cluster.context.advance(1_400)
     expect(sessions).not.toEqual([])
 
-    const closed = fate(recovering.drain())
+    const closed = track(recovering.drain())
     await cluster.context.advance(50)
-    expect(closed.text).toBe('ok')
+    expect(closed.status).toBe('ok')
   })
 
   it('times out when the cluster answers nothing for three seconds, but not because of work that needs no answer', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const done = client.beginWork()
+    const finishWork = client.beginWork()
 
-    const drained = fate(client.drain({ timeout: 600_000 }))
+    const drained = track(client.drain({ timeout: 600_000 }))
     await cluster.context.advance(10_000)
-    expect(drained.text).toBe('open')
+    expect(drained.status).toBe('pending')
 
-    cluster.mood = 'leaderless'
+    cluster.behavior = 'leaderless'
     const call = command(client)
     await cluster.context.advance(2_000)
-    expect(drained.text).toBe('open')
-    expect(call.text).toBe('open')
+    expect(drained.status).toBe('pending')
+    expect(call.status).toBe('pending')
 
     await cluster.context.advance(2_500)
-    expect(drained.text).toBe('ok')
-    expect(call.text).toBe('CLOSED unknown')
+    expect(drained.status).toBe('ok')
+    expect(call.status).toBe('CLOSED unknown')
 
-    done()
+    finishWork()
   })
 
-  it('says by `ending` that the application closes the client, but not that the client is lost', async () => {
+  it('aborts `closing` if the application closes the client, but not if a failure does', async () => {
     const cluster = new ScriptedCluster()
     const closed = await cluster.client()
     const lost = await cluster.client()
 
     cluster.unanswered.add(MessageType.commands)
     const failure = new Error('on purpose')
-    const call = expect(
-      lost.submitCommand(
-        (out) => out.writeUint8(1),
-        () => 0,
-      ),
-    ).rejects.toMatchObject({ cause: failure })
+    const call = expect(write(lost)).rejects.toMatchObject({ cause: failure })
     await cluster.context.settle()
 
     void closed.close()
@@ -383,11 +380,11 @@ describe('RaftClient.drain', () => {
     const cluster = new ScriptedCluster()
     const warnings: string[] = []
     const client = await cluster.client({ logger: { warn: (line: string) => void warnings.push(line) } })
-    const done = client.beginWork()
+    const finishWork = client.beginWork()
 
     void client.drain({ timeout: 200 })
     await cluster.context.advance(millis)
-    done()
+    finishWork()
     await cluster.context.advance(300)
 
     expect(warnings).toEqual(expected)
@@ -400,10 +397,11 @@ describe('RaftClient.drain', () => {
     cluster.unanswered.add(MessageType.commands)
     const inFlight = command(client)
     await cluster.context.settle()
-    const drained = fate(client.drain({ timeout: 200 }))
+
+    const drained = track(client.drain({ timeout: 200 }))
     await cluster.context.advance(1_300)
 
-    expect(inFlight.text).toBe('CLOSED unknown')
-    expect(drained.text).toBe('ok')
+    expect(inFlight.status).toBe('CLOSED unknown')
+    expect(drained.status).toBe('ok')
   })
 })

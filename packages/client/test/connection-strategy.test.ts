@@ -17,6 +17,8 @@ function rounds(strategy: ConnectionStrategy, known: { readonly leader?: typeof 
 }
 
 const distinct = (orders: readonly string[]): number => new Set(orders).size
+const ordersOfFour = 4 * 3 * 2
+const ordersOfThree = 3 * 2
 
 describe.each([
   ['anyServer', anyServer],
@@ -29,19 +31,27 @@ describe.each([
   })
 
   it('returns every order while no leader is known', () => {
-    expect(distinct(rounds(strategy))).toBe(24)
+    expect(distinct(rounds(strategy))).toBe(ordersOfFour)
   })
 })
 
 describe('with a leader', () => {
-  it('leaderFirst begins with the leader, followersFirst ends with it, and anyServer ignores it', () => {
-    const [any, first, last] = [anyServer, leaderFirst, followersFirst].map((strategy) => rounds(strategy, { leader }))
+  it('anyServer ignores the leader', () => {
+    expect(distinct(rounds(anyServer, { leader }))).toBe(ordersOfFour)
+  })
 
-    expect(distinct(any!)).toBe(24)
-    expect(first!.every((order) => order.startsWith('c'))).toBe(true)
-    expect(distinct(first!)).toBe(6)
-    expect(last!.every((order) => order.endsWith('c'))).toBe(true)
-    expect(distinct(last!)).toBe(6)
+  it('leaderFirst begins with the leader, and shuffles the followers', () => {
+    const orders = rounds(leaderFirst, { leader })
+
+    expect(orders.every((order) => order.startsWith(leader.host))).toBe(true)
+    expect(distinct(orders)).toBe(ordersOfThree)
+  })
+
+  it('followersFirst shuffles the followers, and ends with the leader', () => {
+    const orders = rounds(followersFirst, { leader })
+
+    expect(orders.every((order) => order.endsWith(leader.host))).toBe(true)
+    expect(distinct(orders)).toBe(ordersOfThree)
   })
 
   it('a leader that is not among the known addresses is tried too', () => {
@@ -61,14 +71,14 @@ describe('with a leader', () => {
     ],
     ['returns no addresses', () => ['a:1']],
     ['returns nothing', () => []],
-  ] as const)('a client comes back though its strategy %s: any server is tried', async (_, fail) => {
+  ] as const)('a client reconnects to any server if its strategy %s', async (_, fail) => {
     const cluster = new ScriptedCluster()
     let isWell = true
     const client = await cluster.client({ strategy: (servers) => (isWell ? servers.addresses : (fail() as never)) })
     isWell = false
 
     cluster.kill()
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(100)
 
     expect(client.connectedTo).toBeDefined()

@@ -11,10 +11,17 @@ interface TestTimer {
   isOver: boolean
 }
 
-/** A receiver of session 5. The test decides about turns, time and messages; `heard` lists everything that happens, in order. */
-class Bench {
+/** The events of the log entry at `index`. The session's previous events were those of the entry at `after`. */
+interface Batch {
+  readonly after: number
+  readonly index: number
+  readonly events: readonly number[]
+}
+
+/** A receiver of session 5. The test decides about turns, time and messages; `log` lists everything that happens, in order. */
+class ReceiverFixture {
   now = 0
-  readonly heard: string[] = []
+  readonly log: string[] = []
   readonly receiver: EventReceiver
   private turns: (() => void)[] = []
   private readonly timers: TestTimer[] = []
@@ -43,21 +50,21 @@ class Bench {
       { context: context as Context, logger: silentLogger },
       {
         isAwaitingAnswers: () => this.isAwaitingAnswers,
-        rebind: () => void this.heard.push('rebind'),
-        leave: () => void this.heard.push('leave'),
+        rebind: () => void this.log.push('rebind'),
+        leave: () => void this.log.push('leave'),
         onDelivering: () => {},
         acknowledge: () => {
-          this.heard.push('acknowledge')
+          this.log.push('acknowledge')
           this.receiver.markAcknowledged(this.receiver.eventIndex)
         },
-        onEnded: (error) => void this.heard.push(error.message),
+        onEnded: (error) => void this.log.push(error.message),
       },
     )
 
     const connection = { handle: (type: number, handler: MessageHandler) => void this.handlers.set(type, handler) } as Connection
-    this.receiver.listen(connection, () => void this.heard.push('malformed'))
-    this.receiver.onEvent(([number]) => void this.heard.push(`event ${number}`))
-    this.receiver.onGap(() => void this.heard.push('gap'))
+    this.receiver.listen(connection, () => void this.log.push('malformed'))
+    this.receiver.onEvent(([number]) => void this.log.push(`event ${number}`))
+    this.receiver.onGap(() => void this.log.push('gap'))
     this.receiver.start(5, 1_000)
     this.receiver.resume()
   }
@@ -66,8 +73,7 @@ class Bench {
     this.binding = this.receiver.bind()
   }
 
-  /** @param batches as `[previous, index, ...events]`. */
-  receive(...batches: readonly (readonly number[])[]): void {
+  receive(...batches: readonly Batch[]): void {
     this.send(MessageType.events, encodeEvents({ session: 5, binding: this.binding, batches: batches.map(batchOf) }))
   }
 
@@ -76,8 +82,8 @@ class Bench {
   }
 
   hold(eventIndex: number, name: string): void {
-    if (this.receiver.mustWait(eventIndex)) this.receiver.hold(eventIndex, () => void this.heard.push(name))
-    else this.heard.push(name)
+    if (this.receiver.mustWait(eventIndex)) this.receiver.hold(eventIndex, () => void this.log.push(name))
+    else this.log.push(name)
   }
 
   /** One turn of the event loop, with its microtasks. */
@@ -90,10 +96,10 @@ class Bench {
 
   async settle(): Promise<string[]> {
     while (this.turns.length > 0) await this.turn()
-    return this.heard
+    return this.log
   }
 
-  pass(millis: number): void {
+  advance(millis: number): void {
     this.now += millis
     for (const timer of [...this.timers]) {
       if (timer.isOver || timer.at > this.now) continue
@@ -103,208 +109,219 @@ class Bench {
   }
 }
 
-function batchOf([previousIndex, index, ...events]: readonly number[]): EventBatch {
-  return { index: index!, previousIndex: previousIndex!, events: events.map((event) => Uint8Array.of(event)) }
+function batchOf({ after, index, events }: Batch): EventBatch {
+  return { index, previousIndex: after, events: events.map((event) => Uint8Array.of(event)) }
 }
 
 describe('EventReceiver', () => {
   it('delivers events in the turn in which they arrive if no answer is awaited', async () => {
-    const bench = new Bench()
-    bench.isAwaitingAnswers = false
+    const fixture = new ReceiverFixture()
+    fixture.isAwaitingAnswers = false
 
-    bench.receive([0, 3, 1, 2])
-    expect(bench.heard).toEqual([])
+    fixture.receive({ after: 0, index: 3, events: [1, 2] })
+    expect(fixture.log).toEqual([])
 
     await new Promise((resolve) => setImmediate(resolve))
-    expect(bench.heard).toEqual(['event 1', 'event 2'])
+    expect(fixture.log).toEqual(['event 1', 'event 2'])
   })
 
   it('delivers events in order, and in a later turn while answers are awaited', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.receive([0, 3, 1, 2], [3, 7, 3])
-    bench.receive([7, 9, 4])
+    fixture.receive({ after: 0, index: 3, events: [1, 2] }, { after: 3, index: 7, events: [3] })
+    fixture.receive({ after: 7, index: 9, events: [4] })
 
-    expect(bench.heard).toEqual([])
-    expect(await bench.settle()).toEqual(['event 1', 'event 2', 'event 3', 'event 4'])
-    expect(bench.receiver.eventIndex).toBe(9)
+    expect(fixture.log).toEqual([])
+    expect(await fixture.settle()).toEqual(['event 1', 'event 2', 'event 3', 'event 4'])
+    expect(fixture.receiver.eventIndex).toBe(9)
   })
 
   it('an answer waits for the events before it, and for no later ones (X13)', async () => {
-    const bench = new Bench()
-    bench.hold(3, 'answer 3')
-    bench.receive([0, 3, 1], [3, 5, 2])
+    const fixture = new ReceiverFixture()
+    fixture.hold(3, 'answer 3')
+    fixture.receive({ after: 0, index: 3, events: [1] }, { after: 3, index: 5, events: [2] })
 
-    bench.hold(3, 'another 3')
-    bench.hold(0, 'answer 0')
-    bench.hold(5, 'answer 5')
-    expect(bench.heard).toEqual(['answer 0'])
+    fixture.hold(3, 'another 3')
+    fixture.hold(0, 'answer 0')
+    fixture.hold(5, 'answer 5')
+    expect(fixture.log).toEqual(['answer 0'])
 
-    await bench.turn()
-    expect(bench.heard).toEqual(['answer 0', 'event 1', 'answer 3', 'another 3'])
-    expect((await bench.settle()).slice(4)).toEqual(['event 2', 'answer 5'])
+    await fixture.turn()
+    expect(fixture.log).toEqual(['answer 0', 'event 1', 'answer 3', 'another 3'])
+    expect((await fixture.settle()).slice(4)).toEqual(['event 2', 'answer 5'])
   })
 
   it('code after an await runs before the next event, also through functions', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
     const inner = (promise: Promise<void>): Promise<void> => promise.then(() => undefined)
     const outer = async (promise: Promise<void>): Promise<void> => inner(promise)
-    bench.receiver.onEvent(([number]) => {
-      void outer(Promise.resolve()).then(() => bench.heard.push(`after ${number}`))
+    fixture.receiver.onEvent(([number]) => {
+      void outer(Promise.resolve()).then(() => fixture.log.push(`after ${number}`))
     })
 
-    bench.receive([0, 3, 1], [3, 4, 2])
+    fixture.receive({ after: 0, index: 3, events: [1] }, { after: 3, index: 4, events: [2] })
 
-    expect(await bench.settle()).toEqual(['event 1', 'after 1', 'event 2', 'after 2'])
+    expect(await fixture.settle()).toEqual(['event 1', 'after 1', 'event 2', 'after 2'])
   })
 
   it('delivers no event twice (X9)', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.receive([0, 3, 1], [3, 5, 2])
-    bench.receive([3, 5, 2], [5, 6, 3])
-    bench.bind()
-    bench.receive([0, 3, 1], [3, 5, 2], [5, 6, 3], [6, 8, 4])
+    fixture.receive({ after: 0, index: 3, events: [1] }, { after: 3, index: 5, events: [2] })
+    fixture.receive({ after: 3, index: 5, events: [2] }, { after: 5, index: 6, events: [3] })
+    fixture.bind()
+    fixture.receive(
+      { after: 0, index: 3, events: [1] },
+      { after: 3, index: 5, events: [2] },
+      { after: 5, index: 6, events: [3] },
+      { after: 6, index: 8, events: [4] },
+    )
 
-    expect(await bench.settle()).toEqual(['event 1', 'event 2', 'event 3', 'event 4'])
+    expect(await fixture.settle()).toEqual(['event 1', 'event 2', 'event 3', 'event 4'])
   })
 
   it('asks again for a missing event, and delivers no later one before it (X10)', async () => {
-    const bench = new Bench()
-    bench.receive([0, 3, 1])
-    bench.receive([5, 6, 3])
-    expect(await bench.settle()).toEqual(['rebind', 'event 1'])
+    const fixture = new ReceiverFixture()
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    fixture.receive({ after: 5, index: 6, events: [3] })
+    expect(await fixture.settle()).toEqual(['rebind', 'event 1'])
 
-    bench.bind()
-    bench.receive([3, 5, 2], [5, 6, 3])
-    expect((await bench.settle()).slice(2)).toEqual(['event 2', 'event 3'])
+    fixture.bind()
+    fixture.receive({ after: 3, index: 5, events: [2] }, { after: 5, index: 6, events: [3] })
+    expect((await fixture.settle()).slice(2)).toEqual(['event 2', 'event 3'])
   })
 
   it('reports lost events as a gap at their place, also if no message says so (K5)', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.hold(5, 'answer')
-    bench.receive([0, 3, 1], [3, 5], [5, 6, 2])
-    bench.bind()
-    bench.receive([8, 9, 3])
+    fixture.hold(5, 'answer')
+    fixture.receive({ after: 0, index: 3, events: [1] }, { after: 3, index: 5, events: [] }, { after: 5, index: 6, events: [2] })
+    fixture.bind()
+    fixture.receive({ after: 8, index: 9, events: [3] })
 
-    expect(await bench.settle()).toEqual(['event 1', 'gap', 'answer', 'event 2', 'gap', 'event 3'])
+    expect(await fixture.settle()).toEqual(['event 1', 'gap', 'answer', 'event 2', 'gap', 'event 3'])
   })
 
   it('ignores events of an earlier binding and of other sessions', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.receiver.bind()
-    bench.receive([0, 3, 1])
-    bench.send(MessageType.events, encodeEvents({ session: 6, binding: 2, batches: [batchOf([0, 4, 2])] }))
+    fixture.receiver.bind()
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    fixture.send(
+      MessageType.events,
+      encodeEvents({ session: 6, binding: 2, batches: [batchOf({ after: 0, index: 4, events: [2] })] }),
+    )
 
-    expect(await bench.settle()).toEqual([])
+    expect(await fixture.settle()).toEqual([])
   })
 
   it('leaves a server that does not bring the events for which an answer waits (K5)', async () => {
-    const bench = new Bench()
-    bench.hold(3, 'answer')
-    bench.pass(999)
-    expect(bench.heard).toEqual([])
+    const fixture = new ReceiverFixture()
+    fixture.hold(3, 'answer')
+    fixture.advance(999)
+    expect(fixture.log).toEqual([])
 
-    bench.pass(1)
-    bench.pass(1_000)
-    expect(bench.heard).toEqual(['leave', 'leave'])
+    fixture.advance(1)
+    fixture.advance(1_000)
+    expect(fixture.log).toEqual(['leave', 'leave'])
 
-    bench.receive([0, 3, 1])
-    expect((await bench.settle()).slice(2)).toEqual(['event 1', 'answer'])
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    expect((await fixture.settle()).slice(2)).toEqual(['event 1', 'answer'])
 
-    bench.pass(5_000)
-    expect(bench.heard).toHaveLength(4)
+    fixture.advance(5_000)
+    expect(fixture.log).toHaveLength(4)
   })
 
   it('leaves a server that brings no events when the cluster says that there are some (K5)', async () => {
-    const bench = new Bench()
-    bench.receive([0, 3, 1])
-    bench.receiver.expect(3)
-    bench.pass(1_000)
-    expect(await bench.settle()).toEqual(['event 1'])
+    const fixture = new ReceiverFixture()
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    fixture.receiver.expect(3)
+    fixture.advance(1_000)
+    expect(await fixture.settle()).toEqual(['event 1'])
 
-    bench.receiver.expect(9)
-    bench.pass(600)
-    bench.receive([3, 5, 2])
-    bench.pass(400)
-    expect(await bench.settle()).toEqual(['event 1', 'event 2'])
+    fixture.receiver.expect(9)
+    fixture.advance(600)
+    fixture.receive({ after: 3, index: 5, events: [2] })
+    fixture.advance(400)
+    expect(await fixture.settle()).toEqual(['event 1', 'event 2'])
 
-    bench.pass(1_000)
-    expect(await bench.settle()).toEqual(['event 1', 'event 2', 'leave'])
+    fixture.advance(1_000)
+    expect(await fixture.settle()).toEqual(['event 1', 'event 2', 'leave'])
 
-    bench.receive([5, 9, 3])
-    bench.pass(5_000)
-    expect((await bench.settle()).slice(3)).toEqual(['event 3'])
+    fixture.receive({ after: 5, index: 9, events: [3] })
+    fixture.advance(5_000)
+    expect((await fixture.settle()).slice(3)).toEqual(['event 3'])
   })
 
   it('the end of the session settles waiting answers and ends its events', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.receive([0, 3, 1])
-    bench.hold(3, 'answer')
-    bench.receiver.end()
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    fixture.hold(3, 'answer')
+    fixture.receiver.end()
 
-    expect(await bench.settle()).toEqual(['answer'])
+    expect(await fixture.settle()).toEqual(['answer'])
   })
 
   it('a new session begins with a gap, then with its own first event', async () => {
-    const bench = new Bench()
-    bench.receive([0, 3, 1])
-    await bench.settle()
+    const fixture = new ReceiverFixture()
+    fixture.receive({ after: 0, index: 3, events: [1] })
+    await fixture.settle()
 
-    bench.receiver.end()
-    bench.receiver.start(8, 1_000)
-    bench.send(MessageType.events, encodeEvents({ session: 8, binding: 1, batches: [batchOf([0, 9, 2])] }))
-    expect(await bench.settle()).toEqual(['event 1', 'gap'])
+    fixture.receiver.end()
+    fixture.receiver.start(8, 1_000)
+    fixture.send(
+      MessageType.events,
+      encodeEvents({ session: 8, binding: 1, batches: [batchOf({ after: 0, index: 9, events: [2] })] }),
+    )
+    expect(await fixture.settle()).toEqual(['event 1', 'gap'])
 
-    bench.receiver.resume()
-    expect((await bench.settle()).slice(2)).toEqual(['event 2'])
+    fixture.receiver.resume()
+    expect((await fixture.settle()).slice(2)).toEqual(['event 2'])
   })
 
   it('acknowledges many events early, but not too often', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
     let previous = 0
-    const many = (): void => {
-      for (let batch = 0; batch < 300; batch++) bench.receive([previous, ++previous, 1])
+    const receiveManyBatches = (): void => {
+      for (let batch = 0; batch < 300; batch++) fixture.receive({ after: previous, index: ++previous, events: [1] })
     }
+    const acknowledgements = (): number => fixture.log.filter((line) => line === 'acknowledge').length
 
-    many()
-    const acknowledgements = (): number => bench.heard.filter((pendingStates) => pendingStates === 'acknowledge').length
-    await bench.settle()
+    receiveManyBatches()
+    await fixture.settle()
     expect(acknowledgements()).toBe(1)
 
-    many()
-    await bench.settle()
+    receiveManyBatches()
+    await fixture.settle()
     expect(acknowledgements()).toBe(1)
-    expect(bench.receiver.hasUnacknowledged).toBe(true)
+    expect(fixture.receiver.hasUnacknowledged).toBe(true)
 
-    bench.now += 50
-    bench.receive([previous, ++previous, 1])
-    await bench.settle()
+    fixture.now += 50
+    fixture.receive({ after: previous, index: ++previous, events: [1] })
+    await fixture.settle()
     expect(acknowledgements()).toBe(2)
   })
 
   it('reports malformed messages, and the end of the session', () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.send(MessageType.events, new Uint8Array(5))
-    bench.send(MessageType.sessionEnded, encodeSessionEnded({ session: 9, error: new SessionExpiredError('of another') }))
-    bench.send(MessageType.sessionEnded, encodeSessionEnded({ session: 5, error: new SessionExpiredError('over') }))
+    fixture.send(MessageType.events, new Uint8Array(5))
+    fixture.send(MessageType.sessionEnded, encodeSessionEnded({ session: 9, error: new SessionExpiredError('of another') }))
+    fixture.send(MessageType.sessionEnded, encodeSessionEnded({ session: 5, error: new SessionExpiredError('over') }))
 
-    expect(bench.heard).toEqual(['malformed', 'over'])
+    expect(fixture.log).toEqual(['malformed', 'over'])
   })
 })
 
 describe('a listener of batches', () => {
   it('gets all events of a log entry once, before the first of them is delivered', async () => {
-    const bench = new Bench()
+    const fixture = new ReceiverFixture()
 
-    bench.receiver.batchListeners.add((events) => void bench.heard.push(`batch ${events.map(([number]) => number).join()}`))
-    bench.receive([0, 7, 1, 2], [7, 8, 3])
-    await bench.turn()
+    fixture.receiver.batchListeners.add((events) => void fixture.log.push(`batch ${events.map(([number]) => number).join()}`))
+    fixture.receive({ after: 0, index: 7, events: [1, 2] }, { after: 7, index: 8, events: [3] })
+    await fixture.turn()
 
-    expect(bench.heard).toEqual(['batch 1,2', 'event 1', 'event 2', 'batch 3', 'event 3'])
+    expect(fixture.log).toEqual(['batch 1,2', 'event 1', 'event 2', 'batch 3', 'event 3'])
   })
 })

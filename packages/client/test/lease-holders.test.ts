@@ -1,10 +1,10 @@
 import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
-import { end } from './fates.ts'
+import { closeClient } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 /** A client that is connected to `a`, and would try `b` and then `c` next. */
-async function holding() {
+async function openLeaseHolder() {
   const cluster = new ScriptedCluster()
   cluster.sessionTimeout = 5_000
   const client = await cluster.client({ strategy: () => ['a', 'b', 'c'].map((host) => ({ host, port: 1 })) })
@@ -14,7 +14,7 @@ async function holding() {
 }
 
 it('renews every tenth of the timeout until the last hold is closed, and then every third', async () => {
-  const { cluster, client, lease, hold } = await holding()
+  const { cluster, client, lease, hold } = await openLeaseHolder()
   lease.hold().close()
 
   await cluster.context.advance(5_100)
@@ -24,12 +24,12 @@ it('renews every tenth of the timeout until the last hold is closed, and then ev
   await cluster.context.advance(5_100)
   expect(cluster.timesOf(MessageType.keepAlive)).toHaveLength(13)
 
-  await end(cluster, client)
+  await closeClient(cluster, client)
 })
 
 describe('A holder that reconnects', () => {
   it('keeps its lease although its first choice is frozen', async () => {
-    const { cluster, client, lease } = await holding()
+    const { cluster, client, lease } = await openLeaseHolder()
     cluster.hidden.add('b')
 
     cluster.connections[0]!.close()
@@ -38,11 +38,12 @@ describe('A holder that reconnects', () => {
 
     await cluster.context.advance(5_000)
     expect(lease.isValid()).toBe(true)
-    await end(cluster, client)
+
+    await closeClient(cluster, client)
   })
 
   it('keeps its place in the queue of a busy server, and dials no server twice', async () => {
-    const { cluster, client, lease } = await holding()
+    const { cluster, client, lease } = await openLeaseHolder()
     for (const host of ['a', 'b', 'c']) cluster.dialDelays.set(host, 3_200)
 
     cluster.connections[0]!.close()
@@ -52,21 +53,22 @@ describe('A holder that reconnects', () => {
     expect(cluster.dials.map(({ host }) => host)).toEqual(['a', 'b', 'c', 'a'])
     expect(cluster.connections).toHaveLength(2)
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('falls back on the slower connection if the quicker server does not serve it', async () => {
-    const { cluster, client, lease } = await holding()
+    const { cluster, client, lease } = await openLeaseHolder()
     cluster.dialDelays.set('b', 1_500)
-    cluster.mood = 'silent'
+    cluster.behavior = 'silent'
 
     cluster.connections[0]!.close()
     await cluster.context.advance(2_000)
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(3_000)
 
     expect({ server: client.connectedTo, isValid: lease.isValid() }).toEqual({ server: 'b:1', isValid: true })
     expect(cluster.dials).toHaveLength(3)
-    await end(cluster, client)
+
+    await closeClient(cluster, client)
   })
 })

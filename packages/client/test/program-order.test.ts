@@ -2,7 +2,7 @@ import { Consistency } from '@copycat/protocol'
 import { encodeEvents, MessageType } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
-import { command, end, query, write } from './fates.ts'
+import { closeClient, command, query, statusesOf, write } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 const weak = { consistency: Consistency.SERIALIZABLE }
@@ -23,7 +23,7 @@ describe('Program order', () => {
 
     expect(resolved).toEqual([0, 1, 2, 3, 4, 5])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('resolves a write that its method has wrapped before a later one that is not wrapped', async () => {
@@ -38,7 +38,7 @@ describe('Program order', () => {
 
     expect(resolved).toEqual(['wrapped', 'bare'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
@@ -56,20 +56,20 @@ describe('Program order', () => {
 
     const quick = command(client)
     await cluster.context.advance(10)
-    expect(slow.text).toBe('open')
-    expect(quick.text).toBe('ok')
+    expect(slow.status).toBe('pending')
+    expect(quick.status).toBe('ok')
 
     cluster.delay = 50
     await cluster.context.advance(100)
 
     // The older answer has come.
-    expect(slow.text).toBe('open')
+    expect(slow.status).toBe('pending')
     expect(cluster.queries.map(({ index }) => index)).toEqual([0, 110])
 
     await cluster.context.advance(50)
-    expect(slow.text).toBe('ok')
+    expect(slow.status).toBe('ok')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('queries demand what events have shown, also of another server (L10)', async () => {
@@ -85,7 +85,7 @@ describe('Program order', () => {
 
     expect(cluster.queries).toEqual([{ index: 120, sequence: 0 }])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('queries name the commands that were submitted before them, and SERIALIZABLE ones name none', async () => {
@@ -97,9 +97,9 @@ describe('Program order', () => {
     await cluster.context.settle()
 
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0, 2])
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'open', 'open', 'ok', 'ok'])
+    expect(statusesOf(calls)).toEqual(['ok', 'pending', 'pending', 'ok', 'ok'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('queries wait until the commands before them can be sent, and SERIALIZABLE ones do not', async () => {
@@ -121,9 +121,9 @@ describe('Program order', () => {
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0, 2])
 
     await cluster.context.advance(100)
-    expect(strong.text).toBe('ok')
+    expect(strong.status).toBe('ok')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('queries do not wait for commands that were cancelled before they were sent', async () => {
@@ -134,15 +134,15 @@ describe('Program order', () => {
     command(client)
     await cluster.context.advance(1)
 
-    const given = command(client, { timeout: 10 })
+    const cancelled = command(client, { timeout: 10 })
     const strong = query(client)
     await cluster.context.advance(100)
-    expect(given.text).toBe('TIMEOUT not-applied')
+    expect(cancelled.status).toBe('TIMEOUT not-applied')
 
     await cluster.context.advance(100)
-    expect(strong.text).toBe('ok')
+    expect(strong.status).toBe('ok')
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([1])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 })

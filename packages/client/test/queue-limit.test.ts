@@ -2,8 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { PendingOperation } from '../src/operations/pending-operation.ts'
 import { QueueLimit } from '../src/operations/queue-limit.ts'
 
-/** A waiting operation, and how it was settled. */
-const waiting = (): { operation: PendingOperation; settled: () => unknown } => {
+interface Waiter {
+  readonly operation: PendingOperation
+  /** The operation's result or error, or `undefined` while it waits. */
+  readonly settled: () => unknown
+}
+
+function createWaiter(): Waiter {
   let settled: unknown
   const settle = (value: unknown): void => void (settled = value)
   const operation = new PendingOperation(() => 'answered', settle, settle)
@@ -11,7 +16,7 @@ const waiting = (): { operation: PendingOperation; settled: () => unknown } => {
   return { operation, settled: () => settled }
 }
 
-const open = (): { limit: QueueLimit; at: (time: number) => void; admits: (waiting: number) => boolean } => {
+function createLimit() {
   let now = 0
   const limit = new QueueLimit({
     context: { monotonic: () => now },
@@ -23,7 +28,7 @@ const open = (): { limit: QueueLimit; at: (time: number) => void; admits: (waiti
 
   const admits = (count: number): boolean => {
     try {
-      limit.admit(waiting().operation, count, 0)
+      limit.admit(createWaiter().operation, count, 0)
       return true
     } catch (error) {
       expect(error).toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
@@ -31,26 +36,34 @@ const open = (): { limit: QueueLimit; at: (time: number) => void; admits: (waiti
     }
   }
 
-  return { limit, admits, at: (time) => void (now = time) }
+  /** Finds how many operations may wait, by trying each length of a queue that is not empty. */
+  const capacity = (): number => 1 + Array.from({ length: 1_000 }, (_, before) => before + 1).filter(admits).length
+
+  return { limit, admits, capacity, setTime: (time: number) => void (now = time) }
 }
 
-/** The limit while other operations wait. */
-const most = (admits: (waiting: number) => boolean): number =>
-  1 + Array.from({ length: 1_000 }, (_, before) => before + 1).filter(admits).length
+/** Admits `count` operations to a queue in which `behind` others are waiting. */
+function enqueue(limit: QueueLimit, { count, behind }: { count: number; behind: number }): Waiter[] {
+  return Array.from({ length: count }, (_, position) => {
+    const waiter = createWaiter()
+    limit.admit(waiter.operation, behind + position, 0)
+    return waiter
+  })
+}
 
 describe('QueueLimit', () => {
   it('is maxQueueSize until the response rate is known, so that a burst is accepted', () => {
-    const { limit, at, admits } = open()
+    const { limit, setTime, capacity } = createLimit()
     for (let time = 0; time <= 5_000; time += 100) {
-      at(time)
+      setTime(time)
       limit.recordAnswers(1, 0)
     }
-    expect(most(admits)).toBe(1_000)
+    expect(capacity()).toBe(1_000)
 
     limit.recordAnswers(1, 1)
-    at(5_400)
+    setTime(5_400)
     limit.recordAnswers(1, 1)
-    expect(most(admits)).toBe(1_000)
+    expect(capacity()).toBe(1_000)
   })
 
   it.each([
@@ -58,67 +71,68 @@ describe('QueueLimit', () => {
     ['never more than maxQueueSize', 10_000, 1_000],
     ['never less than a quarter of maxInFlight', 1, 10],
   ])('is, while others wait, %s', (_, perHalfSecond, expected) => {
-    const { limit, at, admits } = open()
+    const { limit, setTime, capacity } = createLimit()
 
     limit.recordAnswers(1, 1)
-    at(500)
+    setTime(500)
     limit.recordAnswers(perHalfSecond, 1)
 
-    expect(most(admits)).toBe(expected)
+    expect(capacity()).toBe(expected)
   })
 
   it('follows the response rate, and is maxQueueSize again when the queue is empty or the server changes', () => {
-    const { limit, at, admits } = open()
-    const busy = (from: number): void => {
-      at(from)
+    const { limit, setTime, capacity } = createLimit()
+    const answerHundredInASecond = (from: number): void => {
+      setTime(from)
       limit.recordAnswers(1, 1)
-      at(from + 1_000)
+      setTime(from + 1_000)
       limit.recordAnswers(100, 1)
     }
 
-    busy(0)
-    expect(most(admits)).toBe(200)
+    answerHundredInASecond(0)
+    expect(capacity()).toBe(200)
 
     for (const time of [2_000, 3_000]) {
-      at(time)
+      setTime(time)
       limit.recordAnswers(50, 1)
     }
-    expect(most(admits)).toBe(100)
+    expect(capacity()).toBe(100)
 
     limit.recordAnswers(50, 0)
-    expect(most(admits)).toBe(1_000)
+    expect(capacity()).toBe(1_000)
 
-    busy(3_000)
+    answerHundredInASecond(3_000)
     limit.reset()
-    expect(most(admits)).toBe(1_000)
+    expect(capacity()).toBe(1_000)
   })
 
   it('is maxQueueSize again when all waiting operations were cancelled', () => {
-    const { limit, at, admits } = open()
+    const { limit, setTime, admits, capacity } = createLimit()
 
     limit.recordAnswers(1, 1)
-    at(500)
+    setTime(500)
     limit.recordAnswers(1, 1)
 
-    expect(most(admits)).toBe(10)
+    expect(capacity()).toBe(10)
     expect(admits(0)).toBe(true)
-    expect(most(admits)).toBe(1_000)
+    expect(capacity()).toBe(1_000)
   })
 
   it('does not fall after a single pause of the server', () => {
-    const { limit, at, admits } = open()
+    const { limit, setTime, capacity } = createLimit()
     limit.recordAnswers(1, 1)
 
-    for (const [time, count, expected] of [
-      [500, 100, 400],
-      [2_000, 1, 400],
-      [2_500, 100, 400],
-      [4_000, 1, 400],
-      [5_500, 1, 10],
-    ] as const) {
-      at(time)
+    const steps = [
+      { time: 500, count: 100, expected: 400 },
+      { time: 2_000, count: 1, expected: 400 },
+      { time: 2_500, count: 100, expected: 400 },
+      { time: 4_000, count: 1, expected: 400 },
+      { time: 5_500, count: 1, expected: 10 },
+    ]
+    for (const { time, count, expected } of steps) {
+      setTime(time)
       limit.recordAnswers(count, 1)
-      expect(most(admits)).toBe(expected)
+      expect(capacity()).toBe(expected)
     }
   })
 
@@ -126,35 +140,27 @@ describe('QueueLimit', () => {
    * A server that answered 100 operations a second was lost while 200 waited, which was the limit. Two of them came before the
    * loss, ten more after it.
    */
-  const lost = (): ReturnType<typeof open> & { before: ReturnType<typeof waiting>[]; since: ReturnType<typeof waiting>[] } => {
-    const fixture = open()
-    const { limit, at } = fixture
-    const take =
-      (from: number) =>
-      (_: unknown, position: number): ReturnType<typeof waiting> => {
-        const one = waiting()
-        limit.admit(one.operation, from + position, 0)
-        return one
-      }
-
+  function loseServer() {
+    const { limit, setTime } = createLimit()
     limit.recordAnswers(1, 1)
-    at(1_000)
+    setTime(1_000)
     limit.recordAnswers(100, 200)
 
-    const before = Array.from({ length: 2 }, take(198))
+    const before = enqueue(limit, { count: 2, behind: 198 })
     limit.reset()
-    return { ...fixture, before, since: Array.from({ length: 10 }, take(200)) }
+    const since = enqueue(limit, { count: 10, behind: 200 })
+    return { limit, setTime, before, since }
   }
 
   it('refuses nothing without a server, but then the oldest provisional operations if the next server is as slow', () => {
-    const { limit, at, before, since } = lost()
+    const { limit, setTime, before, since } = loseServer()
     expect(since.map(({ settled }) => settled())).toEqual(since.map(() => undefined))
 
     // One was cancelled, and one was sent.
     since[1]!.operation.reject(new Error('given up'))
     since[2]!.operation.queue = undefined
     limit.recordAnswers(1, 210)
-    at(2_000)
+    setTime(2_000)
     limit.recordAnswers(103, 209)
 
     const refused = expect.objectContaining({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' }) as unknown
@@ -169,7 +175,7 @@ describe('QueueLimit', () => {
     expect(before.map(({ settled }) => settled())).toEqual([undefined, undefined])
 
     // The next server is known by now: the others keep their places.
-    at(3_000)
+    setTime(3_000)
     limit.recordAnswers(1, 205)
     expect(since.filter(({ settled }) => settled() !== undefined)).toHaveLength(4)
   })
@@ -183,22 +189,22 @@ describe('QueueLimit', () => {
         limit.recordAnswers(1, 210)
       },
     ],
-  ])('refuses none of them when %s', (_, answer) => {
-    const { limit, at, since } = lost()
+  ])('refuses no provisional operation if %s', (_, answer) => {
+    const { limit, setTime, since } = loseServer()
 
     limit.recordAnswers(1, 210)
-    at(2_000)
+    setTime(2_000)
     answer(limit)
-    at(3_000)
+    setTime(3_000)
     limit.recordAnswers(1, 210)
 
     expect(since.map(({ settled }) => settled())).toEqual(since.map(() => undefined))
   })
 
   it('forgets provisional operations that were cancelled during a long outage', () => {
-    const { limit } = lost()
+    const { limit } = loseServer()
     const kept = Array.from({ length: 10_000 }, () => {
-      const { operation } = waiting()
+      const { operation } = createWaiter()
       limit.admit(operation, 200, 0)
       operation.reject(new Error('given up'))
       return (limit as unknown as { readonly provisional: readonly unknown[] }).provisional.length
@@ -208,15 +214,11 @@ describe('QueueLimit', () => {
   })
 
   it('forgets the lost server when the queue is empty', () => {
-    const { limit, at } = lost()
-    const burst = Array.from({ length: 500 }, (_, position) => {
-      const one = waiting()
-      limit.admit(one.operation, position, 0)
-      return one
-    })
+    const { limit, setTime } = loseServer()
+    const burst = enqueue(limit, { count: 500, behind: 0 })
 
     limit.recordAnswers(1, 500)
-    at(2_000)
+    setTime(2_000)
     limit.recordAnswers(10, 490)
 
     expect(burst.filter(({ settled }) => settled() !== undefined)).toEqual([])

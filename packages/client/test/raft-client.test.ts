@@ -6,7 +6,7 @@ import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { type QueryOptions, RaftClient } from '../src/index.ts'
 import type { ClientCore } from '../src/internal.ts'
-import { command, end, fate, query } from './fates.ts'
+import { closeClient, command, query, statusesOf, track, type TrackedCall } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 class Weak extends Query<void> {
@@ -15,15 +15,15 @@ class Weak extends Query<void> {
 }
 
 /** A client whose server has become so slow, one answer in 300 ms, that more calls wait than the limit allows. */
-async function slow(
+async function openAtSlowServer(
   call: typeof command,
   count: number,
-): Promise<{ cluster: ScriptedCluster; client: ClientCore; calls: { text: string }[] }> {
+): Promise<{ cluster: ScriptedCluster; client: ClientCore; calls: TrackedCall[] }> {
   const cluster = new ScriptedCluster()
   const client = await cluster.client(tuned({ maxInFlight: 1, maxQueueSize: 50 }))
   cluster.delay = 300
 
-  const calls: { text: string }[] = []
+  const calls: TrackedCall[] = []
   for (let turn = 0; turn < count; turn++) {
     calls.push(call(client))
     await cluster.context.advance(1)
@@ -37,14 +37,14 @@ describe('RaftClient calls', () => {
   it('use no number if they are cancelled before they are sent, and keep it otherwise', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const giveUp = new AbortController()
-    const early = command(client, { signal: giveUp.signal })
+    const controller = new AbortController()
+    const early = command(client, { signal: controller.signal })
 
-    giveUp.abort()
+    controller.abort()
     const kept = command(client)
     await cluster.context.settle()
-    expect(early.text).toBe('ABORTED not-applied')
-    expect(kept.text).toBe('ok')
+    expect(early.status).toBe('ABORTED not-applied')
+    expect(kept.status).toBe('ok')
 
     cluster.unanswered.add(MessageType.commands)
     const late = command(client, { timeout: 50 })
@@ -53,15 +53,15 @@ describe('RaftClient calls', () => {
 
     const next = command(client)
     await cluster.context.advance(5_000)
-    expect(late.text).toBe('TIMEOUT unknown')
-    expect(next.text).toBe('ok')
+    expect(late.status).toBe('TIMEOUT unknown')
+    expect(next.status).toBe('ok')
     expect([...new Set(cluster.commands.map(({ firstSequence, count }) => `${firstSequence}+${count}`))]).toEqual([
       '1+1',
       '2+1',
       '3+1',
     ])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('leave the queue when they are cancelled', async () => {
@@ -72,17 +72,17 @@ describe('RaftClient calls', () => {
     await cluster.context.settle()
     const first = [command(client, { timeout: 10 }), command(client, { timeout: 10 }), command(client)]
     await cluster.context.advance(20)
-    expect(first.map(({ text }) => text)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied'])
+    expect(statusesOf(first)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied'])
 
     const second = [query(client, { timeout: 10 }), query(client, { timeout: 10 }), query(client), command(client)]
     await cluster.context.advance(20)
 
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(3_000)
-    expect(second.map(({ text }) => text)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied', 'ok'])
+    expect(statusesOf(second)).toEqual(['TIMEOUT not-applied', 'TIMEOUT not-applied', 'OVERLOADED not-applied', 'ok'])
     expect(cluster.received.filter((type) => type === MessageType.queries)).toEqual([])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('time out after callTimeout unless they have a timeout', async () => {
@@ -98,9 +98,9 @@ describe('RaftClient calls', () => {
     ]
     await cluster.context.advance(100)
 
-    expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'TIMEOUT unknown', 'open', 'CONFIGURATION not-applied'])
+    expect(statusesOf(calls)).toEqual(['TIMEOUT unknown', 'TIMEOUT unknown', 'pending', 'CONFIGURATION not-applied'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('settle when answers hold only a part, wait for events and arrive over two connections', async () => {
@@ -114,7 +114,7 @@ describe('RaftClient calls', () => {
 
     cluster.connections[0]!.ended({ error: new Error('reset') })
     await cluster.context.advance(100)
-    expect(calls.map(({ text }) => text)).toEqual(['open', 'open'])
+    expect(statusesOf(calls)).toEqual(['pending', 'pending'])
     expect(cluster.commands).toHaveLength(2)
 
     const events = encodeEvents({
@@ -125,17 +125,17 @@ describe('RaftClient calls', () => {
 
     cluster.connections[1]!.handlers.get(MessageType.events)!(events, undefined)
     await cluster.context.advance(100)
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'ok'])
+    expect(statusesOf(calls)).toEqual(['ok', 'ok'])
     expect(cluster.commands.map(({ firstSequence, count }) => `${firstSequence}+${count}`)).toEqual(['1+2', '1+2', '2+1'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('are refused when they exceed maxEntrySize, without harm to others', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ maxEntrySize: 100 })
     const write = (length: number) =>
-      fate(
+      track(
         client.submitCommand(
           (out) => out.writeBytes(new Uint8Array(length)),
           () => 0,
@@ -145,9 +145,9 @@ describe('RaftClient calls', () => {
     const calls = [write(100), write(101), write(3)]
     await cluster.context.settle()
 
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'CONFIGURATION not-applied', 'ok'])
+    expect(statusesOf(calls)).toEqual(['ok', 'CONFIGURATION not-applied', 'ok'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('have the outcome `applied` when the result of a command cannot be decoded', async () => {
@@ -160,12 +160,12 @@ describe('RaftClient calls', () => {
     const calls = [
       client.submitCommand((out) => out.writeUint8(1), unreadable),
       client.submitQuery((out) => out.writeUint8(1), unreadable),
-    ].map(fate)
+    ].map(track)
     await cluster.context.settle()
 
-    expect(calls.map(({ text }) => text)).toEqual(['SERIALIZATION applied', 'SERIALIZATION not-applied'])
+    expect(statusesOf(calls)).toEqual(['SERIALIZATION applied', 'SERIALIZATION not-applied'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
@@ -184,7 +184,7 @@ describe('RaftClient calls', () => {
       option,
     })
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('prefer their own consistency to that of their class', async () => {
@@ -192,14 +192,14 @@ describe('RaftClient calls', () => {
     const client = await cluster.client()
 
     const calls = [
-      fate(client.submit(new Weak(), { maxStaleness: 50 })),
-      fate(client.submit(new Weak(), { consistency: Consistency.LINEARIZABLE, maxStaleness: 50 })),
+      track(client.submit(new Weak(), { maxStaleness: 50 })),
+      track(client.submit(new Weak(), { consistency: Consistency.LINEARIZABLE, maxStaleness: 50 })),
     ]
     await cluster.context.settle()
 
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'CONFIGURATION not-applied'])
+    expect(statusesOf(calls)).toEqual(['ok', 'CONFIGURATION not-applied'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 })
 
@@ -210,8 +210,8 @@ describe('RaftClient under overload', () => {
   ] as const)('rejects %s when retries exceed their budget of a tenth', async (_, type, call) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    cluster.mood = 'overloaded'
-    const calls: { text: string }[] = []
+    cluster.behavior = 'overloaded'
+    const calls: TrackedCall[] = []
 
     for (let turn = 0; turn < 100; turn++) {
       calls.push(call(client))
@@ -219,24 +219,24 @@ describe('RaftClient under overload', () => {
     }
 
     const sent = cluster.timesOf(type).length
-    const failed = calls.filter(({ text }) => text === 'OVERLOADED not-applied').length
+    const failed = calls.filter(({ status }) => status === 'OVERLOADED not-applied').length
     expect(failed).toBeGreaterThan(50)
     // One for each call, ten at first, one a second, and a tenth.
     expect(sent).toBeLessThanOrEqual(100 + 10 + 10 + 10)
 
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     const last = call(client)
     await cluster.context.advance(2_000)
-    expect(last.text).toBe('ok')
+    expect(last.status).toBe('ok')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
     ['commands', command],
     ['queries', query],
   ] as const)('lets as many %s wait as a slow server answers soon, and more while there is no server', async (_, call) => {
-    const { cluster, client, calls } = await slow(call, 20)
+    const { cluster, client, calls } = await openAtSlowServer(call, 20)
     const refused = call(client)
 
     cluster.kill()
@@ -244,42 +244,42 @@ describe('RaftClient under overload', () => {
 
     calls.push(call(client))
     cluster.delay = 0
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(3_000)
 
-    expect(refused.text).toBe('OVERLOADED not-applied')
-    expect(calls.filter(({ text }) => text !== 'ok')).toEqual([])
+    expect(refused.status).toBe('OVERLOADED not-applied')
+    expect(calls.filter(({ status }) => status !== 'ok')).toEqual([])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
     ['commands', command],
     ['queries', query],
   ] as const)('refuses %s that joined a full queue during an outage if the next server is as slow', async (_, call) => {
-    const { cluster, client, calls } = await slow(call, 20)
+    const { cluster, client, calls } = await openAtSlowServer(call, 20)
     cluster.kill()
     await cluster.context.advance(10)
 
     const late = [call(client), call(client), call(client)]
     await cluster.context.advance(10)
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(20)
-    expect(late.map(({ text }) => text)).toEqual(['open', 'open', 'open'])
+    expect(statusesOf(late)).toEqual(['pending', 'pending', 'pending'])
 
     await cluster.context.advance(10_000)
-    expect(late.map(({ text }) => text)).toEqual(late.map(() => 'OVERLOADED not-applied'))
-    expect(calls.filter(({ text }) => text !== 'ok')).toEqual([])
+    expect(statusesOf(late)).toEqual(late.map(() => 'OVERLOADED not-applied'))
+    expect(calls.filter(({ status }) => status !== 'ok')).toEqual([])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
     ['commands', command],
     ['queries', query],
   ] as const)('refuses no %s after the loss of a server that was overloaded', async (_, call) => {
-    const { cluster, client } = await slow(call, 40)
-    cluster.mood = 'overloaded'
+    const { cluster, client } = await openAtSlowServer(call, 40)
+    cluster.behavior = 'overloaded'
     cluster.delay = 0
     await cluster.context.advance(350)
 
@@ -288,9 +288,9 @@ describe('RaftClient under overload', () => {
     const calls = Array.from({ length: 20 }, () => call(client))
     await cluster.context.advance(10)
 
-    expect(calls.filter(({ text }) => text !== 'open')).toEqual([])
+    expect(calls.filter(({ status }) => status !== 'pending')).toEqual([])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('stays with a server that delays keep-alives to its next heartbeat, despite a short request timeout', async () => {
@@ -303,7 +303,7 @@ describe('RaftClient under overload', () => {
     expect(cluster.timesOf(MessageType.keepAlive).length).toBeGreaterThan(5)
     expect(cluster.connections).toHaveLength(1)
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('refuses in a later turn, so that a loop that submits again at once does not block answers', async () => {
@@ -312,12 +312,12 @@ describe('RaftClient under overload', () => {
     const calls = [command(client), command(client)]
 
     await new Promise(setImmediate)
-    expect(calls.map(({ text }) => text)).toEqual(['open', 'open'])
+    expect(statusesOf(calls)).toEqual(['pending', 'pending'])
 
     await cluster.context.settle()
-    expect(calls.map(({ text }) => text)).toEqual(['ok', 'OVERLOADED not-applied'])
+    expect(statusesOf(calls)).toEqual(['ok', 'OVERLOADED not-applied'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each([
@@ -329,8 +329,8 @@ describe('RaftClient under overload', () => {
 
     cluster.kill()
     const large = new Uint8Array(8e6)
-    const call = (timeout: number): { text: string } =>
-      fate(
+    const call = (timeout: number): TrackedCall =>
+      track(
         client[submit](
           (out) => out.writeBytes(large),
           () => 0,
@@ -343,7 +343,7 @@ describe('RaftClient under overload', () => {
 
     calls.push(call(50))
     await cluster.context.advance(100)
-    expect(calls.map(({ text }) => text.split(' ')[0])).toEqual([
+    expect(calls.map(({ status }) => status.split(' ')[0])).toEqual([
       ...Array<string>(34).fill('TIMEOUT'),
       'OVERLOADED',
       'OVERLOADED',
@@ -351,30 +351,32 @@ describe('RaftClient under overload', () => {
     ])
 
     const last = call(5_000)
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
     await cluster.context.advance(2_000)
-    expect(last.text).toBe('ok')
+    expect(last.status).toBe('ok')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it.each(['dead', 'leaderless'] as const)(
     'asks a cluster that is %s only a few times a second after a while (K4)',
-    async (mood) => {
+    async (behavior) => {
       const cluster = new ScriptedCluster()
       const client = await cluster.client()
 
       cluster.kill()
-      cluster.mood = mood
+      cluster.behavior = behavior
       void command(client)
       await cluster.context.advance(10_000)
 
-      const before = cluster.dials.length + cluster.received.length
+      const attempts = (): number => cluster.dials.length + cluster.received.length
+      const before = attempts()
       await cluster.context.advance(30_000)
 
-      expect(cluster.dials.length + cluster.received.length - before).toBeLessThan(30 * 7)
+      const attemptsPerSecond = (attempts() - before) / 30
+      expect(attemptsPerSecond).toBeLessThan(7)
 
-      await end(cluster, client)
+      await closeClient(cluster, client)
     },
   )
 })
@@ -382,58 +384,60 @@ describe('RaftClient under overload', () => {
 describe('RaftClient.open', () => {
   it('rejects with the failure of every address, and releases everything', async () => {
     const cluster = new ScriptedCluster()
-    cluster.mood = 'dead'
+    cluster.behavior = 'dead'
     const opening = cluster.client({ openTimeout: 500 })
-    const told = fate(opening)
+    const opened = track(opening)
 
     opening.catch((error: unknown) => expect(String(error)).toMatch(/a:1: nobody listens at a.*b:1: nobody.*c:1: nobody/))
     await cluster.context.advance(600)
 
-    expect(told.text).toBe('TIMEOUT not-applied')
+    expect(opened.status).toBe('TIMEOUT not-applied')
     expect(cluster.context.timerCount).toBe(0)
   })
 
-  it.each(['dead', 'silent', 'undialled'] as const)('can be aborted while servers are %s', async (mood) => {
+  it.each(['dead', 'silent', 'unreachable'] as const)('can be aborted while servers are %s', async (behavior) => {
     const cluster = new ScriptedCluster()
-    cluster.mood = mood
-    const giveUp = new AbortController()
+    cluster.behavior = behavior
+    const controller = new AbortController()
 
-    const told = fate(
+    const opened = track(
       RaftClient.open({
         members: ['a:1'],
         transport: cluster,
         context: cluster.context,
         logger: silentLogger,
-        signal: giveUp.signal,
+        signal: controller.signal,
       }),
     )
     await cluster.context.advance(100)
 
-    giveUp.abort()
+    controller.abort()
     await cluster.context.advance(1)
 
-    expect(told.text).toBe('ABORTED not-applied')
+    expect(opened.status).toBe('ABORTED not-applied')
     expect(cluster.context.timerCount).toBe(0)
   })
+})
 
+describe('An open RaftClient', () => {
   it('leaves a silent server before the session is in danger', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
 
     const states: string[] = []
     client.session.onStateChange((state) => states.push(state))
-    cluster.mood = 'silent'
+    cluster.behavior = 'silent'
     await cluster.context.advance(600)
 
-    cluster.asked = () => {
+    cluster.onRequest = () => {
       // Only the first server is silent.
-      cluster.mood = new Set(cluster.dials.map(({ host }) => host)).size > 1 ? 'serving' : 'silent'
+      cluster.behavior = new Set(cluster.dials.map(({ host }) => host)).size > 1 ? 'serving' : 'silent'
     }
     await cluster.context.advance(2_000)
 
     expect(states).toEqual([])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('learns the other servers from the first one', async () => {
@@ -445,6 +449,6 @@ describe('RaftClient.open', () => {
 
     expect(new Set(cluster.dials.map(({ host }) => host))).toEqual(new Set(['a', 'learnt']))
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 })

@@ -6,7 +6,7 @@ import { VirtualContext } from './virtual-context.ts'
 
 const noListener = { close() {}, [Symbol.dispose]() {} }
 
-function session(context: VirtualContext, timeout = 1_000): SessionTracker {
+function createSession(context: VirtualContext, timeout = 1_000): SessionTracker {
   const sentAt = { monotonic: context.monotonic(), wall: context.wall() }
   const noEvents = { onReceive: () => noListener, onGap: () => noListener }
   return new SessionTracker({ id: 7, timeout, sentAt }, noEvents, {
@@ -19,12 +19,12 @@ function session(context: VirtualContext, timeout = 1_000): SessionTracker {
 describe('RaftSession', () => {
   it('is suspended in time, and gets a new lease when it is renewed', async () => {
     const context = new VirtualContext()
-    const it = session(context)
-    const { lease } = it
+    const session = createSession(context)
+    const { lease } = session
     const { signal } = lease
     const states: string[] = []
+    session.onStateChange((state) => states.push(state))
 
-    it.onStateChange((state) => states.push(state))
     await context.advance(749)
     expect(lease.isValid()).toBe(true)
     expect(signal.aborted).toBe(false)
@@ -32,20 +32,20 @@ describe('RaftSession', () => {
     await context.advance(1)
     expect(signal.reason).toMatchObject({ code: 'COPYCAT_SESSION_SUSPENDED' })
 
-    it.renew({ monotonic: context.monotonic() - 10, wall: context.wall() - 10 })
+    session.renew({ monotonic: context.monotonic() - 10, wall: context.wall() - 10 })
     expect(lease.isValid()).toBe(false)
-    expect(it.lease.isValid()).toBe(true)
-    expect(it.lease.signal.aborted).toBe(false)
+    expect(session.lease.isValid()).toBe(true)
+    expect(session.lease.signal.aborted).toBe(false)
     expect(states).toEqual(['SUSPENDED', 'CONNECTED'])
 
-    it.end('CLOSED')
+    session.end('CLOSED')
     expect(context.timerCount).toBe(0)
   })
 
   it('is no longer certain right after a stall, before any callback has run (P1)', () => {
     const context = new VirtualContext()
-    const it = session(context)
-    const { lease } = it
+    const session = createSession(context)
+    const { lease } = session
 
     context.stall(800)
 
@@ -53,68 +53,81 @@ describe('RaftSession', () => {
     expect(() => lease.assertValid()).toThrow(expect.objectContaining({ code: 'COPYCAT_SESSION_SUSPENDED' }) as Error)
   })
 
+  /** A context whose platform reports for how many milliseconds the machine has been suspended in total, if it knows. */
+  function contextOn(platform: { suspendedMillis: number | undefined }): VirtualContext {
+    return Object.assign(new VirtualContext(), { suspended: () => platform.suspendedMillis })
+  }
+
   it('survives a step of the wall clock where the platform distinguishes it from a suspended machine (P13)', () => {
-    const context = Object.assign(new VirtualContext(), { suspended: (): number | undefined => suspended })
-    let suspended: number | undefined = 40
-    const stepped = session(context)
+    const platform = { suspendedMillis: 40 }
+    const context = contextOn(platform)
+    const session = createSession(context)
+
     context.wallAhead = 3_600_000
-    expect(stepped.state).toBe('CONNECTED')
+    expect(session.state).toBe('CONNECTED')
 
     // The step is known now: another one is judged alone.
     context.wallAhead += 60
-    expect(stepped.state).toBe('CONNECTED')
+    expect(session.state).toBe('CONNECTED')
 
     context.wallAhead += 60
-    suspended = 100
-    expect(stepped.state).toBe('SUSPENDED')
-    expect(() => stepped.lease.assertValid()).toThrow()
+    platform.suspendedMillis = 100
+    expect(session.state).toBe('SUSPENDED')
+    expect(() => session.lease.assertValid()).toThrow()
+  })
 
-    const passivated = session(context)
-    const { signal } = passivated.lease
+  it('says for how long the machine was suspended', () => {
+    const platform = { suspendedMillis: 100 }
+    const context = contextOn(platform)
+    const session = createSession(context)
+    const { signal } = session.lease
 
     context.wallAhead += 300
-    suspended = 400
-    expect(passivated.state).toBe('SUSPENDED')
+    platform.suspendedMillis = 400
+
+    expect(session.state).toBe('SUSPENDED')
     expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the machine was suspended for 300 ms/) as unknown })
+  })
 
-    suspended = undefined
-    const inDoubt = session(context)
-    const doubted = inDoubt.lease.signal
+  it('blames the wall clock if the platform cannot tell whether the machine was suspended', () => {
+    const context = contextOn({ suspendedMillis: undefined })
+    const session = createSession(context)
+    const signal = session.lease.signal
 
     context.wallAhead += 300
-    expect(inDoubt.state).toBe('SUSPENDED')
-    expect(doubted.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
+
+    expect(session.state).toBe('SUSPENDED')
+    expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
   })
 
   it('is not certain after the wall clock ran ahead, as on a suspended machine (P13)', () => {
     const context = new VirtualContext()
-    const it = session(context)
+    const session = createSession(context)
+
     context.wallAhead = 50
-    expect(it.isValid).toBe(true)
+    expect(session.isValid).toBe(true)
 
     context.wallAhead = 51
-    expect(it.isValid).toBe(false)
+    expect(session.isValid).toBe(false)
 
-    it.renew({ monotonic: context.monotonic() + 1, wall: context.wall() + 1 })
-    expect(it.isValid).toBe(true)
+    session.renew({ monotonic: context.monotonic() + 1, wall: context.wall() + 1 })
+    expect(session.isValid).toBe(true)
   })
 
   it('emits each change to all listeners before the next one, even if a listener causes it (X16)', () => {
     const context = new VirtualContext()
-    const it = session(context)
-    const told: string[] = []
-
-    it.onStateChange((state) => {
-      told.push(`first ${state}`)
-      if (state === 'SUSPENDED') it.end('EXPIRED')
+    const session = createSession(context)
+    const calls: string[] = []
+    session.onStateChange((state) => {
+      calls.push(`first ${state}`)
+      if (state === 'SUSPENDED') session.end('EXPIRED')
     })
-
-    it.onStateChange((state) => told.push(`second ${state}`))
+    session.onStateChange((state) => calls.push(`second ${state}`))
 
     context.stall(800)
-    it.assess()
+    session.assess()
 
-    expect(told).toEqual(['first SUSPENDED', 'second SUSPENDED', 'first EXPIRED', 'second EXPIRED'])
+    expect(calls).toEqual(['first SUSPENDED', 'second SUSPENDED', 'first EXPIRED', 'second EXPIRED'])
   })
 
   it('lapses a margin before any server can end it, for all clock rates within the bound (L6)', () => {
@@ -125,13 +138,13 @@ describe('RaftSession', () => {
         fc.double({ min: 0.95, max: 1.05, noNaN: true }),
         (timeout, clientRate, serverRate) => {
           const context = new VirtualContext()
-          const it = session(context, timeout)
+          const session = createSession(context, timeout)
 
           // The server cannot have received the renewal before it was sent.
           const trulyExpired = timeout / serverRate
-          const trulyLapsed = (it.validUntil - context.monotonic()) / clientRate
+          const trulyLapsed = (session.validUntil - context.monotonic()) / clientRate
 
-          it.end('CLOSED')
+          session.end('CLOSED')
 
           expect(trulyLapsed + timeout * 0.05).toBeLessThan(trulyExpired)
         },
@@ -141,5 +154,5 @@ describe('RaftSession', () => {
 })
 
 it.each(['end', 'renew', 'assess'])('hides %s from applications', (method) => {
-  expect(method in session(new VirtualContext()).view).toBe(false)
+  expect(method in createSession(new VirtualContext()).view).toBe(false)
 })

@@ -2,39 +2,39 @@ import { SessionExpiredError } from '@copycat/protocol'
 import { encodeSessionEnded, MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import type { SessionRecovery } from '../src/index.ts'
-import { command, end } from './fates.ts'
+import { closeClient, command, statusesOf, type TrackedCall } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 describe('RaftClient without its session', () => {
   it('fails every call if it does not recover', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'close' })
-    cluster.mood = 'expired'
+    cluster.behavior = 'expired'
 
     const inFlight = command(client)
     await cluster.context.advance(2_000)
     const later = command(client)
     await cluster.context.settle()
 
-    expect(inFlight.text).toBe('SESSION_EXPIRED unknown')
-    expect(later.text).toBe('SESSION_EXPIRED not-applied')
+    expect(inFlight.status).toBe('SESSION_EXPIRED unknown')
+    expect(later.status).toBe('SESSION_EXPIRED not-applied')
     expect(client.session.state).toBe('EXPIRED')
     expect(client.isOpen).toBe(false)
     expect(cluster.registrations).toHaveLength(1)
     expect(cluster.context.timerCount).toBe(0)
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('registers another session if it recovers, reports the gap and repeats no command (X7)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
-    const told: SessionRecovery[] = []
 
-    const listening: { text: string }[] = []
+    const recoveries: SessionRecovery[] = []
+    const callsOfListeners: TrackedCall[] = []
     client.onRecover((recovery) => {
-      told.push(recovery)
-      listening.push(command(client))
+      recoveries.push(recovery)
+      callsOfListeners.push(command(client))
     })
 
     let gaps = 0
@@ -44,49 +44,48 @@ describe('RaftClient without its session', () => {
 
     command(client)
     await cluster.context.settle()
-    cluster.mood = 'expired'
+    cluster.behavior = 'expired'
     const lost = command(client)
 
     const states: string[] = []
     first.onStateChange((state) => {
       states.push(state)
-      if (state === 'EXPIRED') listening.push(command(client))
+      if (state === 'EXPIRED') callsOfListeners.push(command(client))
     })
     await cluster.context.advance(1_000)
-    expect([lost.text, ...listening.map(({ text }) => text)]).toEqual(['SESSION_EXPIRED unknown', 'ok', 'ok'])
+
+    expect([lost.status, ...statusesOf(callsOfListeners)]).toEqual(['SESSION_EXPIRED unknown', 'ok', 'ok'])
 
     // Listeners stay for the next session.
     expect(states).toEqual(['EXPIRED', 'CONNECTED'])
     expect(lease.isValid()).toBe(false)
-    expect(told).toEqual([{ previous: first, session: client.session, missed: { after: 100, through: 20 } }])
+    expect(recoveries).toEqual([{ previous: first, session: client.session, missed: { after: 100, through: 20 } }])
     expect(gaps).toBe(1)
     expect(client.session).toMatchObject({ id: 20, state: 'CONNECTED' })
     expect(cluster.registrations.map(({ replaces }) => replaces)).toEqual([0, 10])
 
     // The cluster ends the old session only for a client that has its key.
-    const [one, two] = cluster.registrations
-    expect(two!.key).not.toEqual(one!.key)
-    expect(two!.replacedKey).toEqual(one!.key)
-    expect(
-      cluster.commands.filter(({ session }) => session === 20).map(({ firstSequence, count }) => [firstSequence, count]),
-    ).toEqual([
-      [1, 1],
-      [2, 1],
+    const [original, replacement] = cluster.registrations
+    expect(replacement!.key).not.toEqual(original!.key)
+    expect(replacement!.replacedKey).toEqual(original!.key)
+    expect(cluster.commands.filter(({ session }) => session === 20)).toMatchObject([
+      { firstSequence: 1, count: 1 },
+      { firstSequence: 2, count: 1 },
     ])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('does not report a new session as connected if it may have expired before its response was read', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
-    const states: [told: string, actual: string][] = []
+    const states: [reported: string, actual: string][] = []
     client.onStateChange((state) => states.push([state, client.session.state]))
 
-    cluster.mood = 'expired'
-    cluster.asked = (type) => {
+    cluster.behavior = 'expired'
+    cluster.onRequest = (type) => {
       if (type !== MessageType.register) return
-      cluster.asked = () => {}
+      cluster.onRequest = () => {}
 
       // The process is stopped while the answer is under way.
       cluster.context.nextTurn(() => cluster.context.stall(2_000))
@@ -101,7 +100,7 @@ describe('RaftClient without its session', () => {
       ['CONNECTED', 'CONNECTED'],
     ])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('registers another session when the old one ends while it moves to another server', async () => {
@@ -109,11 +108,11 @@ describe('RaftClient without its session', () => {
     const client = await cluster.client({ recovery: 'recover' })
 
     cluster.kill()
-    cluster.mood = 'serving'
+    cluster.behavior = 'serving'
 
-    cluster.asked = (type) => {
+    cluster.onRequest = (type) => {
       if (type !== MessageType.keepAlive) return
-      cluster.asked = () => {}
+      cluster.onRequest = () => {}
 
       // The answer to the keep-alive is in flight already.
       cluster.context.nextTurn(() => {
@@ -128,9 +127,9 @@ describe('RaftClient without its session', () => {
 
     const next = command(client)
     await cluster.context.settle()
-    expect(next.text).toBe('ok')
+    expect(next.status).toBe('ok')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('calls the recovery function, and closes if it throws', async () => {
@@ -144,8 +143,9 @@ describe('RaftClient without its session', () => {
       },
     })
 
+    // The first expiry leads to session 20, and the second one to no further session.
     for (const id of [20, 20]) {
-      cluster.mood = 'expired'
+      cluster.behavior = 'expired'
       command(client)
       await cluster.context.advance(1_000)
       expect(client.session.id).toBe(id)
@@ -154,29 +154,28 @@ describe('RaftClient without its session', () => {
     expect(asked).toBe(2)
     expect(client.session.state).toBe('EXPIRED')
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
-  it('closes if the recovery function returns nothing valid', async () => {
-    for (const answer of [
-      () => undefined,
-      () => Promise.resolve('recover'),
-      () => Promise.reject(new Error('late')),
-      () => 'again',
-    ]) {
-      const cluster = new ScriptedCluster()
-      const client = await cluster.client({ recovery: answer as unknown as () => 'recover' })
-      cluster.mood = 'expired'
-      const lost = command(client)
-      await cluster.context.advance(1_000)
+  it.each([
+    ['nothing', () => undefined],
+    ['a promise', () => Promise.resolve('recover')],
+    ['a rejected promise', () => Promise.reject(new Error('late'))],
+    ['an unknown word', () => 'again'],
+  ])('closes if the recovery function returns %s', async (_, answer) => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client({ recovery: answer as unknown as () => 'recover' })
 
-      const later = command(client)
-      await cluster.context.advance(10_000)
-      expect(lost.text).toBe('SESSION_EXPIRED unknown')
-      expect(later.text).toBe('SESSION_EXPIRED not-applied')
-      expect(client.isOpen).toBe(false)
+    cluster.behavior = 'expired'
+    const lost = command(client)
+    await cluster.context.advance(1_000)
+    const later = command(client)
+    await cluster.context.advance(10_000)
 
-      await end(cluster, client)
-    }
+    expect(lost.status).toBe('SESSION_EXPIRED unknown')
+    expect(later.status).toBe('SESSION_EXPIRED not-applied')
+    expect(client.isOpen).toBe(false)
+
+    await closeClient(cluster, client)
   })
 })

@@ -3,7 +3,7 @@ import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { QueryOptions } from '../src/index.ts'
 import type { OperationScope } from '../src/operations/scope-index.ts'
-import { end, fate } from './fates.ts'
+import { closeClient, track } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 const onKey = (key: number, resource = 1): OperationScope => ({ resource, key: Uint8Array.of(key) })
@@ -12,11 +12,11 @@ const onKey = (key: number, resource = 1): OperationScope => ({ resource, key: U
 async function open(maxInFlight = 1_024) {
   const cluster = new ScriptedCluster()
   const client = await cluster.client(tuned({ maxInFlight }))
-  onTestFinished(() => end(cluster, client))
+  onTestFinished(() => closeClient(cluster, client))
   cluster.unanswered.add(MessageType.commands)
 
   const submit = (method: 'submitCommand' | 'submitQuery') => (scope?: OperationScope, options?: QueryOptions) =>
-    fate(client[method]((out) => out.writeUint8(1), String, options, scope))
+    track(client[method]((out) => out.writeUint8(1), String, options, scope))
   return {
     cluster,
     write: submit('submitCommand'),
@@ -51,7 +51,7 @@ describe('A query', () => {
     const { cluster, write, read, turn, awaitedSequences } = await open()
     const abandoned = write(onKey(1), { timeout: 5 })
     await cluster.context.advance(10)
-    expect(abandoned.text).toBe('TIMEOUT unknown')
+    expect(abandoned.status).toBe('TIMEOUT unknown')
 
     read(onKey(1))
     await turn()
@@ -72,7 +72,11 @@ describe('A query', () => {
     const other = read(onKey(3))
     await turn()
 
-    expect({ early: early.text, late: late.text, other: other.text }).toEqual({ early: 'open', late: 'open', other: 'ok' })
+    expect({ early: early.status, late: late.status, other: other.status }).toEqual({
+      early: 'pending',
+      late: 'pending',
+      other: 'ok',
+    })
   })
 
   it('is sent although waiting queries fill the window', async () => {

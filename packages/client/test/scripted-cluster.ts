@@ -29,7 +29,7 @@ import { ClientCore, resolveRaftClientOptions } from '../src/internal.ts'
 import { VirtualContext } from './virtual-context.ts'
 
 /** How the servers treat requests. */
-export type Mood = 'serving' | 'silent' | 'leaderless' | 'overloaded' | 'expired' | 'dead' | 'undialled'
+export type Behavior = 'serving' | 'silent' | 'leaderless' | 'overloaded' | 'expired' | 'dead' | 'unreachable'
 
 /** A frame of commands that was received. */
 export interface ReceivedFrame {
@@ -45,7 +45,7 @@ export type ReceivedQueries = Pick<QueryFrame, 'index' | 'sequence'>
 export class ScriptedCluster implements Transport {
   readonly name: string = 'scripted/1'
   readonly context: VirtualContext = new VirtualContext()
-  mood: Mood = 'serving'
+  behavior: Behavior = 'serving'
   /** Requests of these types are never answered. */
   readonly unanswered: Set<number> = new Set()
   /** Milliseconds until the servers answer commands and queries. */
@@ -81,14 +81,14 @@ export class ScriptedCluster implements Transport {
   /** When each message of `received` arrived, in milliseconds of virtual time. */
   readonly times: number[] = []
   /** Called with the type of each message before it is answered. */
-  asked: (type: number) => void = () => {}
+  onRequest: (type: number) => void = () => {}
   /** Called with each message. */
-  seen: (type: number, bytes: Uint8Array) => void = () => {}
+  onMessage: (type: number, bytes: Uint8Array) => void = () => {}
   private lastSession = 0
 
   async connect(address: Address, { signal, timeout = 1_000 }: ConnectOptions = {}): Promise<Connection> {
     this.dials.push(address)
-    const isHidden = this.mood === 'undialled' || this.hidden.has(address.host)
+    const isHidden = this.behavior === 'unreachable' || this.hidden.has(address.host)
     const delay = isHidden ? Infinity : (this.dialDelays.get(address.host) ?? 0)
 
     if (delay > 0) {
@@ -102,7 +102,8 @@ export class ScriptedCluster implements Transport {
         })
       })
     }
-    if (this.mood === 'dead') throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `nobody listens at ${address.host}`)
+    if (this.behavior === 'dead')
+      throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `nobody listens at ${address.host}`)
 
     const connection = new ScriptedConnection(this, `${address.host}:${address.port}`)
     this.connections.push(connection)
@@ -136,17 +137,23 @@ export class ScriptedCluster implements Transport {
     return this.times.filter((_, at) => this.received[at] === type)
   }
 
+  /** Milliseconds until the servers answer a message of this type. */
+  delayOf(type: number): number {
+    if (type === MessageType.commands || type === MessageType.queries) return this.delay
+    return type === MessageType.keepAlive ? this.keepAliveDelay : 0
+  }
+
   /** Ends all connections, as when the servers are killed. */
   kill(): void {
-    this.mood = 'dead'
+    this.behavior = 'dead'
     for (const connection of this.connections) connection.ended({ error: new Error('reset') })
   }
 
   answer(type: number, bytes: Uint8Array): Parts | undefined {
     this.received.push(type)
     this.times.push(this.context.monotonic())
-    this.asked(type)
-    this.seen(type, bytes)
+    this.onRequest(type)
+    this.onMessage(type, bytes)
 
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     if (type === MessageType.register) this.registrations.push(decodeRegisterRequest(bytes))
@@ -162,20 +169,20 @@ export class ScriptedCluster implements Transport {
       this.queries.push({ index, sequence })
     }
 
-    if (this.mood === 'silent' || this.unanswered.has(type)) return undefined
-    if (this.mood === 'leaderless') return encodeFailure(new NotLeaderError(undefined))
+    if (this.behavior === 'silent' || this.unanswered.has(type)) return undefined
+    if (this.behavior === 'leaderless') return encodeFailure(new NotLeaderError(undefined))
 
     const isOperation = type === MessageType.commands || type === MessageType.queries
-    if (this.mood === 'overloaded' && isOperation) return encodeFailure(new OverloadedError('too much'))
+    if (this.behavior === 'overloaded' && isOperation) return encodeFailure(new OverloadedError('too much'))
 
     const viewOfCluster = this.view
     if (type === MessageType.register) {
-      if (this.mood === 'expired') this.mood = 'serving'
+      if (this.behavior === 'expired') this.behavior = 'serving'
       this.lastSession += 10
       return encodeOk(encodeRegisterResponse({ session: this.lastSession, timeout: this.sessionTimeout, ...viewOfCluster }))
     }
 
-    if (this.mood === 'expired') return encodeFailure(new SessionExpiredError('session has ended'))
+    if (this.behavior === 'expired') return encodeFailure(new SessionExpiredError('session has ended'))
     if (type === MessageType.keepAlive) {
       decodeKeepAliveRequest(bytes)
       return encodeOk(encodeKeepAliveResponse({ eventIndex: 0, ...viewOfCluster }))
@@ -214,12 +221,7 @@ class ScriptedConnection implements Connection {
       const { context } = this.cluster
       const answer = this.cluster.answer(type, joined(parts))
       if (answer !== undefined) {
-        const delay =
-          type === MessageType.commands || type === MessageType.queries
-            ? this.cluster.delay
-            : type === MessageType.keepAlive
-              ? this.cluster.keepAliveDelay
-              : 0
+        const delay = this.cluster.delayOf(type)
         if (delay === 0) {
           context.nextTurn(() => resolve(joined(answer)))
           return

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { SendWindow } from '../src/operations/send-window.ts'
 
-const open = (): { window: SendWindow; at: (time: number) => void; places: () => number } => {
+function createWindow() {
   let now = 0
   const window = new SendWindow({
     context: { monotonic: () => now },
@@ -11,7 +11,7 @@ const open = (): { window: SendWindow; at: (time: number) => void; places: () =>
   })
 
   /** How many commands of one byte the window admits. */
-  const places = (): number => {
+  const capacity = (): number => {
     let count = 0
     while (window.admits(1, 1)) {
       window.occupy(1, 1)
@@ -22,14 +22,14 @@ const open = (): { window: SendWindow; at: (time: number) => void; places: () =>
     return count
   }
 
-  return { window, places, at: (time) => void (now = time) }
+  return { window, capacity, setTime: (time: number) => void (now = time) }
 }
 
 describe('SendWindow', () => {
   it('opens in steps up to the limits while it is full and answers are fast', () => {
-    const { window, places } = open()
+    const { window, capacity } = createWindow()
     const sizes = Array.from({ length: 60 }, () => {
-      const size = places()
+      const size = capacity()
       window.recordAnswer(0)
       return size
     })
@@ -39,53 +39,55 @@ describe('SendWindow', () => {
   })
 
   it('does not change while it is not full', () => {
-    const { window, places } = open()
+    const { window, capacity } = createWindow()
     for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
 
-    expect(places()).toBe(256)
+    expect(capacity()).toBe(256)
   })
 
   it('halves when an answer is late, once for all frames that were sent before', () => {
-    const { window, at, places } = open()
-    at(2_501)
+    const { window, setTime, capacity } = createWindow()
+    setTime(2_501)
     for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
-    expect(places()).toBe(128)
+    expect(capacity()).toBe(128)
 
-    at(5_100)
+    setTime(5_100)
     window.recordAnswer(2_502)
-    expect(places()).toBe(64)
+    expect(capacity()).toBe(64)
   })
 
   it.each(['larger', 'smaller'])('returns to its initial size from a %s one while answers are merely slow', (from) => {
-    const { window, at, places } = open()
+    const { window, setTime, capacity } = createWindow()
     for (let step = 0; step < 60; step++) {
-      places()
+      capacity()
       if (from === 'larger') window.recordAnswer(0)
       else window.close()
     }
 
     for (let sentAt = 0; sentAt < 900_000; sentAt += 3_000) {
-      places()
-      at(sentAt + 2_000)
+      capacity()
+      setTime(sentAt + 2_000)
       window.recordAnswer(sentAt)
     }
-    expect(places()).toBe(256)
+
+    expect(capacity()).toBe(256)
   })
 
   it('grows by only one step per round trip while answers are slow', () => {
-    const { window, at, places } = open()
+    const { window, setTime, capacity } = createWindow()
     window.close()
 
-    at(2_000)
+    setTime(2_000)
     for (let sentAt = 1; sentAt < 100; sentAt++) {
-      places()
+      capacity()
       window.recordAnswer(sentAt)
     }
-    expect(places()).toBe(128 + 16)
+
+    expect(capacity()).toBe(128 + 16)
   })
 
   it('always admits one frame, whatever its size', () => {
-    const { window } = open()
+    const { window } = createWindow()
     for (let time = 0; time < 100; time++) window.close()
     expect(window.admits(10_000, 1e9)).toBe(true)
 
@@ -95,7 +97,7 @@ describe('SendWindow', () => {
   })
 
   it('counts bytes too', () => {
-    const { window } = open()
+    const { window } = createWindow()
 
     window.occupy(1, 25_000)
 

@@ -6,7 +6,7 @@ import type { ClientCore } from '../src/internal.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 import type { VirtualContext } from './virtual-context.ts'
 
-async function closed(client: ClientCore, context: VirtualContext): Promise<void> {
+async function close(client: ClientCore, context: VirtualContext): Promise<void> {
   const closing = client.close()
   await context.advance(2_000)
   await closing
@@ -15,10 +15,10 @@ async function closed(client: ClientCore, context: VirtualContext): Promise<void
 describe('a client whose event loop is blocked', () => {
   it('reports the stall to listeners, logger and diagnostics channel, at most once a second', async () => {
     const cluster = new ScriptedCluster()
-    const lines: string[] = []
-    const client = await cluster.client({ stallThreshold: 200, logger: { ...silentLogger, warn: (line) => lines.push(line) } })
+    const warnings: string[] = []
+    const client = await cluster.client({ stallThreshold: 200, logger: { ...silentLogger, warn: (line) => warnings.push(line) } })
 
-    const told: ClientStall[] = []
+    const stalls: ClientStall[] = []
     const published: unknown[] = []
     const subscriber = (stall: unknown): void => {
       published.push(stall)
@@ -26,12 +26,12 @@ describe('a client whose event loop is blocked', () => {
 
     channel('copycat:client').subscribe(subscriber)
     onTestFinished(() => void channel('copycat:client').unsubscribe(subscriber))
-    client.onStall((stall) => told.push(stall))
+    client.onStall((stall) => stalls.push(stall))
     await cluster.context.advance(2_000)
 
     cluster.context.stall(150)
     await cluster.context.advance(100)
-    expect(told).toEqual([])
+    expect(stalls).toEqual([])
 
     for (const milliseconds of [500, 300, 400]) {
       cluster.context.stall(milliseconds)
@@ -39,22 +39,22 @@ describe('a client whose event loop is blocked', () => {
     }
 
     await cluster.context.advance(2_000)
-    expect(told).toMatchObject([
+    expect(stalls).toMatchObject([
       { type: 'stalled', session: 10, isValid: true },
       { type: 'stalled', session: 10, isValid: true },
     ])
 
     // A stall is measured to within the interval between two checks, and never as longer than it was.
     for (const [at, longest] of [500, 400].entries()) {
-      expect(told[at]!.milliseconds).toBeGreaterThanOrEqual(longest - 100)
-      expect(told[at]!.milliseconds).toBeLessThanOrEqual(longest)
+      expect(stalls[at]!.milliseconds).toBeGreaterThanOrEqual(longest - 100)
+      expect(stalls[at]!.milliseconds).toBeLessThanOrEqual(longest)
     }
-    expect(published).toEqual(told)
-    expect(lines).toEqual([
+    expect(published).toEqual(stalls)
+    expect(warnings).toEqual([
       expect.stringContaining('session 10 is still alive'),
       expect.stringContaining('session 10 is still alive'),
     ])
 
-    await closed(client, cluster.context)
+    await close(client, cluster.context)
   })
 })

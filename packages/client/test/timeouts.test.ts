@@ -1,13 +1,13 @@
 import { checkCommandFrame, commandFrameHeaderBytes, isRefused, MessageType, recordEnd } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
-import { command, end, query } from './fates.ts'
+import { closeClient, command, query, statusesOf } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 /** For each received frame of commands, whether each record is a refusal. */
-function recordsOf(cluster: ScriptedCluster): boolean[][] {
+function recordRefusals(cluster: ScriptedCluster): boolean[][] {
   const frames: boolean[][] = []
-  cluster.seen = (type, bytes) => {
+  cluster.onMessage = (type, bytes) => {
     if (type !== MessageType.commands) return
 
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -42,23 +42,18 @@ describe('Calls that get no answer', () => {
     expect(cluster.context.timerCount).toBe(timers + 4)
 
     await cluster.context.advance(20_001)
-    expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'TIMEOUT not-applied', 'open', 'open'])
+    expect(statusesOf(calls)).toEqual(['TIMEOUT unknown', 'TIMEOUT not-applied', 'pending', 'pending'])
 
     await cluster.context.advance(10_000)
-    expect(calls.map(({ text }) => text)).toEqual([
-      'TIMEOUT unknown',
-      'TIMEOUT not-applied',
-      'TIMEOUT unknown',
-      'TIMEOUT unknown',
-    ])
+    expect(statusesOf(calls)).toEqual(['TIMEOUT unknown', 'TIMEOUT not-applied', 'TIMEOUT unknown', 'TIMEOUT unknown'])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 
   it('are never sent again: a refusal takes their number, so that they cannot be applied minutes later (K1)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const frames = recordsOf(cluster)
+    const refusalsByFrame = recordRefusals(cluster)
 
     cluster.unanswered.add(MessageType.commands)
     const controller = new AbortController()
@@ -73,15 +68,15 @@ describe('Calls that get no answer', () => {
     calls.push(command(client))
     await cluster.context.advance(10)
 
-    expect(calls.map(({ text }) => text)).toEqual(['TIMEOUT unknown', 'ok', 'ABORTED unknown', 'ok'])
-    expect(frames).toEqual([[false, false, false], [true, false, true], [false]])
-    expect(cluster.commands.map(({ firstSequence, count }) => [firstSequence, count])).toEqual([
-      [1, 3],
-      [1, 3],
-      [4, 1],
+    expect(statusesOf(calls)).toEqual(['TIMEOUT unknown', 'ok', 'ABORTED unknown', 'ok'])
+    expect(refusalsByFrame).toEqual([[false, false, false], [true, false, true], [false]])
+    expect(cluster.commands).toMatchObject([
+      { firstSequence: 1, count: 3 },
+      { firstSequence: 1, count: 3 },
+      { firstSequence: 4, count: 1 },
     ])
 
-    await end(cluster, client)
+    await closeClient(cluster, client)
   })
 })
 
@@ -100,5 +95,6 @@ it('resends each frame once when their requests time out one after the other', a
   // The new requests time out too.
   await cluster.context.advance(3_000)
   expect(cluster.commands).toHaveLength(9)
-  await end(cluster, client)
+
+  await closeClient(cluster, client)
 })

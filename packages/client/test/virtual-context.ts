@@ -26,7 +26,7 @@ export class VirtualContext extends SynchronousContext {
   /** Lets time pass, timer by timer. */
   async advance(millis: number): Promise<void> {
     await this.settle()
-    for (const end = this.now + millis; this.fireNext(end);) await this.settle()
+    for (const closeClient = this.now + millis; this.fireNext(closeClient);) await this.settle()
   }
 
   /** Lets time pass while the process is stopped: nothing runs. */
