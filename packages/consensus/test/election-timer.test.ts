@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { ElectionTimer } from '../src/election-timer.ts'
 
 describe('ElectionTimer', () => {
-  const waitAfterVote = (timer: ElectionTimer): number => (timer.startAfterVote(0), timer.due)
+  function waitAfterVote(timer: ElectionTimer): number {
+    timer.startAfterVote(0)
+    return timer.due
+  }
 
   it('waits longer after each fruitless election, up to a limit, and only until there is a leader', () => {
     const timer = new ElectionTimer(100, () => 0.5)

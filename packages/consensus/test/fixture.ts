@@ -22,8 +22,8 @@ export interface FixtureOptions extends Partial<RaftCoreOptions> {
 }
 
 /**
- * One core of a cluster of three (1, 2 and 3; this one is 1), with the clock in the test's hand. Election timeout 500, wait 750,
- * heartbeats every 100.
+ * The core of member 1 in a cluster of members 1, 2 and 3, on a clock that the test sets. The election timeout is 500 ms, so
+ * with the fixed random number it campaigns after 750 ms. Heartbeats are 100 ms apart.
  */
 export class Fixture {
   readonly core: RaftCore
@@ -75,6 +75,12 @@ export class Fixture {
     return this.step({ type: 'tick' })
   }
 
+  /** Proposes a block of commands. */
+  propose(count: number = 1): Effect[] {
+    return this.step({ type: 'propose', kind: 'commands', count })
+  }
+
+  /** Reports that the disk has completed the `persist` effect with this id. */
   persisted(id: number, epoch: number = 0): Effect[] {
     return this.step({ type: 'persisted', id, epoch })
   }
@@ -90,6 +96,16 @@ export class Fixture {
     this.becomeCandidate()
     this.persisted(1)
     return this.receive(2, { type: 'RequestVoteResponse', term: this.core.currentTerm, granted: true })
+  }
+
+  /** Wins term 1 with the votes of these members, in a cluster where one vote is not enough, and stores its no-op. */
+  winVotesOf(voters: readonly MemberId[]): void {
+    this.tick()
+    for (const from of voters) this.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
+    this.persisted(1)
+
+    for (const from of voters) this.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
+    this.persisted(2)
   }
 
   /** A leader whose no-op is sent, durable everywhere and applied: serving, with progress at both followers. */
@@ -109,7 +125,8 @@ export class Fixture {
     )
   }
 
-  success(matchIndex: LogIndex, round: number = 0): AppendEntriesResponse {
+  /** A follower's answer that its log matches up to `matchIndex`. */
+  success(matchIndex: LogIndex, { round = 0 }: { round?: number } = {}): AppendEntriesResponse {
     return {
       type: 'AppendEntriesResponse',
       term: this.core.currentTerm,
@@ -123,34 +140,39 @@ export class Fixture {
   }
 
   /** The follower wants the byte at `offset` of the snapshot at `lastIndex` next. */
-  wants(lastIndex: LogIndex, offset: number, round: number = 0): InstallSnapshotResponse {
+  wants({ lastIndex, offset, round = 0 }: { lastIndex: LogIndex; offset: number; round?: number }): InstallSnapshotResponse {
     return { type: 'InstallSnapshotResponse', term: this.core.currentTerm, lastIndex, offset, round }
   }
 
-  refusal(rejectedIndex: LogIndex, hintIndex: LogIndex, hintTerm: Term): AppendEntriesResponse {
-    return {
-      type: 'AppendEntriesResponse',
-      term: this.core.currentTerm,
-      success: false,
-      matchIndex: 0,
-      round: 0,
-      rejectedIndex,
-      hintIndex,
-      hintTerm,
-    }
+  /** A follower's answer that its log does not match at `rejectedIndex`. */
+  refusal(fields: Pick<AppendEntriesResponse, 'rejectedIndex' | 'hintIndex' | 'hintTerm'>): AppendEntriesResponse {
+    return { ...this.success(0), success: false, ...fields }
   }
 }
 
-/** An AppendEntriesRequest with one block per run of `terms`, after (`prevLogIndex`, `prevLogTerm`). */
-export function append(
-  term: Term,
-  prevLogIndex: LogIndex,
-  prevLogTerm: Term,
-  terms: readonly Term[] = [],
-  rest: Partial<AppendEntriesRequest> = {},
-): AppendEntriesRequest {
+/** A fixture whose core is a serving leader. See {@link Fixture.serve}. */
+export function servingLeader(options: FixtureOptions = {}): Fixture {
+  const fixture = new Fixture(options)
+  fixture.serve()
+  return fixture
+}
+
+interface AppendFields extends Partial<AppendEntriesRequest> {
+  readonly term: Term
+  /** The term of each entry that the request carries. */
+  readonly entryTerms?: readonly Term[]
+}
+
+/** An AppendEntriesRequest. By default it is a heartbeat that matches the start of every log. */
+export function append({
+  term,
+  prevLogIndex = 0,
+  prevLogTerm = 0,
+  entryTerms = [],
+  ...rest
+}: AppendFields): AppendEntriesRequest {
   const blocks: { kind: 'commands'; firstIndex: LogIndex; count: number; term: Term }[] = []
-  terms.forEach((each, position) => {
+  entryTerms.forEach((each, position) => {
     if (blocks.at(-1)?.term === each) blocks.at(-1)!.count++
     else blocks.push({ kind: 'commands', firstIndex: prevLogIndex + 1 + position, count: 1, term: each })
   })
@@ -168,19 +190,15 @@ export function append(
   }
 }
 
-/** A chunk of a snapshot of 3 bytes at (`lastIndex`, `lastTerm`). */
-export function chunk(
-  term: Term,
-  lastIndex: LogIndex,
-  lastTerm: Term,
-  offset: number,
-  round: number = 0,
-): InstallSnapshotRequest {
-  return { type: 'InstallSnapshotRequest', term, lastIndex, lastTerm, size: 3, offset, round }
+type ChunkFields = Pick<InstallSnapshotRequest, 'term' | 'lastIndex' | 'lastTerm' | 'offset'> & { readonly round?: number }
+
+/** A chunk of a snapshot of 3 bytes. */
+export function chunk(fields: ChunkFields): InstallSnapshotRequest {
+  return { type: 'InstallSnapshotRequest', size: 3, round: 0, ...fields }
 }
 
-export function commands(firstIndex: LogIndex, count: number, term: Term): BlockRange {
-  return { kind: 'commands', firstIndex, count, term }
+export function commands(range: { firstIndex: LogIndex; count: number; term: Term }): BlockRange {
+  return { kind: 'commands', ...range }
 }
 
 /** All effects except for the ack reports, which go out with the first message on a new stream and with heartbeats. */
@@ -191,4 +209,9 @@ export function withoutAckReports(effects: readonly Effect[]): Effect[] {
 /** The messages that leave at once, with whom they go to. */
 export function sends(effects: readonly Effect[], type: RaftMessage['type']): Extract<Effect, { type: 'send' }>[] {
   return effects.filter((effect) => effect.type === 'send').filter((effect) => effect.message.type === type)
+}
+
+/** The messages of this type that the effects send. */
+export function messagesOf(effects: readonly Effect[], type: RaftMessage['type']): RaftMessage[] {
+  return sends(effects, type).map(({ message }) => message)
 }

@@ -4,16 +4,16 @@ import { configurationOf, without } from '../configuration-of.ts'
 import { append, commands, Fixture } from '../fixture.ts'
 
 const bootstrap = { index: 0, configuration: configurationOf([1, 2, 3]) }
-const on = { index: 4, configuration: configurationOf([1, 2, 3], [], true) }
-const off = { index: 7, configuration: configurationOf([1, 2, 3]) }
+const leasesOn = { index: 4, configuration: configurationOf([1, 2, 3], [], true) }
+const leasesOff = { index: 7, configuration: configurationOf([1, 2, 3]) }
 
 describe('Configurations', () => {
   it('uses the newest configuration when it is appended, and the previous one when it is truncated', () => {
     const configurations = new Configurations([bootstrap])
 
-    configurations.append(on)
+    configurations.append(leasesOn)
 
-    expect(configurations.newest).toBe(on)
+    expect(configurations.newest).toBe(leasesOn)
     expect(configurations.committed).toBe(bootstrap)
     expect(configurations.truncateFrom(5)).toBe(false)
     expect(configurations.truncateFrom(4)).toBe(true)
@@ -21,38 +21,38 @@ describe('Configurations', () => {
   })
 
   it('keeps the committed configuration and discards older ones', () => {
-    const configurations = new Configurations([bootstrap, on, off])
+    const configurations = new Configurations([bootstrap, leasesOn, leasesOff])
 
     configurations.commitThrough(6)
 
-    expect(configurations.committed).toBe(on)
+    expect(configurations.committed).toBe(leasesOn)
     expect(configurations.truncateFrom(7)).toBe(true)
-    expect(configurations.newest).toBe(on)
+    expect(configurations.newest).toBe(leasesOn)
   })
 
   it('assumes leases from when they are enabled in the log until disabling them is committed', () => {
     const configurations = new Configurations([bootstrap])
-    const seen: boolean[] = [configurations.mayLeasesBeOn]
+    expect(configurations.mayLeasesBeOn).toBe(false)
 
-    configurations.append(on)
-    seen.push(configurations.mayLeasesBeOn)
-    configurations.append(off)
+    configurations.append(leasesOn)
+    expect(configurations.mayLeasesBeOn).toBe(true)
 
-    seen.push(configurations.mayLeasesBeOn)
-    configurations.commitThrough(6)
-    seen.push(configurations.mayLeasesBeOn)
-    configurations.commitThrough(7)
-    seen.push(configurations.mayLeasesBeOn)
+    configurations.append(leasesOff)
+    expect(configurations.mayLeasesBeOn).toBe(true)
 
-    expect(seen).toEqual([false, true, true, true, false])
+    configurations.commitThrough(leasesOff.index - 1)
+    expect(configurations.mayLeasesBeOn).toBe(true)
+
+    configurations.commitThrough(leasesOff.index)
+    expect(configurations.mayLeasesBeOn).toBe(false)
   })
 
   it('replaces all configurations with that of a snapshot, and keeps the known incarnations', () => {
-    const configurations = new Configurations([bootstrap, on, off])
+    const configurations = new Configurations([bootstrap, leasesOn, leasesOff])
 
-    configurations.reset({ index: 9, configuration: without(3, on.configuration) })
+    configurations.reset({ index: 9, configuration: without(3, leasesOn.configuration) })
 
-    expect(configurations.committed).toEqual({ index: 9, configuration: on.configuration })
+    expect(configurations.committed).toEqual({ index: 9, configuration: leasesOn.configuration })
     expect(configurations.newest).toBe(configurations.committed)
     expect(configurations.mayLeasesBeOn).toBe(true)
   })
@@ -60,29 +60,35 @@ describe('Configurations', () => {
   it.each([
     ['none', []],
     ['one twice', [bootstrap, bootstrap]],
-    ['a later one first', [on, bootstrap]],
+    ['a later one first', [leasesOn, bootstrap]],
   ])('refuses %s', (_, entries) => {
     expect(() => new Configurations(entries)).toThrow('configuration')
   })
 })
 
 describe('the configuration of a server', () => {
-  const switchOn = { kind: 'configuration', firstIndex: 2, count: 1, term: 1, configuration: on.configuration } as const
+  const switchOn = { kind: 'configuration', firstIndex: 2, count: 1, term: 1, configuration: leasesOn.configuration } as const
 
   it('is that of the last AppendEntries that brought one, committed or not (M2)', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0, [], { blocks: [commands(1, 1, 1), switchOn, commands(3, 4, 1)] }))
+    fixture.receive(
+      2,
+      append({
+        term: 1,
+        blocks: [commands({ firstIndex: 1, count: 1, term: 1 }), switchOn, commands({ firstIndex: 3, count: 4, term: 1 })],
+      }),
+    )
 
-    expect(fixture.core.configuration).toBe(on.configuration)
+    expect(fixture.core.configuration).toBe(leasesOn.configuration)
     expect(fixture.core.leaseReadsEnabled).toBe(false)
   })
 
   it('goes back when its entry is overwritten (M3)', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0, [], { blocks: [commands(1, 1, 1), switchOn] }))
-    fixture.receive(3, append(2, 1, 1, [2]))
+    fixture.receive(2, append({ term: 1, blocks: [commands({ firstIndex: 1, count: 1, term: 1 }), switchOn] }))
+    fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2] }))
 
     expect(fixture.core.configuration.settings.leases).toBe(false)
   })
@@ -91,22 +97,22 @@ describe('the configuration of a server', () => {
     const fixture = new Fixture()
     const alone = { kind: 'configuration', firstIndex: 1, count: 1, term: 1, configuration: configurationOf([1]) } as const
 
-    fixture.receive(2, append(1, 0, 0, [], { blocks: [alone] }))
-    fixture.receive(3, append(2, 0, 0, [2]))
+    fixture.receive(2, append({ term: 1, blocks: [alone] }))
+    fixture.receive(3, append({ term: 2, entryTerms: [2] }))
     fixture.tick()
 
     expect(fixture.core.role).toBe('preCandidate')
   })
 
   it('is the last one of the log after a restart (M13)', () => {
-    const fixture = new Fixture({ terms: [1, 1, 1, 1], configurations: [bootstrap, on] })
-    expect(fixture.core.configuration).toBe(on.configuration)
+    const fixture = new Fixture({ terms: [1, 1, 1, 1], configurations: [bootstrap, leasesOn] })
+    expect(fixture.core.configuration).toBe(leasesOn.configuration)
 
-    fixture.receive(3, append(2, 3, 1, [2]))
+    fixture.receive(3, append({ term: 2, prevLogIndex: 3, prevLogTerm: 1, entryTerms: [2] }))
     expect(fixture.core.configuration).toBe(bootstrap.configuration)
   })
 
   it('comes from the log, or else from the bootstrap', () => {
-    expect(() => new Fixture({ configurations: [bootstrap, on] })).toThrow('the others stand in the log')
+    expect(() => new Fixture({ configurations: [bootstrap, leasesOn] })).toThrow('the others stand in the log')
   })
 })

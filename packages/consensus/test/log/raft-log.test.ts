@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { RaftLog } from '../../src/log/raft-log.ts'
 import { TermRuns } from '../../src/log/term-runs.ts'
 
-const beforeAll = { index: 0, term: 0 }
+const logStart = { index: 0, term: 0 }
 
 describe('TermRuns', () => {
   it('behaves like an array of terms whose first items were removed (R13, C4)', () => {
@@ -90,8 +90,14 @@ describe('TermRuns', () => {
       runs.truncateFrom(3)
     }).toThrow('truncation removes at least one entry, and none that is gone')
     expect(() => runs.term(3)).toThrow('a term is asked of an entry that the log has')
+  })
+
+  it('keeps only the term of the last compacted entry', () => {
+    const runs = new TermRuns()
+    runs.append(2, 3)
 
     runs.startAfter(2)
+
     expect(runs.term(2)).toBe(3)
     expect(() => runs.term(1)).toThrow('a term is asked of an entry that the log has')
     expect(() => {
@@ -107,7 +113,7 @@ describe('RaftLog', () => {
   ]
 
   it('opens with what is durable', () => {
-    const log = new RaftLog(beforeAll, twoTerms, 5)
+    const log = new RaftLog(logStart, twoTerms, 5)
 
     expect([0, 1, 3, 4, 5].map((index) => log.term(index))).toEqual([0, 1, 1, 3, 3])
     expect(log).toMatchObject({ lastIndex: 5, lastTerm: 3, durableIndex: 5 })
@@ -122,7 +128,7 @@ describe('RaftLog', () => {
   })
 
   it('starts anew after a snapshot, and nothing of it is durable before the next persist', () => {
-    const log = new RaftLog(beforeAll, twoTerms, 5)
+    const log = new RaftLog(logStart, twoTerms, 5)
     log.tail.start(5)
     log.reset({ index: 9, term: 4 })
     expect(log).toMatchObject({ startIndex: 9, lastIndex: 9, lastTerm: 4, durableIndex: 0 })
@@ -135,23 +141,19 @@ describe('RaftLog', () => {
   })
 
   it('refuses term runs that do not cover the log', () => {
-    expect(() => new RaftLog(beforeAll, [], 5)).toThrow('the term runs cover the log from its start')
-    expect(() => new RaftLog(beforeAll, [{ firstIndex: 2, term: 1 }], 5)).toThrow('the term runs cover the log from its start')
-    expect(
-      () =>
-        new RaftLog(
-          beforeAll,
-          [
-            { firstIndex: 1, term: 1 },
-            { firstIndex: 7, term: 2 },
-          ],
-          5,
-        ),
-    ).toThrow('indexes are safe integers')
+    const startingLate = [{ firstIndex: 2, term: 1 }]
+    const endingLate = [
+      { firstIndex: 1, term: 1 },
+      { firstIndex: 7, term: 2 },
+    ]
+
+    expect(() => new RaftLog(logStart, [], 5)).toThrow('the term runs cover the log from its start')
+    expect(() => new RaftLog(logStart, startingLate, 5)).toThrow('the term runs cover the log from its start')
+    expect(() => new RaftLog(logStart, endingLate, 5)).toThrow('indexes are safe integers')
   })
 
   it('refuses a block that leaves a gap or overlaps', () => {
-    const log = new RaftLog(beforeAll, twoTerms, 5)
+    const log = new RaftLog(logStart, twoTerms, 5)
 
     expect(() => {
       log.append({ kind: 'commands', firstIndex: 7, count: 1, term: 3 })
@@ -169,13 +171,13 @@ describe('RaftLog', () => {
     [2, 9, false],
     [0, 0, false],
   ])('a log that ends in term %i at %i is up to date: %s (E6)', (term, index, expected) => {
-    expect(new RaftLog(beforeAll, twoTerms, 5).isUpToDate(term, index)).toBe(expected)
+    expect(new RaftLog(logStart, twoTerms, 5).isUpToDate(term, index)).toBe(expected)
   })
 })
 
 describe('UnstableTail', () => {
   it('moves durableIndex in order; one completion covers all before it', () => {
-    const { tail } = new RaftLog(beforeAll, [], 0)
+    const { tail } = new RaftLog(logStart, [], 0)
 
     const ids = [2, 4, 6].map((through) => tail.start(through))
 
@@ -185,13 +187,15 @@ describe('UnstableTail', () => {
 
     expect(tail.complete(1, 0)).toBe(false)
     expect(tail.durableIndex).toBe(4)
+
     expect(tail.isDurable(3)).toBe(false)
+
     expect(tail.complete(3, 0)).toBe(true)
     expect(tail.durableIndex).toBe(6)
   })
 
   it('ignores a completion from before a truncation (R8)', () => {
-    const { tail } = new RaftLog(beforeAll, [], 0)
+    const { tail } = new RaftLog(logStart, [], 0)
 
     tail.start(6)
     tail.truncateFrom(3)
@@ -200,19 +204,20 @@ describe('UnstableTail', () => {
     expect(tail.epoch).toBe(1)
     expect(tail.complete(1, 0)).toBe(false)
     expect(tail.durableIndex).toBe(0)
+
     expect(tail.complete(2, 1)).toBe(true)
     expect(tail.durableIndex).toBe(5)
   })
 
   it('lowers durableIndex when durable entries are truncated', () => {
-    const { tail } = new RaftLog(beforeAll, [{ firstIndex: 1, term: 1 }], 6)
+    const { tail } = new RaftLog(logStart, [{ firstIndex: 1, term: 1 }], 6)
     tail.truncateFrom(4)
 
     expect(tail.durableIndex).toBe(3)
   })
 
   it('names the persist that covers an index', () => {
-    const { tail } = new RaftLog(beforeAll, [{ firstIndex: 1, term: 1 }], 2)
+    const { tail } = new RaftLog(logStart, [{ firstIndex: 1, term: 1 }], 2)
 
     for (const through of [4, 6]) tail.start(through)
 
@@ -221,6 +226,6 @@ describe('UnstableTail', () => {
   })
 
   it('rejects the completion of a write that was never requested', () => {
-    expect(() => new RaftLog(beforeAll, [], 0).tail.complete(1, 0)).toThrow('a completion names a persist that was asked for')
+    expect(() => new RaftLog(logStart, [], 0).tail.complete(1, 0)).toThrow('a completion names a persist that was asked for')
   })
 })

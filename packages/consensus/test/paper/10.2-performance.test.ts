@@ -1,21 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { Fixture } from '../fixture.ts'
+import { servingLeader } from '../fixture.ts'
 
 describe('§10.2 Performance', () => {
   it('§10.2.1: the leader sends entries while its own disk writes them', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    const effects = fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+    const effects = fixture.propose()
 
     expect(effects.map((effect) => effect.type)).toEqual(['persist', 'replicate', 'replicate'])
   })
 
   it("§10.2.1: an entry is committed without the leader's disk when a majority of followers has it", () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
     fixture.receive(2, fixture.success(2))
     expect(fixture.core.commitIndex).toBe(1)
 
@@ -24,11 +22,10 @@ describe('§10.2 Performance', () => {
   })
 
   it('§10.2.2: the leader pipelines: it does not wait for an answer before it sends more', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     for (let block = 0; block < 4; block++) {
-      const effects = fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+      const effects = fixture.propose()
       expect(effects.filter((effect) => effect.type === 'replicate').map((effect) => effect.fromIndex)).toEqual([
         2 + block,
         2 + block,
@@ -38,13 +35,12 @@ describe('§10.2 Performance', () => {
   })
 
   it('§10.2.2: after a refusal the pipeline stops until the logs meet', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    for (let block = 0; block < 3; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
-    expect(fixture.sendAll(fixture.receive(2, fixture.refusal(3, 1, 1)))).toEqual([])
+    for (let block = 0; block < 3; block++) fixture.sendAll(fixture.propose())
+    expect(fixture.sendAll(fixture.receive(2, fixture.refusal({ rejectedIndex: 3, hintIndex: 1, hintTerm: 1 })))).toEqual([])
 
-    const effects = fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+    const effects = fixture.propose()
     expect(effects.filter((effect) => effect.type === 'replicate').map((effect) => effect.to)).toEqual(['s3'])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { append, Fixture } from '../fixture.ts'
+import { append, Fixture, servingLeader } from '../fixture.ts'
 
 describe('§3.3 Raft basics', () => {
   it('§3.3: starts as a follower', () => {
@@ -7,7 +7,7 @@ describe('§3.3 Raft basics', () => {
   })
 
   it.each([
-    ['AppendEntriesRequest', append(7, 0, 0)],
+    ['AppendEntriesRequest', append({ term: 7 })],
     ['AppendEntriesResponse', { ...new Fixture().success(0), term: 7 }],
     ['RequestVoteRequest', { type: 'RequestVoteRequest', term: 7, lastLogIndex: 0, lastLogTerm: 0 }],
     ['RequestVoteResponse', { type: 'RequestVoteResponse', term: 7, granted: false }],
@@ -29,8 +29,7 @@ describe('§3.3 Raft basics', () => {
   })
 
   it('§3.3: a leader that learns of a higher term becomes follower', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     const effects = fixture.receive(3, { ...fixture.success(1), term: 5 })
 
@@ -43,7 +42,7 @@ describe('§3.3 Raft basics', () => {
   it('§3.3: refuses requests of a stale term', () => {
     const fixture = new Fixture({ terms: [1, 4] })
 
-    expect(fixture.receive(2, append(3, 2, 4))).toEqual([
+    expect(fixture.receive(2, append({ term: 3, prevLogIndex: 2, prevLogTerm: 4 }))).toEqual([
       {
         type: 'send',
         to: 's2',

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { append, Fixture, sends, withoutAckReports } from '../fixture.ts'
+import { append, Fixture, sends, servingLeader, withoutAckReports } from '../fixture.ts'
 
 describe('§3.4 Leader election', () => {
   it('§3.4: stays a follower as long as it hears a leader', () => {
     const fixture = new Fixture()
 
     for (fixture.now = 0; fixture.now < 5_000; fixture.now += 100) {
-      fixture.receive(2, append(1, 0, 0))
+      fixture.receive(2, append({ term: 1 }))
       fixture.step({ type: 'tick' })
     }
 
@@ -15,7 +15,7 @@ describe('§3.4 Leader election', () => {
 
   it('§3.4: starts an election when it hears nothing for an election timeout', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.now = 749
     fixture.step({ type: 'tick' })
     expect(fixture.core.role).toBe('follower')
@@ -29,7 +29,9 @@ describe('§3.4 Leader election', () => {
     const fixture = new Fixture({ terms: [1, 2] })
     const request = { type: 'RequestVoteRequest', term: 3, lastLogIndex: 2, lastLogTerm: 2 }
 
-    expect(fixture.becomeCandidate()).toEqual([
+    const effects = fixture.becomeCandidate()
+
+    expect(effects).toEqual([
       { type: 'persist', id: 1, epoch: 0, hardState: { currentTerm: 3, votedFor: 's1' }, blocks: [] },
       { type: 'send', to: 's2', message: request, after: 1 },
       { type: 'send', to: 's3', message: request, after: 1 },
@@ -56,9 +58,9 @@ describe('§3.4 Leader election', () => {
 
     fixture.receive(2, request)
 
-    expect(fixture.receive(3, request)).toEqual([
-      { type: 'send', to: 's3', message: { type: 'RequestVoteResponse', term: 1, granted: false } },
-    ])
+    const effects = fixture.receive(3, request)
+
+    expect(effects).toEqual([{ type: 'send', to: 's3', message: { type: 'RequestVoteResponse', term: 1, granted: false } }])
     expect(fixture.core.votedFor).toBe('s2')
   })
 
@@ -73,7 +75,7 @@ describe('§3.4 Leader election', () => {
     const fixture = new Fixture()
 
     fixture.becomeCandidate()
-    fixture.receive(3, append(1, 0, 0))
+    fixture.receive(3, append({ term: 1 }))
 
     expect(fixture.core).toMatchObject({ role: 'follower', leader: 3, currentTerm: 1, votedFor: 's1' })
   })
@@ -82,7 +84,7 @@ describe('§3.4 Leader election', () => {
     const fixture = new Fixture({ terms: [3] })
 
     fixture.becomeCandidate()
-    fixture.receive(3, append(3, 1, 3))
+    fixture.receive(3, append({ term: 3, prevLogIndex: 1, prevLogTerm: 3 }))
 
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 4, leader: undefined })
   })
@@ -136,10 +138,9 @@ describe('§3.4 Leader election', () => {
   })
 
   it('§3.4: a leader sends heartbeats to all when nothing else is to be sent', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    const heartbeat = append(1, 1, 1, [], { commitIndex: 1 })
+    const heartbeat = append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1 })
 
     expect(withoutAckReports(fixture.tick())).toEqual([
       { type: 'send', to: 's2', message: heartbeat },

@@ -45,15 +45,15 @@ describe('§3.6 Safety', () => {
 
   it('§3.6.3: committed entries are never removed', () => {
     const fixture = new Fixture({ terms: [1, 1] })
-    fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 2 }))
 
-    expect(() => fixture.receive(3, append(2, 0, 0, [2]))).toThrow('committed entries are never removed')
+    expect(() => fixture.receive(3, append({ term: 2, entryTerms: [2] }))).toThrow('committed entries are never removed')
   })
 
   it('§3.6.3: a server applies each index once, in order', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
 
-    fixture.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, commitIndex: 3 }))
     fixture.step({ type: 'applied', index: 3 })
 
     expect(() => fixture.step({ type: 'applied', index: 2 })).toThrow('entries are applied in order')

@@ -4,7 +4,10 @@ import { append, commands, Fixture } from '../fixture.ts'
 describe('§3.8 Persisted state and server restarts', () => {
   it('§3.8: a vote is sent only after it is durable', () => {
     const fixture = new Fixture()
-    expect(fixture.receive(2, { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 })).toEqual([
+
+    const effects = fixture.receive(2, { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 })
+
+    expect(effects).toEqual([
       { type: 'persist', id: 1, epoch: 0, hardState: { currentTerm: 1, votedFor: 's2' }, blocks: [] },
       { type: 'send', to: 's2', message: { type: 'RequestVoteResponse', term: 1, granted: true }, after: 1 },
       { type: 'role', role: 'follower', term: 1, leader: undefined },
@@ -23,8 +26,17 @@ describe('§3.8 Persisted state and server restarts', () => {
 
   it('§3.8: entries are acknowledged only after they are durable', () => {
     const fixture = new Fixture()
-    expect(fixture.receive(2, append(1, 0, 0, [1, 1]))).toEqual([
-      { type: 'persist', id: 1, epoch: 0, hardState: { currentTerm: 1, votedFor: undefined }, blocks: [commands(1, 2, 1)] },
+
+    const effects = fixture.receive(2, append({ term: 1, entryTerms: [1, 1] }))
+
+    expect(effects).toEqual([
+      {
+        type: 'persist',
+        id: 1,
+        epoch: 0,
+        hardState: { currentTerm: 1, votedFor: undefined },
+        blocks: [commands({ firstIndex: 1, count: 2, term: 1 })],
+      },
       { type: 'send', to: 's2', message: fixture.success(2), after: 1 },
       { type: 'role', role: 'follower', term: 1, leader: 2 },
     ])
@@ -41,7 +53,7 @@ describe('§3.8 Persisted state and server restarts', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     expect(fixture.core).toMatchObject({ commitIndex: 0, lastApplied: 0, lastIndex: 3, durableIndex: 3 })
 
-    fixture.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, commitIndex: 3 }))
     expect(fixture.core.commitIndex).toBe(3)
   })
 

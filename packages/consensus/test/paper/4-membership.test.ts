@@ -2,7 +2,7 @@ import type { Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../cluster.ts'
 import { configurationOf } from '../configuration-of.ts'
-import { append, Fixture, sends } from '../fixture.ts'
+import { append, Fixture, sends, servingLeader } from '../fixture.ts'
 
 const withLearner = { voters: [1, 2, 3], learners: [4] }
 
@@ -34,14 +34,14 @@ describe('§4 Cluster membership', () => {
     const fixture = new Fixture({ voters: [2, 3], learners: [1] })
     expect(fixture.core.nextTick).toBe(Infinity)
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     expect(fixture.core.nextTick).toBe(Infinity)
   })
 
   it('§4.2.3: a server that hears a leader ignores a vote request, its term included', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.now = 499
     fixture.receive(3, { type: 'RequestVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 9 })
 
@@ -51,7 +51,7 @@ describe('§4 Cluster membership', () => {
   it('§4.2.3: it votes again when the leader was silent for an election timeout', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.now = 500
     fixture.receive(3, { type: 'RequestVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 9 })
 
@@ -59,8 +59,7 @@ describe('§4 Cluster membership', () => {
   })
 
   it('§4.2.3: a leader is not deposed by a vote request', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.receive(3, { type: 'RequestVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 9 })
 
@@ -79,7 +78,7 @@ describe('§4 Cluster membership', () => {
 
   it('§4.1: a server follows a leader that its configuration does not list', () => {
     const fixture = new Fixture()
-    const answers = sends(fixture.receive(9, append(7, 0, 0, [7])), 'AppendEntriesResponse')
+    const answers = sends(fixture.receive(9, append({ term: 7, entryTerms: [7] })), 'AppendEntriesResponse')
 
     expect([...answers, ...fixture.persisted(1)]).toMatchObject([{ to: 's9', message: { success: true, matchIndex: 1 } }])
     expect(fixture.core).toMatchObject({ currentTerm: 7, lastIndex: 1 })
@@ -93,8 +92,7 @@ describe('§4 Cluster membership', () => {
   })
 
   it('§4.1: a configuration takes effect as soon as it is in the log', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'configure', servers: configurationOf([1, 2, 3], [4]).servers })
 
@@ -123,28 +121,22 @@ describe('§4 Cluster membership', () => {
   })
 
   it('§4.3: a joint configuration needs majorities of the old and of the new voters', () => {
-    const servers = configurationOf([1, 2, 3, 4, 5]).servers.map((server): Server =>
-      server.id > 3
-        ? { ...server, role: 'learner', targetRole: 'voter' }
-        : server.id > 1
-          ? { ...server, targetRole: 'removed' }
-          : server,
-    )
+    // The voters change from 1, 2 and 3 to 1, 4 and 5.
+    const servers = configurationOf([1, 2, 3, 4, 5]).servers.map((server): Server => {
+      if (server.id === 1) return server
+      return server.id > 3 ? { ...server, role: 'learner', targetRole: 'voter' } : { ...server, targetRole: 'removed' }
+    })
 
     const configurations = [{ index: 0, configuration: { servers, settings: { leases: false }, isJoint: true } }]
-    const voted = (from: number[]): string => {
+    const roleAfterPreVotes = (from: number[]): string => {
       const fixture = new Fixture({ configurations })
       fixture.tick()
       for (const id of from) fixture.receive(id, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
       return fixture.core.role
     }
 
-    expect(
-      [
-        [2, 3],
-        [4, 5],
-        [2, 4],
-      ].map(voted),
-    ).toEqual(['preCandidate', 'preCandidate', 'candidate'])
+    expect(roleAfterPreVotes([2, 3])).toBe('preCandidate')
+    expect(roleAfterPreVotes([4, 5])).toBe('preCandidate')
+    expect(roleAfterPreVotes([2, 4])).toBe('candidate')
   })
 })

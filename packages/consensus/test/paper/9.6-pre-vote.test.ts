@@ -6,7 +6,9 @@ describe('§9.6 Preventing disruptions when a server rejoins the cluster', () =>
     const fixture = new Fixture({ terms: [2] })
     const request = { type: 'PreVoteRequest', term: 3, lastLogIndex: 1, lastLogTerm: 2, round: 1 }
 
-    expect(fixture.tick()).toEqual([
+    const effects = fixture.tick()
+
+    expect(effects).toEqual([
       { type: 'send', to: 's2', message: request },
       { type: 'send', to: 's3', message: request },
       { type: 'role', role: 'preCandidate', term: 2, leader: undefined },
@@ -48,7 +50,7 @@ describe('§9.6 Preventing disruptions when a server rejoins the cluster', () =>
   it('§9.6: a pre-vote is refused while a leader is heard', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     const effects = fixture.receive(3, { type: 'PreVoteRequest', term: 2, lastLogIndex: 9, lastLogTerm: 1, round: 1 })
 
     expect(effects).toEqual([{ type: 'send', to: 's3', message: { type: 'PreVoteResponse', term: 1, granted: false, round: 1 } }])

@@ -40,8 +40,8 @@ describe('Freshness', () => {
         const freshness = new Freshness()
         const heard: { at: number; commit: number }[] = []
         let commit = 0
-
         let applied = 0
+
         steps.forEach((step, now) => {
           commit += step.commit
           freshness.handleLeaderCommit(now, commit, applied)

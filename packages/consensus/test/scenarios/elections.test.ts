@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '@copycat/utils/testing'
-import { Cluster } from '../cluster.ts'
-import { append, Fixture, sends } from '../fixture.ts'
+import { Cluster, type Server } from '../cluster.ts'
+import { append, Fixture, sends, servingLeader } from '../fixture.ts'
 
 const three = [1, 2, 3]
 const five = [1, 2, 3, 4, 5]
@@ -19,29 +19,24 @@ function tickTogether(cluster: Cluster): void {
   cluster.settle()
 }
 
+/** Delivers a candidate's request for a vote in term 1. */
+function requestVote(voter: Server, { from }: { from: number }): void {
+  const message = { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const
+  voter.receive({ from, to: voter.id, message, entries: [] })
+}
+
 describe('elections: durability', () => {
   it('a vote that was lost in a crash was never sent (E1)', () => {
     const cluster = new Cluster({ voters: three, isDiskInstant: false })
     const voter = cluster.server(3)
 
-    voter.receive({
-      from: 1,
-      to: 3,
-      message: { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 },
-      entries: [],
-    })
+    requestVote(voter, { from: 1 })
     expect(cluster.queue).toEqual([])
 
     voter.crash()
     voter.restart()
     cluster.now = 500
-    voter.receive({
-      from: 2,
-      to: 3,
-      message: { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 },
-      entries: [],
-    })
-
+    requestVote(voter, { from: 2 })
     voter.flush()
     expect(cluster.queue.map(({ to, message }) => ({ to, message }))).toEqual([
       { to: 2, message: { type: 'RequestVoteResponse', term: 1, granted: true } },
@@ -52,23 +47,13 @@ describe('elections: durability', () => {
     const cluster = new Cluster({ voters: three })
     const voter = cluster.server(3)
 
-    voter.receive({
-      from: 1,
-      to: 3,
-      message: { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 },
-      entries: [],
-    })
+    requestVote(voter, { from: 1 })
     voter.crash()
     voter.restart()
 
     cluster.now = 500
     cluster.queue = []
-    voter.receive({
-      from: 2,
-      to: 3,
-      message: { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 },
-      entries: [],
-    })
+    requestVote(voter, { from: 2 })
 
     expect(cluster.queue[0]?.message).toEqual({ type: 'RequestVoteResponse', term: 1, granted: false })
   })
@@ -165,7 +150,7 @@ describe('elections: pre-vote', () => {
   it('answering a pre-vote changes neither term, vote, leader nor timer (E8)', () => {
     for (const lastLogIndex of [0, 9]) {
       const fixture = new Fixture({ terms: [2], hardState: { currentTerm: 2, votedFor: 's3' } })
-      fixture.receive(3, append(2, 1, 2))
+      fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 2 }))
       fixture.now = 600
 
       const before = fixture.core.nextTick
@@ -175,7 +160,7 @@ describe('elections: pre-vote', () => {
     }
   })
 
-  it('a refused pre-vote brings the real term of who refused, a granted one does not (E8)', () => {
+  it('a refused pre-vote carries the real term of the server that refused it (E8)', () => {
     const fixture = new Fixture()
     fixture.tick()
 
@@ -197,7 +182,7 @@ describe('elections: pre-vote', () => {
 
   it('a pre-candidate has no leader, and grants the pre-vote of another (E9)', () => {
     const fixture = new Fixture()
-    fixture.receive(3, append(1, 0, 0))
+    fixture.receive(3, append({ term: 1 }))
     fixture.tick()
     expect(fixture.core).toMatchObject({ role: 'preCandidate', leader: undefined })
 
@@ -325,13 +310,17 @@ describe('elections: alone, and leaving office', () => {
   })
 
   it('a leader that steps down reports it, and drops its pending reads (E16)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1 })
 
-    expect(fixture.receive(3, append(2, 1, 1, [2])).at(-1)).toEqual({ type: 'role', role: 'follower', term: 2, leader: 3 })
-    expect(fixture.receive(2, { ...fixture.success(1, 1), term: 1 })).toEqual([])
+    expect(fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2] })).at(-1)).toEqual({
+      type: 'role',
+      role: 'follower',
+      term: 2,
+      leader: 3,
+    })
+    expect(fixture.receive(2, { ...fixture.success(1, { round: 1 }), term: 1 })).toEqual([])
   })
 
   it('a learner that is asked votes, and still never campaigns', () => {
@@ -396,27 +385,29 @@ describe('elections: alone, and leaving office', () => {
   it('a closed connection of another follower changes nothing', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
 
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
     expect(fixture.core).toMatchObject({ leader: 2, nextTick: 750 })
   })
 
   it('an unfit leader steps down in its term and does not campaign for an election timeout', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     const { now } = fixture
-    expect(fixture.step({ type: 'unfit' })).toContainEqual({ type: 'role', role: 'follower', term: 1, leader: undefined })
 
-    fixture.receive(3, append(2, 1, 1))
+    const effects = fixture.step({ type: 'unfit' })
+
+    expect(effects).toContainEqual({ type: 'role', role: 'follower', term: 1, leader: undefined })
+
+    fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1 }))
     fixture.step({ type: 'disconnected', server: 's3' })
     expect(fixture.core.nextTick).toBe(now + 500)
   })
 
   it('after a stall a follower reads its pending messages before it campaigns (L16)', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.now = 3_000
     expect(fixture.step({ type: 'tick' })).toEqual([])
     expect(fixture.core).toMatchObject({ role: 'follower', nextTick: 3_100 })
@@ -431,7 +422,7 @@ describe('elections: alone, and leaving office', () => {
     [9_000, 2_000],
   ])('after applying for %i ms, a follower waits %i ms for a leader that applies the same', (busy, patience) => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0, [1], { commitIndex: 1 }))
+    fixture.receive(2, append({ term: 1, entryTerms: [1], commitIndex: 1 }))
 
     const startedAt = fixture.now
     fixture.now += busy
@@ -443,8 +434,7 @@ describe('elections: alone, and leaving office', () => {
   })
 
   it('after applying for long, a leader waits as long again for followers that apply the same', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
     const startedAt = fixture.now
 
     fixture.now += 800
@@ -456,15 +446,12 @@ describe('elections: alone, and leaving office', () => {
   })
 
   it('after a stall a leader asks its followers before it steps down (L16)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.now += 3_000
     const round = fixture.step({ type: 'tick' })
     expect(sends(round, 'AppendEntriesRequest').map(({ to }) => to)).toEqual(['s2', 's3'])
-
-    const copy = fixture.core.nextTick
-    expect(copy).toBe(fixture.now + 100)
+    expect(fixture.core.nextTick).toBe(fixture.now + 100)
 
     fixture.tick()
     expect(fixture.core.role).toBe('follower')

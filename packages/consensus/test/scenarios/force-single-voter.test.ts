@@ -5,8 +5,8 @@ import { Cluster, type ClusterOptions, type Server } from '../cluster.ts'
 import { configurationOf, incarnationOf } from '../configuration-of.ts'
 import { Fixture } from '../fixture.ts'
 
-/** Two voters that have committed an entry, led by 2, which then ends. */
-function bereaved(options: ClusterOptions): { cluster: Cluster; remainingVoter: Server; value: string } {
+/** Two voters that have committed an entry, led by 2, which then crashes. */
+function loseLeader(options: ClusterOptions): { cluster: Cluster; remainingVoter: Server; value: string } {
   const cluster = new Cluster(options)
   const lost = cluster.elect(2)
 
@@ -31,7 +31,7 @@ const returned: ListedServer = { ...configurationOf([12]).servers[0]!, id: 2 }
 
 describe('the remaining one of two voters', () => {
   it('continues alone when an operator forces it, with everything that was committed', () => {
-    const { cluster, remainingVoter, value } = bereaved({ voters: [1, 2] })
+    const { cluster, remainingVoter, value } = loseLeader({ voters: [1, 2] })
     remainingVoter.step(continueWithout(2))
     expect(cluster.leader).toBe(remainingVoter)
     expect(remainingVoter.core.configuration).toEqual({ ...configurationOf([1]), removedIds: [2] })
@@ -84,7 +84,7 @@ describe('the remaining one of two voters', () => {
   })
 
   it('takes the lost member in again when that comes back with an empty disk', () => {
-    const { cluster, remainingVoter, value } = bereaved({ voters: [1, 2], joiners: [12] })
+    const { cluster, remainingVoter, value } = loseLeader({ voters: [1, 2], joiners: [12] })
 
     remainingVoter.step(continueWithout(2))
     cluster.run(1_000)
@@ -100,7 +100,7 @@ describe('the remaining one of two voters', () => {
   })
 
   it('stays the only leader if the other voter returns, and neither follows nor elects it', () => {
-    const { cluster, remainingVoter } = bereaved({ voters: [1, 2], joiners: [12] })
+    const { cluster, remainingVoter } = loseLeader({ voters: [1, 2], joiners: [12] })
     remainingVoter.step(continueWithout(2))
     cluster.run(1_000)
     remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
@@ -124,7 +124,7 @@ describe('the remaining one of two voters', () => {
     for (const isBack of [true, false]) {
       for (let writes = 0; writes < 5; writes++) {
         const options = { voters: [1, 2], isDiskInstant: true }
-        const { cluster, remainingVoter, value } = bereaved(options)
+        const { cluster, remainingVoter, value } = loseLeader(options)
         options.isDiskInstant = false
         remainingVoter.step(continueWithout(2))
 

@@ -1,7 +1,7 @@
 import type { Configuration, Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { configurationOf } from '../configuration-of.ts'
-import { Fixture, sends } from '../fixture.ts'
+import { Fixture, sends, servingLeader } from '../fixture.ts'
 
 /** Members 1 to 3, of which this server, 1, has met only 2. */
 const partlyMet: Configuration = withIncarnation(3, '')
@@ -30,13 +30,12 @@ describe('incarnations: a wiped member is ignored', () => {
   })
 
   it('its acknowledgements commit nothing and confirm no read (M7)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
     fixture.persisted(3)
     fixture.step({ type: 'readRequest', request: 1 })
-    const answer = fixture.success(2, 1)
+    const answer = fixture.success(2, { round: 1 })
 
     expect(fixture.step({ type: 'message', from: 'emptied2', message: answer })).toEqual([])
     expect(fixture.core.commitIndex).toBe(1)

@@ -1,16 +1,18 @@
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../cluster.ts'
 import { configurationOf } from '../configuration-of.ts'
-import { append, Fixture, sends } from '../fixture.ts'
+import { append, Fixture, messagesOf, sends, servingLeader } from '../fixture.ts'
 
 /** The configuration of a {@link Fixture}, with leases on or off. */
 const withLeasesOn = configurationOf([1, 2, 3], [], true)
 const withLeasesOff = configurationOf([1, 2, 3])
 
+/** The election timeout of 500 ms, minus twice the clock drift of 10%. */
+const leaseMillis = 400
+
 /** A leader of a cluster whose switch, entry 2, is on and known to 2 and 3; its lease starts with the next heartbeat. */
-function withLeases(electionTimeout = 500): Fixture {
-  const fixture = new Fixture({ electionTimeout })
-  fixture.serve()
+function leaderWithLeases(electionTimeout = 500): Fixture {
+  const fixture = servingLeader({ electionTimeout })
   fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
   for (const from of [2, 3]) fixture.receive(from, fixture.success(2))
   fixture.step({ type: 'applied', index: 2 })
@@ -19,44 +21,38 @@ function withLeases(electionTimeout = 500): Fixture {
 }
 
 /** A heartbeat, answered by 2 after `delay`. @returns when it left. */
-function beat(fixture: Fixture, delay = 0): number {
+function exchangeHeartbeat(fixture: Fixture, delay = 0): number {
   const message = sends(fixture.tick(), 'AppendEntriesRequest')[0]!.message as { round: number }
   const sentAt = fixture.now
   fixture.now += delay
-  fixture.receive(2, fixture.success(2, message.round))
+  fixture.receive(2, fixture.success(2, { round: message.round }))
   return sentAt
 }
 
 describe('the lease of a leader', () => {
   it('does not exist unless the cluster has enabled leases', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1 })
-    fixture.receive(2, fixture.success(1, 1))
+    fixture.receive(2, fixture.success(1, { round: 1 }))
 
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
   })
 
   it('starts when the heartbeat was sent, and lasts an election timeout minus twice the clock drift (L5, L6)', () => {
-    const fixture = withLeases()
+    const fixture = leaderWithLeases()
     expect(fixture.core.leaseUntil).toBe(-Infinity)
 
-    const sentAt = beat(fixture, 60)
-    expect(fixture.core.leaseUntil).toBe(sentAt + 400)
+    const sentAt = exchangeHeartbeat(fixture, 60)
+    expect(fixture.core.leaseUntil).toBe(sentAt + leaseMillis)
   })
 
   it('is that of the majority, not of the server that answered last (L7)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4, 5] })
-    fixture.tick()
-
-    for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
-    fixture.persisted(1)
-    for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
-    fixture.persisted(2)
+    fixture.winVotesOf([2, 3])
     for (const from of [2, 3]) fixture.receive(from, fixture.success(1))
-
     fixture.step({ type: 'applied', index: 1 })
+
     fixture.step({ type: 'configure', settings: { leases: true } })
     fixture.persisted(3)
     for (const from of [2, 3, 4]) fixture.receive(from, fixture.success(2))
@@ -64,18 +60,17 @@ describe('the lease of a leader', () => {
     fixture.tick()
 
     const first = fixture.now
-    for (const from of [2, 3]) fixture.receive(from, fixture.success(2, 1))
+    for (const from of [2, 3]) fixture.receive(from, fixture.success(2, { round: 1 }))
     fixture.tick()
-    fixture.receive(2, fixture.success(2, 2))
-    expect(fixture.core.leaseUntil).toBe(first + 400)
+    fixture.receive(2, fixture.success(2, { round: 2 }))
+    expect(fixture.core.leaseUntil).toBe(first + leaseMillis)
 
-    fixture.receive(4, fixture.success(2, 2))
-    expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
+    fixture.receive(4, fixture.success(2, { round: 2 }))
+    expect(fixture.core.leaseUntil).toBe(fixture.now + leaseMillis)
   })
 
   it('counts only members whose logs have the entry that enables leases (L9)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     fixture.persisted(3)
@@ -83,16 +78,16 @@ describe('the lease of a leader', () => {
     fixture.step({ type: 'applied', index: 2 })
     fixture.tick()
 
-    fixture.receive(3, fixture.success(1, 1))
+    fixture.receive(3, fixture.success(1, { round: 1 }))
     expect(fixture.core.leaseUntil).toBe(-Infinity)
 
     fixture.receive(3, fixture.success(2))
-    expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
+    expect(fixture.core.leaseUntil).toBe(fixture.now + leaseMillis)
   })
 
   it('ends as soon as the entry that disables leases is appended', () => {
-    const fixture = withLeases()
-    beat(fixture)
+    const fixture = leaderWithLeases()
+    exchangeHeartbeat(fixture)
     expect(fixture.core.leaseUntil).toBeGreaterThan(fixture.now)
 
     fixture.step({ type: 'configure', settings: { leases: false } })
@@ -102,16 +97,15 @@ describe('the lease of a leader', () => {
   })
 
   it('does not begin until enabling leases is committed', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     const { round } = sends(fixture.tick(), 'AppendEntriesRequest')[0]!.message as { round: number }
-    for (const from of [2, 3]) fixture.receive(from, fixture.success(1, round))
+    for (const from of [2, 3]) fixture.receive(from, fixture.success(1, { round }))
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
 
     // The leader's own disk is slow: one follower is no majority.
-    fixture.receive(2, fixture.success(2, round))
+    fixture.receive(2, fixture.success(2, { round }))
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
 
     fixture.persisted(3)
@@ -119,16 +113,16 @@ describe('the lease of a leader', () => {
   })
 
   it('ends for the rest of the term before a successor is asked to campaign (L8)', () => {
-    const fixture = withLeases()
-    beat(fixture)
+    const fixture = leaderWithLeases()
+    exchangeHeartbeat(fixture)
     fixture.receive(3, fixture.success(2))
     expect(sends(fixture.step({ type: 'transferLeadership', to: 3 }), 'TimeoutNowRequest')).toHaveLength(1)
     expect(fixture.core.leaseUntil).toBe(-Infinity)
 
-    while (fixture.core.successor !== undefined) beat(fixture)
+    while (fixture.core.successor !== undefined) exchangeHeartbeat(fixture)
     expect(fixture.core.isServing).toBe(true)
 
-    beat(fixture)
+    exchangeHeartbeat(fixture)
     expect(fixture.core.leaseUntil).toBe(-Infinity)
   })
 
@@ -143,14 +137,13 @@ describe('the lease of a leader', () => {
   })
 
   it('does not delay reads that ask for a round', () => {
-    const fixture = withLeases()
+    const fixture = leaderWithLeases()
 
-    const round = sends(fixture.step({ type: 'readRequest', request: 1 }), 'AppendEntriesRequest')[0]!.message as {
-      round: number
-    }
+    const effects = fixture.step({ type: 'readRequest', request: 1 })
+    const { round } = sends(effects, 'AppendEntriesRequest')[0]!.message as { round: number }
     fixture.tick()
 
-    expect(fixture.receive(2, fixture.success(2, round.round))).toContainEqual({ type: 'readReady', through: 1 })
+    expect(fixture.receive(2, fixture.success(2, { round }))).toContainEqual({ type: 'readReady', through: 1 })
   })
 })
 
@@ -160,9 +153,9 @@ describe('leases: what a follower promises', () => {
   const voteRequest = { type: 'RequestVoteRequest', term: 5, lastLogIndex: 9, lastLogTerm: 4 } as const
 
   /** A follower of 2 whose log holds the switch, committed or not. */
-  function promising(isCommitted: boolean = true): Fixture {
+  function followerWithLeases({ isCommitted = true } = {}): Fixture {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0, [], { blocks: [switchOn], commitIndex: isCommitted ? 1 : 0 }))
+    fixture.receive(2, append({ term: 1, blocks: [switchOn], commitIndex: isCommitted ? 1 : 0 }))
     return fixture
   }
 
@@ -170,7 +163,7 @@ describe('leases: what a follower promises', () => {
     ['committed', true],
     ['only in its log', false],
   ])('a closed connection is ignored where lease reads are %s', (_, isCommitted) => {
-    const fixture = promising(isCommitted)
+    const fixture = followerWithLeases({ isCommitted })
     const due = fixture.core.nextTick
 
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toEqual([])
@@ -182,12 +175,12 @@ describe('leases: what a follower promises', () => {
   })
 
   it('a closed connection counts again when disabling lease reads is committed', () => {
-    const fixture = promising()
-    fixture.receive(2, append(1, 1, 1, [], { blocks: [switchOff], commitIndex: 1 }))
+    const fixture = followerWithLeases()
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, blocks: [switchOff], commitIndex: 1 }))
     fixture.step({ type: 'disconnected', server: 's2' })
     expect(fixture.core.leader).toBe(2)
 
-    fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 2 }))
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toContainEqual({
       type: 'role',
       role: 'follower',
@@ -206,50 +199,50 @@ describe('leases: what a follower promises', () => {
       ],
     })
 
-    fixture.receive(2, append(1, 2, 1, [], { commitIndex: 1 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 1 }))
     expect(fixture.core.leaseReadsEnabled).toBe(true)
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toEqual([])
 
-    fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 2 }))
     expect(fixture.core.leaseReadsEnabled).toBe(false)
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
   })
 
   it('after a restart, there is no promise if leases were never enabled', () => {
     const fixture = new Fixture({ terms: [1, 1] })
-    fixture.receive(2, append(1, 2, 1))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1 }))
 
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
   })
 
   it('a truncated entry that enabled leases creates no promise', () => {
-    const fixture = promising(false)
-    fixture.receive(3, append(2, 0, 0, [2]))
+    const fixture = followerWithLeases({ isCommitted: false })
+    fixture.receive(3, append({ term: 2, entryTerms: [2] }))
 
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toHaveLength(1)
   })
 
   it('a truncated entry that disabled leases ends no promise', () => {
-    const fixture = promising()
+    const fixture = followerWithLeases()
 
-    fixture.receive(2, append(1, 1, 1, [], { blocks: [switchOff], commitIndex: 1 }))
-    fixture.receive(3, append(2, 1, 1, [2], { commitIndex: 2 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, blocks: [switchOff], commitIndex: 1 }))
+    fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2], commitIndex: 2 }))
 
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
   })
 
   it('the promise holds even after the follower learns of a newer term', () => {
-    const fixture = promising()
+    const fixture = followerWithLeases()
     fixture.now = 100
 
     fixture.receive(3, { type: 'PreVoteResponse', term: 4, granted: false, round: 0 })
     expect(fixture.core).toMatchObject({ currentTerm: 4, leader: undefined })
-    expect(sends(fixture.receive(3, voteRequest), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
+    expect(messagesOf(fixture.receive(3, voteRequest), 'RequestVoteResponse')).toEqual([
       { type: 'RequestVoteResponse', term: 4, granted: false },
     ])
 
     fixture.now = 500
-    expect(sends(fixture.receive(3, voteRequest), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
+    expect(messagesOf(fixture.receive(3, voteRequest), 'RequestVoteResponse')).toEqual([
       { type: 'RequestVoteResponse', term: 5, granted: true },
     ])
   })
@@ -257,22 +250,23 @@ describe('leases: what a follower promises', () => {
   it('a follower never campaigns early once it has received the entry that enables leases', () => {
     // Waits of a hundredth of an election timeout, as no server has them.
     const fixture = new Fixture({ random: () => -0.99 })
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     expect(fixture.core.nextTick).toBeLessThan(10)
 
-    fixture.receive(2, append(1, 0, 0, [], { blocks: [switchOn] }))
+    fixture.receive(2, append({ term: 1, blocks: [switchOn] }))
     expect(fixture.core.nextTick).toBe(500)
 
     fixture.now = 100
-    fixture.receive(2, append(1, 1, 1))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1 }))
     expect(fixture.core.nextTick).toBe(600)
   })
 
   it('the promise ends when the leader itself asks for the election', () => {
-    const fixture = promising()
-    expect(
-      sends(fixture.receive(3, { ...voteRequest, transfer: true }), 'RequestVoteResponse').map(({ message }) => message),
-    ).toEqual([{ type: 'RequestVoteResponse', term: 5, granted: true }])
+    const fixture = followerWithLeases()
+
+    const effects = fixture.receive(3, { ...voteRequest, transfer: true })
+
+    expect(messagesOf(effects, 'RequestVoteResponse')).toEqual([{ type: 'RequestVoteResponse', term: 5, granted: true }])
   })
 })
 
@@ -281,14 +275,15 @@ describe('leases: while election timeouts differ', () => {
     ['has heard the leader', false],
     ['has restarted', true],
   ])('a voter with a short timeout that %s elects nobody during the lease', (_, isRestart) => {
-    const leader = withLeases(5_000)
-    const sentAt = beat(leader)
+    const leader = leaderWithLeases(5_000)
+    const sentAt = exchangeHeartbeat(leader)
     const lease = leader.core.leaseUntil - sentAt
-    expect(lease).toBe(400)
+    expect(lease).toBe(leaseMillis)
 
     const voter = new Fixture({ electionTimeout: 150, isRestart, configurations: [{ index: 0, configuration: withLeasesOn }] })
-    if (!isRestart) voter.receive(2, append(1, 0, 0))
+    if (!isRestart) voter.receive(2, append({ term: 1 }))
     while (voter.core.nextTick <= lease) expect(sends(voter.tick(), 'PreVoteRequest')).toEqual([])
+
     const voteAt = (now: number): unknown => {
       voter.now = now
       const effects = voter.receive(3, { type: 'RequestVoteRequest', term: 5, lastLogIndex: 9, lastLogTerm: 4 })
@@ -305,7 +300,7 @@ describe('how fresh a server is', () => {
     expect(fixture.core.freshAt).toBe(-Infinity)
 
     fixture.now = 50
-    fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 1 }))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1], commitIndex: 1 }))
     expect(fixture.core.freshAt).toBe(-Infinity)
 
     fixture.step({ type: 'applied', index: 1 })
@@ -315,16 +310,15 @@ describe('how fresh a server is', () => {
   it('a follower gets no fresher while its log lacks committed entries', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.now = 100
-    fixture.receive(2, append(1, 5, 1, [], { commitIndex: 5 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 5, prevLogTerm: 1, commitIndex: 5 }))
 
     expect(fixture.core.freshAt).toBe(0)
   })
 
   it('a leader is as fresh as its last contact with a majority', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
     const { now } = fixture
 
     fixture.now += 200

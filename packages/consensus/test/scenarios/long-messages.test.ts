@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { append, Fixture, sends } from '../fixture.ts'
+import { append, Fixture, sends, servingLeader } from '../fixture.ts'
 
 const report = { type: 'ReceivingReport', term: 1 } as const
 
@@ -15,7 +15,7 @@ function repeat(fixture: Fixture, act: () => void): void {
 describe('a follower that receives a long message', () => {
   function following(): Fixture {
     const fixture = new Fixture({ terms: [1] })
-    fixture.receive(2, append(1, 1, 1))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1 }))
     return fixture
   }
 
@@ -41,15 +41,14 @@ describe('a follower that receives a long message', () => {
 
 describe('a leader whose followers receive a long message', () => {
   it('stays, but confirms no read, extends no lease and gets no fresher', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
     for (const from of [2, 3]) fixture.receive(from, fixture.success(2))
     fixture.step({ type: 'applied', index: 2 })
     fixture.tick()
 
-    fixture.receive(2, fixture.success(2, 1))
+    fixture.receive(2, fixture.success(2, { round: 1 }))
     const { leaseUntil, freshAt } = fixture.core
     expect(leaseUntil).toBeGreaterThan(fixture.now)
 
@@ -60,8 +59,7 @@ describe('a leader whose followers receive a long message', () => {
   })
 
   it('ignores reports of an earlier term', () => {
-    const fixture = new Fixture({ terms: [1] })
-    fixture.serve()
+    const fixture = servingLeader({ terms: [1] })
 
     repeat(fixture, () => void fixture.receive(2, report))
 

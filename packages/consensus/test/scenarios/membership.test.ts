@@ -2,7 +2,7 @@ import type { MemberId } from '@copycat/utils'
 import type { Server as ListedServer } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { finishedServers } from '../../src/configuration/change.ts'
-import { Cluster, type Server } from '../cluster.ts'
+import { Cluster, type ClusterOptions, type Server } from '../cluster.ts'
 import { configurationOf } from '../configuration-of.ts'
 
 const upTo = (count: number): MemberId[] => Array.from({ length: count }, (_, at) => at + 1)
@@ -14,7 +14,7 @@ function votersOf({ core: { configuration } }: Server): MemberId[] {
 }
 
 /** A cluster that 1 leads and that has committed an entry. */
-function started(voters: readonly MemberId[], joiners: readonly MemberId[]): { cluster: Cluster; value: string } {
+function startCluster({ voters, joiners = [] }: ClusterOptions): { cluster: Cluster; value: string } {
   const cluster = new Cluster({ voters, joiners })
   const leader = cluster.elect(1)
   leader.propose()
@@ -22,21 +22,21 @@ function started(voters: readonly MemberId[], joiners: readonly MemberId[]): { c
   return { cluster, value: leader.applied.at(-1)!.value }
 }
 
-const has = (server: Server, value: string): boolean => server.applied.some((entry) => entry.value === value)
+const hasApplied = (server: Server, value: string): boolean => server.applied.some((entry) => entry.value === value)
 
-describe('changes of members: the leader ends', () => {
+describe('changes of members: a crash of the leader', () => {
   const counts = [2, 3, 4, 5, 6]
 
   it.each([
     ...counts.map((count) => ['a follower', count, count] as const),
     ...counts.map((count) => ['the leader itself', count, 1] as const),
-  ])('after each step of replacing %s in a cluster with %i voters', (_, count, replaced) => {
+  ])('after each step of replacing %s among %i voters loses nothing', (_, count, replaced) => {
     const joining = count + 1
     const goal = [...upTo(count).filter((id) => id !== replaced), joining]
     let finished = 0
 
     for (let messages = 0; finished < 2; messages++) {
-      const { cluster, value } = started(upTo(count), [joining])
+      const { cluster, value } = startCluster({ voters: upTo(count), joiners: [joining] })
       const leader = cluster.server(1)
       leader.changeMembers(goal)
       for (let sent = 0; sent < messages && cluster.queue.length > 0; sent++) cluster.deliver(cluster.queue.shift()!)
@@ -48,7 +48,7 @@ describe('changes of members: the leader ends', () => {
 
       // Two voters cannot miss one.
       if (count > 2) {
-        expect(has(cluster.leader, value), `messages ${messages}`).toBe(true)
+        expect(hasApplied(cluster.leader, value), `messages ${messages}`).toBe(true)
       }
 
       leader.restart()
@@ -59,14 +59,14 @@ describe('changes of members: the leader ends', () => {
       expect([goal.toString(), upTo(count).toString()]).toContain(voters.toString())
 
       for (const id of voters) {
-        expect(has(cluster.server(id), value), `messages ${messages}, id ${id}`).toBe(true)
+        expect(hasApplied(cluster.server(id), value), `messages ${messages}, id ${id}`).toBe(true)
       }
     }
   })
 })
 
 it('a second change of members waits until the first one is committed (M2)', () => {
-  const { cluster } = started([1, 2, 3], [4])
+  const { cluster } = startCluster({ voters: [1, 2, 3], joiners: [4] })
   const { leader } = cluster
 
   leader.changeMembers([1, 2, 4])
@@ -79,7 +79,7 @@ it('a second change of members waits until the first one is committed (M2)', () 
 
 describe('changes of members: joining members that do not answer', () => {
   it('one that never answers gets no vote, and its change can be aborted while others write (M15)', () => {
-    const { cluster } = started([1, 2, 3], [4])
+    const { cluster } = startCluster({ voters: [1, 2, 3], joiners: [4] })
     const { leader } = cluster
 
     cluster.server(4).crash()
@@ -97,7 +97,7 @@ describe('changes of members: joining members that do not answer', () => {
   })
 
   it('members that catch up and then fall silent are not promoted until they return, so the only voter goes on (M10)', () => {
-    const { cluster } = started([1], [2, 3, 4])
+    const { cluster } = startCluster({ voters: [1], joiners: [2, 3, 4] })
     const { leader } = cluster
 
     cluster.cut(1, 4)
@@ -120,7 +120,7 @@ describe('changes of members: joining members that do not answer', () => {
 
 describe('changes of members: nothing that is committed is lost', () => {
   it('the network parts in the middle of a replacement, and each part has a majority of some voters (M9)', () => {
-    const { cluster, value } = started([1, 2, 3], [4])
+    const { cluster, value } = startCluster({ voters: [1, 2, 3], joiners: [4] })
     const { leader } = cluster
 
     leader.changeMembers([1, 2, 4])
@@ -144,11 +144,11 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(5_000)
 
     expect(committed).toContain(value)
-    for (const each of committed) expect(has(cluster.leader, each)).toBe(true)
+    for (const each of committed) expect(hasApplied(cluster.leader, each)).toBe(true)
   })
 
   it('a crashed leader that alone knows of its demotion campaigns again, because nobody else can win (M12)', () => {
-    const { cluster, value } = started([1, 2], [])
+    const { cluster, value } = startCluster({ voters: [1, 2] })
     const { leader } = cluster
 
     leader.changeMembers([2])
@@ -160,11 +160,11 @@ describe('changes of members: nothing that is committed is lost', () => {
 
     expect(cluster.leader.id).toBe(2)
     expect(votersOf(cluster.leader)).toEqual([2])
-    expect(has(cluster.leader, value)).toBe(true)
+    expect(hasApplied(cluster.leader, value)).toBe(true)
   })
 
   it.each([0, 100, 200, 300, 400])('a leader steps down in time if a change needs a silent member (+%i ms) (E11)', (offset) => {
-    const { cluster } = started([1, 2, 3], [])
+    const { cluster } = startCluster({ voters: [1, 2, 3] })
     const { leader } = cluster
 
     // The offset moves the silence relative to the leader's quorum checks.
@@ -179,7 +179,7 @@ describe('changes of members: nothing that is committed is lost', () => {
   })
 
   it('a removed member that comes back with the longest log disturbs no leader (M5)', () => {
-    const { cluster, value } = started([1, 2, 3], [])
+    const { cluster, value } = startCluster({ voters: [1, 2, 3] })
 
     cluster.isolate(1)
     cluster.server(1).propose(50)
@@ -195,11 +195,11 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect(cluster.leaders).toEqual([leader])
     expect(leader.core.currentTerm).toBe(currentTerm)
     expect(votersOf(leader)).toEqual([2, 3])
-    expect(has(leader, value)).toBe(true)
+    expect(hasApplied(leader, value)).toBe(true)
   })
 
   it('a member returns after all others were replaced, and finds the new ones (M13)', () => {
-    const { cluster, value } = started([1, 2, 3], [4, 5])
+    const { cluster, value } = startCluster({ voters: [1, 2, 3], joiners: [4, 5] })
 
     cluster.server(3).crash()
     for (const voters of [
@@ -216,12 +216,12 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(3_000)
 
     expect(votersOf(cluster.server(3))).toEqual([3, 4, 5])
-    expect(has(cluster.server(3), value)).toBe(true)
+    expect(hasApplied(cluster.server(3), value)).toBe(true)
   })
 
   it('the first initial member loses its disk after the cluster has grown (M8)', () => {
     // Server 11 is the new incarnation of member 1.
-    const { cluster, value } = started([1], [2, 3, 11])
+    const { cluster, value } = startCluster({ voters: [1], joiners: [2, 3, 11] })
 
     cluster.server(1).changeMembers([1, 2, 3])
     cluster.run(1_000)
@@ -229,17 +229,17 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(3_000)
 
     const { leader } = cluster
-    leader.step({ type: 'configure', servers: [...configurationOf([2, 3]).servers, returned(1, 11)] })
+    leader.step({ type: 'configure', servers: [...configurationOf([2, 3]).servers, withNewDirectory(1, 11)] })
     cluster.run(3_000)
 
     expect(votersOf(leader)).toEqual([1, 2, 3])
-    expect(has(cluster.server(11), value)).toBe(true)
+    expect(hasApplied(cluster.server(11), value)).toBe(true)
   })
 
   it('two processes run with one member id: a member that was replaced, and the one that took its place (M7)', () => {
-    const { cluster, value } = started([1, 2, 3], [12])
+    const { cluster, value } = startCluster({ voters: [1, 2, 3], joiners: [12] })
     cluster.isolate(2)
-    cluster.server(1).step({ type: 'configure', servers: [...configurationOf([1, 3]).servers, returned(2, 12)] })
+    cluster.server(1).step({ type: 'configure', servers: [...configurationOf([1, 3]).servers, withNewDirectory(2, 12)] })
     cluster.run(3_000)
     cluster.heal()
 
@@ -252,11 +252,11 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.heal()
     cluster.run(3_000)
     expect([1, 3, 12]).toContain(cluster.leader.id)
-    expect(has(cluster.server(12), value)).toBe(true)
+    expect(hasApplied(cluster.server(12), value)).toBe(true)
   })
 })
 
 /** A member with a new directory, which these tests know as another server. */
-function returned(id: MemberId, server: MemberId): ListedServer {
+function withNewDirectory(id: MemberId, server: MemberId): ListedServer {
   return { ...configurationOf([server]).servers[0]!, id }
 }

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { AckReport } from '../../src/messages.ts'
 import { Cluster, type Server } from '../cluster.ts'
 import type { Disk } from '../disk.ts'
-import { append, Fixture, sends } from '../fixture.ts'
+import { append, Fixture, sends, servingLeader } from '../fixture.ts'
 
 const three = [1, 2, 3]
 
@@ -18,17 +18,17 @@ const ackReport: AckReport = {
 }
 
 /**
- * Member 1 leads. A copy of the disk of member 3 is made. Then 1 and 3 store an entry that 2 does not get, and 3 ends.
- * @param isDown whether member 2 is down meanwhile. If not, only what brings the entry does not reach it.
- * @param isTold whether member 1 has sent a heartbeat since, so that others know what 3 has acknowledged.
+ * Member 1 leads, and the disk of member 3 is copied. Then 1 and 3 store an entry that 2 does not get, and 3 crashes.
+ * @param isSecondDown whether member 2 is down meanwhile. If not, it only misses the messages that carry the entry.
+ * @param isAckReported whether member 1 has sent a heartbeat since, so that others know what 3 has acknowledged.
  */
-function store(isDown: boolean, isTold: boolean = true): { readonly cluster: Cluster; readonly copy: Disk } {
+function commitAfterCopy({ isSecondDown = false, isAckReported = true } = {}): { cluster: Cluster; copy: Disk } {
   const cluster = new Cluster({ voters: three })
   const leader = cluster.elect(1)
 
   cluster.run(100)
   const copy = cluster.server(3).disk.copy()
-  if (isDown) cluster.server(2).crash()
+  if (isSecondDown) cluster.server(2).crash()
   leader.propose()
 
   const settle = (): void => {
@@ -39,7 +39,7 @@ function store(isDown: boolean, isTold: boolean = true): { readonly cluster: Clu
 
   expect(leader.core.commitIndex).toBe(2)
 
-  if (isTold) {
+  if (isAckReported) {
     cluster.now = leader.core.nextTick
     leader.tick()
     settle()
@@ -51,12 +51,12 @@ function store(isDown: boolean, isTold: boolean = true): { readonly cluster: Clu
 
 /** Member 1 leads, all have the entry, and 3 comes back as a new server. */
 function expectNothingLost(cluster: Cluster): void {
-  const [one, two, three] = [1, 2, 3].map((id) => cluster.server(id)) as [Server, Server, Server]
+  const first = cluster.server(1)
 
-  expect(cluster.leader).toBe(one)
-  expect(one.log[1]).toEqual({ term: 1, value: '1.1.0' })
-  expect(two.applied).toEqual(one.log)
-  expect(hasReset(three)).toBe(true)
+  expect(cluster.leader).toBe(first)
+  expect(first.log[1]).toEqual({ term: 1, value: '1.1.0' })
+  expect(cluster.server(2).applied).toEqual(first.log)
+  expect(hasReset(cluster.server(3))).toBe(true)
 }
 
 function hasReset({ history }: Server): boolean {
@@ -65,7 +65,7 @@ function hasReset({ history }: Server): boolean {
 
 describe('old copies: nothing that was acknowledged is lost', () => {
   it('while the leader is down, which alone has the entry (D15)', () => {
-    const { cluster, copy } = store(false)
+    const { cluster, copy } = commitAfterCopy({ isSecondDown: false })
     cluster.server(1).crash()
     cluster.server(3).restart(copy)
     cluster.connect(3)
@@ -84,7 +84,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
   })
 
   it('while the follower is down that does not have the entry (D15)', () => {
-    const { cluster, copy } = store(true)
+    const { cluster, copy } = commitAfterCopy({ isSecondDown: true })
     cluster.server(3).restart(copy)
     cluster.connect(3)
     cluster.run(5_000)
@@ -97,7 +97,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
   })
 
   it('after all were restarted (D15)', () => {
-    const { cluster, copy } = store(true)
+    const { cluster, copy } = commitAfterCopy({ isSecondDown: true })
 
     cluster.server(1).crash()
     cluster.server(3).restart(copy)
@@ -110,7 +110,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
 
   it('after all ended before anybody could remember it: the member with the best log leads (D15)', () => {
     for (const later of [0, 100, 200, 300, 400]) {
-      const { cluster, copy } = store(true, false)
+      const { cluster, copy } = commitAfterCopy({ isSecondDown: true, isAckReported: false })
       cluster.server(1).crash()
       cluster.server(1).disk.acknowledged = []
       cluster.server(3).restart(copy)
@@ -184,7 +184,7 @@ describe('old copies: the cluster goes on with what is left', () => {
     for (const id of three) expect(cluster.server(id).core).toMatchObject({ lostWrite: undefined, mayVote: true })
   })
 
-  it('but not as long as a member is missing that may have more', () => {
+  it('only when no member is missing that may have more', () => {
     const cluster = new Cluster({ voters: three })
     const leader = cluster.elect(1)
 
@@ -229,7 +229,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 
-  it('but for no longer than an election timeout', () => {
+  it('only until they have arrived', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
 
@@ -258,7 +258,10 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   it('neither does it campaign in such a term (E1)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 9 })
-    expect(sends(fixture.tick(), 'PreVoteRequest')).toMatchObject([{ message: { term: 10 } }, { message: { term: 10 } }])
+
+    const effects = fixture.tick()
+
+    expect(sends(effects, 'PreVoteRequest')).toMatchObject([{ message: { term: 10 } }, { message: { term: 10 } }])
 
     fixture.receive(2, { type: 'PreVoteResponse', term: 10, granted: true, round: 1 })
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 10 })
@@ -268,7 +271,9 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     const fixture = new Fixture({ isRestart: true, hardState: { currentTerm: 9, votedFor: 's3' } })
     fixture.now = 500
 
-    expect(sends(fixture.receive(3, vote), 'RequestVoteResponse')).toMatchObject([{ message: { granted: true } }])
+    const effects = fixture.receive(3, vote)
+
+    expect(sends(effects, 'RequestVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 })
 
@@ -286,14 +291,14 @@ describe('old copies: lost writes of a server', () => {
     ['its log ends with an entry of an older term', [1, 1, 1, 1], 2, { term: 2, index: 3 }, true],
     ['the entry was replaced before it started', [1, 1], 3, { term: 2, index: 3 }, false],
     ['it has never heard of the term', [1, 1], 1, { term: 2, index: 2 }, true],
-  ])('%s', (_, terms, currentTerm, entry, isLost) => {
+  ])('are judged by the acknowledged entry when %s', (_, terms, currentTerm, entry, isLost) => {
     expect(forgets(terms, currentTerm, entry)).toBe(isLost)
   })
 
   it('an entry that was replaced since it started is not a lost write', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1, 1] })
-    fixture.receive(2, append(1, 2, 1, [1]))
-    fixture.receive(3, append(3, 1, 1, [2]))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, entryTerms: [1] }))
+    fixture.receive(3, append({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2] }))
     expect(fixture.core.lastIndex).toBe(2)
 
     fixture.receive(2, { ...ackReport, acknowledged: [{ server: 's1', term: 1, index: 3 }] })
@@ -304,16 +309,17 @@ describe('old copies: lost writes of a server', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })
     fixture.now = 999
-    expect(fixture.receive(2, append(2, 1, 1, [2]))).toEqual([])
+    expect(fixture.receive(2, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2] }))).toEqual([])
 
     fixture.now = 1_000
-    expect(fixture.receive(3, append(0, 1, 0))).toEqual([])
-    expect(fixture.receive(2, append(2, 1, 1, [2]))).toEqual([{ type: 'lostWrites', entry: { server: 's1', term: 2, index: 5 } }])
+    expect(fixture.receive(3, append({ term: 0, prevLogIndex: 1 }))).toEqual([])
+    expect(fixture.receive(2, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2] }))).toEqual([
+      { type: 'lostWrites', entry: { server: 's1', term: 2, index: 5 } },
+    ])
   })
 
   it('end its leadership', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })
 
@@ -323,8 +329,7 @@ describe('old copies: lost writes of a server', () => {
 
 describe('old copies: who knows what', () => {
   it('a leader reports acknowledgements to all followers with its heartbeats, when there is more to report', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     const acknowledged = [1, 2, 3].map((id) => ({ server: `s${id}`, term: 1, index: 1 }))
 
@@ -336,10 +341,9 @@ describe('old copies: who knows what', () => {
   })
 
   it('a server that led still knows what it heard last', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.receive(2, append(2, 1, 1))
+    fixture.receive(2, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1 }))
 
     expect(fixture.core.acknowledged).toContainEqual({ server: 's3', term: 1, index: 1 })
   })

@@ -2,23 +2,22 @@ import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '@copycat/utils/testing'
 import { Cluster } from '../cluster.ts'
 import type { Effect } from '../../src/index.ts'
-import { append, Fixture } from '../fixture.ts'
+import { append, Fixture, servingLeader } from '../fixture.ts'
 
 /**
  * A read comes to a leader every `interval` milliseconds, for ten times as long as an answer of its followers takes.
  * @returns the longest time that a read took, once the leader knew how long a round takes, and how many rounds there were.
  */
-function readSteadily(roundTrip: number, interval: number): { longest: number; rounds: number } {
-  const fixture = new Fixture({ heartbeatInterval: 1_000, electionTimeout: 10_000 })
-  fixture.serve()
+function readSteadily({ roundTrip, interval }: { roundTrip: number; interval: number }): { longest: number; rounds: number } {
+  const fixture = servingLeader({ heartbeatInterval: 1_000, electionTimeout: 10_000 })
 
   const start = fixture.now
   const asked: number[] = []
   const answers: { at: number; round: number }[] = []
   let longest = 0
-
   let rounds = 0
   let answered = 0
+
   const carryOut = (effects: readonly Effect[]): void => {
     for (const effect of effects) {
       if (effect.type === 'readReady') {
@@ -37,7 +36,7 @@ function readSteadily(roundTrip: number, interval: number): { longest: number; r
     const answer = answers[0]?.at ?? Infinity
     fixture.now = Math.min(next, nextTick, answer)
 
-    if (fixture.now === answer) carryOut(fixture.receive(2, fixture.success(1, answers.shift()!.round)))
+    if (fixture.now === answer) carryOut(fixture.receive(2, fixture.success(1, { round: answers.shift()!.round })))
     else if (fixture.now === next) carryOut(fixture.step({ type: 'readRequest', request: asked.push(next) }))
     else carryOut(fixture.step({ type: 'tick' }))
   }
@@ -47,7 +46,7 @@ function readSteadily(roundTrip: number, interval: number): { longest: number; r
 
 describe('reads', () => {
   it('do not wait for the previous round on a slow network', () => {
-    const { longest, rounds } = readSteadily(80, 1)
+    const { longest, rounds } = readSteadily({ roundTrip: 80, interval: 1 })
 
     expect(longest).toBeLessThanOrEqual(80 + 10)
     // The first ones are closer together.
@@ -55,7 +54,7 @@ describe('reads', () => {
   })
 
   it('have no overlapping rounds on a fast network', () => {
-    const { longest, rounds } = readSteadily(1, 0.1)
+    const { longest, rounds } = readSteadily({ roundTrip: 1, interval: 0.1 })
 
     expect(longest).toBeLessThanOrEqual(2)
     expect(rounds).toBeLessThanOrEqual(11)
@@ -90,63 +89,57 @@ describe('reads', () => {
     fixture.receive(2, fixture.success(3))
 
     expect(fixture.core).toMatchObject({ commitIndex: 3, isServing: false })
-    expect(fixture.receive(3, fixture.success(3, 0))).not.toContainEqual({ type: 'readReady', through: 1 })
+    expect(fixture.receive(3, fixture.success(3, { round: 0 }))).not.toContainEqual({ type: 'readReady', through: 1 })
   })
 
   it('a late answer to an older round confirms no newer one (L3)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1 })
-    fixture.receive(2, fixture.success(1, 1))
+    fixture.receive(2, fixture.success(1, { round: 1 }))
     fixture.step({ type: 'readRequest', request: 2 })
 
-    expect(fixture.receive(3, fixture.success(1, 1))).toEqual([])
-    expect(fixture.receive(2, fixture.success(1, 1))).toEqual([])
-    expect(fixture.receive(3, fixture.success(1, 2))).toEqual([{ type: 'readReady', through: 2 }])
+    expect(fixture.receive(3, fixture.success(1, { round: 1 }))).toEqual([])
+    expect(fixture.receive(2, fixture.success(1, { round: 1 }))).toEqual([])
+    expect(fixture.receive(3, fixture.success(1, { round: 2 }))).toEqual([{ type: 'readReady', through: 2 }])
   })
 
   it('a round number that was never sent confirms nothing (L3)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.receive(2, fixture.success(1, 99))
+    fixture.receive(2, fixture.success(1, { round: 99 }))
     fixture.step({ type: 'readRequest', request: 1 })
 
     expect(fixture.core.isServing).toBe(true)
-    expect(fixture.receive(3, fixture.success(1, 0))).toEqual([])
+    expect(fixture.receive(3, fixture.success(1, { round: 0 }))).toEqual([])
   })
 
   it('the next heartbeat makes up for a lost round (L3)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1 })
 
-    expect(fixture.tick()).toContainEqual({ type: 'send', to: 's2', message: append(1, 1, 1, [], { commitIndex: 1, round: 1 }) })
-    expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 1 }])
+    expect(fixture.tick()).toContainEqual({
+      type: 'send',
+      to: 's2',
+      message: append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1, round: 1 }),
+    })
+    expect(fixture.receive(2, fixture.success(1, { round: 1 }))).toEqual([{ type: 'readReady', through: 1 }])
   })
 
   it('learners, and answers that come twice, do not confirm a round (L9)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 5, 6], learners: [4] })
-    fixture.tick()
-
-    for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
-    fixture.persisted(1)
-    for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
-    fixture.persisted(2)
+    fixture.winVotesOf([2, 3])
     for (const from of [2, 3]) fixture.receive(from, fixture.success(1))
     fixture.step({ type: 'applied', index: 1 })
 
-    expect(
-      fixture
-        .step({ type: 'readRequest', request: 1 })
-        .filter((effect) => effect.type === 'send')
-        .map(({ to }) => to),
-    ).toEqual(['s2', 's3', 's5', 's6'])
+    const effects = fixture.step({ type: 'readRequest', request: 1 })
+    const recipients = effects.filter((effect) => effect.type === 'send').map(({ to }) => to)
+    expect(recipients).toEqual(['s2', 's3', 's5', 's6'])
+
     for (const from of [4, 2, 2, 4])
-      expect(fixture.receive(from, fixture.success(0, 1)).some((effect) => effect.type === 'readReady')).toBe(false)
-    expect(fixture.receive(6, fixture.success(0, 1))).toContainEqual({ type: 'readReady', through: 1 })
+      expect(fixture.receive(from, fixture.success(0, { round: 1 })).some((effect) => effect.type === 'readReady')).toBe(false)
+    expect(fixture.receive(6, fixture.success(0, { round: 1 }))).toContainEqual({ type: 'readReady', through: 1 })
   })
 
   it('followers, candidates and learners serve no read (L12)', () => {
@@ -165,7 +158,6 @@ describe('reads', () => {
 
   it.each([false, true])('a single voter serves reads at once, whether they may wait or not (%s)', (mayWait) => {
     const cluster = new Cluster({ voters: [1], learners: [2] })
-
     const server = cluster.server(1)
     server.tick()
 
@@ -173,45 +165,48 @@ describe('reads', () => {
   })
 
   it('that are not urgent send nothing, and are confirmed by the next heartbeat', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     expect(fixture.step({ type: 'readRequest', request: 1, mayWait: true })).toEqual([])
     // An answer to what was sent before they came is no proof.
-    expect(fixture.receive(2, fixture.success(1, 0))).toEqual([])
-    expect(fixture.tick()).toContainEqual({ type: 'send', to: 's2', message: append(1, 1, 1, [], { commitIndex: 1, round: 1 }) })
-    expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 1 }])
+    expect(fixture.receive(2, fixture.success(1, { round: 0 }))).toEqual([])
+    expect(fixture.tick()).toContainEqual({
+      type: 'send',
+      to: 's2',
+      message: append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1, round: 1 }),
+    })
+    expect(fixture.receive(2, fixture.success(1, { round: 1 }))).toEqual([{ type: 'readReady', through: 1 }])
   })
 
   it('that are not urgent join a round that other reads start', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })
     expect(fixture.step({ type: 'readRequest', request: 2 })).toHaveLength(2)
 
     fixture.step({ type: 'readRequest', request: 3, mayWait: true })
-    expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 2 }])
+    expect(fixture.receive(2, fixture.success(1, { round: 1 }))).toEqual([{ type: 'readReady', through: 2 }])
 
     fixture.tick()
     fixture.step({ type: 'readRequest', request: 4, mayWait: true })
 
     // The heartbeat takes them along, although a round is out.
     fixture.tick()
-    expect(fixture.receive(2, fixture.success(1, 2))).toContainEqual({ type: 'readReady', through: 3 })
-    expect(fixture.receive(2, fixture.success(1, 3))).toEqual([{ type: 'readReady', through: 4 }])
+    expect(fixture.receive(2, fixture.success(1, { round: 2 }))).toContainEqual({ type: 'readReady', through: 3 })
+    expect(fixture.receive(2, fixture.success(1, { round: 3 }))).toEqual([{ type: 'readReady', through: 4 }])
   })
 
   it('that are not urgent are served before a leadership transfer', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })
 
-    expect(fixture.step({ type: 'transferLeadership', to: 2 })).toContainEqual({
+    const effects = fixture.step({ type: 'transferLeadership', to: 2 })
+
+    expect(effects).toContainEqual({
       type: 'send',
       to: 's2',
-      message: append(1, 1, 1, [], { commitIndex: 1, round: 1 }),
+      message: append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1, round: 1 }),
     })
   })
 })
@@ -224,7 +219,7 @@ describe('a follower that asks for a read index', () => {
     return cluster
   }
 
-  const askedBy = (cluster: Cluster, id: number): number | undefined =>
+  const readIndexFor = (cluster: Cluster, id: number): number | undefined =>
     cluster.server(1).core.readIndexFor(`s${id}`, cluster.server(id).core.currentTerm)
 
   it('gets the commit index without a round where it and the leader are a majority', () => {
@@ -232,10 +227,10 @@ describe('a follower that asks for a read index', () => {
 
     cluster.leader.propose(3)
     cluster.settle()
-    cluster.leader.propose(1)
+    cluster.leader.propose()
 
-    expect(askedBy(cluster, 2)).toBe(4)
-    expect(askedBy(cluster, 3)).toBe(4)
+    expect(readIndexFor(cluster, 2)).toBe(4)
+    expect(readIndexFor(cluster, 3)).toBe(4)
   })
 
   it('a follower in a newer term does not confirm a deposed leader (L1)', () => {
@@ -252,8 +247,8 @@ describe('a follower that asks for a read index', () => {
     // The old leader would name an index before a write that is acknowledged.
     expect(old!.core.isServing).toBe(true)
     expect(old!.core.commitIndex).toBeLessThan(next!.core.commitIndex)
-    expect(askedBy(cluster, 2)).toBeUndefined()
-    expect(askedBy(cluster, 3)).toBeUndefined()
+    expect(readIndexFor(cluster, 2)).toBeUndefined()
+    expect(readIndexFor(cluster, 3)).toBeUndefined()
   })
 
   it('a follower gets no read index before the no-op of its leader is applied (L2)', () => {
@@ -264,11 +259,11 @@ describe('a follower that asks for a read index', () => {
   })
 
   it('one of four or five voters, a learner and an unknown server confirm no read (L9)', () => {
-    expect(askedBy(elected([1, 2, 3, 4]), 2)).toBeUndefined()
-    expect(askedBy(elected([1, 2, 3, 4, 5]), 2)).toBeUndefined()
+    expect(readIndexFor(elected([1, 2, 3, 4]), 2)).toBeUndefined()
+    expect(readIndexFor(elected([1, 2, 3, 4, 5]), 2)).toBeUndefined()
 
     const cluster = elected([1, 2, 3], [4])
-    expect(askedBy(cluster, 4)).toBeUndefined()
+    expect(readIndexFor(cluster, 4)).toBeUndefined()
     expect(cluster.leader.core.readIndexFor('s9', cluster.leader.core.currentTerm)).toBeUndefined()
   })
 
@@ -278,6 +273,6 @@ describe('a follower that asks for a read index', () => {
     cluster.leader.changeMembers([1, 2, 4])
     while (cluster.leader.core.configuration.isJoint !== true) cluster.deliver(cluster.queue.shift()!)
 
-    expect([2, 3, 4].map((id) => askedBy(cluster, id) !== undefined)).toEqual([true, false, false])
+    expect([2, 3, 4].map((id) => readIndexFor(cluster, id) !== undefined)).toEqual([true, false, false])
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../cluster.ts'
-import { append, commands, Fixture, sends, withoutAckReports } from '../fixture.ts'
+import { append, commands, Fixture, sends, servingLeader, withoutAckReports } from '../fixture.ts'
 
 const three = [1, 2, 3]
 
@@ -8,69 +8,80 @@ describe('replication: what a follower keeps', () => {
   it('a delayed request with an older prefix removes nothing (R1)', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
-    fixture.receive(2, append(1, 3, 1, [1, 1]))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1, 1] }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, entryTerms: [1, 1] }))
     fixture.persisted(2)
 
-    expect(fixture.receive(2, append(1, 0, 0, [1, 1, 1]))).toEqual([{ type: 'send', to: 's2', message: fixture.success(3) }])
+    const effects = fixture.receive(2, append({ term: 1, entryTerms: [1, 1, 1] }))
+
+    expect(effects).toEqual([{ type: 'send', to: 's2', message: fixture.success(3) }])
     expect(fixture.core).toMatchObject({ lastIndex: 5, durableIndex: 5 })
   })
 
   it('a request that overlaps adds only what is new (R1)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
-    expect(fixture.receive(2, append(1, 1, 1, [1, 1, 1, 1])).slice(0, 2)).toEqual([
-      { type: 'persist', id: 1, epoch: 0, blocks: [commands(4, 2, 1)] },
+
+    const effects = fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1, 1, 1, 1] }))
+
+    expect(effects.slice(0, 2)).toEqual([
+      { type: 'persist', id: 1, epoch: 0, blocks: [commands({ firstIndex: 4, count: 2, term: 1 })] },
       { type: 'send', to: 's2', message: fixture.success(5), after: 1 },
     ])
   })
 
   it('the cut is at the first real conflict, inside a block too (R1)', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
-    expect(fixture.receive(2, append(3, 0, 0, [1, 1, 2, 3, 3]))[0]).toEqual({
+
+    const effects = fixture.receive(2, append({ term: 3, entryTerms: [1, 1, 2, 3, 3] }))
+
+    expect(effects[0]).toEqual({
       type: 'persist',
       id: 1,
       epoch: 1,
       hardState: { currentTerm: 3, votedFor: undefined },
       truncateFrom: 4,
-      blocks: [commands(4, 2, 3)],
+      blocks: [commands({ firstIndex: 4, count: 2, term: 3 })],
     })
   })
 
   it('a heartbeat to a follower with a divergent tail commits only what it proves (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2, 2] })
-    fixture.receive(2, append(3, 2, 1, [], { commitIndex: 5 }))
+    fixture.receive(2, append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 5 }))
 
     expect(fixture.core.commitIndex).toBe(2)
   })
 
   it('a request commits no further than its last entry (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1] })
-    fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 4 }))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1], commitIndex: 4 }))
 
     expect(fixture.core.commitIndex).toBe(2)
   })
 
   it('an entry that is known but not durable is acknowledged when it is', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0, [1, 1]))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1] }))
 
-    expect(sends(fixture.receive(2, append(1, 0, 0, [1])), 'AppendEntriesResponse')).toEqual([
-      { type: 'send', to: 's2', message: fixture.success(1), after: 1 },
-    ])
+    const effects = fixture.receive(2, append({ term: 1, entryTerms: [1] }))
+
+    expect(sends(effects, 'AppendEntriesResponse')).toEqual([{ type: 'send', to: 's2', message: fixture.success(1), after: 1 }])
   })
 
   it('a heartbeat is answered at once, with what is durable', () => {
     const fixture = new Fixture({ terms: [1] })
-    fixture.receive(2, append(1, 1, 1, [1, 1]))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1, 1] }))
 
-    expect(fixture.receive(2, append(1, 3, 1, [], { round: 4 }))).toEqual([
-      { type: 'send', to: 's2', message: fixture.success(1, 4) },
-    ])
+    const effects = fixture.receive(2, append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, round: 4 }))
+
+    expect(effects).toEqual([{ type: 'send', to: 's2', message: fixture.success(1, { round: 4 }) }])
   })
 
   it('a heartbeat that brings a new term is answered when the term is durable', () => {
     const fixture = new Fixture({ terms: [1] })
-    expect(fixture.receive(2, append(5, 1, 1))).toEqual([
+
+    const effects = fixture.receive(2, append({ term: 5, prevLogIndex: 1, prevLogTerm: 1 }))
+
+    expect(effects).toEqual([
       { type: 'persist', id: 1, epoch: 0, hardState: { currentTerm: 5, votedFor: undefined }, blocks: [] },
       { type: 'send', to: 's2', message: { ...fixture.success(1), term: 5 }, after: 1 },
       { type: 'role', role: 'follower', term: 5, leader: 2 },
@@ -80,34 +91,39 @@ describe('replication: what a follower keeps', () => {
   it('a notice of a commit index is not answered', () => {
     const fixture = new Fixture({ terms: [1, 1] })
 
-    fixture.receive(2, append(1, 2, 1))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1 }))
 
-    expect(fixture.receive(2, append(1, 2, 1, [], { commitIndex: 2, respond: false }))).toEqual([{ type: 'apply', through: 2 }])
-    expect(fixture.receive(2, append(1, 7, 1, [], { commitIndex: 7, respond: false }))).toEqual([])
+    expect(fixture.receive(2, append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 2, respond: false }))).toEqual([
+      { type: 'apply', through: 2 },
+    ])
+    expect(fixture.receive(2, append({ term: 1, prevLogIndex: 7, prevLogTerm: 1, commitIndex: 7, respond: false }))).toEqual([])
   })
 
   it('a block that repeats a part of a larger one is not written again', () => {
     const fixture = new Fixture()
-    const blocks = [commands(1, 1_000_000, 3), commands(1_000_001, 1, 4)]
+    const blocks = [
+      commands({ firstIndex: 1, count: 1_000_000, term: 3 }),
+      commands({ firstIndex: 1_000_001, count: 1, term: 4 }),
+    ]
 
-    const effects = fixture.receive(2, { ...append(4, 0, 0), blocks })
+    const effects = fixture.receive(2, { ...append({ term: 4 }), blocks })
     expect(effects[0]).toMatchObject({ type: 'persist', blocks })
     expect(fixture.core.term(1_000_000)).toBe(3)
     expect(fixture.core.term(1_000_001)).toBe(4)
 
-    const duplicate = fixture.receive(2, { ...append(4, 0, 0), blocks: [commands(1, 10, 3)] })
+    const duplicate = fixture.receive(2, { ...append({ term: 4 }), blocks: [commands({ firstIndex: 1, count: 10, term: 3 })] })
     expect(duplicate.some((effect) => effect.type === 'persist')).toBe(false)
   })
 
   it.each([
-    ['a gap', [commands(2, 1, 1)]],
-    ['an empty block', [commands(1, 0, 1)]],
-    ['a falling term', [commands(1, 1, 2), commands(2, 1, 1)]],
-    ['an entry of a later term than the leader', [commands(1, 1, 3)]],
+    ['a gap', [commands({ firstIndex: 2, count: 1, term: 1 })]],
+    ['an empty block', [commands({ firstIndex: 1, count: 0, term: 1 })]],
+    ['a falling term', [commands({ firstIndex: 1, count: 1, term: 2 }), commands({ firstIndex: 2, count: 1, term: 1 })]],
+    ['an entry of a later term than the leader', [commands({ firstIndex: 1, count: 1, term: 3 })]],
   ])('a malformed request changes nothing: %s', (_, blocks) => {
     const fixture = new Fixture()
 
-    expect(fixture.receive(2, { ...append(2, 0, 0), blocks })).toEqual([])
+    expect(fixture.receive(2, { ...append({ term: 2 }), blocks })).toEqual([])
     expect(fixture.core).toMatchObject({ lastIndex: 0, currentTerm: 0 })
   })
 })
@@ -115,17 +131,16 @@ describe('replication: what a follower keeps', () => {
 describe('replication: what a leader commits', () => {
   it('Figure 3.7: an entry of an older term on a majority can still be overwritten, and is not committed (R3)', () => {
     // The log of the figure: S1 had entry 2 of term 2, S5 then entry 2 of term 3; S1 leads again and copies its entry to S3.
+    const hardState = { currentTerm: 3, votedFor: undefined }
     const cluster = new Cluster({
       voters: [1, 2, 3, 4, 5],
-      initial: Object.fromEntries(
-        [
-          [1, [1, 2]],
-          [2, [1, 2]],
-          [3, [1]],
-          [4, [1]],
-          [5, [1, 3]],
-        ].map(([id, terms]) => [id, { terms: terms as number[], hardState: { currentTerm: 3, votedFor: undefined } }]),
-      ),
+      initial: {
+        1: { terms: [1, 2], hardState },
+        2: { terms: [1, 2], hardState },
+        3: { terms: [1], hardState },
+        4: { terms: [1], hardState },
+        5: { terms: [1, 3], hardState },
+      },
       maxAppendBytes: 1,
     })
     const first = cluster.server(1)
@@ -168,12 +183,8 @@ describe('replication: what a leader commits', () => {
 
   it('two of four are no majority (R4)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4] })
-    fixture.tick()
+    fixture.winVotesOf([2, 3])
 
-    for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
-    fixture.persisted(1)
-    for (const from of [2, 3]) fixture.receive(from, { type: 'RequestVoteResponse', term: 1, granted: true })
-    fixture.persisted(2)
     fixture.receive(2, fixture.success(1))
     expect(fixture.core.commitIndex).toBe(0)
 
@@ -182,13 +193,12 @@ describe('replication: what a leader commits', () => {
   })
 
   it('the leader counts its own copy only when it is durable (R5)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
     expect(fixture.receive(2, fixture.success(2))).toEqual([])
 
-    const notice = append(1, 2, 1, [], { commitIndex: 2, respond: false })
+    const notice = append({ term: 1, prevLogIndex: 2, prevLogTerm: 1, commitIndex: 2, respond: false })
     expect(fixture.persisted(3)).toEqual([
       { type: 'send', to: 's2', message: notice },
       { type: 'send', to: 's3', message: notice },
@@ -211,13 +221,12 @@ describe('replication: what a leader commits', () => {
   })
 
   it('sends a new commit index at once only where clients wait', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
     let lastIndex = 1
 
     /** Commits an entry. @returns who is told at once. */
     const commit = (): string[] => {
-      fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+      fixture.sendAll(fixture.propose())
       lastIndex += 1
       fixture.receive(2, fixture.success(lastIndex))
       return sends(fixture.receive(3, fixture.success(lastIndex)), 'AppendEntriesRequest').map(({ to }) => to)
@@ -229,7 +238,7 @@ describe('replication: what a leader commits', () => {
     fixture.now += 1_000
     expect(commit()).toEqual([])
 
-    const notice = append(1, 3, 1, [], { commitIndex: 3, respond: false })
+    const notice = append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, commitIndex: 3, respond: false })
     expect(fixture.step({ type: 'clientWaiting', server: 's3' })).toEqual([{ type: 'send', to: 's3', message: notice }])
     expect(commit()).toEqual(['s3'])
 
@@ -239,17 +248,24 @@ describe('replication: what a leader commits', () => {
     fixture.now += 1_000
     expect(commit()).toEqual([])
     // The heartbeat tells the others.
-    expect(fixture.tick()).toContainEqual({ type: 'send', to: 's2', message: append(1, 6, 1, [], { commitIndex: 6 }) })
+    expect(fixture.tick()).toContainEqual({
+      type: 'send',
+      to: 's2',
+      message: append({ term: 1, prevLogIndex: 6, prevLogTerm: 1, commitIndex: 6 }),
+    })
   })
 
   it('term and vote are never in a later persist than entries of that term (R7)', () => {
     const fixture = new Fixture({ terms: [1] })
-    expect(fixture.receive(3, append(6, 1, 1, [6]))[0]).toEqual({
+
+    const effects = fixture.receive(3, append({ term: 6, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [6] }))
+
+    expect(effects[0]).toEqual({
       type: 'persist',
       id: 1,
       epoch: 0,
       hardState: { currentTerm: 6, votedFor: undefined },
-      blocks: [commands(2, 1, 6)],
+      blocks: [commands({ firstIndex: 2, count: 1, term: 6 })],
     })
 
     const leader = new Fixture({ terms: [1] })
@@ -270,11 +286,11 @@ describe('replication: what a leader commits', () => {
     const fixture = new Fixture()
 
     // Term 1 writes entries 1 to 3; the disk is slow.
-    fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1, 1] }))
 
     // Term 2 replaces 2 and 3; term 3 puts back entries of the same number.
-    fixture.receive(3, append(2, 1, 1, [2, 2]))
-    fixture.receive(2, append(3, 1, 1, [3, 3]))
+    fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [2, 2] }))
+    fixture.receive(2, append({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [3, 3] }))
     fixture.persisted(1, 0)
     expect(fixture.core.durableIndex).toBe(0)
 
@@ -287,8 +303,8 @@ describe('replication: what a leader commits', () => {
 
   it('a leader does not commit by a completion of entries that it lost as a follower (R8)', () => {
     const fixture = new Fixture({ voters: [1, 2] })
-    fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
-    fixture.receive(2, append(2, 0, 0, [2]))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1, 1] }))
+    fixture.receive(2, append({ term: 2, entryTerms: [2] }))
     fixture.tick()
 
     fixture.receive(2, { type: 'PreVoteResponse', term: 3, granted: true, round: 1 })
@@ -304,8 +320,7 @@ describe('replication: what a leader commits', () => {
 
   it('a match index beyond the end of the log is ignored', () => {
     const lines: string[] = []
-    const fixture = new Fixture({ trace: (line) => lines.push(line) })
-    fixture.serve()
+    const fixture = servingLeader({ trace: (line) => lines.push(line) })
 
     expect(fixture.receive(2, fixture.success(99))).toEqual([])
     expect(fixture.core.commitIndex).toBe(1)
@@ -315,10 +330,9 @@ describe('replication: what a leader commits', () => {
 
 describe('replication: streams, windows and probes', () => {
   it('a new stream is probed at once, from where the logs are known to meet (R9)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 5 }))
+    fixture.sendAll(fixture.propose(5))
     const effects = withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))
 
     expect(effects).toEqual([
@@ -337,19 +351,19 @@ describe('replication: streams, windows and probes', () => {
   })
 
   it('with nothing to send a new stream gets a heartbeat (R9)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    expect(withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))).toEqual([
-      { type: 'send', to: 's2', message: append(1, 1, 1, [], { commitIndex: 1 }) },
+    const effects = fixture.step({ type: 'connected', server: 's2' })
+
+    expect(withoutAckReports(effects)).toEqual([
+      { type: 'send', to: 's2', message: append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1 }) },
     ])
   })
 
   it('no second replicate is requested until the driver has reported on the first (R9)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.step({ type: 'propose', kind: 'commands', count: 5 })
+    fixture.propose(5)
     const effects = withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))
 
     expect(effects.map((effect) => effect.type)).toEqual(['send'])
@@ -359,46 +373,43 @@ describe('replication: streams, windows and probes', () => {
   })
 
   it('after a refusal one probe goes out, and nothing more until it is answered (R10)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    for (let block = 0; block < 3; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
-    const probe = fixture.receive(2, fixture.refusal(3, 1, 1))
+    for (let block = 0; block < 3; block++) fixture.sendAll(fixture.propose())
+    const probe = fixture.receive(2, fixture.refusal({ rejectedIndex: 3, hintIndex: 1, hintTerm: 1 }))
     expect(probe).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 2 }])
 
     fixture.step({ type: 'sent', to: 's2', through: 2, bytes: 1 })
-    expect(fixture.receive(2, fixture.refusal(3, 1, 1))).toEqual([])
+    expect(fixture.receive(2, fixture.refusal({ rejectedIndex: 3, hintIndex: 1, hintTerm: 1 }))).toEqual([])
     expect(fixture.receive(2, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 3 }])
   })
 
   it('the window bounds what is unanswered (R20)', () => {
-    const fixture = new Fixture({ maxInFlight: 2 })
-    fixture.serve()
+    const fixture = servingLeader({ maxInFlight: 2 })
 
-    for (let block = 0; block < 2; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    for (let block = 0; block < 2; block++) fixture.sendAll(fixture.propose())
 
-    expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 }).map((effect) => effect.type)).toEqual(['persist'])
+    expect(fixture.propose().map((effect) => effect.type)).toEqual(['persist'])
     expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
   })
 
   it('the window also bounds the unanswered bytes (R20)', () => {
-    const fixture = new Fixture({ maxInFlight: 100, maxInFlightBytes: 1_000 })
-    fixture.serve()
+    const fixture = servingLeader({ maxInFlight: 100, maxInFlightBytes: 1_000 })
     for (const through of [2, 3]) {
-      fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+      fixture.propose()
       for (const to of ['s2', 's3']) fixture.step({ type: 'sent', to, through, bytes: 600 })
     }
 
-    expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 })).toMatchObject([{ type: 'persist' }])
+    expect(fixture.propose()).toMatchObject([{ type: 'persist' }])
     expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
   })
 
   it('a refusal at or below the match moves nothing (R11)', () => {
-    const fixture = new Fixture({ terms: [1, 1, 1] })
-    fixture.serve()
+    const fixture = servingLeader({ terms: [1, 1, 1] })
 
-    for (const rejected of [0, 1, 3, 4]) expect(fixture.receive(2, fixture.refusal(rejected, 0, 0))).toEqual([])
-    expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 })).toMatchObject([{}, { fromIndex: 5 }, { fromIndex: 5 }])
+    for (const rejected of [0, 1, 3, 4])
+      expect(fixture.receive(2, fixture.refusal({ rejectedIndex: rejected, hintIndex: 0, hintTerm: 0 }))).toEqual([])
+    expect(fixture.propose()).toMatchObject([{}, { fromIndex: 5 }, { fromIndex: 5 }])
   })
 
   it('a divergent tail of 10,000 entries is found in rounds bounded by the number of terms (R12)', () => {
@@ -438,10 +449,9 @@ describe('replication: streams, windows and probes', () => {
   })
 
   it('what the driver could not send is asked for again at the next heartbeat (R16)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+    fixture.propose()
     expect(fixture.step({ type: 'sent', to: 's2', through: 1, bytes: 1 })).toEqual([])
 
     const effects = withoutAckReports(fixture.tick()).filter((effect) => 'to' in effect && effect.to === 's2')
@@ -485,10 +495,9 @@ describe('replication: streams, windows and probes', () => {
   })
 
   it('a commit index with nothing else to send goes out at once, before it is applied', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
     fixture.persisted(3)
     const effects = fixture.receive(3, fixture.success(2))
 

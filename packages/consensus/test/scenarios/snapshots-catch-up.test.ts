@@ -4,7 +4,7 @@ import { Cluster, type Server } from '../cluster.ts'
 const entries = 8
 
 /** Three servers with 8 committed entries, of which server 3 has the first `held`, and is cut off. Server 1 leads. */
-function lagging(held: number): Cluster {
+function clusterWithLaggard(held: number): Cluster {
   const cluster = new Cluster({ voters: [1, 2, 3], maxAppendBytes: 2 })
   const leader = cluster.elect(1)
   while (leader.core.lastIndex < held) leader.propose()
@@ -16,7 +16,7 @@ function lagging(held: number): Cluster {
   return cluster
 }
 
-function expectTogether(cluster: Cluster, leader: Server): void {
+function expectAllCaughtUp(cluster: Cluster, leader: Server): void {
   for (const server of cluster.servers.values()) {
     expect(server.applied).toEqual(leader.applied)
     expect(server.disk.log).toEqual(leader.log)
@@ -29,7 +29,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
 
   it.each(horizons)('wherever the log was compacted, with %i entries', (held) => {
     for (const horizon of horizons) {
-      const cluster = lagging(held)
+      const cluster = clusterWithLaggard(held)
       const leader = cluster.server(1)
       leader.takeSnapshot()
       leader.compact(horizon)
@@ -38,7 +38,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
       leader.propose()
       cluster.run(5_000)
       expect(cluster.leader).toBe(leader)
-      expectTogether(cluster, leader)
+      expectAllCaughtUp(cluster, leader)
       // Only an entry that is gone makes a snapshot necessary.
       expect(cluster.server(3).installs).toBe(held < horizon ? 1 : 0)
     }
@@ -47,7 +47,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
   // With all entries, server 3 could lead itself.
   it.each(horizons.slice(0, -1))('under a new leader, wherever that has compacted its log, with %i entries', (held) => {
     for (const horizon of horizons) {
-      const cluster = lagging(held)
+      const cluster = clusterWithLaggard(held)
       const successor = cluster.server(2)
       successor.takeSnapshot()
 
@@ -59,12 +59,12 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
 
       cluster.heal()
       cluster.run(5_000)
-      expectTogether(cluster, successor)
+      expectAllCaughtUp(cluster, successor)
     }
   })
 
   it('with a tail of its own that was never committed', () => {
-    const cluster = lagging(3)
+    const cluster = clusterWithLaggard(3)
     const old = cluster.server(1)
 
     cluster.heal()
@@ -81,12 +81,12 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     cluster.heal()
     cluster.run(5_000)
 
-    expectTogether(cluster, leader)
+    expectAllCaughtUp(cluster, leader)
     expect(old.installs).toBe(1)
   })
 
   it('after a restart in the middle of the snapshot, and goes on where it was', () => {
-    const cluster = lagging(2)
+    const cluster = clusterWithLaggard(2)
     const leader = cluster.server(1)
     const follower = cluster.server(3)
 
@@ -111,7 +111,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     leader.step({ type: 'connected', server: 's3' })
     cluster.run(5_000)
     expect(offsets).toEqual([0, 1, 2, 2, 3])
-    expectTogether(cluster, leader)
+    expectAllCaughtUp(cluster, leader)
   })
 
   it('after a crash between the snapshot and the new log', () => {
@@ -145,11 +145,11 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     expect(follower.core).toMatchObject({ lastIndex: leader.core.lastIndex, lastApplied: leader.core.lastIndex })
 
     settle(500)
-    expectTogether(cluster, cluster.leader)
+    expectAllCaughtUp(cluster, cluster.leader)
   })
 
   it('although its confirmation of the snapshot is lost', () => {
-    const cluster = lagging(2)
+    const cluster = clusterWithLaggard(2)
     const leader = cluster.server(1)
     const follower = cluster.server(3)
 
@@ -160,12 +160,12 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     expect(cluster.take(({ message }) => message.type === 'InstallSnapshotResponse')).toHaveLength(1)
 
     cluster.run(5_000)
-    expectTogether(cluster, leader)
+    expectAllCaughtUp(cluster, leader)
     expect(follower.installs).toBe(1)
   })
 
   it('while the leader takes one snapshot after the other', () => {
-    const cluster = lagging(2)
+    const cluster = clusterWithLaggard(2)
     const leader = cluster.server(1)
 
     cluster.heal()
@@ -178,7 +178,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
 
     cluster.run(5_000)
 
-    expectTogether(cluster, leader)
+    expectAllCaughtUp(cluster, leader)
     expect(cluster.server(3).installs).toBe(1)
   })
 })

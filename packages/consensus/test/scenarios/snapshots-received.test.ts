@@ -6,52 +6,67 @@ import type { Effect } from '../../src/index.ts'
 const bootstrap = { index: 0, configuration: configurationOf([1, 2, 3]) }
 const withLeases = { index: 7, configuration: configurationOf([1, 2, 3], [], true) }
 
-/** The driver has stored the chunk, and wants the byte at `offset`. */
-function received(fixture: Fixture, request: ReturnType<typeof chunk>, offset: number, from = 's2'): Effect[] {
-  return fixture.step({ type: 'snapshotReceived', from, request, offset })
+/** The driver has stored the chunk, and wants the byte at `nextOffset`. */
+function storeChunk(fixture: Fixture, request: ReturnType<typeof chunk>, { nextOffset }: { nextOffset: number }): Effect[] {
+  return fixture.step({ type: 'snapshotReceived', from: 's2', request, offset: nextOffset })
+}
+
+interface Snapshot {
+  readonly index: number
+  readonly term: number
+  readonly configuration?: typeof bootstrap
 }
 
 /** The whole snapshot at (`index`, `term`) has come from server 2 and is installed. */
-function install(fixture: Fixture, index: number, term: number, configuration = bootstrap): Effect[] {
-  const last = chunk(fixture.core.currentTerm, index, term, 2)
+function install(fixture: Fixture, { index, term, configuration = bootstrap }: Snapshot): Effect[] {
+  const last = chunk({ term: fixture.core.currentTerm, lastIndex: index, lastTerm: term, offset: 2 })
   fixture.receive(2, last)
-  return [...fixture.step({ type: 'snapshotInstalled', position: { index, term }, configuration }), ...received(fixture, last, 3)]
+  return [
+    ...fixture.step({ type: 'snapshotInstalled', position: { index, term }, configuration }),
+    ...storeChunk(fixture, last, { nextOffset: 3 }),
+  ]
 }
 
 describe('snapshots: a follower that receives one', () => {
   it('hands each chunk to the driver, and answers with what the driver wants next', () => {
     const fixture = new Fixture({ terms: [1, 1] })
-    const first = chunk(1, 9, 1, 0, 4)
+    const first = chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0, round: 4 })
 
-    expect(fixture.receive(2, first)).toEqual([
+    const effects = fixture.receive(2, first)
+
+    expect(effects).toEqual([
       { type: 'receiveSnapshot', from: 's2', request: first },
       { type: 'role', role: 'follower', term: 1, leader: 2 },
     ])
-    expect(received(fixture, first, 1)).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1, 4) }])
+    expect(storeChunk(fixture, first, { nextOffset: 1 })).toEqual([
+      { type: 'send', to: 's2', message: fixture.wants({ lastIndex: 9, offset: 1, round: 4 }) },
+    ])
   })
 
   it('takes each chunk as a sign of life of the leader, and of its term', () => {
     const fixture = new Fixture()
     fixture.now = 700
 
-    fixture.receive(2, chunk(4, 9, 3, 0))
+    fixture.receive(2, chunk({ term: 4, lastIndex: 9, lastTerm: 3, offset: 0 }))
 
     expect(fixture.core).toMatchObject({ currentTerm: 4, leader: 2, nextTick: 700 + 750 })
-    expect(received(fixture, chunk(4, 9, 3, 0), 1)).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1), after: 1 }])
+    expect(storeChunk(fixture, chunk({ term: 4, lastIndex: 9, lastTerm: 3, offset: 0 }), { nextOffset: 1 })).toEqual([
+      { type: 'send', to: 's2', message: fixture.wants({ lastIndex: 9, offset: 1 }), after: 1 },
+    ])
   })
 
   it('starts its log after the snapshot, and says so when that is durable', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
-    expect(install(fixture, 9, 2)).toEqual([
+    expect(install(fixture, { index: 9, term: 2 })).toEqual([
       { type: 'persist', id: 1, epoch: 1, resetTo: { index: 9, term: 2 }, blocks: [] },
-      { type: 'send', to: 's2', message: fixture.wants(9, 3), after: 1 },
+      { type: 'send', to: 's2', message: fixture.wants({ lastIndex: 9, offset: 3 }), after: 1 },
     ])
     expect(fixture.core).toMatchObject({ lastIndex: 9, lastTerm: 2, commitIndex: 9, lastApplied: 9, durableIndex: 0 })
 
     fixture.persisted(1, 1)
     expect(fixture.core.durableIndex).toBe(9)
-    expect(fixture.receive(2, append(2, 9, 2, [2], { commitIndex: 10 }))).toEqual([
-      { type: 'persist', id: 2, epoch: 1, blocks: [commands(10, 1, 2)] },
+    expect(fixture.receive(2, append({ term: 2, prevLogIndex: 9, prevLogTerm: 2, entryTerms: [2], commitIndex: 10 }))).toEqual([
+      { type: 'persist', id: 2, epoch: 1, blocks: [commands({ firstIndex: 10, count: 1, term: 2 })] },
       { type: 'send', to: 's2', message: fixture.success(10), after: 2 },
       { type: 'apply', through: 10 },
     ])
@@ -59,9 +74,9 @@ describe('snapshots: a follower that receives one', () => {
 
   it('votes and answers heartbeats while it installs a snapshot, but campaigns only afterwards (S10)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
-    fixture.receive(2, chunk(1, 9, 1, 2))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 2 }))
     fixture.step({ type: 'snapshotInstalling', index: 9 })
-    expect(fixture.receive(2, append(1, 0, 0, []))).toMatchObject([{ to: 's2', message: { success: true } }])
+    expect(fixture.receive(2, append({ term: 1 }))).toMatchObject([{ to: 's2', message: { success: true } }])
     expect(fixture.receive(2, { type: 'TimeoutNowRequest', term: 1 })).toEqual([])
 
     fixture.now = 60_000
@@ -78,7 +93,7 @@ describe('snapshots: a follower that receives one', () => {
 
   it('ends a campaign that has begun while the snapshot was verified', () => {
     const fixture = new Fixture({ terms: [1, 1] })
-    fixture.receive(2, chunk(1, 9, 1, 2))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 2 }))
     fixture.now = fixture.core.nextTick
     fixture.step({ type: 'tick' })
     expect(fixture.core.role).toBe('preCandidate')
@@ -89,11 +104,13 @@ describe('snapshots: a follower that receives one', () => {
 
   it('a write from before the installation makes nothing durable (R8)', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0, [1, 1]))
-    install(fixture, 9, 1)
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1] }))
+    install(fixture, { index: 9, term: 1 })
     fixture.persisted(1, 0)
     expect(fixture.core.durableIndex).toBe(0)
-    expect(fixture.receive(2, append(1, 1, 1, [1]))).toEqual([{ type: 'send', to: 's2', message: fixture.success(2), after: 2 }])
+    expect(fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1] }))).toEqual([
+      { type: 'send', to: 's2', message: fixture.success(2), after: 2 },
+    ])
 
     fixture.persisted(2, 1)
     expect(fixture.core.durableIndex).toBe(9)
@@ -102,8 +119,8 @@ describe('snapshots: a follower that receives one', () => {
   it('keeps the entries after the snapshot that another leader has sent meanwhile', () => {
     const fixture = new Fixture({ terms: [1] })
 
-    fixture.receive(2, chunk(1, 3, 1, 2))
-    fixture.receive(3, append(2, 1, 1, [1, 1, 2, 2]))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 3, lastTerm: 1, offset: 2 }))
+    fixture.receive(3, append({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1, 1, 2, 2] }))
     const position = { index: 3, term: 1 }
 
     expect(fixture.step({ type: 'snapshotInstalled', position, configuration: bootstrap })).toEqual([])
@@ -113,8 +130,8 @@ describe('snapshots: a follower that receives one', () => {
   it('installs a snapshot although entries after it are committed and wait to be applied', () => {
     const fixture = new Fixture({ terms: [1] })
 
-    fixture.receive(2, chunk(1, 3, 1, 2))
-    fixture.receive(2, append(1, 1, 1, [1, 1, 1, 1], { commitIndex: 5 }))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 3, lastTerm: 1, offset: 2 }))
+    fixture.receive(2, append({ term: 1, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1, 1, 1, 1], commitIndex: 5 }))
     fixture.step({ type: 'snapshotInstalled', position: { index: 3, term: 1 }, configuration: bootstrap })
 
     expect(fixture.core).toMatchObject({ commitIndex: 5, lastApplied: 3 })
@@ -123,11 +140,13 @@ describe('snapshots: a follower that receives one', () => {
 
   it('stores one chunk at a time', () => {
     const fixture = new Fixture()
-    fixture.receive(2, chunk(1, 9, 1, 0))
-    expect(fixture.receive(2, chunk(1, 9, 1, 0))).toEqual([])
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }))
+    expect(fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }))).toEqual([])
 
-    received(fixture, chunk(1, 9, 1, 0), 1)
-    expect(fixture.receive(2, chunk(1, 9, 1, 1))).toMatchObject([{ type: 'receiveSnapshot' }])
+    storeChunk(fixture, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }), { nextOffset: 1 })
+    expect(fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 1 }))).toMatchObject([
+      { type: 'receiveSnapshot' },
+    ])
   })
 })
 
@@ -138,18 +157,20 @@ describe('snapshots: a follower that needs none', () => {
     ['one whose last entry it has', { terms: [1, 1, 2, 2] }, 3, 2],
   ])('says that it has %s', (_, options, index, term) => {
     const fixture = new Fixture(options)
-    const effects = fixture.receive(2, chunk(2, index, term, 0))
+    const effects = fixture.receive(2, chunk({ term: 2, lastIndex: index, lastTerm: term, offset: 0 }))
 
-    expect(effects[0]).toEqual({ type: 'send', to: 's2', message: fixture.wants(index, 3) })
+    expect(effects[0]).toEqual({ type: 'send', to: 's2', message: fixture.wants({ lastIndex: index, offset: 3 }) })
     expect(fixture.core.commitIndex).toBe(Math.max(index, fixture.core.lastApplied))
   })
 
   it('says so when its entries are durable', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0, [1, 1]))
+    fixture.receive(2, append({ term: 1, entryTerms: [1, 1] }))
 
-    expect(fixture.receive(2, chunk(1, 2, 1, 0))).toEqual([
-      { type: 'send', to: 's2', message: fixture.wants(2, 3), after: 1 },
+    const effects = fixture.receive(2, chunk({ term: 1, lastIndex: 2, lastTerm: 1, offset: 0 }))
+
+    expect(effects).toEqual([
+      { type: 'send', to: 's2', message: fixture.wants({ lastIndex: 2, offset: 3 }), after: 1 },
       { type: 'apply', through: 2 },
     ])
   })
@@ -159,7 +180,9 @@ describe('snapshots: what a follower refuses', () => {
   it('a chunk of an old leader: it replies with the newer term', () => {
     const fixture = new Fixture({ terms: [3] })
 
-    expect(fixture.receive(2, chunk(2, 9, 2, 1))).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1) }])
+    const effects = fixture.receive(2, chunk({ term: 2, lastIndex: 9, lastTerm: 2, offset: 1 }))
+
+    expect(effects).toEqual([{ type: 'send', to: 's2', message: fixture.wants({ lastIndex: 9, offset: 1 }) }])
     expect(fixture.core.leader).toBeUndefined()
   })
 
@@ -171,17 +194,23 @@ describe('snapshots: what a follower refuses', () => {
   ])('a malformed snapshot, with %s', (_, wrong) => {
     const fixture = new Fixture()
 
-    expect(fixture.receive(2, { ...chunk(1, 9, 1, 0), ...wrong })).toEqual([])
+    const effects = fixture.receive(2, { ...chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }), ...wrong })
+
+    expect(effects).toEqual([])
     expect(fixture.core.currentTerm).toBe(0)
   })
 
   it('a snapshot that contradicts committed entries stops the server (S7)', () => {
     const committed = new Fixture({ terms: [1, 1, 1] })
-    committed.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
-    expect(() => committed.receive(3, chunk(5, 2, 2, 0))).toThrow('committed entries are the same everywhere')
+    committed.receive(2, append({ term: 1, prevLogIndex: 3, prevLogTerm: 1, commitIndex: 3 }))
+    expect(() => committed.receive(3, chunk({ term: 5, lastIndex: 2, lastTerm: 2, offset: 0 }))).toThrow(
+      'committed entries are the same everywhere',
+    )
 
     const installed = new Fixture({ start: { index: 9, term: 2 } })
-    expect(() => installed.receive(3, chunk(5, 9, 3, 0))).toThrow('committed entries are the same everywhere')
+    expect(() => installed.receive(3, chunk({ term: 5, lastIndex: 9, lastTerm: 3, offset: 0 }))).toThrow(
+      'committed entries are the same everywhere',
+    )
   })
 
   it('a state that is older than what it has applied', () => {
@@ -193,9 +222,11 @@ describe('snapshots: what a follower refuses', () => {
 
   it('a driver that reports a complete snapshot without installing it', () => {
     const fixture = new Fixture()
-    fixture.receive(2, chunk(1, 9, 1, 2))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 2 }))
 
-    expect(() => received(fixture, chunk(1, 9, 1, 2), 3)).toThrow('a whole snapshot is installed before that is told')
+    expect(() => storeChunk(fixture, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 2 }), { nextOffset: 3 })).toThrow(
+      'a whole snapshot is installed before that is told',
+    )
   })
 })
 
@@ -203,20 +234,22 @@ describe('snapshots: leaders that change while a chunk is stored', () => {
   it('the old leader gets no answer, and the new one can send at once', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, chunk(1, 9, 1, 0))
-    fixture.receive(3, append(2, 0, 0))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }))
+    fixture.receive(3, append({ term: 2 }))
 
-    expect(received(fixture, chunk(1, 9, 1, 0), 1)).toEqual([])
-    expect(fixture.receive(3, chunk(2, 9, 1, 0))).toMatchObject([{ type: 'receiveSnapshot', from: 's3' }])
+    expect(storeChunk(fixture, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }), { nextOffset: 1 })).toEqual([])
+    expect(fixture.receive(3, chunk({ term: 2, lastIndex: 9, lastTerm: 1, offset: 0 }))).toMatchObject([
+      { type: 'receiveSnapshot', from: 's3' },
+    ])
   })
 
   it('a leader that was lost in between gets no answer: this server may have helped another one', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, chunk(1, 9, 1, 0))
+    fixture.receive(2, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }))
     fixture.step({ type: 'disconnected', server: 's2' })
 
-    expect(received(fixture, chunk(1, 9, 1, 0), 1)).toEqual([])
+    expect(storeChunk(fixture, chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 0 }), { nextOffset: 1 })).toEqual([])
   })
 })
 
@@ -224,8 +257,8 @@ describe('snapshots: the configuration in them', () => {
   it('replaces those in the discarded log (M4)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
 
-    fixture.receive(2, append(2, 2, 1))
-    install(fixture, 9, 2, withLeases)
+    fixture.receive(2, append({ term: 2, prevLogIndex: 2, prevLogTerm: 1 }))
+    install(fixture, { index: 9, term: 2, configuration: withLeases })
 
     expect(fixture.core.leaseReadsEnabled).toBe(true)
     expect(fixture.core.configuration).toBe(withLeases.configuration)
@@ -233,7 +266,7 @@ describe('snapshots: the configuration in them', () => {
 
   it('may switch leases on: then this server keeps its promise from when it heard the leader', () => {
     const fixture = new Fixture()
-    const last = chunk(1, 9, 1, 2)
+    const last = chunk({ term: 1, lastIndex: 9, lastTerm: 1, offset: 2 })
     fixture.now = 1_000
 
     fixture.receive(2, last)
@@ -257,22 +290,29 @@ describe('snapshots: a log that starts after one', () => {
   it('treats earlier entries as matching, and removes nothing (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 3] })
 
-    expect(fixture.receive(2, append(3, 2, 1, [1, 2, 2, 2, 3]))).toMatchObject([
+    expect(fixture.receive(2, append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, entryTerms: [1, 2, 2, 2, 3] }))).toMatchObject([
       { type: 'send', message: fixture.success(7) },
       { type: 'role' },
     ])
-    expect(fixture.receive(2, append(3, 1, 1, [1, 1]))).toEqual([{ type: 'send', to: 's2', message: fixture.success(3) }])
-    expect(fixture.receive(2, append(3, 3, 1))).toEqual([{ type: 'send', to: 's2', message: fixture.success(3) }])
+    expect(fixture.receive(2, append({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entryTerms: [1, 1] }))).toEqual([
+      { type: 'send', to: 's2', message: fixture.success(3) },
+    ])
+    expect(fixture.receive(2, append({ term: 3, prevLogIndex: 3, prevLogTerm: 1 }))).toEqual([
+      { type: 'send', to: 's2', message: fixture.success(3) },
+    ])
     expect(fixture.core).toMatchObject({ lastIndex: 7, commitIndex: 5 })
   })
 
   it('takes new entries of a request that begins before it (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 } })
-    expect(fixture.receive(2, append(2, 3, 1, [2, 2, 2, 2]))[0]).toEqual({
+
+    const effects = fixture.receive(2, append({ term: 2, prevLogIndex: 3, prevLogTerm: 1, entryTerms: [2, 2, 2, 2] }))
+
+    expect(effects[0]).toEqual({
       type: 'persist',
       id: 1,
       epoch: 0,
-      blocks: [commands(6, 2, 2)],
+      blocks: [commands({ firstIndex: 6, count: 2, term: 2 })],
     })
   })
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Effect } from '../../src/index.ts'
 import type { SendSnapshotEffect } from '../../src/effects.ts'
-import { append, Fixture, type FixtureOptions, sends } from '../fixture.ts'
+import { append, Fixture, type FixtureOptions, sends, servingLeader } from '../fixture.ts'
 
 /** Snapshots of 3 bytes. */
 const snapshot = { index: 9, term: 1, size: 3 }
@@ -16,7 +16,7 @@ function leaderWithLaggard(options: FixtureOptions = {}): { fixture: Fixture; ef
   fixture.receive(2, fixture.success(10))
   fixture.step({ type: 'applied', index: 10 })
 
-  return { fixture, effects: fixture.receive(3, fixture.refusal(9, 4, 1)) }
+  return { fixture, effects: fixture.receive(3, fixture.refusal({ rejectedIndex: 9, hintIndex: 4, hintTerm: 1 })) }
 }
 
 function ask(lastIndex: number, offset: number, round: number = 0): SendSnapshotEffect {
@@ -47,14 +47,13 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
     expect(effects).toContainEqual(expect.objectContaining({ type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 }))
 
     fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
-    expect(fixture.receive(3, fixture.refusal(9, 0, 0))).toEqual([ask(0, 0)])
+    expect(fixture.receive(3, fixture.refusal({ rejectedIndex: 9, hintIndex: 0, hintTerm: 0 }))).toEqual([ask(0, 0)])
   })
 
   it('does so when the log is cut up to its end under a follower that lags (S8)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 3 }))
+    fixture.sendAll(fixture.propose(3))
     fixture.persisted(3)
     fixture.receive(2, fixture.success(4))
     fixture.step({ type: 'applied', index: 4 })
@@ -69,8 +68,8 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
   it('goes on where the follower says, one chunk at a time', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
-    expect(fixture.receive(3, fixture.wants(9, 2))).toEqual([ask(9, 2)])
-    expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 2 }))).toEqual([ask(9, 2)])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))).toEqual([])
 
     sent(fixture)
     expect(fixture.step({ type: 'tick' })).toEqual([])
@@ -81,17 +80,16 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
 
     sent(fixture)
 
-    expect(fixture.receive(3, fixture.wants(9, 3))).toMatchObject([
-      { type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 },
-    ])
+    const effects = fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 3 }))
+
+    expect(effects).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 }])
     expect(fixture.core.matchIndex('s3')).toBe(9)
   })
 
   it('counts what a snapshot covers as stored', () => {
-    const fixture = new Fixture({ voters: [1, 2, 3], start: { index: 9, term: 1 } })
-    fixture.serve()
+    const fixture = servingLeader({ voters: [1, 2, 3], start: { index: 9, term: 1 } })
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
 
     expect(fixture.core.matchIndex('s3')).toBe(10)
   })
@@ -102,20 +100,20 @@ describe('snapshots: what is lost, repeated or late', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, fixture.wants(9, 2))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 2 }))
     sent(fixture)
 
-    expect(fixture.receive(3, fixture.wants(9, 0))).toEqual([ask(9, 0)])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 0 }))).toEqual([ask(9, 0)])
   })
 
   it('a repeated answer sends nothing twice', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, fixture.wants(9, 1))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))
     sent(fixture)
 
-    expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))).toEqual([])
   })
 
   it.each([
@@ -127,7 +125,7 @@ describe('snapshots: what is lost, repeated or late', () => {
 
     sent(fixture)
 
-    expect(fixture.receive(3, fixture.wants(lastIndex, offset))).toEqual([])
+    expect(fixture.receive(3, fixture.wants({ lastIndex, offset }))).toEqual([])
     expect(fixture.core.matchIndex('s3')).toBe(0)
   })
 
@@ -136,7 +134,7 @@ describe('snapshots: what is lost, repeated or late', () => {
 
     sent(fixture)
 
-    expect(fixture.receive(3, { ...fixture.wants(9, 3), term: 1 })).toEqual([])
+    expect(fixture.receive(3, { ...fixture.wants({ lastIndex: 9, offset: 3 }), term: 1 })).toEqual([])
     expect(fixture.core.matchIndex('s3')).toBe(0)
   })
 
@@ -144,7 +142,7 @@ describe('snapshots: what is lost, repeated or late', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, { ...fixture.wants(9, 3), term: 7 })
+    fixture.receive(3, { ...fixture.wants({ lastIndex: 9, offset: 3 }), term: 7 })
 
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 7 })
   })
@@ -154,9 +152,9 @@ describe('snapshots: what is lost, repeated or late', () => {
 
     sent(fixture)
 
-    expect(fixture.receive(3, fixture.refusal(9, 4, 1))).toEqual([])
+    expect(fixture.receive(3, fixture.refusal({ rejectedIndex: 9, hintIndex: 4, hintTerm: 1 }))).toEqual([])
     expect(fixture.receive(3, fixture.success(5))).toEqual([])
-    expect(fixture.receive(3, fixture.wants(9, 1))).toEqual([ask(9, 1)])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))).toEqual([ask(9, 1)])
   })
 
   it('a match from which the log goes on ends the transfer', () => {
@@ -173,7 +171,7 @@ describe('snapshots: what is lost, repeated or late', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, fixture.wants(9, 1))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))
     sent(fixture)
 
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
@@ -215,23 +213,23 @@ describe('snapshots: one that is replaced while it is sent', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, fixture.wants(9, 1))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))
     sent(fixture)
 
     expect(fixture.step({ type: 'compacted', through: 10 })).toEqual([ask(0, 0)])
     expect(sent(fixture, newer)).toEqual([])
-    expect(fixture.receive(3, fixture.wants(9, 3))).toEqual([])
-    expect(fixture.receive(3, fixture.wants(10, 1))).toEqual([ask(10, 1)])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 3 }))).toEqual([])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 10, offset: 1 }))).toEqual([ask(10, 1)])
   })
 
   it('the driver may send another one than it was asked for, from its start', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(3, fixture.wants(9, 2))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 2 }))
 
     expect(sent(fixture, newer)).toEqual([])
-    expect(fixture.receive(3, fixture.wants(10, 1))).toEqual([ask(10, 1)])
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 10, offset: 1 }))).toEqual([ask(10, 1)])
   })
 
   it('must match this log and cover only committed entries', () => {
@@ -250,12 +248,15 @@ describe('snapshots: the leader meanwhile', () => {
       { prevLogIndex: 10, prevLogTerm: 2, round: 1 },
       { prevLogIndex: 0, prevLogTerm: 0, commitIndex: 10, round: 1 },
     ])
-    expect(fixture.receive(3, fixture.wants(9, 1, 1))).toContainEqual({ type: 'readReady', through: 7 })
+    expect(fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1, round: 1 }))).toContainEqual({
+      type: 'readReady',
+      through: 7,
+    })
 
     const start = fixture.now
     while (fixture.now < start + 3_000) {
       fixture.tick()
-      fixture.receive(3, fixture.wants(8, 1))
+      fixture.receive(3, fixture.wants({ lastIndex: 8, offset: 1 }))
     }
     expect(fixture.core.role).toBe('leader')
   })
@@ -263,7 +264,9 @@ describe('snapshots: the leader meanwhile', () => {
   it('sends heartbeats that the follower accepts', () => {
     const fixture = new Fixture({ terms: [1, 1] })
 
-    expect(fixture.receive(2, append(1, 0, 0, [], { commitIndex: 10 }))[0]).toMatchObject({
+    const effects = fixture.receive(2, append({ term: 1, commitIndex: 10 }))
+
+    expect(effects[0]).toMatchObject({
       message: { success: true, matchIndex: 0 },
     })
     expect(fixture.core.commitIndex).toBe(0)
@@ -281,7 +284,7 @@ describe('snapshots: the leader meanwhile', () => {
     const { fixture } = leaderWithLaggard()
 
     fixture.now += 600
-    fixture.receive(3, fixture.wants(9, 1))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 1 }))
 
     expect(sends(fixture.step({ type: 'unfit' }), 'TimeoutNowRequest')).toEqual([])
   })
@@ -295,7 +298,7 @@ describe('snapshots: what the log must keep', () => {
     sent(fixture)
     expect(fixture.core.neededFrom).toBe(10)
 
-    fixture.receive(3, fixture.wants(9, 3))
+    fixture.receive(3, fixture.wants({ lastIndex: 9, offset: 3 }))
     expect(fixture.core.neededFrom).toBe(10)
 
     fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
@@ -324,7 +327,7 @@ describe('snapshots: what the log must keep', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    fixture.receive(2, append(9, 0, 0))
+    fixture.receive(2, append({ term: 9 }))
 
     expect(fixture.core.neededFrom).toBe(Infinity)
   })

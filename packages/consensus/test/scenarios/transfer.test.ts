@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../cluster.ts'
-import { append, Fixture, sends } from '../fixture.ts'
+import { append, Fixture, messagesOf, sends, servingLeader } from '../fixture.ts'
 
 const timeoutNow = { type: 'TimeoutNowRequest', term: 1 } as const
 
 describe('leadership transfer: the leader', () => {
   it('§3.10: asks a successor whose log is as long as its own to campaign at once', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    expect(fixture.step({ type: 'transferLeadership', to: 3 })).toEqual([
+    const effects = fixture.step({ type: 'transferLeadership', to: 3 })
+
+    expect(effects).toEqual([
       { type: 'send', to: 's3', message: timeoutNow },
       { type: 'transfer', to: 3 },
     ])
   })
 
   it('waits until the successor has everything, and everything is committed and applied (E15)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
+    fixture.sendAll(fixture.propose(2))
 
     expect(fixture.step({ type: 'transferLeadership', to: 3 })).toEqual([{ type: 'transfer', to: 3 }])
     expect(sends(fixture.receive(2, fixture.success(3)), 'TimeoutNowRequest')).toEqual([])
@@ -31,10 +31,9 @@ describe('leadership transfer: the leader', () => {
   })
 
   it('waits for a successor that lacks what the others have (E15)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
+    fixture.sendAll(fixture.propose(2))
     fixture.step({ type: 'transferLeadership', to: 3 })
     fixture.persisted(3)
     fixture.receive(2, fixture.success(3))
@@ -44,13 +43,14 @@ describe('leadership transfer: the leader', () => {
   })
 
   it('picks the voter with the longest log if none is named', () => {
-    const fixture = new Fixture({ voters: [1, 2, 3], learners: [4] })
-    fixture.serve()
+    const fixture = servingLeader({ voters: [1, 2, 3], learners: [4] })
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
+    fixture.sendAll(fixture.propose(2))
     for (const from of [4, 3]) fixture.receive(from, fixture.success(3))
 
-    expect(fixture.step({ type: 'transferLeadership', to: undefined })).toContainEqual({ type: 'transfer', to: 3 })
+    const effects = fixture.step({ type: 'transferLeadership', to: undefined })
+
+    expect(effects).toContainEqual({ type: 'transfer', to: 3 })
   })
 
   it.each([
@@ -58,16 +58,14 @@ describe('leadership transfer: the leader', () => {
     ['a learner', 4],
     ['a stranger', 9],
   ])('does not hand over to %s', (_, to) => {
-    const fixture = new Fixture({ voters: [1, 2, 3], learners: [4] })
-    fixture.serve()
+    const fixture = servingLeader({ voters: [1, 2, 3], learners: [4] })
 
     expect(fixture.step({ type: 'transferLeadership', to })).toEqual([])
     expect(fixture.core.successor).toBeUndefined()
   })
 
   it('aborts after an election timeout and goes on (E15)', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
     const start = fixture.now
 
     fixture.step({ type: 'transferLeadership', to: 3 })
@@ -83,8 +81,7 @@ describe('leadership transfer: the leader', () => {
   })
 
   it('asks again with each heartbeat, as the message may be lost', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.step({ type: 'transferLeadership', to: 3 })
 
@@ -93,21 +90,21 @@ describe('leadership transfer: the leader', () => {
   })
 
   it('an unfit leader asks the best reachable successor, and steps down at once', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
-    fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
+    fixture.sendAll(fixture.propose())
     fixture.receive(3, fixture.success(2))
 
-    expect(fixture.step({ type: 'unfit' })).toEqual([
+    const effects = fixture.step({ type: 'unfit' })
+
+    expect(effects).toEqual([
       { type: 'send', to: 's3', message: timeoutNow },
       { type: 'role', role: 'follower', term: 1, leader: undefined },
     ])
   })
 
   it('an unfit leader that reaches nobody just steps down', () => {
-    const fixture = new Fixture()
-    fixture.serve()
+    const fixture = servingLeader()
 
     fixture.now += 600
 
@@ -129,7 +126,7 @@ describe('leadership transfer: the leader', () => {
 describe('leadership transfer: the successor', () => {
   it('§3.10: campaigns without a pre-vote and without waiting, and says who asked for it', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     const effects = fixture.receive(2, timeoutNow)
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 2 })
 
@@ -143,7 +140,7 @@ describe('leadership transfer: the successor', () => {
   it('ignores a request from an older term (T1)', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(2, 0, 0))
+    fixture.receive(2, append({ term: 2 }))
 
     expect(fixture.receive(3, timeoutNow)).toEqual([])
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 2, leader: 2 })
@@ -151,7 +148,7 @@ describe('leadership transfer: the successor', () => {
 
   it('ignores a request that is not from the current leader', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
 
     expect(fixture.receive(3, timeoutNow)).toEqual([])
   })
@@ -159,7 +156,7 @@ describe('leadership transfer: the successor', () => {
   it('a learner, and a server that has just restarted, do not campaign', () => {
     for (const options of [{ voters: [2, 3], learners: [1] }, { isRestart: true }]) {
       const fixture = new Fixture(options)
-      fixture.receive(2, append(1, 0, 0))
+      fixture.receive(2, append({ term: 1 }))
       fixture.receive(2, timeoutNow)
       expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 1 })
     }
@@ -167,13 +164,13 @@ describe('leadership transfer: the successor', () => {
 
   it('its next attempt is an ordinary one', () => {
     const fixture = new Fixture()
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     fixture.receive(2, timeoutNow)
     fixture.tick()
     expect(fixture.core.role).toBe('preCandidate')
 
     fixture.receive(3, { type: 'PreVoteResponse', term: 3, granted: true, round: 1 })
-    expect(sends(fixture.step({ type: 'connected', server: 's2' }), 'RequestVoteRequest').map(({ message }) => message)).toEqual([
+    expect(messagesOf(fixture.step({ type: 'connected', server: 's2' }), 'RequestVoteRequest')).toEqual([
       { type: 'RequestVoteRequest', term: 3, lastLogIndex: 0, lastLogTerm: 0 },
     ])
   })
@@ -183,15 +180,15 @@ describe('leadership transfer: the others', () => {
   it('§4.2.3: vote at once where the leader has asked for the election, though they hear it', () => {
     const fixture = new Fixture()
 
-    fixture.receive(2, append(1, 0, 0))
+    fixture.receive(2, append({ term: 1 }))
     const request = { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const
 
-    expect(sends(fixture.receive(3, request), 'RequestVoteResponse').map(({ message }) => message)).toEqual([
+    expect(messagesOf(fixture.receive(3, request), 'RequestVoteResponse')).toEqual([
       { type: 'RequestVoteResponse', term: 1, granted: false },
     ])
-    expect(
-      sends(fixture.receive(3, { ...request, transfer: true }), 'RequestVoteResponse').map(({ message }) => message),
-    ).toEqual([{ type: 'RequestVoteResponse', term: 2, granted: true }])
+    expect(messagesOf(fixture.receive(3, { ...request, transfer: true }), 'RequestVoteResponse')).toEqual([
+      { type: 'RequestVoteResponse', term: 2, granted: true },
+    ])
   })
 
   it('elect the named member without any delay, and lose nothing', () => {
