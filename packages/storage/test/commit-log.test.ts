@@ -25,7 +25,8 @@ describe('CommitLog', () => {
     bytes.fill(9)
     expect(await appended).toEqual([1, 2])
 
-    ;(await log.get(1))!.fill(9)
+    const returned = await log.get(1)
+    returned!.fill(9)
     const entries = await Promise.all(range(0, 3).map((index) => log.get(index)))
     expect(entries).toEqual([undefined, Uint8Array.of(1, 2), new Uint8Array(0), undefined])
   })

@@ -1,7 +1,8 @@
 import { silentLogger, SystemContext, type Timer } from '@copycat/utils'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import type { MemoryFileSystemFaults } from '../src/memory-file-system.ts'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
+import { bootstrapAlone } from './steps.ts'
 
 const context = new SystemContext()
 
@@ -13,10 +14,7 @@ async function open(fileSystem: MemoryFileSystem): Promise<void> {
     logger: silentLogger,
   })
   try {
-    await member.storeBootstrap({
-      clusterId: '0123456789abcdef0123456789abcdef',
-      members: [{ id: 1, incarnation: member.identity.incarnation }],
-    })
+    await bootstrapAlone(member)
     await member.openLog()
   } finally {
     await member.close()
@@ -71,30 +69,22 @@ it.each(['write', 'sync'] as const)('reports a %s that fails even if no caller w
     context: new ImpatientContext(),
     logger: silentLogger,
   })
-
-  await member.storeBootstrap({
-    clusterId: '0123456789abcdef0123456789abcdef',
-    members: [{ id: 1, incarnation: member.identity.incarnation }],
-  })
-
+  await bootstrapAlone(member)
+  const failed = vi.fn()
+  const log = await member.openLog({ failed })
   const cause = new Error('EIO: i/o error')
-  const failure = await new Promise<Error>((resolve, reject) => {
-    member
-      .openLog({ failed: resolve })
-      .then((log) => {
-        const body = new Uint8Array(8)
-        log.append({ kind: 'noop', firstIndex: 1, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
-        log.sync(() => {
-          // Everything is durable. The next operation is the log's own: it writes a mark that says how much is synced.
-          faults.before = (next) => {
-            if (next === operation) throw cause
-          }
-        })
-      })
-      .catch(reject)
-  })
 
-  expect(failure).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED', outcome: 'unknown', cause })
+  const body = new Uint8Array(8)
+  log.append({ kind: 'noop', firstIndex: 1, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
+  log.sync(() => {
+    // Everything is durable. The next operation is the log's own: it writes a mark that says how much is synced.
+    faults.before = (next) => {
+      if (next === operation) throw cause
+    }
+  })
+  await vi.waitUntil(() => failed.mock.calls.length > 0, { timeout: 10_000, interval: 1 })
+
+  expect(failed.mock.calls[0]![0]).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED', outcome: 'unknown', cause })
 
   await member.close().catch(() => undefined)
 })

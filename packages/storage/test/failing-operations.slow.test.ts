@@ -69,8 +69,7 @@ describe.each([1, 2, 3])('from operation %i on', (first) => {
 
       for (const [operation, run] of script) {
         await run(member).catch(async (error: Error) => {
-          expect(operation, `operation ${step}`).toEqual(operation)
-          expect((error.cause as { code?: string } | undefined)?.code, `operation ${step}`).toBe('ENOSPC')
+          expect((error.cause as { code?: string } | undefined)?.code, `operation ${step}, during ${operation}`).toBe('ENOSPC')
 
           await full
           await run(member)

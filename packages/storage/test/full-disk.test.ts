@@ -5,6 +5,7 @@ import type { MemoryFileSystemFaults } from '../src/memory-file-system.ts'
 import type { MemberStorage } from '../src/member/member-storage.ts'
 import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
+import { bootstrapAlone, sync } from './steps.ts'
 
 const context = new SystemContext()
 const segmentBytes = 16_384
@@ -17,8 +18,7 @@ interface Member {
 async function open(fileSystem: MemoryFileSystem): Promise<Member> {
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: segmentBytes })
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
-  const { incarnation } = member.identity
-  await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+  await bootstrapAlone(member)
   return { member, log: await member.openLog() }
 }
 
@@ -28,14 +28,8 @@ function blockOf(firstIndex: LogIndex, term = 1): Block {
   return { kind: 'commands', firstIndex, count: 1, term, time: 1, body, bodyCrc: context.checksum(body) }
 }
 
-function synced(log: Log): Promise<void> {
-  return new Promise((resolve, reject) => {
-    log.sync((error) => (error === undefined ? resolve() : reject(error)))
-  })
-}
-
 /** Waits until the log has found that the disk has no room for a segment. */
-async function refused(member: MemberStorage): Promise<void> {
+async function waitUntilFull(member: MemberStorage): Promise<void> {
   while (member.pressure !== 'full') await new Promise((resolve) => setTimeout(resolve, 1))
 }
 
@@ -52,12 +46,12 @@ async function fullMember(faults: MemoryFileSystemFaults): Promise<Member & { re
   const { member, log } = await open(fileSystem)
   for (let index = 1; index <= 20; index++) {
     log.append(blockOf(index))
-    await synced(log)
+    await sync(log)
   }
 
   faults.capacity = fileSystem.usedBytes
   while (log.lastIndex < 50) log.append(blockOf(log.lastIndex + 1))
-  await refused(member)
+  await waitUntilFull(member)
   return { member, log, fileSystem }
 }
 
@@ -72,7 +66,7 @@ describe('a full disk (D9)', () => {
     expect((await log.read(1, 10_000)).length).toBeGreaterThan(0)
 
     delete faults.capacity
-    await synced(log)
+    await sync(log)
     expect(log.syncedIndex).toBe(50)
     expect(member.pressure).toBe('none')
 
@@ -84,7 +78,7 @@ describe('a full disk (D9)', () => {
 
     await snapshotAt(member, log.syncedIndex)
     log.compact(log.syncedIndex)
-    await synced(log)
+    await sync(log)
 
     expect(log.syncedIndex).toBe(50)
 
@@ -96,7 +90,7 @@ describe('a full disk (D9)', () => {
 
     while (member.pressure === 'none') {
       log.append(blockOf(log.lastIndex + 1))
-      await synced(log)
+      await sync(log)
     }
 
     expect(log.lastIndex).toBeGreaterThan(50)
@@ -116,7 +110,7 @@ describe('a full disk (D9)', () => {
 
     again.log.truncate(fromIndex)
     again.log.append(blockOf(fromIndex, 2))
-    await synced(again.log)
+    await sync(again.log)
 
     expect(again.log.term(fromIndex - 1)).toBe(1)
     expect(again.log.term(fromIndex)).toBe(2)

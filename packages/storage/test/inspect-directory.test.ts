@@ -8,10 +8,10 @@ import type { MemberStorage } from '../src/member/member-storage.ts'
 import { ReadOnlyFileSystem } from '../src/node/read-only-file-system.ts'
 import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { bootstrapAlone, clusterId, sync } from './steps.ts'
 
 const context = new SystemContext()
 const owner = { memberId: 7, context, logger: silentLogger }
-const clusterId = '0123456789abcdef0123456789abcdef'
 
 interface Running {
   readonly directory: string
@@ -24,7 +24,7 @@ async function runMember(): Promise<Running> {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-inspect-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
   const member = await new Storage({ directory, maxSegmentSize: 4_096 }).open(owner)
-  await member.storeBootstrap({ clusterId, members: [{ id: 7, incarnation: member.identity.incarnation }] })
+  await bootstrapAlone(member)
 
   const log = await member.openLog()
   await new Promise((resolve) => {
@@ -41,9 +41,7 @@ async function runMember(): Promise<Running> {
 async function append(log: Log, index: LogIndex): Promise<void> {
   const body = new Uint8Array(500).fill(index)
   log.append({ kind: 'noop', firstIndex: index, count: 1, term: 3, time: index, body, bodyCrc: context.checksum(body) })
-  await new Promise((resolve) => {
-    log.sync(resolve)
-  })
+  await sync(log)
 }
 
 /** All files with their content, without the sockets of locks. */
@@ -53,16 +51,20 @@ async function filesOf(directory: string): Promise<Map<string, string>> {
   return new Map(await Promise.all(paths.sort().map(async (path) => [path, await readFile(path, 'latin1')] as const)))
 }
 
+async function corruptByte(path: string, offset: number): Promise<void> {
+  const handle = await open(path, 'r+')
+  await handle.write(new Uint8Array([255]), 0, 1, offset)
+  await handle.close()
+}
+
 /** Changes a byte in the middle of entry `index`. @returns the file and where the entry starts in it. */
 async function corruptEntry(directory: string, index: LogIndex): Promise<{ readonly file: string; readonly offset: number }> {
-  const entry = 'x'.repeat(500).replaceAll('x', String.fromCharCode(index))
+  const entry = String.fromCharCode(index).repeat(500)
   for (const [file, content] of await filesOf(`${directory}/log`)) {
     const at = content.indexOf(entry)
     if (at === -1) continue
 
-    const handle = await open(file, 'r+')
-    await handle.write(new Uint8Array([255]), 0, 1, at + 100)
-    await handle.close()
+    await corruptByte(file, at + 100)
     return { file, offset: at - 64 }
   }
 
@@ -114,22 +116,15 @@ describe('inspectDirectory', () => {
 
     await member.close()
     const { file, offset } = await corruptEntry(directory, 9)
-
-    for (const [path, at] of [
-      [`${directory}/meta`, 4_100],
-      [snapshot!.path, 600],
-    ] as const) {
-      const handle = await open(path, 'r+')
-      await handle.write(new Uint8Array([255]), 0, 1, at)
-      await handle.close()
-    }
+    await corruptByte(`${directory}/meta`, 4_100)
+    await corruptByte(snapshot!.path, 600)
 
     const report = await inspectDirectory(directory, { context })
 
-    expect(report.corruption.map((each) => [each.file, each.offset, each.index])).toEqual([
-      [`${directory}/meta`, 4_096, 0],
-      [snapshot!.path, 72, 0],
-      [file, offset, 9],
+    expect(report.corruption).toMatchObject([
+      { file: `${directory}/meta`, offset: 4_096, index: 0 },
+      { file: snapshot!.path, offset: 72, index: 0 },
+      { file, offset, index: 9 },
     ])
     expect(report).toMatchObject({
       hardState: { currentTerm: 3 },

@@ -2,13 +2,14 @@ import { type File, type FileSystem, MemoryFileSystem, Storage } from '@copycat/
 import type { Log } from '../src/log/log.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { bootstrapAlone, sync } from './steps.ts'
 
 const context = new SystemContext()
 
 interface FailingDisk {
   readonly fileSystem: FileSystem
   /** How many files are open. */
-  readonly open: () => number
+  readonly openFiles: () => number
   readonly hasFailed: () => boolean
 }
 
@@ -60,15 +61,15 @@ function failingDisk(step: number, failing: 'reads' | 'writes', memory: MemoryFi
     freeBytes: () => memory.freeBytes(),
     lock: (path) => memory.lock(path),
   }
-  return { fileSystem, open: () => files.size, hasFailed: () => steps >= step }
+  return { fileSystem, openFiles: () => files.size, hasFailed: () => steps >= step }
 }
 
 /** Fills segments, and truncates the log across two of them. */
-async function live(log: Log): Promise<void> {
+async function fillAndTruncate(log: Log): Promise<void> {
   const body = new Uint8Array(1_500)
   const append = async (firstIndex: number, term: number): Promise<void> => {
     log.append({ kind: 'commands', firstIndex, count: 1, term, time: 1, body, bodyCrc: context.checksum(body) })
-    await new Promise<void>((resolve, reject) => log.sync((error) => (error === undefined ? resolve() : reject(error))))
+    await sync(log)
   }
 
   for (let index = 1; index <= 7; index++) await append(index, 1)
@@ -82,11 +83,9 @@ async function run(fileSystem: FileSystem): Promise<void> {
   const member = await storage.open({ memberId: 1, context, logger: silentLogger }).catch(() => undefined)
   if (member === undefined) return
 
-  const { incarnation } = member.identity
-  await member
-    .storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+  await bootstrapAlone(member)
     .then(() => member.openLog())
-    .then((log) => (log.lastIndex === 0 ? live(log) : undefined))
+    .then((log) => (log.lastIndex === 0 ? fillAndTruncate(log) : undefined))
     .catch(() => undefined)
   await member.close()
 }
@@ -95,7 +94,7 @@ it('with a full disk, no file stays open after the directory is closed (D9)', as
   for (let step = 1; ; step++) {
     const disk = failingDisk(step, 'writes', new MemoryFileSystem())
     await run(disk.fileSystem)
-    expect(disk.open(), `step ${step}`).toBe(0)
+    expect(disk.openFiles(), `step ${step}`).toBe(0)
 
     if (!disk.hasFailed()) break
   }
@@ -108,7 +107,7 @@ it('leaves no file open when a read fails while a member opens', async () => {
   for (let step = 1; ; step++) {
     const disk = failingDisk(step, 'reads', memory)
     await run(disk.fileSystem)
-    expect(disk.open(), `step ${step}`).toBe(0)
+    expect(disk.openFiles(), `step ${step}`).toBe(0)
 
     if (!disk.hasFailed()) break
   }

@@ -5,17 +5,14 @@ import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
+import { bootstrapAlone, sync } from '../steps.ts'
 
 const context = new SystemContext()
-const clusterId = '0123456789abcdef0123456789abcdef'
 
 async function open(fileSystem: MemoryFileSystem): Promise<{ readonly member: MemberStorage; readonly log: Log }> {
-  const member = await new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes: 0 }) }).open({
-    memberId: 1,
-    context,
-    logger: silentLogger,
-  })
-  await member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] })
+  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes: 0 }) })
+  const member = await storage.open({ memberId: 1, context, logger: silentLogger })
+  await bootstrapAlone(member)
   return { member, log: await member.openLog() }
 }
 
@@ -27,18 +24,14 @@ function blockOf(firstIndex: number, term: number): Block {
   return { kind: 'commands', firstIndex, count: 1, term, time: firstIndex, body, bodyCrc: context.checksum(body) }
 }
 
-function synced(log: Log): Promise<void> {
-  return new Promise((resolve, reject) => log.sync((error) => (error === undefined ? resolve() : reject(error))))
-}
-
-async function append(log: Log, through: number, term: number = 1): Promise<void> {
+async function append(log: Log, { through, term = 1 }: { through: number; term?: number }): Promise<void> {
   while (log.lastIndex < through) {
     log.append(blockOf(log.lastIndex + 1, term))
-    await synced(log)
+    await sync(log)
   }
 }
 
-async function takeSnapshot(member: MemberStorage, index: number, term: number = 1): Promise<void> {
+async function takeSnapshot(member: MemberStorage, { index, term = 1 }: { index: number; term?: number }): Promise<void> {
   const writer = await member.snapshots.create({ index, term })
   writer.append(new TextEncoder().encode(`state at ${index}`))
   await writer.publish()
@@ -47,10 +40,10 @@ async function takeSnapshot(member: MemberStorage, index: number, term: number =
 describe('compact', () => {
   it('removes whole segments below a snapshot, and the log goes on after them, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
-    let { member, log } = await open(fileSystem)
+    const { member, log } = await open(fileSystem)
 
-    await append(log, 20)
-    await takeSnapshot(member, 10)
+    await append(log, { through: 20 })
+    await takeSnapshot(member, { index: 10 })
     log.compact(10)
 
     const { start } = log
@@ -61,22 +54,22 @@ describe('compact', () => {
     expect(await log.read(1, 1e6)).toEqual([])
 
     await member.close()
-    ;({ member, log } = await open(fileSystem))
-    expect(log.start).toEqual(start)
-    expect(log.lastIndex).toBe(20)
-    expect((await log.read(start.index + 1, 1e6))[0]).toMatchObject({ firstIndex: start.index + 1 })
+    const reopened = await open(fileSystem)
+    expect(reopened.log.start).toEqual(start)
+    expect(reopened.log.lastIndex).toBe(20)
+    expect((await reopened.log.read(start.index + 1, 1e6))[0]).toMatchObject({ firstIndex: start.index + 1 })
 
-    await member.close()
+    await reopened.member.close()
   })
 })
 
 describe('reset', () => {
   it('removes all entries, and the log goes on after the snapshot, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
-    let { member, log } = await open(fileSystem)
+    const { member, log } = await open(fileSystem)
 
-    await append(log, 20)
-    await takeSnapshot(member, 100, 3)
+    await append(log, { through: 20 })
+    await takeSnapshot(member, { index: 100, term: 3 })
     log.reset({ index: 100, term: 3 })
 
     expect(log.lastIndex).toBe(100)
@@ -84,13 +77,13 @@ describe('reset', () => {
     expect(log.syncedIndex).toBe(100)
     expect(log.termRuns()).toEqual([])
 
-    await append(log, 110, 4)
+    await append(log, { through: 110, term: 4 })
     await member.close()
-    ;({ member, log } = await open(fileSystem))
-    expect(log.start).toEqual({ index: 100, term: 3 })
-    expect(log.lastIndex).toBe(110)
-    expect(await log.read(101, 1e6)).toHaveLength(10)
+    const reopened = await open(fileSystem)
+    expect(reopened.log.start).toEqual({ index: 100, term: 3 })
+    expect(reopened.log.lastIndex).toBe(110)
+    expect(await reopened.log.read(101, 1e6)).toHaveLength(10)
 
-    await member.close()
+    await reopened.member.close()
   })
 })

@@ -46,10 +46,8 @@ describe('files that are filled with zeros ahead', () => {
       left.powerCut(randomOf(at + 1))
       for (const path of await segmentsOf(left)) {
         const header = left.contentOf(path)!.subarray(0, segmentHeaderBytes)
-        expect(
-          header.some((byte) => byte !== 0),
-          `${path} at change ${at}`,
-        ).toBe(true)
+        const isWritten = header.some((byte) => byte !== 0)
+        expect(isWritten, `${path} at change ${at}`).toBe(true)
         segments += 1
       }
     }

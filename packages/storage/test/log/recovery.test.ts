@@ -7,9 +7,11 @@ import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { randomOf } from '../random-of.ts'
+import { blockHeaderBytes } from '../../src/log/block-format.ts'
+import { segmentHeaderBytes } from '../../src/log/segment-format.ts'
+import { bootstrapAlone, sync } from '../steps.ts'
 
 const context = new SystemContext()
-const clusterId = '0123456789abcdef0123456789abcdef'
 
 /** An entry in the model of a log: its term, and a unique text. */
 interface Entry {
@@ -52,14 +54,8 @@ function entriesOf(block: Block): Entry[] {
 async function open(fileSystem: MemoryFileSystem, maxSegmentSize: number = 4_096): Promise<{ member: MemberStorage; log: Log }> {
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize, ...tuned({ cacheBytes: 1_000 }) })
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
-  await member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] })
+  await bootstrapAlone(member)
   return { member, log: await member.openLog() }
-}
-
-function synced(log: Log): Promise<void> {
-  return new Promise((resolve, reject) => {
-    log.sync((error) => (error === undefined ? resolve() : reject(error)))
-  })
 }
 
 async function readAll(log: Log): Promise<Entry[]> {
@@ -72,7 +68,7 @@ async function readAll(log: Log): Promise<Entry[]> {
 }
 
 /** Random appends, truncations, syncs, restarts and power cuts. The log is compared with an array. */
-async function randomLife(seed: number): Promise<void> {
+async function compareWithModel(seed: number): Promise<void> {
   const random = randomOf(seed)
   const fileSystem = new MemoryFileSystem()
   let { member, log } = await open(fileSystem)
@@ -90,13 +86,13 @@ async function randomLife(seed: number): Promise<void> {
       log.append(blockOf(model.length + 1, added))
       model.push(...added)
     } else if (action < 7) {
-      await synced(log)
+      await sync(log)
       durable = model.length
     } else if (action < 8 && model.length > 0) {
       const from = 1 + random.integer(model.length)
       log.truncate(from)
       model = model.slice(0, from - 1)
-      await synced(log)
+      await sync(log)
       durable = model.length
     } else if (action < 9) {
       await member.close()
@@ -126,7 +122,7 @@ async function randomLife(seed: number): Promise<void> {
 async function closedLog(fileSystem: MemoryFileSystem, count: number): Promise<string> {
   const { member, log } = await open(fileSystem)
   for (let index = 1; index <= count; index++) log.append(blockOf(index, [{ term: 1, text: `entry ${index}` }]))
-  await synced(log)
+  await sync(log)
   await member.close()
   return `data/log/${(await fileSystem.list('data/log')).filter((name) => name.endsWith('.seg')).sort()[0]!}`
 }
@@ -145,7 +141,7 @@ describe('SegmentedLog', () => {
     })
     expect(await whenSent).toBe(before)
 
-    await synced(log)
+    await sync(log)
     expect(content()).not.toBe(before)
 
     await member.close()
@@ -156,7 +152,7 @@ describe('recovery', () => {
   it.each(Array.from({ length: 40 }, (_, at) => at + 1))(
     'keeps everything that was synced, and has nothing that was not appended, seed %i (D1, D7, D8)',
     async (seed) => {
-      await randomLife(seed)
+      await compareWithModel(seed)
     },
   )
 
@@ -166,7 +162,7 @@ describe('recovery', () => {
     const bytes = fileSystem.contentOf(path)!.slice()
     const flipped = bytes.slice()
 
-    flipped[512 + 64 + 6]! ^= 1
+    flipped[segmentHeaderBytes + blockHeaderBytes + 6]! ^= 1
     fileSystem.overwrite(path, flipped)
 
     await expect(open(fileSystem)).rejects.toMatchObject({
@@ -188,7 +184,7 @@ describe('recovery', () => {
 
     for (let index = 1; index <= 200; index++) {
       log.append(blockOf(index, [{ term: 1, text: `entry ${index}` }]))
-      await synced(log)
+      await sync(log)
     }
 
     await member.close()
@@ -231,15 +227,15 @@ describe('recovery', () => {
       ]),
     )
 
-    await synced(log)
+    await sync(log)
     log.truncate(2)
-    await synced(log)
+    await sync(log)
     expect(log.bytesOnDisk).toBeLessThan(5 * mebibyte)
 
     const added = Array.from({ length: 3 }, (_, at) => ({ term: 2, text: `${at}${'x'.repeat(2 * mebibyte)}` }))
     for (const [at, entry] of added.entries()) {
       log.append(blockOf(2 + at, [entry]))
-      await synced(log)
+      await sync(log)
     }
 
     await member.close()
@@ -254,7 +250,7 @@ describe('recovery', () => {
     const { member, log } = await open(new MemoryFileSystem(faults))
 
     log.append(blockOf(1, [{ term: 1, text: 'x'.repeat(2_000) }]))
-    await synced(log)
+    await sync(log)
 
     const cause = new Error('EIO: i/o error')
     faults.before = () => {
@@ -279,7 +275,7 @@ describe('recovery', () => {
       const old = Array.from({ length: 12 }, (_, at) => ({ term: 1, text: `old ${at}${'x'.repeat(200)}` }))
 
       for (const [at, entry] of old.entries()) log.append(blockOf(at + 1, [entry]))
-      await synced(log)
+      await sync(log)
       expect(log.recent(1, maxBytes)).toBeUndefined()
 
       const early = log.read(1, maxBytes)
@@ -294,7 +290,7 @@ describe('recovery', () => {
         expect(entries).toEqual(expected.slice(0, entries.length))
       }
 
-      await synced(log)
+      await sync(log)
       expect((await log.read(1, 1_000_000)).flatMap(entriesOf)).toEqual(expected)
 
       await member.close()
@@ -319,7 +315,7 @@ describe('recovery', () => {
       if (isBegun && operation === 'write') throw new Error('EIO')
       isBegun ||= operation === 'rename'
     }
-    await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+    await expect(sync(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
 
     fileSystem.powerCut()
     delete fileSystem.faults.before
@@ -347,10 +343,10 @@ describe('recovery', () => {
     fileSystem.faults.before = (operation) => {
       if (failing && operation === 'sync') throw new Error('EIO')
     }
-    await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+    await expect(sync(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
 
     failing = false
-    await expect(synced(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+    await expect(sync(log)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
 
     await member.close().catch(() => undefined)
   })

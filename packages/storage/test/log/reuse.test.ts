@@ -3,6 +3,7 @@ import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { segmentHeaderBytes } from '../../src/log/segment-format.ts'
 import { RecordedMember } from '../recorded-member.ts'
+import { bootstrapAlone } from '../steps.ts'
 
 async function bytesOf(disk: MemoryFileSystem, folder: string): Promise<number> {
   let bytes = 0
@@ -20,7 +21,7 @@ it('a busy log takes no new space, because it uses the files of removed segments
     if (operation === 'open' && path.startsWith('data/log/')) created += 1
   }
 
-  let most = 0
+  let peakBytes = 0
   for (let round = 0; round < 60; round++) {
     for (let at = 0; at < 3; at++) {
       member.append(1, [900])
@@ -33,11 +34,11 @@ it('a busy log takes no new space, because it uses the files of removed segments
     await new Promise((resolve) => setImmediate(resolve))
     expect(member.log.bytesOnDisk).toBe(await bytesOf(disk, 'data/log'))
 
-    most = Math.max(most, member.log.bytesOnDisk)
+    peakBytes = Math.max(peakBytes, member.log.bytesOnDisk)
   }
 
   expect(member.log.start.index).toBeGreaterThan(170)
-  expect(most).toBeLessThanOrEqual(3 * 4_096)
+  expect(peakBytes).toBeLessThanOrEqual(3 * 4_096)
   expect(created).toBeLessThanOrEqual(3)
 
   await member.close()
@@ -47,12 +48,7 @@ it('counts the bytes after an entry, and the space that they keep in use', async
   const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem(), maxSegmentSize: 4_096 })
   const context = new SystemContext()
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
-
-  await member.storeBootstrap({
-    clusterId: '0123456789abcdef0123456789abcdef',
-    members: [{ id: 1, incarnation: member.identity.incarnation }],
-  })
-
+  await bootstrapAlone(member)
   const log = await member.openLog()
   const body = new Uint8Array(1_000 - 64)
   const append = async (through: number): Promise<void> => {
@@ -98,7 +94,7 @@ class SlowReads extends MemoryFileSystem {
   }
 }
 
-it('a read that has begun in a removed segment ends as if nothing had happened (C5)', async () => {
+it('a read finishes normally if its segment is removed meanwhile (C5)', async () => {
   const disk = new SlowReads()
   const member = new RecordedMember(disk)
   await member.open()
@@ -161,7 +157,8 @@ it.each(['truncate', 'reset'] as const)('on a full disk, a log that waits for sp
   else log.reset({ index: 200, term: 3 })
   await new Promise((resolve) => log.sync(resolve))
 
-  expect([log.lastIndex, log.syncedIndex]).toEqual(change === 'truncate' ? [100, 100] : [200, 200])
+  const lastIndex = change === 'truncate' ? 100 : 200
+  expect(log).toMatchObject({ lastIndex, syncedIndex: lastIndex })
 
   await member.close()
 })

@@ -4,6 +4,7 @@ import type { Log } from '../../src/log/log.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { bootstrapAlone } from '../steps.ts'
 
 /** Runs its tasks one by one, when the test says so. */
 class SteppedContext extends SystemContext {
@@ -21,8 +22,7 @@ class SteppedContext extends SystemContext {
 async function open(context: SystemContext): Promise<{ readonly member: MemberStorage; readonly log: Log }> {
   const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem() })
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
-  const { incarnation } = member.identity
-  await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+  await bootstrapAlone(member)
   return { member, log: await member.openLog() }
 }
 

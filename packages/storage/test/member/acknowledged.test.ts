@@ -2,6 +2,7 @@ import { MemoryFileSystem, Storage } from '@copycat/storage'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { bootstrapAlone } from '../steps.ts'
 
 const entries = [
   { server: '0123456789abcdef', term: 3, index: 2 ** 40 },
@@ -15,18 +16,15 @@ async function open(fileSystem: MemoryFileSystem): Promise<MemberStorage> {
     logger: silentLogger,
   })
 
-  const { incarnation } = member.identity
-  await member.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+  await bootstrapAlone(member)
   await member.openLog()
   return member
 }
 
-/** What a member finds whose last process has stored the entries. */
-async function found(between: (fileSystem: MemoryFileSystem) => void): Promise<MemberStorage['acknowledged']> {
+/** Stores the entries, closes the member, calls `between`, and returns what the member reads when it opens again. */
+async function storeAndReopen(between: (fileSystem: MemoryFileSystem) => void): Promise<MemberStorage['acknowledged']> {
   const fileSystem = new MemoryFileSystem()
-
   const member = await open(fileSystem)
-
   expect(member.acknowledged).toEqual([])
 
   member.storeAcknowledged([...entries, ...entries])
@@ -41,18 +39,17 @@ async function found(between: (fileSystem: MemoryFileSystem) => void): Promise<M
 }
 
 it('a member remembers the acknowledged entries after a restart', async () => {
-  expect(await found(() => undefined)).toEqual(entries)
+  expect(await storeAndReopen(() => undefined)).toEqual(entries)
 })
 
-it('a corrupt file is ignored', async () => {
-  for (const at of [0, 5, 9, 13, 20, 60]) {
-    const acknowledged = await found((fileSystem) => {
-      const bytes = fileSystem.contentOf('data/acknowledged')!.slice()
-      bytes[at]! ^= 0x80
-      fileSystem.overwrite('data/acknowledged', bytes)
-    })
-    expect(acknowledged).toEqual([])
-  }
+it.each([0, 5, 9, 13, 20, 60])('a file that is corrupt at byte %i is ignored', async (at) => {
+  const acknowledged = await storeAndReopen((fileSystem) => {
+    const bytes = fileSystem.contentOf('data/acknowledged')!.slice()
+    bytes[at]! ^= 0x80
+    fileSystem.overwrite('data/acknowledged', bytes)
+  })
+
+  expect(acknowledged).toEqual([])
 })
 
 it('a full disk does not stop the member', async () => {

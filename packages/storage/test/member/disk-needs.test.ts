@@ -3,6 +3,7 @@ import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
 import { MemberDirectory } from '../../src/member/member-directory.ts'
 import { randomOf } from '../random-of.ts'
+import { bootstrapAlone } from '../steps.ts'
 
 const context = new SystemContext()
 
@@ -12,7 +13,7 @@ async function open(fileSystem: MemoryFileSystem) {
   const place = { directory: 'data', fileSystem, hasReserve: true }
   const member = await MemberDirectory.open({ memberId: 1, context, logger: silentLogger, ...place, ...sizes })
   onTestFinished(() => member.close())
-  await member.storeBootstrap({ clusterId: '0'.repeat(32), members: [{ id: 1, incarnation: member.identity.incarnation }] })
+  await bootstrapAlone(member)
 
   const log = await member.openLog()
   const body = new Uint8Array(936).fill(7)
@@ -95,9 +96,9 @@ it('needs space for all of a snapshot that it receives', async () => {
 it('keeps all synced entries whenever the power fails while segments change their size', async () => {
   const disk = new MemoryFileSystem()
   const { log, append, compact } = await open(disk)
-  const points: [MemoryFileSystem, number][] = []
+  const crashPoints: { copy: MemoryFileSystem; syncedIndex: number }[] = []
   disk.faults.before = (operation) => {
-    if (operation !== 'read') points.push([disk.copy(), log.syncedIndex])
+    if (operation !== 'read') crashPoints.push({ copy: disk.copy(), syncedIndex: log.syncedIndex })
   }
 
   for (const stateBytes of [70_000, 100, 100]) {
@@ -107,10 +108,11 @@ it('keeps all synced entries whenever the power fails while segments change thei
 
   delete disk.faults.before
 
-  expect(points.length).toBeGreaterThan(50)
+  expect(crashPoints.length).toBeGreaterThan(50)
 
-  for (const [at, [left, synced]] of points.entries()) {
-    left.powerCut(randomOf(at + 1))
-    expect((await open(left)).log.lastIndex).toBeGreaterThanOrEqual(synced)
+  for (const [at, { copy, syncedIndex }] of crashPoints.entries()) {
+    copy.powerCut(randomOf(at + 1))
+    const reopened = await open(copy)
+    expect(reopened.log.lastIndex).toBeGreaterThanOrEqual(syncedIndex)
   }
 })

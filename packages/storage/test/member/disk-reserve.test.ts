@@ -3,10 +3,16 @@ import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { bootstrapAlone } from '../steps.ts'
 
 function open(fileSystem: FileSystem): Promise<MemberStorage> {
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096 })
   return storage.open({ memberId: 1, context: new SystemContext(), logger: silentLogger })
+}
+
+async function openAndClose(fileSystem: FileSystem): Promise<void> {
+  const member = await open(fileSystem)
+  await member.close()
 }
 
 async function reserveOf(fileSystem: FileSystem): Promise<readonly string[]> {
@@ -61,8 +67,7 @@ it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a fu
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
 
-  const firstRun = await open(fileSystem)
-  await firstRun.close()
+  await openAndClose(fileSystem)
   faults[limit] = limit === 'capacity' ? fileSystem.usedBytes : (await fileSystem.list('data')).length
 
   for (let start = 0; start < 5; start++) {
@@ -72,8 +77,7 @@ it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a fu
   }
 
   delete faults[limit]
-  const secondRun = await open(fileSystem)
-  await secondRun.close()
+  await openAndClose(fileSystem)
 
   expect(await reserveOf(fileSystem)).toHaveLength(8)
 })
@@ -89,16 +93,14 @@ it.each(['capacity', 'maxFiles'] as const)(
 
     const first = await open(fileSystem)
     await fill()
-    const { incarnation } = first.identity
 
     // There is no room for it, so the reserve is lent.
-    await first.storeBootstrap({ clusterId: '0123456789abcdef0123456789abcdef', members: [{ id: 1, incarnation }] })
+    await bootstrapAlone(first)
     await fill()
     await first.close()
     await fill()
 
-    const firstRun = await open(fileSystem)
-    await firstRun.close()
+    await openAndClose(fileSystem)
   },
 )
 
@@ -106,8 +108,7 @@ it('a process that finds the disk full never frees the reserve of one that has t
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
 
-  const secondRun = await open(fileSystem)
-  await secondRun.close()
+  await openAndClose(fileSystem)
   faults.capacity = fileSystem.usedBytes
 
   let owner: MemberStorage | undefined

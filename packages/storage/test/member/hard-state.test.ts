@@ -4,11 +4,12 @@ import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { type Logger, type Random, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
+import { bootstrapAlone } from '../steps.ts'
 
-const clusterId = '0123456789abcdef0123456789abcdef'
 const path = 'data/meta'
 /** Where the two copies are, as the README documents. */
 const slots = [0, 4_096] as const
+const slotBytes = 52
 
 const states: readonly HardState[] = [
   { currentTerm: 7, votedFor: undefined },
@@ -25,7 +26,7 @@ async function open(fileSystem: MemoryFileSystem, logger: Logger = silentLogger)
 /** Makes the directory of a member with a log, and stores these states. */
 async function memberWith(fileSystem: MemoryFileSystem, ...stored: readonly HardState[]): Promise<void> {
   const member = await open(fileSystem)
-  await member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] })
+  await bootstrapAlone(member)
   await member.openLog()
   for (const state of stored) await store(member, state)
   await member.close()
@@ -43,7 +44,7 @@ function keeping(bits: number): Random {
   return { integer: () => (bits >> (at++ % 4)) & 1, float: () => 0, bytes: (length) => new Uint8Array(length) }
 }
 
-function isStored(member: MemberStorage, hardState: HardState): Promise<boolean> {
+function tryToStore(member: MemberStorage, hardState: HardState): Promise<boolean> {
   return store(member, hardState).then(
     () => true,
     () => false,
@@ -95,7 +96,7 @@ describe('term and vote', () => {
           let confirmed = 0
           const member = await open(fileSystem).catch(() => undefined)
           if (member !== undefined) {
-            for (const state of states.slice(1)) if (await isStored(member, state)) confirmed += 1
+            for (const state of states.slice(1)) if (await tryToStore(member, state)) confirmed += 1
             await member.close().catch(() => undefined)
           }
 
@@ -124,7 +125,7 @@ describe('term and vote', () => {
   it('corruption of the newer copy never brings back an older term or vote (D14)', { tags: 'heavy' }, async () => {
     for (let count = 1; count <= states.length; count++) {
       for (const slot of slots) {
-        for (let at = 0; at < 52; at++) {
+        for (let at = 0; at < slotBytes; at++) {
           const fileSystem = new MemoryFileSystem()
           await memberWith(fileSystem, ...states.slice(0, count))
           damage(fileSystem, slot + at)
@@ -137,7 +138,8 @@ describe('term and vote', () => {
           await member.close()
 
           // The corrupt copy was repaired: now the other one may be corrupt.
-          damage(fileSystem, slots[0] + slots[1] - slot + at)
+          const otherSlot = slot === slots[0] ? slots[1] : slots[0]
+          damage(fileSystem, otherSlot + at)
           const again = await open(fileSystem)
           expect(again.hardState).toEqual(states[count - 1])
 

@@ -14,7 +14,7 @@ function storageOn(fileSystem: MemoryFileSystem): Storage {
 }
 
 /** A member of a cluster of two, with a log of a few segments. It is closed. @returns its incarnation. */
-async function formerOn(fileSystem: MemoryFileSystem): Promise<string> {
+async function createFormerMember(fileSystem: MemoryFileSystem): Promise<string> {
   const member = await storageOn(fileSystem).open({ memberId: 1, context, logger: silentLogger })
   const { incarnation } = member.identity
   await member.storeBootstrap({
@@ -48,7 +48,7 @@ function resetAndRejoin(fileSystem: MemoryFileSystem, by: Context = context): Pr
 
 it('a member that resets knows its cluster, and nothing else', async () => {
   const fileSystem = new MemoryFileSystem()
-  const former = await formerOn(fileSystem)
+  const former = await createFormerMember(fileSystem)
   const member = await resetAndRejoin(fileSystem)
 
   expect(member.identity.bootstrap).toMatchObject({ clusterId, members: [{ id: 1, incarnation: former }, { id: 2 }] })
@@ -60,7 +60,7 @@ it('a member that resets knows its cluster, and nothing else', async () => {
 
 it('only the files of the last incarnation are kept', async () => {
   const fileSystem = new MemoryFileSystem()
-  await formerOn(fileSystem)
+  await createFormerMember(fileSystem)
   const second = await resetAndRejoin(fileSystem)
   const segments = (await fileSystem.list('data/quarantine/log')).length
   expect(segments).toBeGreaterThan(1)
@@ -85,20 +85,20 @@ it('what a failed attempt has moved is made durable by the next one, or a power 
   }
 
   const fileSystem = new FailingFileSystem()
-  await formerOn(fileSystem)
+  await createFormerMember(fileSystem)
   await expect(resetAndRejoin(fileSystem)).rejects.toThrow('EIO')
   expect(await fileSystem.list('data/log')).toEqual([])
 
   isFailing = false
   synced.length = 0
-  const rejoinedAgain = await resetAndRejoin(fileSystem)
-  await rejoinedAgain.close()
+  const rejoined = await resetAndRejoin(fileSystem)
+  await rejoined.close()
   expect(synced).toEqual(expect.arrayContaining(['data/quarantine/log', 'data/log']))
 })
 
 it('a member whose data nobody else has does not reset', async () => {
   const fileSystem = new MemoryFileSystem()
-  const incarnation = await formerOn(fileSystem)
+  const incarnation = await createFormerMember(fileSystem)
   const member = await storageOn(fileSystem).open({ memberId: 1, context, logger: silentLogger })
 
   await member.storeHasOthers(false)
@@ -117,7 +117,7 @@ it.each([0, 10_000])(
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new MemoryFileSystem(faults)
 
-    await formerOn(fileSystem)
+    await createFormerMember(fileSystem)
     faults.capacity = fileSystem.usedBytes + free
     const member = await resetAndRejoin(fileSystem)
     await fill(member, 1)
@@ -136,7 +136,7 @@ it(
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new MemoryFileSystem(faults)
 
-    await formerOn(fileSystem)
+    await createFormerMember(fileSystem)
     const member = await resetAndRejoin(fileSystem)
     const log = await member.openLog()
 

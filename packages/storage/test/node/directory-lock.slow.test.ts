@@ -14,9 +14,17 @@ async function directory(): Promise<string> {
   return path
 }
 
+/** Above the highest pid that Linux assigns. */
+const unusedPid = 4_194_304
+
+async function lockAndRelease(path: string): Promise<void> {
+  const lock = await new NodeFileSystem().lock(path)
+  await lock.release()
+}
+
 /** The lock file of a process that has exited. */
 function leftIn(folder: string, hasSocket: boolean): string {
-  return encodeOwner({ ...ownRecord(readViewpoint(folder), '0123456789abcdef', hasSocket), pid: 4_194_304 })
+  return encodeOwner({ ...ownRecord(readViewpoint(folder), '0123456789abcdef', hasSocket), pid: unusedPid })
 }
 
 it.each(['', '\0\0\0', false, true])(
@@ -54,12 +62,11 @@ it('a lock is held although no process here has its pid, because the owner may r
   const path = `${await directory()}/lock`
   const lock = await new NodeFileSystem().lock(path)
 
-  await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: 4_194_304 }))
-  await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: 4_194_304 })
+  await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: unusedPid }))
+  await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: unusedPid })
 
   await lock.release()
-  const acquired = await new NodeFileSystem().lock(path)
-  await acquired.release()
+  await lockAndRelease(path)
   expect(await readdir(dirname(path))).toEqual([])
 })
 
@@ -77,8 +84,7 @@ it('a lock ends with the process that holds it, and its files are removed', asyn
 
   child.kill('SIGKILL')
   await once(child, 'exit')
-  const acquired = await new NodeFileSystem().lock(path)
-  await acquired.release()
+  await lockAndRelease(path)
   expect(await readdir(dirname(path))).toEqual([])
 })
 
@@ -95,8 +101,7 @@ it('a lock ends with the thread that holds it', async () => {
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
 
   await thread.terminate()
-  const acquired = await new NodeFileSystem().lock(path)
-  await acquired.release()
+  await lockAndRelease(path)
 })
 
 it('a lock file with any corrupt byte is refused with its path, and never taken over while its owner runs', async () => {

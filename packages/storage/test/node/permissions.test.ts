@@ -15,11 +15,13 @@ it('lets no other user read what a member has stored', { tags: 'posix' }, async 
   const modes = await Promise.all(
     paths.map(async (path) => {
       const found = await stat(path)
-      return found.isSocket() ? undefined : `${found.isDirectory()} ${(found.mode & 0o777).toString(8)}`
+      if (found.isSocket()) return undefined
+
+      return `${found.isDirectory() ? 'directory' : 'file'} ${(found.mode & 0o777).toString(8)}`
     }),
   )
 
   await member.close()
 
-  expect([...new Set(modes)].filter((mode) => mode !== undefined).sort()).toEqual(['false 600', 'true 700'])
+  expect([...new Set(modes)].filter((mode) => mode !== undefined).sort()).toEqual(['directory 700', 'file 600'])
 })

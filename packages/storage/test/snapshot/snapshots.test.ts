@@ -22,7 +22,7 @@ async function sizeOfFolder(disk: MemoryFileSystem, folder: string): Promise<num
 describe('create', () => {
   it('stores the chunks as they were written, and keeps the newest snapshots', async () => {
     const disk = new MemoryFileSystem()
-    let { member } = await openMember(disk)
+    const { member } = await openMember(disk)
 
     for (const index of [5, 20, 9]) {
       const writer = await member.snapshots.create({ index, term: 1 })
@@ -40,11 +40,11 @@ describe('create', () => {
     expect(snapshots.bytesOnDisk).toBe(await sizeOfFolder(disk, 'data/snapshots'))
 
     await member.close()
-    ;({ member } = await openMember(disk))
-    expect(member.snapshots.stored).toHaveLength(1)
-    expect(member.snapshots.stored[0]).toMatchObject({ index: 20, term: 1 })
+    const reopened = await openMember(disk)
+    expect(reopened.member.snapshots.stored).toHaveLength(1)
+    expect(reopened.member.snapshots.stored[0]).toMatchObject({ index: 20, term: 1 })
 
-    await member.close()
+    await reopened.member.close()
   })
 
   it('a directory is unlocked only when a snapshot that is being published has its name', async () => {
@@ -287,8 +287,10 @@ describe('receive', () => {
     const file = (await snapshotOfAnother(position)).slice()
     const header = new DataView(file.buffer, file.byteOffset)
 
-    header.setUint32(4, 5, true)
-    header.setUint32(68, new SystemContext().checksum(file.subarray(0, 68)), true)
+    const versionOffset = 4
+    const checksumOffset = 68
+    header.setUint32(versionOffset, 5, true)
+    header.setUint32(checksumOffset, new SystemContext().checksum(file.subarray(0, checksumOffset)), true)
 
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
@@ -310,21 +312,26 @@ describe('receive', () => {
 
   it('discards an unfinished file when another one comes, and when a newer snapshot is there (S5)', async () => {
     const disk = new MemoryFileSystem()
-    let { member } = await openMember(disk)
+    const { member } = await openMember(disk)
     const file = await snapshotOfAnother(position)
     const newer = await snapshotOfAnother({ index: 400, term: 7 })
 
-    ;(await member.snapshots.receive(position, file.length)).append(0, file.subarray(0, 1_300))
+    const receivePartly = async (): Promise<void> => {
+      const unfinished = await member.snapshots.receive(position, file.length)
+      unfinished.append(0, file.subarray(0, 1_300))
+    }
+
+    await receivePartly()
     const receiver = await member.snapshots.receive({ index: 400, term: 7 }, newer.length)
     receiver.append(0, newer)
     expect(await disk.list('data/snapshots')).toHaveLength(1)
 
     await receiver.publish()
-    ;(await member.snapshots.receive(position, file.length)).append(0, file.subarray(0, 1_300))
+    await receivePartly()
     await member.close()
-    ;({ member } = await openMember(disk))
+    const reopened = await openMember(disk)
     expect(await disk.list('data/snapshots')).toEqual(['00000000000000000400-7.snap'])
 
-    await member.close()
+    await reopened.member.close()
   })
 })
