@@ -6,37 +6,37 @@ import { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { Counter } from './counter.ts'
 
-const published = 5001
-const inside = 6001
+const publishedPort = 5001
+const containerPort = 6001
 
 /**
  * Ports are published, as those of containers: others reach a member at the published port only, which leads to the one inside.
  */
-class Outside extends LocalTransport {
+class PortMappingTransport extends LocalTransport {
   readonly dialed: Connection[] = []
 
   override async connect(address: Address, options?: ConnectOptions): Promise<Connection> {
-    if (address.port !== published) throw new Error(`no route to ${address.host}:${address.port}`)
+    if (address.port !== publishedPort) throw new Error(`no route to ${address.host}:${address.port}`)
 
-    const connection = await super.connect({ host: address.host, port: inside }, options)
+    const connection = await super.connect({ host: address.host, port: containerPort }, options)
     this.dialed.push(connection)
     return connection
   }
 }
 
 const servers: RaftServer[] = []
-const transports: Outside[] = []
+const transports: PortMappingTransport[] = []
 
 /** @param ownPort the port in each member's own entry. */
 async function openAll(ownPort: number, listen: { port?: number }): Promise<void> {
   const network = new LocalNetwork()
   const ids = [1, 2, 3]
   const opened = ids.map((memberId) => {
-    const transport = new Outside({ network, logger: silentLogger })
+    const transport = new PortMappingTransport({ network, logger: silentLogger })
     transports.push(transport)
     return RaftServer.open({
       memberId,
-      members: ids.map((id) => ({ id, host: `host${id}`, port: id === memberId ? ownPort : published })),
+      members: ids.map((id) => ({ id, host: `host${id}`, port: id === memberId ? ownPort : publishedPort })),
       listen,
       transport,
       storage: new Storage({ directory: 'data', fileSystem: new MemoryFileSystem(), maxSegmentSize: 64 * 1024 }),
@@ -54,21 +54,23 @@ afterEach(async () => {
 
 describe('Addresses of members', () => {
   it('a server listens elsewhere than others reach it, and advertises that address to clients', async () => {
-    await openAll(published, { port: inside })
+    await openAll(publishedPort, { port: containerPort })
 
-    expect(servers.map(({ address }) => address.port)).toEqual([published, published, published])
-    expect(servers[0]!.cluster.members.map(({ port }) => port)).toEqual([published, published, published])
+    expect(servers.map(({ address }) => address.port)).toEqual([publishedPort, publishedPort, publishedPort])
+    expect(servers[0]!.cluster.members.map(({ port }) => port)).toEqual([publishedPort, publishedPort, publishedPort])
   })
 
-  it('every known address is tried: after a break of the network, one that only its member can use does no harm', async () => {
-    await openAll(inside, {})
+  it('members reconnect even if each advertises an address that only it can use', async () => {
+    await openAll(containerPort, {})
+
     for (const { dialed } of transports) for (const connection of dialed.splice(0)) connection.close()
-    await committed()
+
+    await commitAnEntry()
   })
 })
 
 /** Resolves when a leader has committed a new entry: it reaches a majority. */
-async function committed(): Promise<void> {
+async function commitAnEntry(): Promise<void> {
   for (;;) {
     const leader = servers.find(({ state }) => state === 'leader')
     const isCommitted = await leader?.cluster.setLeaseReads(true).then(

@@ -4,7 +4,7 @@ import type { EncodedResult } from '@copycat/protocol'
 import type { Position } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
 import { type LogIndex, type SessionId, silentLogger } from '@copycat/utils'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Diary, Write } from './diary.ts'
 
 const clusters: Cluster[] = []
@@ -19,10 +19,6 @@ function clusterOn(disks: readonly MemoryFileSystem[], restore?: string): Cluste
   return cluster
 }
 
-function newDisks(): readonly MemoryFileSystem[] {
-  return [1, 2, 3].map(() => new MemoryFileSystem())
-}
-
 async function copyFile(name: string, from: MemoryFileSystem, to: MemoryFileSystem): Promise<void> {
   const source = await from.open(name)
   const target = await to.open(name, { create: true })
@@ -31,20 +27,20 @@ async function copyFile(name: string, from: MemoryFileSystem, to: MemoryFileSyst
 }
 
 /** A backup of a cluster with one page, on new disks. */
-async function backedUp(): Promise<readonly MemoryFileSystem[]> {
-  const disks = newDisks()
+async function disksWithBackup(): Promise<readonly MemoryFileSystem[]> {
+  const disks = memoryDisks(3)
   const old = clusterOn(disks)
 
   await old.openAll()
   const client = await old.client()
   await client.submit(new Write('page', 'old'))
 
-  const follower = [...old.servers.values()].find(({ state }) => state === 'follower')!
+  const follower = old.allServers.find(({ state }) => state === 'follower')!
   const { index, size } = await follower.cluster.backup('backup')
   expect(index).toBeGreaterThan(2)
 
   await client.submit(new Write('page', 'written after the backup'))
-  const fresh = newDisks()
+  const fresh = memoryDisks(3)
   for (const disk of fresh) await copyFile('backup', disks[follower.memberId - 1]!, disk)
   const backupFile = await fresh[0]!.open('backup')
   expect(await backupFile.size()).toBe(size)
@@ -77,10 +73,10 @@ class HashedDiary extends StateMachineExecutor {
 
 describe('a backup', () => {
   it('that is taken under load gives each member of a new cluster the state of that moment', async () => {
-    const disks = newDisks()
+    const disks = memoryDisks(3)
     const old = clusterOn(disks)
     const runtimes = [1, 2, 3].map(() => new HashedDiary())
-    const servers = await Promise.all(runtimes.map((stateMachine, at) => old.open(at + 1, 10_000, { stateMachine })))
+    const servers = await Promise.all(runtimes.map((stateMachine, at) => old.open(at + 1, { stateMachine })))
 
     const client = await old.client()
     let isOver = false
@@ -97,18 +93,18 @@ describe('a backup', () => {
 
     isOver = true
     await writing
-    const fresh = newDisks()
+    const fresh = memoryDisks(3)
     for (const disk of fresh) await copyFile('backup', disks[0]!, disk)
 
     const last = Math.max(...[...runtimes[0]!.hashes.keys()].filter((each) => each <= index))
     const restored = clusterOn(fresh, 'backup')
     const copies = [1, 2, 3].map(() => new HashedDiary())
-    await Promise.all(copies.map((stateMachine, at) => restored.open(at + 1, 10_000, { stateMachine })))
+    await Promise.all(copies.map((stateMachine, at) => restored.open(at + 1, { stateMachine })))
     expect(copies.map((copy) => copy.installed)).toEqual(copies.map(() => runtimes[0]!.hashes.get(last)))
   })
 
-  it('has all that was acknowledged before, and a new cluster begins with it', async () => {
-    const disks = await backedUp()
+  it('starts a new cluster with everything that was acknowledged before it', async () => {
+    const disks = await disksWithBackup()
     const restored = clusterOn(disks, 'backup')
 
     await restored.openAll()
@@ -130,17 +126,15 @@ describe('a backup', () => {
     ['later', 'backup', /did not come from this backup/],
     ['missing', 'backup', /cannot be read/],
   ])('is reported if it is ignored: restoring %s over a cluster that began with %s', async (restore, origin, expected) => {
-    const disks = (await backedUp()).slice(0, 1)
+    const disks = (await disksWithBackup()).slice(0, 1)
     const first = clusterOn(disks, origin)
 
     await first.openAll()
-    await first.servers.get(1)!.cluster.backup('later')
+    await first.server(1).cluster.backup('later')
     await first.close()
 
     const lines: string[] = []
-    await clusterOn(disks, restore).open(1, 10_000, {
-      logger: { ...silentLogger, warn: (line: string) => void lines.push(line) },
-    })
+    await clusterOn(disks, restore).open(1, { logger: { ...silentLogger, warn: (line: string) => void lines.push(line) } })
 
     expect(lines.filter((line) => line.includes('not restoring'))).toEqual(
       expected === undefined ? [] : [expect.stringMatching(expected)],
@@ -148,21 +142,24 @@ describe('a backup', () => {
   })
 
   it('is needed by every initial member: one without it cannot take part', async () => {
-    const [first, second] = await backedUp()
+    const [first, second] = await disksWithBackup()
     const restored = clusterOn([first!, second!], 'backup')
     const withoutBackup = clusterOn([first!, second!])
 
     Object.assign(withoutBackup, { network: restored.network })
 
     // Member 2 gives up first, while member 1 is still there to be asked.
-    const openings = await Promise.allSettled([restored.open(1, 3_500), withoutBackup.open(2, 3_000)])
+    const openings = await Promise.allSettled([
+      restored.open(1, { openTimeout: 3_500 }),
+      withoutBackup.open(2, { openTimeout: 3_000 }),
+    ])
 
     expect(openings.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
     expect(String((openings[1] as PromiseRejectedResult).reason)).toMatch('only one of them is restoring a backup')
   })
 
   it('is refused when it is corrupt', async () => {
-    const [disk] = await backedUp()
+    const [disk] = await disksWithBackup()
     const file = await disk!.open('backup')
 
     file.write(Uint8Array.of(255), (await file.size()) - 40)

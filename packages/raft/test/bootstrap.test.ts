@@ -7,13 +7,13 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { RaftServer, type RaftServerOptions } from '@copycat/raft'
 import { checkCluster, checkParties, createBootstrap, unknownInitialMembers } from '../src/peers/handshake.ts'
 import { type Hello, serverVersions } from '../src/wire/hello.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Counter, Get } from './counter.ts'
 
 let cluster: Cluster
 
-function fresh(size: number, options: Partial<RaftServerOptions> = { bootstrap: 'majority' }): MemoryFileSystem[] {
-  const fileSystems = Array.from({ length: size }, () => new MemoryFileSystem())
+function createCluster(size: number, options: Partial<RaftServerOptions> = { bootstrap: 'majority' }): MemoryFileSystem[] {
+  const fileSystems = memoryDisks(size)
   cluster = new Cluster(fileSystems, () => new Counter(), options)
   return fileSystems
 }
@@ -51,16 +51,14 @@ function open(id: number, options: Partial<RaftServerOptions>): Promise<RaftServ
   })
 }
 
-function identityOf(fileSystem: MemoryFileSystem, memberId: number): Promise<Identity> {
-  return new Storage({ directory: 'data', fileSystem })
-    .open({ memberId, context: cluster.time.context, logger: silentLogger })
-    .then(async (storage) => {
-      await storage.close()
-      return storage.identity
-    })
+async function identityOf(fileSystem: MemoryFileSystem, memberId: number): Promise<Identity> {
+  const storage = new Storage({ directory: 'data', fileSystem })
+  const member = await storage.open({ memberId, context: cluster.time.context, logger: silentLogger })
+  await member.close()
+  return member.identity
 }
 
-/** The identity of a member that has bootstrapped with those whose incarnations are told, `-` for who was not there. */
+/** The identity of a member that bootstrapped with these incarnations. `-` stands for a member that was absent. */
 function initialMember(memberId: number, ...incarnations: readonly string[]): Identity {
   const members = incarnations.map((incarnation, at) => ({ id: at + 1, incarnation: incarnation === '-' ? '' : incarnation }))
   return { memberId, incarnation: incarnations[memberId - 1]!, bootstrap: createBootstrap(members) }
@@ -147,13 +145,13 @@ describe("bootstrap: 'majority'", () => {
   afterEach(() => cluster.close())
 
   it('serves without a member that never ran, and admits it when it comes', async () => {
-    const fileSystems = fresh(3)
+    const fileSystems = createCluster(3)
     await Promise.all([cluster.open(1), cluster.open(2)])
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
 
     const late = await cluster.open(3)
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
     expect(await client.submit(new Add(1))).toBe(2)
     expect(late.status.failure).toBeUndefined()
 
@@ -169,7 +167,7 @@ describe("bootstrap: 'majority'", () => {
   })
 
   it('is needed on the initial members only', async () => {
-    fresh(3)
+    createCluster(3)
     await Promise.all([cluster.open(1), cluster.open(2)])
     const late = await open(3, { bootstrap: 'all' })
 
@@ -177,22 +175,22 @@ describe("bootstrap: 'majority'", () => {
   })
 
   it('does not bootstrap with fewer than a majority', async () => {
-    fresh(3)
-    await expect(cluster.open(1, 300)).rejects.toMatchObject({
+    createCluster(3)
+    await expect(cluster.open(1, { openTimeout: 300 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       message: expect.stringContaining('member 1 is waiting for 1 of member 2, member 3') as unknown,
     })
   })
 
   it('does not take a member that came later for one that never ran, once its directory was wiped', async () => {
-    fresh(3, { bootstrap: 'majority', rejoin: 'manual' })
+    createCluster(3, { bootstrap: 'majority', rejoin: 'manual' })
     await Promise.all([cluster.open(1), cluster.open(2)])
     const late = await cluster.open(3)
     await late.close()
 
     // Who has met it knows it after a restart too.
     for (const id of [1, 2]) {
-      await cluster.servers.get(id)!.close()
+      await cluster.server(id).close()
       await cluster.open(id)
     }
 
@@ -202,10 +200,10 @@ describe("bootstrap: 'majority'", () => {
   })
 
   it('makes one cluster of members that bootstrapped it with different majorities', async () => {
-    fresh(5)
+    createCluster(5)
 
     // Members 1, 3 and 4 have a majority before them, each another one.
-    const ways = new Map([
+    const reachable = new Map([
       [1, [2, 3]],
       [2, [1]],
       [3, [1, 4]],
@@ -214,11 +212,13 @@ describe("bootstrap: 'majority'", () => {
     ])
 
     const opening = Promise.all(
-      cluster.members.map(({ id }) => open(id, { transport: new NarrowTransport(() => ways.get(id)), bootstrap: 'majority' })),
+      cluster.members.map(({ id }) =>
+        open(id, { transport: new NarrowTransport(() => reachable.get(id)), bootstrap: 'majority' }),
+      ),
     )
     await cluster.time.sleep(100)
 
-    ways.clear()
+    reachable.clear()
     await opening
     const client = await cluster.client()
     for (let at = 1; at <= 5; at++) expect(await client.submit(new Add(1))).toBe(at)
@@ -226,22 +226,16 @@ describe("bootstrap: 'majority'", () => {
     const leader = await cluster.leader()
     await leader.close()
     expect(await client.submit(new Get())).toBe(5)
-    expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([
-      undefined,
-      undefined,
-      undefined,
-      undefined,
-      undefined,
-    ])
+    expect(cluster.allServers.map(({ status }) => status.failure)).toEqual(cluster.members.map(() => undefined))
   })
 
   it('rejects an unknown value of the option', async () => {
-    fresh(1, { bootstrap: 'some' as 'all' })
+    createCluster(1, { bootstrap: 'some' as 'all' })
     await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'bootstrap', value: 'some' })
   })
 
   it('does not repeat a join token that was passed as join', async () => {
-    fresh(1, { join: 'copycat_token' as never })
+    createCluster(1, { join: 'copycat_token' as never })
     await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'join', value: '(hidden)' })
   })
 })

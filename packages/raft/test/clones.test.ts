@@ -1,17 +1,17 @@
 import type { Member } from '@copycat/protocol'
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { Storage } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { RaftServer } from '../src/index.ts'
 import { silentLogger } from '@copycat/utils'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Counter } from './counter.ts'
 
-const at = (...hosts: string[]): Member[] => hosts.map((host, index) => ({ id: index + 1, host, port: 5001 }))
-const staging = at('staging1', 'staging2', 'staging3')
+const membersAt = (...hosts: string[]): Member[] => hosts.map((host, index) => ({ id: index + 1, host, port: 5001 }))
+const staging = membersAt('staging1', 'staging2', 'staging3')
 
 /** A running cluster, and a way to start a copy of each member's disk. */
-async function cloned() {
-  const disks = [1, 2, 3].map(() => new MemoryFileSystem())
+async function openWithCopies() {
+  const disks = memoryDisks(3)
   const cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
   await cluster.openAll()
@@ -28,7 +28,10 @@ async function cloned() {
   const openClone = async (memberId: number, members: Member[]): Promise<RaftServer> => {
     const transport = cluster.transport()
     const connect = transport.connect.bind(transport)
-    transport.connect = (address, options) => (dialed.add(address.host), connect(address, options))
+    transport.connect = (address, options) => {
+      dialed.add(address.host)
+      return connect(address, options)
+    }
 
     const storage = new Storage({ directory: 'data', fileSystem: copies[memberId - 1]!, maxSegmentSize: 64 * 1024 })
     const { context } = cluster.time
@@ -46,13 +49,13 @@ async function cloned() {
     return clone
   }
 
-  const hosts = (): string[] => cluster.servers.get(1)!.cluster.members.map(({ host }) => host)
+  const hosts = (): string[] => cluster.server(1).cluster.members.map(({ host }) => host)
   return { cluster, openClone, dialed, hosts }
 }
 
 describe('a clone', () => {
   it('of the whole cluster dials only the machines in its own list, also while they restart', async () => {
-    const { cluster, openClone, dialed } = await cloned()
+    const { cluster, openClone, dialed } = await openWithCopies()
 
     for (const clone of await Promise.all([1, 2, 3].map((id) => openClone(id, staging)))) {
       await clone.close()
@@ -64,11 +67,11 @@ describe('a clone', () => {
   })
 
   it('of one member is rejected while the original answers, also by members that restart', async () => {
-    const { cluster, openClone, hosts } = await cloned()
-    const opening = openClone(3, at('host1', 'host2', 'test')).catch((error: Error) => error.message)
+    const { cluster, openClone, hosts } = await openWithCopies()
+    const opening = openClone(3, membersAt('host1', 'host2', 'test')).catch((error: Error) => error.message)
 
     for (const id of [1, 2]) {
-      await cluster.servers.get(id)!.close()
+      await cluster.server(id).close()
       await cluster.open(id)
     }
     expect(await opening).toMatch(/member 3 is already running at host3:5001/)
@@ -79,11 +82,11 @@ describe('a clone', () => {
   })
 
   it('takes over once the original is gone', async () => {
-    const { cluster, openClone, hosts } = await cloned()
-    const opening = openClone(3, at('host1', 'host2', 'moved'))
+    const { cluster, openClone, hosts } = await openWithCopies()
+    const opening = openClone(3, membersAt('host1', 'host2', 'moved'))
     await cluster.time.sleep(3_000)
 
-    await cluster.servers.get(3)!.close()
+    await cluster.server(3).close()
     await opening
     await cluster.time.sleep(2_000)
 
@@ -92,12 +95,12 @@ describe('a clone', () => {
 })
 
 it('members that each ran alone and then share a list report the other clusters, for as long as those answer', async () => {
-  const cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
+  const cluster = new Cluster(memoryDisks(3))
   onTestFinished(() => cluster.close())
 
   for (const member of cluster.members) {
-    const restarted = await cluster.open(member.id, 10_000, { members: [member] })
-    await restarted.close()
+    const alone = await cluster.open(member.id, { members: [member] })
+    await alone.close()
   }
 
   const first = await cluster.open(1)

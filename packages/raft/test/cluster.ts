@@ -36,14 +36,23 @@ export class Cluster {
     return new LocalTransport({ network: this.network, context: this.time.context, logger: silentLogger, ...options })
   }
 
-  async open(id: number, openTimeout: number = 10_000, options: Partial<RaftServerOptions> = {}): Promise<RaftServer> {
+  /** The latest server of each member that was opened, even if it has closed since. */
+  get allServers(): RaftServer[] {
+    return [...this.servers.values()]
+  }
+
+  server(id: number): RaftServer {
+    return this.servers.get(id)!
+  }
+
+  async open(id: number, options: Partial<RaftServerOptions> = {}): Promise<RaftServer> {
     const server = await RaftServer.open({
       memberId: id,
       members: this.members,
       transport: this.transport(),
       context: this.time.context,
       logger: silentLogger,
-      openTimeout,
+      openTimeout: 10_000,
       storage: new Storage({ directory: 'data', fileSystem: this.fileSystems.get(id)!, maxSegmentSize: 64 * 1024 }),
       stateMachine: this.machine(),
       ...this.options,
@@ -56,11 +65,16 @@ export class Cluster {
   /** Opens a server that is not an initial member, or opens it again. It only knows the address of the member `contact`. */
   join(id: number, contact: number, options: Partial<RaftServerOptions> = {}): Promise<RaftServer> {
     if (!this.fileSystems.has(id)) this.fileSystems.set(id, new MemoryFileSystem())
-    return this.open(id, 10_000, { join: true, members: [memberOf(id), memberOf(contact)], ...options })
+    return this.open(id, { join: true, members: [memberOf(id), memberOf(contact)], ...options })
   }
 
   async openAll(): Promise<void> {
     await Promise.all(this.members.map(({ id }) => this.open(id)))
+  }
+
+  /** Closes the servers, but not their clients. */
+  async closeServers(): Promise<void> {
+    await Promise.all(this.allServers.map((server) => server.close()))
   }
 
   async client(
@@ -92,7 +106,7 @@ export class Cluster {
   /** The server that leads, as soon as one does. */
   async leader(): Promise<RaftServer> {
     for (;;) {
-      const leader = [...this.servers.values()].find((server) => server.state === 'leader')
+      const leader = this.allServers.find((server) => server.state === 'leader')
       if (leader !== undefined) return leader
       await this.time.sleep(5)
     }
@@ -100,8 +114,12 @@ export class Cluster {
 
   async close(): Promise<void> {
     await Promise.all(this.clients.map((client) => client.close()))
-    await Promise.all([...this.servers.values()].map((server) => server.close().catch(() => undefined)))
+    await Promise.all(this.allServers.map((server) => server.close().catch(() => undefined)))
   }
+}
+
+export function memoryDisks(count: number): MemoryFileSystem[] {
+  return Array.from({ length: count }, () => new MemoryFileSystem())
 }
 
 function memberOf(id: number): Member {

@@ -1,11 +1,11 @@
 import { AdminClient } from '@copycat/client'
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { Storage } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 async function openCluster(size: number) {
-  const disks = Array.from({ length: size }, () => new MemoryFileSystem())
+  const disks = memoryDisks(size)
   const cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
   await cluster.openAll()
@@ -22,11 +22,11 @@ async function openCluster(size: number) {
   onTestFinished(() => admin.close())
 
   async function stop(...ids: number[]): Promise<void> {
-    for (const id of ids) await cluster.servers.get(id)!.close()
+    for (const id of ids) await cluster.server(id).close()
     await cluster.time.sleep(3_000)
   }
 
-  return { cluster, disks, admin, stop, problemOf: (id: number) => cluster.servers.get(id)!.health.problems[0]!.message }
+  return { cluster, disks, admin, stop, problemOf: (id: number) => cluster.server(id).health.problems[0]!.message }
 }
 
 describe('without a majority', () => {
@@ -75,14 +75,14 @@ describe('a founder that was reverted to a copy from when it was the only voter'
     await stop(1)
 
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
-    const failure = await cluster.open(1, 10_000, { storage }).then(
+    const failure = await cluster.open(1, { storage }).then(
       (reverted) => cluster.time.sleep(2_000).then(() => reverted.status.failure),
       (error: unknown) => error,
     )
     const expected = { code: 'COPYCAT_LOST_WRITES', message: expect.stringContaining('other members have newer data') as unknown }
 
     expect(failure).toMatchObject(expected)
-    await expect(cluster.open(1, 10_000, { storage })).rejects.toMatchObject(expected)
+    await expect(cluster.open(1, { storage })).rejects.toMatchObject(expected)
     expect(await client.submit(new Get())).toBe(1)
     expect(third.status.failure).toBeUndefined()
 
@@ -116,19 +116,19 @@ describe('the only voter, reverted to a copy that lacks entries of its learner',
     const { lastIndex } = second.status
 
     if (learner === 'running') {
-      await cluster.open(1, 10_000, { storage }).catch(() => undefined)
+      await cluster.open(1, { storage }).catch(() => undefined)
       await cluster.time.sleep(2_000)
       expect(second.status).toMatchObject({ lastIndex, state: 'follower' })
     } else {
       await stop(2)
       for (let start = 0; start < starts; start++) {
         await stop(1)
-        await cluster.open(1, 10_000, { storage })
+        await cluster.open(1, { storage })
         await write(20)
       }
       await expect(cluster.join(2, 1)).rejects.toThrow(/no majority without member 1, .*recoverBackup/)
     }
 
-    await expect(cluster.open(1, 10_000, { storage })).rejects.toThrow(/is an old copy .*recoverBackup/)
+    await expect(cluster.open(1, { storage })).rejects.toThrow(/is an old copy .*recoverBackup/)
   })
 })

@@ -2,9 +2,8 @@ import { tuned } from '@copycat/utils/flow'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftClient } from '@copycat/client'
 import type { ClientSession } from '@copycat/state-machine'
-import { MemoryFileSystem } from '@copycat/storage'
 import { Board, Note, NoteLater, Notes, Watch } from './board.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import type { RaftServerOptions } from '../src/base/options.ts'
 
 class Greeter extends Board {
@@ -17,18 +16,14 @@ let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-async function fresh(size: number, options: Partial<RaftServerOptions> = {}): Promise<Cluster> {
-  cluster = new Cluster(
-    Array.from({ length: size }, () => new MemoryFileSystem()),
-    () => new Board(),
-    options,
-  )
+async function openCluster(size: number, options: Partial<RaftServerOptions> = {}): Promise<Cluster> {
+  cluster = new Cluster(memoryDisks(size), () => new Board(), options)
   await cluster.openAll()
   return cluster
 }
 
 /** What a client is given, in order. */
-function heard(client: RaftClient): unknown[] {
+function recordEvents(client: RaftClient): unknown[] {
   const notes: unknown[] = []
   client.session.onReceive((note) => notes.push(note))
   client.session.onGap(() => notes.push('gap'))
@@ -43,9 +38,9 @@ describe('events', () => {
   it.each(['leader', 'follower'] as const)(
     'come from a %s, before the results of the commands that published them',
     async (role) => {
-      await fresh(3)
+      await openCluster(3)
       const client = await cluster.clientAt(role)
-      const notes = heard(client)
+      const notes = recordEvents(client)
 
       await client.submit(new Watch())
       for (let at = 1; at <= 20; at++) {
@@ -60,9 +55,9 @@ describe('events', () => {
   )
 
   it('of others come before the answer to a query that sees their changes (X13)', async () => {
-    await fresh(3)
+    await openCluster(3)
     const [watcher, other] = await Promise.all([cluster.clientAt('follower'), cluster.client()])
-    const notes = heard(watcher)
+    const notes = recordEvents(watcher)
     await watcher.submit(new Watch())
 
     for (let at = 1; at <= 20; at++) {
@@ -73,7 +68,7 @@ describe('events', () => {
   })
 
   it('are ordered consistently with the code after an await', async () => {
-    await fresh(1)
+    await openCluster(1)
     const client = await cluster.client()
     const order: string[] = []
     client.session.onReceive((note) => order.push(`note ${String(note)}`))
@@ -94,20 +89,20 @@ describe('events', () => {
   })
 
   it('come once each and in order when the server that sends them goes away (X10)', async () => {
-    await fresh(3)
+    await openCluster(3)
     const { memberId } = await cluster.leader()
     const first = cluster.members.find(({ id }) => id === memberId)!
     const [watcher, other] = await Promise.all([
       cluster.client({ strategy: ({ addresses }) => [first, ...addresses] }),
       cluster.client(),
     ])
-    const notes = heard(watcher)
+    const notes = recordEvents(watcher)
 
     await watcher.submit(new Watch())
     await watcher.submit(new Notes())
 
     const running = Promise.all(Array.from({ length: 50 }, () => other.submit(new Note())))
-    await cluster.servers.get(memberId)!.close()
+    await cluster.server(memberId).close()
     await running
     await other.submit(new Note(50))
 
@@ -115,10 +110,10 @@ describe('events', () => {
     expect(notes).toEqual(upTo(100))
   })
 
-  it('of timers and of sessions that end come like any others, those of a handler that throws do not', async () => {
-    await fresh(1)
+  it('of timers and closed sessions arrive, but those of a handler that throws do not', async () => {
+    await openCluster(1)
     const client = await cluster.client()
-    const notes = heard(client)
+    const notes = recordEvents(client)
 
     await client.submit(new Watch())
     await expect(client.submit(new Note(3, true))).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
@@ -133,10 +128,10 @@ describe('events', () => {
     expect(notes).toEqual([1, -id])
   })
 
-  it('that are too many to be kept are lost as a gap, not in silence (K5)', async () => {
-    await fresh(1, { maxEventsPerSession: 10 })
+  it('that are too many to keep are reported as a gap (K5)', async () => {
+    await openCluster(1, { maxEventsPerSession: 10 })
     const client = await cluster.client()
-    const notes = heard(client)
+    const notes = recordEvents(client)
 
     await client.submit(new Watch())
     await client.submit(new Note(8))
@@ -147,24 +142,21 @@ describe('events', () => {
   })
 
   it.each(['leader', 'follower'] as const)('reach a session that gets them as it registers, at a %s', async (role) => {
-    cluster = new Cluster(
-      [1, 2, 3].map(() => new MemoryFileSystem()),
-      () => new Greeter(),
-    )
+    cluster = new Cluster(memoryDisks(3), () => new Greeter())
 
     await cluster.openAll()
     const client = await cluster.clientAt(role, tuned({ requestTimeout: 600_000 }))
-    const notes = heard(client)
+    const notes = recordEvents(client)
     await client.submit(new Notes())
 
     expect(notes).toEqual(['welcome'])
   })
 
   it('that are too large for a client become a gap, and do not harm the server', async () => {
-    await fresh(1)
+    await openCluster(1)
     const transport = cluster.transport({ maxFrameBytes: 1024 })
     const [client, other] = await Promise.all([cluster.client({ transport }), cluster.client()])
-    const notes = heard(client)
+    const notes = recordEvents(client)
 
     await client.submit(new Watch())
     await other.submit(new Note(200))
@@ -176,19 +168,19 @@ describe('events', () => {
   })
 
   it('wait for a listener that is added right after open, but not for a later one', async () => {
-    await fresh(1)
+    await openCluster(1)
     const client = await cluster.client()
 
     await client.submit(new Watch())
     await client.submit(new Note())
-    const notes = heard(client)
+    const notes = recordEvents(client)
     await client.submit(new Note())
 
     expect(notes).toEqual([2])
   })
 
   it('reach every listener, whatever another one throws, and none that is closed (X16)', async () => {
-    await fresh(1)
+    await openCluster(1)
     const client = await cluster.client()
     client.session.onReceive(() => {
       throw new Error('a listener of this test throws')
@@ -199,7 +191,7 @@ describe('events', () => {
       closed.push(note)
       listener.close()
     })
-    const notes = heard(client)
+    const notes = recordEvents(client)
 
     await client.submit(new Watch())
     await client.submit(new Note(3))
@@ -209,10 +201,10 @@ describe('events', () => {
   })
 
   it('are eventually acknowledged and then freed', async () => {
-    await fresh(1)
+    await openCluster(1)
     const client = await cluster.client({ sessionTimeout: 300 })
 
-    heard(client)
+    recordEvents(client)
     await client.submit(new Watch())
     await client.submit(new Note(10))
     const leader = await cluster.leader()

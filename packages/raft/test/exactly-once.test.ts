@@ -1,11 +1,10 @@
 import { writeSafeInteger } from '@copycat/buffer/internal'
 import type { RaftClient } from '@copycat/client'
 import { commandFrameHeaderBytes, decodeResults, MessageType } from '@copycat/protocol/wire'
-import { MemoryFileSystem } from '@copycat/storage'
 import type { Connection, Transport } from '@copycat/transport'
 import { CopycatError } from '@copycat/utils'
 import { afterEach, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Fail, Get } from './counter.ts'
 import { BorrowedSession } from './raw-session.ts'
 
@@ -13,20 +12,20 @@ let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-/** A frame of one command as it was sent, and what it came to. */
+/** A frame of one command as it was sent, and its result. */
 interface Sent {
   readonly frame: Uint8Array
   result: string
 }
 
-/** Whether clients find anybody: one that came back would say that it has had its results, and they would be gone. */
-const way = { isOpen: true }
+/** Whether clients can connect. One that reconnected would acknowledge its results, and the servers would drop them. */
+let mayConnect = true
 
 /** What a client sends goes into `sent`, as bytes. */
-function recorded(transport: Transport, sent: Sent[]): Transport {
+function recordCommands(transport: Transport, sent: Sent[]): Transport {
   const connect = transport.connect.bind(transport)
   transport.connect = async (address, options) => {
-    const connection = await connect(way.isOpen ? address : { ...address, port: 1 }, options)
+    const connection = await connect(mayConnect ? address : { ...address, port: 1 }, options)
     const request = connection.request.bind(connection)
     connection.request = (type, parts, settings) => {
       const answer = request(type, parts, settings)
@@ -59,8 +58,8 @@ function resultOf(answer: Uint8Array): string {
   return result
 }
 
-/** The same frame, of a session that there is not. */
-function ofSession(frame: Uint8Array, session: number): Uint8Array {
+/** The same frame for another session. */
+function withSession(frame: Uint8Array, session: number): Uint8Array {
   const other = Uint8Array.from(frame)
   const view = new DataView(other.buffer)
   writeSafeInteger(view, 0, session)
@@ -70,7 +69,7 @@ function ofSession(frame: Uint8Array, session: number): Uint8Array {
   return other
 }
 
-async function repeated(connection: Connection, frame: Uint8Array): Promise<string> {
+async function resend(connection: Connection, frame: Uint8Array): Promise<string> {
   try {
     return resultOf(await connection.request(MessageType.commands, [frame], { timeout: 5_000 }))
   } catch (error) {
@@ -80,13 +79,13 @@ async function repeated(connection: Connection, frame: Uint8Array): Promise<stri
 }
 
 it('after a restart of all servers, a repeated command returns its stored result or says that it is gone (X1, X2)', async () => {
-  cluster = new Cluster(Array.from({ length: 3 }, () => new MemoryFileSystem()))
+  cluster = new Cluster(memoryDisks(3))
   await cluster.openAll()
 
   const recordedClient = (sent: Sent[]): Promise<RaftClient> =>
     cluster.client({
       sessionTimeout: 30_000,
-      transport: recorded(cluster.transport(), sent),
+      transport: recordCommands(cluster.transport(), sent),
     })
 
   const sent: Sent[] = []
@@ -101,13 +100,13 @@ it('after a restart of all servers, a repeated command returns its stored result
   const sessions = [client, other].map((each) => new BorrowedSession(each))
   await expect(other.submit(new Fail())).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
 
-  const [first, second] = sent
-  const [third] = failing
-  expect(second!.result).toMatch(/^[0-9a-f]+$/)
+  const [acknowledged, unacknowledged] = sent
+  const [failed] = failing
+  expect(unacknowledged!.result).toMatch(/^[0-9a-f]+$/)
 
-  way.isOpen = false
+  mayConnect = false
   for (let restart = 0; restart < 2; restart++) {
-    await Promise.all([...cluster.servers.values()].map((server) => server.close()))
+    await cluster.closeServers()
     await cluster.openAll()
 
     const { memberId } = await cluster.leader()
@@ -115,15 +114,16 @@ it('after a restart of all servers, a repeated command returns its stored result
     const connection = await cluster.transport().connect(leader)
     for (const session of sessions) await session.moveTo(connection)
 
-    expect(await repeated(connection, third!.frame)).toBe(third!.result)
-    expect(third!.result).toMatch(/^COPYCAT_APPLICATION: .*failed on purpose/)
-    expect(await repeated(connection, first!.frame)).toMatch(/^COPYCAT_RESULT_EXPIRED/)
-    expect(await repeated(connection, second!.frame)).toBe(second!.result)
-    expect(await repeated(connection, ofSession(third!.frame, 1))).toBe('COPYCAT_SESSION_EXPIRED')
+    expect(await resend(connection, failed!.frame)).toBe(failed!.result)
+    expect(failed!.result).toMatch(/^COPYCAT_APPLICATION: .*failed on purpose/)
+    expect(await resend(connection, acknowledged!.frame)).toMatch(/^COPYCAT_RESULT_EXPIRED/)
+    expect(await resend(connection, unacknowledged!.frame)).toBe(unacknowledged!.result)
+    expect(await resend(connection, withSession(failed!.frame, 1))).toBe('COPYCAT_SESSION_EXPIRED')
 
     connection.close()
   }
-  way.isOpen = true
+
+  mayConnect = true
   expect(await client.submit(new Get())).toBe(43)
   expect(await client.submit(new Add(1))).toBe(44)
 })

@@ -2,28 +2,39 @@
 import type { Member } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
-import type { MemoryFileSystemFaults } from '@copycat/storage/test/white-box'
 import { afterEach, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add } from './counter.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-it('a server votes while its log waits for a full disk, and catches up when there is space (D9)', async () => {
-  const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
-  const disks = faults.map((each) => new MemoryFileSystem(each))
+/** Creates the cluster, and returns functions that fill a member's disk and free it again. */
+function createCluster(size: number) {
+  const disks = memoryDisks(size)
   cluster = new Cluster(disks)
 
+  const fillDisk = (memberId: number, { freeBytes = 0 } = {}): void => {
+    const disk = disks[memberId - 1]!
+    disk.faults.capacity = disk.usedBytes + freeBytes
+  }
+  const freeDisk = (memberId: number): void => {
+    delete disks[memberId - 1]!.faults.capacity
+  }
+  return { fillDisk, freeDisk }
+}
+
+it('a server votes while its log waits for a full disk, and catches up when there is space (D9)', async () => {
+  const { fillDisk, freeDisk } = createCluster(3)
   await cluster.openAll()
   const client = await cluster.client()
   await client.submit(new Add(1))
 
   const leader = await cluster.leader()
-  const full = [...cluster.servers.values()].find((server) => server !== leader)!
-  const at = full.memberId - 1
-  faults[at]!.capacity = disks[at]!.usedBytes
+  const full = cluster.allServers.find((server) => server !== leader)!
+  const third = cluster.allServers.find((server) => server !== leader && server !== full)!
+  fillDisk(full.memberId)
 
   // The two others have room, so the state may grow.
   let sum = 1
@@ -39,9 +50,9 @@ it('a server votes while its log waits for a full disk, and catches up when ther
 
   await leader.close()
   cluster.servers.delete(leader.memberId)
-  expect((await cluster.leader()).memberId).toBe(6 - leader.memberId - full.memberId)
+  expect((await cluster.leader()).memberId).toBe(third.memberId)
 
-  delete faults[at]!.capacity
+  freeDisk(full.memberId)
   expect(await client.submit(new Add(1))).toBe(sum + 1)
 })
 
@@ -49,17 +60,14 @@ it.each([
   ['nearly full', 100_000],
   ['full', 0],
 ])('callers notice nothing when only the disk of the leader is %s (D9)', { tags: 'heavy' }, async (_, freeBytes) => {
-  const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
-  const disks = faults.map((each) => new MemoryFileSystem(each))
-  cluster = new Cluster(disks)
-
+  const { fillDisk } = createCluster(3)
   await cluster.openAll()
   const { memberId } = await cluster.leader()
 
   // Like the client inside a replica, this one prefers its own member.
   const members = [...cluster.members].sort((a, b) => Number(b.id === memberId) - Number(a.id === memberId))
   const client = await cluster.client({ strategy: () => members })
-  faults[memberId - 1]!.capacity = disks[memberId - 1]!.usedBytes + freeBytes
+  fillDisk(memberId, { freeBytes })
 
   for (let round = 1; round <= 100; round++) {
     const sums = await Promise.all(Array.from({ length: 50 }, () => client.submit(new Add(1))))
@@ -71,20 +79,17 @@ it.each([
 })
 
 it('a leader hears of a full disk before it accepts what the disk cannot store (D9)', async () => {
-  const faults: MemoryFileSystemFaults[] = [1, 2, 3, 4, 5].map(() => ({}))
-  const disks = faults.map((each) => new MemoryFileSystem(each))
-  cluster = new Cluster(disks)
+  const { fillDisk } = createCluster(5)
   const { network, members } = cluster
-  const open = ({ id, host }: Member): Promise<RaftServer> => cluster.open(id, 10_000, { transport: cluster.transport({ host }) })
+  const open = ({ id, host }: Member): Promise<RaftServer> => cluster.open(id, { transport: cluster.transport({ host }) })
 
   await Promise.all(members.map(open))
   const hearsOf = (leader: RaftServer, { memberId }: RaftServer, timeout: number): Promise<void> =>
     cluster.time.waitFor(() => expect(messagesOf(leader)).toContain(`the disk of member ${memberId} is nearly full`), timeout)
 
   const first = await cluster.leader()
-  const [full, ...others] = [...cluster.servers.values()].filter((server) => server !== first)
-  const at = full!.memberId - 1
-  faults[at]!.capacity = disks[at]!.usedBytes
+  const [full, ...others] = cluster.allServers.filter((server) => server !== first)
+  fillDisk(full!.memberId)
   await hearsOf(first, full!, 5_000)
 
   for (const next of others) {
@@ -110,7 +115,7 @@ it.each([
   [1, /within 2500 ms; the disk of member 3 is nearly full \(.* free, .* needed\)/],
   [2, /the change is in progress; the disk of member 3 is nearly full \(.* free, .* needed\)/],
 ])('names the full disk of a member that joins %i voters and cannot store the log', async (voters, expected) => {
-  cluster = new Cluster(Array.from({ length: voters }, () => new MemoryFileSystem()))
+  cluster = new Cluster(memoryDisks(voters))
 
   await cluster.openAll()
   const client = await cluster.client()
@@ -128,9 +133,9 @@ it('names the full disk of a server that cannot begin its term', async () => {
   const fileSystem = new MemoryFileSystem()
   cluster = new Cluster([fileSystem])
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 2_048 })
-  const restarted = await cluster.open(1, 10_000, { storage })
+  const firstRun = await cluster.open(1, { storage })
+  await firstRun.close()
 
-  await restarted.close()
   fileSystem.faults.before = (operation, path) => {
     if (operation === 'open' && path.endsWith('.tmp')) throw Object.assign(new Error('over quota'), { code: 'EDQUOT' })
   }
@@ -138,7 +143,7 @@ it('names the full disk of a server that cannot begin its term', async () => {
   // Each start adds an entry to the last segment, until that is full.
   const restart = async (): Promise<void> => {
     for (let start = 0; start < 50; start++) {
-      const restarted = await cluster.open(1, 1_500, { storage })
+      const restarted = await cluster.open(1, { openTimeout: 1_500, storage })
       await restarted.close()
     }
   }

@@ -47,7 +47,7 @@ let disks: readonly MemoryFileSystem[]
 afterEach(() => cluster.close())
 
 /** A cluster of three whose disks hold so many bytes. */
-async function fresh(capacities: readonly number[]): Promise<RaftServer> {
+async function openCluster(capacities: readonly number[]): Promise<RaftServer> {
   disks = capacities.map(() => new MemoryFileSystem())
   cluster = new Cluster(disks, () => new Store(), { sessionTimeout: 60_000 })
   await cluster.openAll()
@@ -57,7 +57,7 @@ async function fresh(capacities: readonly number[]): Promise<RaftServer> {
 
 describe('a cluster whose disks fill up', () => {
   it('refuses growth, goes on to read and delete, and takes growth again by itself', async () => {
-    const leader = await fresh([2, 2, 2].map((size) => size * megabyte))
+    const leader = await openCluster([2, 2, 2].map((size) => size * megabyte))
     const client = await cluster.client()
     let key = 0
     let refusal: unknown
@@ -87,7 +87,7 @@ describe('a cluster whose disks fill up', () => {
   })
 
   it('keeps growing while a majority has space, under a leader that has space too', async () => {
-    const leader = await fresh([Infinity, Infinity, Infinity])
+    const leader = await openCluster([Infinity, Infinity, Infinity])
     const client = await cluster.client()
 
     disks[leader.memberId - 1]!.faults.capacity = 0.5 * megabyte

@@ -4,7 +4,7 @@ import { HaltError } from '@copycat/state-machine/runtime'
 import { MemoryFileSystem } from '@copycat/storage'
 import { CopycatError } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 
 let cluster: Cluster
 
@@ -72,6 +72,15 @@ class Thrower extends StateMachine {
   }
 }
 
+/** A release that cannot apply the commands of {@link Thrower}. */
+class Halter extends Thrower {
+  override configure(executor: Executor): void {
+    executor.register(Throw, () => {
+      throw new HaltError('not any more')
+    })
+  }
+}
+
 describe('the error of a handler', () => {
   it.each([
     ['its own code', 'TAKEN', undefined],
@@ -106,39 +115,26 @@ describe('whatever a handler throws', () => {
 
     await client.submit(new Throw('nothing at all'))
 
-    expect(cluster.servers.get(1)!.status).toMatchObject({ state: 'leader', failure: undefined })
+    expect(cluster.server(1).status).toMatchObject({ state: 'leader', failure: undefined })
   })
 
   it('a server that can no longer apply its log does not open', async () => {
-    const fileSystems = [new MemoryFileSystem(), new MemoryFileSystem()]
-    const machine = new Thrower()
-
-    let isWell = true
-    cluster = new Cluster(fileSystems, () =>
-      isWell
-        ? new Thrower()
-        : Object.assign(machine, {
-            configure: (executor: Executor) =>
-              executor.register(Throw, () => {
-                throw new HaltError('not any more')
-              }),
-          }),
-    )
-
+    const fileSystems = memoryDisks(2)
+    let Machine = Thrower
+    cluster = new Cluster(fileSystems, () => new Machine())
     await cluster.openAll()
     const client = await cluster.client()
     await client.submit(new Throw('nothing at all'))
 
     const { memberId } = await cluster.leader()
-    const follower = [...cluster.servers.values()].find((server) => server.memberId !== memberId)!
+    const follower = cluster.allServers.find((server) => server.memberId !== memberId)!
     await follower.close()
-    isWell = false
 
+    Machine = Halter
     await expect(cluster.open(follower.memberId)).rejects.toBeInstanceOf(HaltError)
 
-    isWell = true
-
     // Its directory and its port are free.
+    Machine = Thrower
     await cluster.open(follower.memberId)
   })
 
@@ -148,12 +144,12 @@ describe('whatever a handler throws', () => {
     ['follower', Consistency.LINEARIZABLE],
     ['follower', Consistency.SERIALIZABLE],
   ] as const)('stops a %s that runs out of stack in a query, and not its process: %s', async (role, consistency) => {
-    cluster = new Cluster([new MemoryFileSystem(), new MemoryFileSystem()], () => new Thrower())
+    cluster = new Cluster(memoryDisks(2), () => new Thrower())
 
     await cluster.openAll()
     const client = await cluster.clientAt(role)
     const { memberId } = await cluster.leader()
-    const server = [...cluster.servers.values()].find((candidate) => (candidate.memberId === memberId) === (role === 'leader'))!
+    const server = cluster.allServers.find((candidate) => (candidate.memberId === memberId) === (role === 'leader'))!
 
     await expect(client.submit(new Ask('no end'), { consistency })).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',

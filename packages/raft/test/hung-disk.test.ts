@@ -2,72 +2,59 @@ import { afterEach, expect, it } from 'vitest'
 import { type File, MemoryFileSystem } from '@copycat/storage'
 import { Cluster } from './cluster.ts'
 import { Add } from './counter.ts'
+import { Gate } from './gate.ts'
+import { slowFileSystem } from './slow-file-system.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
+async function isLocked(fileSystem: MemoryFileSystem): Promise<boolean> {
+  const lock = await fileSystem.lock('data/lock').catch(() => undefined)
+  await lock?.release()
+  return lock === undefined
+}
+
 it('closes in time while a disk operation hangs, and keeps its directory locked until that ends', async () => {
-  const fileSystem = new MemoryFileSystem()
-  let answer: (() => void) | undefined
+  const gate = new Gate()
   let isHung = false
-
-  const open = fileSystem.open.bind(fileSystem)
-  fileSystem.open = async (path, options) => {
-    const file = await open(path, options)
-    const sync = file.sync.bind(file)
-    file.sync = async () => {
-      if (isHung) {
-        await new Promise<void>((resolve) => {
-          answer = resolve
-        })
-      }
-      return sync()
-    }
-    return file
-  }
+  const fileSystem = slowFileSystem(async () => {
+    if (isHung) await gate.pass()
+  })
   cluster = new Cluster([fileSystem])
-
   const server = await cluster.open(1)
   const client = await cluster.client()
-  isHung = true
 
+  isHung = true
   client.submit(new Add(1)).catch(() => undefined)
-  while (answer === undefined) await cluster.time.sleep(5)
+  await gate.reached
   await server.close()
   expect(server.state).toBe('closed')
   await expect(fileSystem.lock('data/lock')).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
 
   isHung = false
-  answer()
-
-  while (
-    await fileSystem.lock('data/lock').then(
-      (lock) => lock.release(),
-      () => true,
-    )
-  )
-    await cluster.time.sleep(5)
+  gate.open()
+  while (await isLocked(fileSystem)) await cluster.time.sleep(5)
   expect((await cluster.open(1)).state).toBe('leader')
 })
 
 it.each(['data/meta', 'data/log'])('fails to open within its timeout when a disk hangs at %s', async (place) => {
   const fileSystem = new MemoryFileSystem()
   cluster = new Cluster([fileSystem])
+  const firstRun = await cluster.open(1)
+  await firstRun.close()
 
-  const restarted = await cluster.open(1)
-  await restarted.close()
   const open = fileSystem.open.bind(fileSystem)
   fileSystem.open = (path, options) => (path.startsWith(place) ? new Promise(() => {}) : open(path, options))
 
-  await expect(cluster.open(1, 100)).rejects.toMatchObject({
+  await expect(cluster.open(1, { openTimeout: 100 })).rejects.toMatchObject({
     code: 'COPYCAT_TIMEOUT',
     message: expect.stringContaining('its disk has not responded') as unknown,
   })
 })
 
-/** A file system, or a file of it, whose calls get no answer while the disk hangs. They are counted in `disk.owed`. */
-function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: number }): T {
+/** A file system, or a file of it, whose calls get no answer while the disk hangs. They are counted in `disk.pendingCalls`. */
+function hanging<T extends object>(target: T, disk: { isHung: boolean; pendingCalls: number }): T {
   return new Proxy(target, {
     get(object, key) {
       const value: unknown = Reflect.get(object, key)
@@ -77,7 +64,7 @@ function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: num
         if (!(answer instanceof Promise)) return answer
         if (!disk.isHung) return key === 'open' ? answer.then((file: File) => hanging(file, disk)) : answer
 
-        disk.owed += 1
+        disk.pendingCalls += 1
         return new Promise(() => {})
       }
     },
@@ -85,7 +72,7 @@ function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: num
 }
 
 it('a disk that hangs for long keeps at most two of the four threads busy that Node.js has for files (D13)', async () => {
-  const disk = { isHung: false, owed: 0 }
+  const disk = { isHung: false, pendingCalls: 0 }
   cluster = new Cluster([hanging(new MemoryFileSystem(), disk)])
 
   await cluster.open(1)
@@ -99,6 +86,6 @@ it('a disk that hangs for long keeps at most two of the four threads busy that N
     await cluster.time.sleep(100)
   }
 
-  expect(disk.owed).toBeGreaterThan(0)
-  expect(disk.owed).toBeLessThanOrEqual(2)
+  expect(disk.pendingCalls).toBeGreaterThan(0)
+  expect(disk.pendingCalls).toBeLessThanOrEqual(2)
 })

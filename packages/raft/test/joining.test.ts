@@ -1,15 +1,15 @@
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add } from './counter.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-function fresh(size: number): readonly MemoryFileSystem[] {
-  const fileSystems = Array.from({ length: size }, () => new MemoryFileSystem())
+function createCluster(size: number): readonly MemoryFileSystem[] {
+  const fileSystems = memoryDisks(size)
   cluster = new Cluster(fileSystems)
   return fileSystems
 }
@@ -23,7 +23,7 @@ async function clusterIdOf(fileSystem: MemoryFileSystem, memberId: number): Prom
 
 describe('join: true', () => {
   it('makes a server a member, which votes and has all that was written', async () => {
-    fresh(1)
+    createCluster(1)
     await cluster.open(1)
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
@@ -32,15 +32,15 @@ describe('join: true', () => {
     const third = await cluster.join(3, 2)
     expect(await client.submit(new Add(1))).toBe(2)
 
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
     expect(await client.submit(new Add(1))).toBe(3)
     expect([second, third].map(({ status }) => status.failure)).toEqual([undefined, undefined])
   })
 
   it('never bootstraps a cluster, not even with others that want to join one', async () => {
-    const fileSystems = fresh(2)
+    const fileSystems = createCluster(2)
 
-    const openings = [1, 2].map((id) => cluster.open(id, 500, { join: true }))
+    const openings = [1, 2].map((id) => cluster.open(id, { openTimeout: 500, join: true }))
 
     for (const opening of openings)
       await expect(opening).rejects.toMatchObject({

@@ -31,7 +31,7 @@ class Filler extends StateMachine {
   }
 }
 
-it('an answer that is larger than its client takes fails its call alone, and is not asked for again', async () => {
+it('an answer that is too large for its client fails only its own call, which is not retried', async () => {
   cluster = new Cluster([new MemoryFileSystem()], () => new Filler())
   await cluster.openAll()
 

@@ -12,8 +12,9 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { Cluster } from './cluster.ts'
 import { registerRaw } from './raw-session.ts'
 
-/** A frame of so many commands, each with so many bytes. */
-function frameOf(session: number, firstSequence: number, count: number, payloadBytes: number): Uint8Array {
+const payloadBytes = 600
+
+function frameOf(session: number, { firstSequence, count }: { firstSequence: number; count: number }): Uint8Array {
   const size = recordHeaderBytes + payloadBytes
   const frame = new Uint8Array(commandFrameHeaderBytes + count * size)
   frame.set(encodeCommandFrameHeader({ session, firstSequence, count }))
@@ -40,7 +41,7 @@ describe('a frame of commands that takes more than a block', () => {
 
     const parts: number[] = []
     for (let done = 0; done < 1_000; done += parts.at(-1)!) {
-      const frame = frameOf(session, 1 + done, 1_000 - done, 600)
+      const frame = frameOf(session, { firstSequence: 1 + done, count: 1_000 - done })
       const answer = await connection.request(MessageType.commands, [frame], { timeout: 10_000 })
       parts.push(decodeResults(answer, 1_000 - done, { value: () => {}, error: () => {} }).count)
     }

@@ -36,7 +36,7 @@ function slowTransport(cluster: Cluster, delays: Delays): Transport {
 }
 
 /** Makes 100 writes a second through a follower, without waiting for answers. Returns the failures and the median latency. */
-async function writeSteadily(slow: Partial<Delays>, seconds: number, bytes: number) {
+async function writeSteadily(slow: Partial<Delays>, { seconds, bytes }: { seconds: number; bytes: number }) {
   const delays = { sync: 0, network: 0 }
   const disks = [1, 2, 3].map(() => slowFileSystem(() => cluster.time.sleep(delays.sync)))
   const cluster: Cluster = new Cluster(disks)
@@ -45,7 +45,7 @@ async function writeSteadily(slow: Partial<Delays>, seconds: number, bytes: numb
   await Promise.all(
     disks.map((fileSystem, at) => {
       const storage = new Storage({ directory: 'data', fileSystem })
-      return cluster.open(at + 1, 10_000, { storage, transport: slowTransport(cluster, delays) })
+      return cluster.open(at + 1, { storage, transport: slowTransport(cluster, delays) })
     }),
   )
 
@@ -74,20 +74,20 @@ async function writeSteadily(slow: Partial<Delays>, seconds: number, bytes: numb
 }
 
 it('a write takes one and a half syncs', async () => {
-  const { median } = await writeSteadily({ sync: 195 }, 3, 0)
+  const { median } = await writeSteadily({ sync: 195 }, { seconds: 3, bytes: 0 })
   expect(median / 195).toBeCloseTo(1.5, 1)
 })
 
 describe.each([0, 4_096])('100 writes a second with values of %d bytes neither fail nor queue up', { tags: 'heavy' }, (bytes) => {
   it('at syncs of 1 s', async () => {
-    const { failures, median } = await writeSteadily({ sync: 1_000 }, 15, bytes)
+    const { failures, median } = await writeSteadily({ sync: 1_000 }, { seconds: 15, bytes })
 
     expect(failures).toEqual([])
     expect(median).toBeLessThan(1_700)
   })
 
   it('at 300 ms between members', async () => {
-    const { failures, median } = await writeSteadily({ network: 300 }, 15, bytes)
+    const { failures, median } = await writeSteadily({ network: 300 }, { seconds: 15, bytes })
 
     expect(failures).toEqual([])
     expect(median).toBeLessThan(1_300)

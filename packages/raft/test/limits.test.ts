@@ -1,22 +1,18 @@
 import { defaultLimits } from '@copycat/replicated-state'
 import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add } from './counter.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-const limitsOfAll = (): unknown => [...cluster.servers.values()].map((server) => server.cluster.limits)
+const limitsOfAll = (): unknown => cluster.allServers.map((server) => server.cluster.limits)
 
 describe('the limits of a cluster', () => {
   it('are those of the options of its first leader, on all members', async () => {
-    cluster = new Cluster(
-      [1, 2, 3].map(() => new MemoryFileSystem()),
-      undefined,
-      { maxSessions: 2 },
-    )
+    cluster = new Cluster(memoryDisks(3), undefined, { maxSessions: 2 })
 
     await cluster.openAll()
     await cluster.client()
@@ -24,7 +20,7 @@ describe('the limits of a cluster', () => {
     await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('the cluster has 2 sessions, which is the limit')
 
     const limits = { ...defaultLimits, maxSessions: 2 }
-    await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.limits.maxSessions === 2))
+    await cluster.time.until(() => cluster.allServers.every((server) => server.cluster.limits.maxSessions === 2))
     expect(limitsOfAll()).toEqual([limits, limits, limits])
   })
 

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { RaftEvent } from '../src/base/diagnostics.ts'
 import { Cluster } from './cluster.ts'
 import { Add } from './counter.ts'
+import { Gate } from './gate.ts'
 
 /** A disk whose syncs wait until `gate` resolves. */
 class GatedFileSystem extends MemoryFileSystem {
@@ -66,13 +67,13 @@ it('no member keeps entries in memory that all have applied', async () => {
 })
 
 it('a leader keeps entries in memory until a slow follower has them, even if nothing is written afterwards', async () => {
-  let open = (): void => {}
-  disks[follower - 1]!.gate = new Promise((resolve) => (open = resolve))
+  const gate = new Gate()
+  disks[follower - 1]!.gate = gate.pass()
   await write(50)
   await cluster.time.sleep(200)
 
   const whileSlow = cachedBy(leader)
-  open()
+  gate.open()
   expect(whileSlow).toBeGreaterThanOrEqual(50)
 
   await cluster.time.sleep(1_100)
@@ -81,7 +82,7 @@ it('a leader keeps entries in memory until a slow follower has them, even if not
 })
 
 it('a leader keeps nothing in memory for a follower that is away, which later catches up from the disk', async () => {
-  await cluster.servers.get(follower)!.close()
+  await cluster.server(follower).close()
   await write(50)
   expect(cachedBy(leader)).toBeLessThanOrEqual(3)
 

@@ -3,17 +3,13 @@ import type { RaftServerOptions } from '@copycat/raft'
 import type { MemberChange } from '../src/membership/member-listeners.ts'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { afterEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 let cluster: Cluster
 
-async function fresh(size: number, options?: Partial<RaftServerOptions>): Promise<void> {
-  cluster = new Cluster(
-    Array.from({ length: size }, () => new MemoryFileSystem()),
-    undefined,
-    options,
-  )
+async function openCluster(size: number, options?: Partial<RaftServerOptions>): Promise<void> {
+  cluster = new Cluster(memoryDisks(size), undefined, options)
   await cluster.openAll()
 }
 
@@ -37,7 +33,6 @@ class Writer {
   /** @throws (rejects) when a write was lost or applied twice. */
   async stop(): Promise<void> {
     this.isStopped = true
-
     await this.work
 
     expect(this.results).toEqual(this.results.map((_, at) => at + 1))
@@ -45,11 +40,10 @@ class Writer {
   }
 }
 
+/** The members that a server knows of. */
 function idsAt(id: number): readonly number[] {
-  return cluster.servers
-    .get(id)!
-    .cluster.members.map((member) => member.id)
-    .sort((a, b) => a - b)
+  const { members } = cluster.server(id).cluster
+  return members.map((member) => member.id).sort((a, b) => a - b)
 }
 
 describe('members', () => {
@@ -57,7 +51,7 @@ describe('members', () => {
     'grow from 1 to 3 to 5, are all replaced, and shrink to 3, while a client writes that knew only the first',
     { tags: 'heavy' },
     async () => {
-      await fresh(1)
+      await openCluster(1)
       const client = await cluster.client()
       const writer = new Writer(client)
 
@@ -66,41 +60,41 @@ describe('members', () => {
 
       for (const id of [1, 2, 3, 4, 5]) {
         await cluster.join(id + 5, id + 1)
-        await cluster.servers.get(id + 1)!.cluster.remove(id)
+        await cluster.server(id + 1).cluster.remove(id)
       }
       expect(idsAt(10)).toEqual([6, 7, 8, 9, 10])
 
-      for (const id of [6, 7]) await cluster.servers.get(id)!.cluster.leave()
+      for (const id of [6, 7]) await cluster.server(id).cluster.leave()
       await writer.stop()
       expect(idsAt(10)).toEqual([8, 9, 10])
 
-      await cluster.servers.get(8)!.close()
+      await cluster.server(8).close()
       expect(await client.submit(new Get())).toBeGreaterThan(20)
     },
   )
 
   it('stop and say why when they are removed, and stay out when they are started again (M6)', async () => {
-    await fresh(3)
-    const removed = cluster.servers.get(3)!
+    await openCluster(3)
+    const removed = cluster.server(3)
     const failed = new Promise<void>((resolve) => {
       removed.onStateChange((state) => {
         if (state === 'failed') resolve()
       })
     })
 
-    await cluster.servers.get(1)!.cluster.remove(3)
+    await cluster.server(1).cluster.remove(3)
     await failed
     expect(removed.health.problems).toMatchObject([{ code: 'COPYCAT_REMOVED' }])
 
     await removed.close()
     await expect(cluster.open(3)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
-    await expect(cluster.open(3, 5_000, { join: true })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+    await expect(cluster.open(3, { openTimeout: 5_000, join: true })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
     expect(idsAt(1)).toEqual([1, 2])
   })
 
   it('join again with their old directories: 3, 5, 3, 5, 3 members', async () => {
-    await fresh(3)
-    const first = cluster.servers.get(1)!
+    await openCluster(3)
+    const first = cluster.server(1)
     const client = await cluster.client()
 
     for (const round of [1, 2]) {
@@ -119,30 +113,30 @@ describe('members', () => {
   })
 
   it('do not join again after their removal if an operator wants to decide', async () => {
-    await fresh(2, { rejoin: 'manual' })
+    await openCluster(2, { rejoin: 'manual' })
 
     const joined = await cluster.join(3, 1)
     await joined.close()
-    await cluster.servers.get(1)!.cluster.remove(3)
+    await cluster.server(1).cluster.remove(3)
 
     await expect(cluster.join(3, 1)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('can be replaced in one step, by a server that has not joined yet', async () => {
-    await fresh(3)
+    await openCluster(3)
 
-    await cluster.servers.get(3)!.close()
+    await cluster.server(3).close()
     const joining = cluster.join(4, 1)
-    await cluster.servers.get(2)!.cluster.replace(3, { id: 4, host: 'host4', port: 5001 })
+    await cluster.server(2).cluster.replace(3, { id: 4, host: 'host4', port: 5001 })
     await joining
 
     expect(idsAt(4)).toEqual([1, 2, 4])
   })
 
   it('are learners if they want to, and can be promoted and demoted', async () => {
-    await fresh(1)
+    await openCluster(1)
     const changes: MemberChange[] = []
-    const first = cluster.servers.get(1)!
+    const first = cluster.server(1)
     first.cluster.onMemberChange((change) => changes.push(change))
 
     const learner = await cluster.join(2, 1, { type: 'learner' })
@@ -170,7 +164,7 @@ describe('members', () => {
     ['voter', 'voter', []],
     ['learner', undefined, []],
   ] as const)('that joined as a %s and restart with the type %s warn once if these differ', async (joined, type, expected) => {
-    await fresh(1)
+    await openCluster(1)
     const warnings: string[] = []
     const logger = { warn: (message: string) => void (message.includes('type option') && warnings.push(message)) }
     const first = await cluster.join(2, 1, { type: joined, logger })
@@ -185,7 +179,7 @@ describe('members', () => {
   })
 
   it('stay learners when an operator has demoted them, also after a restart from a snapshot', async () => {
-    await fresh(1)
+    await openCluster(1)
     const demoted = await cluster.join(2, 1)
 
     await demoted.cluster.demote(2)
@@ -199,11 +193,11 @@ describe('members', () => {
   })
 
   it('are not taken in while they do not answer, and the error says so (M15)', async () => {
-    await fresh(1)
+    await openCluster(1)
 
-    await expect(
-      cluster.servers.get(1)!.cluster.join({ id: 2, host: 'nowhere', port: 5001 }, { timeout: 200 }),
-    ).rejects.toMatchObject({
+    const joining = cluster.server(1).cluster.join({ id: 2, host: 'nowhere', port: 5001 }, { timeout: 200 })
+
+    await expect(joining).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       message: expect.stringContaining('member 2 is not responding at nowhere:5001') as unknown,
     })
@@ -213,17 +207,17 @@ describe('members', () => {
 
 describe('the remaining one of two voters', () => {
   it('continues alone when an operator forces it, admits a new server, and keeps the lost one out', async () => {
-    await fresh(2)
+    await openCluster(2)
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
 
-    const survivor = cluster.servers.get(1)!
+    const survivor = cluster.server(1)
     await expect(survivor.cluster.remove(2, { force: true })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       message: expect.stringContaining('is not allowed while member 2 is still responding') as unknown,
     })
 
-    await cluster.servers.get(2)!.close()
+    await cluster.server(2).close()
     await cluster.time.waitFor(() => expect(survivor.health.problems.map(({ code }) => code)).toContain('COPYCAT_MEMBER_MISSING'))
 
     await survivor.cluster.remove(2, { force: true })
@@ -237,10 +231,10 @@ describe('the remaining one of two voters', () => {
   })
 
   it('is the only kind of member that can be forced', async () => {
-    await fresh(3)
-    await cluster.servers.get(3)!.close()
+    await openCluster(3)
+    await cluster.server(3).close()
 
-    await expect(cluster.servers.get(1)!.cluster.remove(3, { force: true })).rejects.toMatchObject({
+    await expect(cluster.server(1).cluster.remove(3, { force: true })).rejects.toMatchObject({
       message: expect.stringContaining('is allowed only on the remaining member of a cluster with two voters') as unknown,
     })
   })
@@ -250,8 +244,8 @@ describe('members with empty directories', () => {
   const inMemory = (): Partial<RaftServerOptions> => ({ storage: new Storage({ level: 'MEMORY' }) })
 
   async function openInMemory(options: Partial<RaftServerOptions> = {}): Promise<void> {
-    cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
-    await Promise.all([1, 2, 3].map((id) => cluster.open(id, 10_000, { ...inMemory(), ...options })))
+    cluster = new Cluster(memoryDisks(3))
+    await Promise.all([1, 2, 3].map((id) => cluster.open(id, { ...inMemory(), ...options })))
   }
 
   it('are admitted anew, one after the other, and nothing is lost (M8)', { tags: 'heavy' }, async () => {
@@ -259,8 +253,8 @@ describe('members with empty directories', () => {
     const writer = new Writer(await cluster.client())
 
     for (const id of [1, 2, 3, 1]) {
-      await cluster.servers.get(id)!.close()
-      await cluster.open(id, 10_000, inMemory())
+      await cluster.server(id).close()
+      await cluster.open(id, inMemory())
     }
     await writer.stop()
   })
@@ -269,27 +263,27 @@ describe('members with empty directories', () => {
     cluster = new Cluster([new MemoryFileSystem()])
     const [one, two, three] = [1, 2, 3].map((id) => ({ id, host: `10.0.0.${id}`, port: 5001 }))
 
-    await cluster.open(1, 10_000, { members: [one!], bootstrap: 'single' })
+    await cluster.open(1, { members: [one!], bootstrap: 'single' })
     await cluster.join(2, 1, { members: [two!, one!] })
     await cluster.join(3, 1, { members: [three!, one!] })
-    await cluster.servers.get(3)!.cluster.join(three!)
-    await cluster.servers.get(1)!.close()
-    await cluster.open(1, 10_000, { members: [one!], ...inMemory() })
+    await cluster.server(3).cluster.join(three!)
+    await cluster.server(1).close()
+    await cluster.open(1, { members: [one!], ...inMemory() })
 
     expect(idsAt(1)).toEqual([1, 2, 3])
   })
 
-  it('wait for the operator where that is wanted', async () => {
+  it('wait for an operator if rejoin is manual', async () => {
     await openInMemory({ rejoin: 'manual' })
 
-    await cluster.servers.get(3)!.close()
+    await cluster.server(3).close()
 
-    await expect(cluster.open(3, 3_000, inMemory())).rejects.toMatchObject({
+    await expect(cluster.open(3, { openTimeout: 3_000, ...inMemory() })).rejects.toMatchObject({
       message: expect.stringContaining('member 3 has lost its directory') as unknown,
     })
 
-    const opening = cluster.open(3, 10_000, inMemory())
-    await cluster.servers.get(1)!.cluster.join(cluster.members[2]!)
+    const opening = cluster.open(3, inMemory())
+    await cluster.server(1).cluster.join(cluster.members[2]!)
     await opening
   })
 
@@ -297,9 +291,9 @@ describe('members with empty directories', () => {
     await openInMemory()
 
     await cluster.join(4, 1, inMemory())
-    await cluster.servers.get(4)!.close()
+    await cluster.server(4).close()
     const members = [...cluster.members, { id: 4, host: 'host4', port: 5001 }]
-    await cluster.open(4, 10_000, { ...inMemory(), members })
+    await cluster.open(4, { ...inMemory(), members })
 
     expect(idsAt(4)).toEqual([1, 2, 3, 4])
   })
@@ -307,10 +301,9 @@ describe('members with empty directories', () => {
   it('do not take the place of a member that runs: the error names both addresses (M7)', async () => {
     await openInMemory()
     const members = cluster.members.map((member) => (member.id === 3 ? { ...member, host: 'elsewhere' } : member))
+    const running = cluster.server(3)
 
-    const running = cluster.servers.get(3)!
-
-    await expect(cluster.open(3, 1_500, { ...inMemory(), members })).rejects.toMatchObject({
+    await expect(cluster.open(3, { openTimeout: 1_500, ...inMemory(), members })).rejects.toMatchObject({
       message: expect.stringMatching(/one at host3:5001, and one at elsewhere:5001/) as unknown,
     })
     expect(running.status.failure).toBeUndefined()

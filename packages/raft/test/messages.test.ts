@@ -5,9 +5,12 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { Cluster } from './cluster.ts'
 import { Add, Counter } from './counter.ts'
 
-function logging(...disks: MemoryFileSystem[]) {
+function createLoggingCluster(...disks: MemoryFileSystem[]) {
   const lines: unknown[][] = []
-  const log = (line: string, details?: unknown): void => void (line.includes('bootstrapped') || lines.push([line, details]))
+  const log = (line: string, details?: unknown): void => {
+    if (!line.includes('bootstrapped')) lines.push([line, details])
+  }
+
   const cluster = new Cluster(disks, undefined, { logger: { ...silentLogger, warn: log, error: log } })
   onTestFinished(() => cluster.close())
   return { cluster, lines }
@@ -18,27 +21,27 @@ describe('a member', () => {
     const disk = new MemoryFileSystem()
     disk.lock = (_: string, onWait?: () => void) => new Promise(() => onWait?.())
 
-    await expect(logging(disk).cluster.open(1, 100)).rejects.toThrow('directory lock')
+    await expect(createLoggingCluster(disk).cluster.open(1, { openTimeout: 100 })).rejects.toThrow('directory lock')
   })
 
   it('that leaves logs one line, without an error', async () => {
-    const { cluster, lines } = logging(new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem())
+    const { cluster, lines } = createLoggingCluster(new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem())
 
     await cluster.openAll()
-    await cluster.servers.get(3)!.cluster.leave()
+    await cluster.server(3).cluster.leave()
     await cluster.time.sleep(1_000)
 
     expect(lines).toEqual([[expect.stringContaining('removed'), undefined]])
   })
 
   it('warns once of a certificate that expires next week', async () => {
-    const { cluster, lines } = logging(new MemoryFileSystem())
+    const { cluster, lines } = createLoggingCluster(new MemoryFileSystem())
     const transport = cluster.transport()
     const listen = transport.listen.bind(transport)
     const certificateEnd = cluster.time.context.wall() + 7 * 86_400_000
     transport.listen = async (...all) => Object.assign(await listen(...all), { certificateEnd })
 
-    await cluster.open(1, 10_000, { transport })
+    await cluster.open(1, { transport })
     await cluster.time.sleep(5_000)
 
     expect(lines).toEqual([[expect.stringContaining('Renew it before then'), undefined]])
@@ -46,7 +49,7 @@ describe('a member', () => {
 
   it.each([true, false])('warns of edits after a crash only if it has custom code: %s', async (hasCustomCode) => {
     const disk = new MemoryFileSystem()
-    const { cluster, lines } = logging(disk)
+    const { cluster, lines } = createLoggingCluster(disk)
 
     await cluster.open(1)
     const client = await cluster.client()
@@ -54,10 +57,7 @@ describe('a member', () => {
 
     const storage = new Storage({ directory: 'data', fileSystem: disk.copy(), maxSegmentSize: 64 * 1024 })
     await cluster.close()
-    await cluster.open(1, 10_000, {
-      storage,
-      stateMachine: Object.assign(new StateMachineExecutor(new Counter()), { hasCustomCode }),
-    })
+    await cluster.open(1, { storage, stateMachine: Object.assign(new StateMachineExecutor(new Counter()), { hasCustomCode }) })
 
     expect(lines.join().includes('was edited')).toBe(hasCustomCode)
   })

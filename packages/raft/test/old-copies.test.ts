@@ -2,7 +2,7 @@ import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem } from '@copycat/storage'
 import { type LoggerTarget, silentLogger } from '@copycat/utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 /** The files of a member, by their paths. */
@@ -14,7 +14,7 @@ let cluster: Cluster
 let disks: readonly MemoryFileSystem[]
 
 beforeEach(() => {
-  disks = Array.from({ length: 3 }, () => new MemoryFileSystem())
+  disks = memoryDisks(3)
   cluster = new Cluster(disks, undefined, { heartbeatInterval })
 })
 
@@ -49,20 +49,20 @@ async function add(count: number): Promise<void> {
   await cluster.time.sleep(4 * heartbeatInterval)
 }
 
-/** A copy of the files of member 3 is made, and then member 2 ends. Only 1 and 3 have the last 20 commands. Then 3 ends too. */
-async function storeWithout2(): Promise<Copy> {
+/** Copies the files of member 3 and stops member 2, so that only 1 and 3 get the last 20 commands. Then stops member 3. */
+async function writeAfterCopy(): Promise<Copy> {
   await cluster.openAll()
   await add(5)
 
   const copy = await copyOf(disks[2]!)
-  await cluster.servers.get(2)!.close()
+  await cluster.server(2).close()
   await add(20)
-  await cluster.servers.get(3)!.close()
+  await cluster.server(3).close()
   return copy
 }
 
 /** Takes the lines of a logger. */
-function recorded(lines: string[]): LoggerTarget {
+function recordingLogger(lines: string[]): LoggerTarget {
   return {
     ...silentLogger,
     info: (message: string) => message.includes('still opening') && lines.push(message),
@@ -85,44 +85,44 @@ async function expectNothingLost(three: RaftServer, lines: readonly string[]): P
 }
 
 describe('a member that was restored from an old copy of its directory (D15)', () => {
-  it('while a follower is down that lacks what was acknowledged', async () => {
-    const copy = await storeWithout2()
+  it('loses nothing while a follower that lacks the acknowledged entries is down', async () => {
+    const copy = await writeAfterCopy()
     await restore(disks[2]!, copy)
 
     const lines: string[] = []
-    const opening = cluster.open(3, 20_000, { logger: recorded(lines) })
+    const opening = cluster.open(3, { openTimeout: 20_000, logger: recordingLogger(lines) })
     await cluster.time.waitFor(() => expect(lines.length).toBeGreaterThan(0))
     expect(lines[0]).toContain('still opening; member 3 acknowledged entry')
 
-    const [two, three] = await Promise.all([cluster.open(2, 20_000), opening])
+    const [two, three] = await Promise.all([cluster.open(2, { openTimeout: 20_000 }), opening])
     expect(two.status.failure).toBeUndefined()
     await expectNothingLost(three, lines)
   })
 
-  it('after all were restarted', async () => {
-    const copy = await storeWithout2()
+  it('loses nothing if all members are restarted', async () => {
+    const copy = await writeAfterCopy()
 
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
     await restore(disks[2]!, copy)
 
     const lines: string[] = []
     const opened = await Promise.all([
-      cluster.open(3, 20_000, { logger: recorded(lines) }),
-      cluster.open(1, 20_000),
-      cluster.open(2, 20_000),
+      cluster.open(3, { openTimeout: 20_000, logger: recordingLogger(lines) }),
+      cluster.open(1, { openTimeout: 20_000 }),
+      cluster.open(2, { openTimeout: 20_000 }),
     ])
 
     await expectNothingLost(opened[0], lines)
   })
 
-  it('stops where the operator decides, and says what to do', async () => {
+  it('stops and says what to do if rejoin is manual', async () => {
     await cluster.openAll()
     const copy = await copyOf(disks[2]!)
     await add(5)
-    await cluster.servers.get(3)!.close()
+    await cluster.server(3).close()
     await restore(disks[2]!, copy)
 
-    await expect(cluster.open(3, 20_000, { rejoin: 'manual' })).rejects.toMatchObject({
+    await expect(cluster.open(3, { openTimeout: 20_000, rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_LOST_WRITES',
       message: expect.stringMatching(/^member 3 acknowledged entry .*; .*empty the directory and call cluster\.join/) as unknown,
     })
@@ -141,7 +141,7 @@ it('a whole cluster goes on with copies that were made one after the other', asy
   }
 
   await add(5)
-  await Promise.all([...cluster.servers.values()].map((server) => server.close()))
+  await cluster.closeServers()
   for (const [at, copy] of copies.entries()) await restore(disks[at]!, copy)
   await cluster.openAll()
   const client = await cluster.client()

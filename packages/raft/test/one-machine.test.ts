@@ -10,14 +10,18 @@ import { Auction, Bid, Highest } from './auction.ts'
 const source = readFileSync(new URL('./auction.ts', import.meta.url), 'utf8')
 
 describe('the state machine of the README', () => {
-  it('has less than 40 lines, needs no casts, and equals the code in the README', () => {
+  it('has fewer than 40 lines and needs no casts', () => {
     const lines = source.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('//'))
+
     expect(lines.length).toBeLessThan(40)
     expect(source).not.toMatch(/\bas\s|\bany\b|<unknown>|@ts-/)
+  })
 
+  it('equals the code in the README', () => {
     const readme = readFileSync(new URL('../../state-machine/README.md', import.meta.url), 'utf8')
     const withoutFormat = (code: string): string => code.replaceAll(/[\s;]+/g, ' ')
     const classes = source.slice(source.indexOf('export class')).replaceAll('export ', '')
+
     expect(withoutFormat(readme)).toContain(withoutFormat(classes))
   })
 
@@ -52,8 +56,8 @@ describe('the state machine of the README', () => {
     const [ada, bob] = await Promise.all(
       [1, 2].map(() => RaftClient.open({ members, logger: {}, transport: new LocalTransport({ network }) })),
     )
-    const heard: unknown[] = []
-    bob!.session.onReceive((event) => heard.push(event))
+    const received: unknown[] = []
+    bob!.session.onReceive((event) => received.push(event))
 
     const bid = ada!.submit(new Bid(5))
 
@@ -61,7 +65,7 @@ describe('the state machine of the README', () => {
     expect(await bid).toBe(true)
     expect(await bob!.submit(new Highest())).toBe(5)
     expect(await bob!.submit(new Bid(3))).toBe(false)
-    expect(heard).toEqual([{ highest: 5 }])
+    expect(received).toEqual([{ highest: 5 }])
 
     await Promise.all([ada!, bob!, ...servers].map((each) => each.close()))
   })

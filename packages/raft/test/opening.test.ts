@@ -3,7 +3,7 @@ import { Command } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
 import { Serializer } from '@copycat/serializer'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 
 /** Milliseconds that a command takes. It is quick at first, because a server takes a snapshot after slow commands. */
 let cost = 0
@@ -33,11 +33,11 @@ it('a server that applies its log for longer than openTimeout still opens, and s
   const client = await cluster.client()
   await Promise.all(Array.from({ length: 600 }, () => client.submit(new Think())))
   await client.close()
-  await cluster.servers.get(1)!.close()
+  await cluster.server(1).close()
   cost = 10
 
   const start = cluster.time.now()
-  const server = await cluster.open(1, 1_000)
+  const server = await cluster.open(1, { openTimeout: 1_000 })
 
   expect(cluster.time.now() - start).toBeGreaterThan(5_900)
   expect(server.status.lastApplied).toBeGreaterThan(600)
@@ -46,15 +46,15 @@ it('a server that applies its log for longer than openTimeout still opens, and s
 
 it('a member that the others cannot reach at its address says that it waits for them to connect', async () => {
   const lines: string[] = []
-  cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
+  cluster = new Cluster(memoryDisks(3))
 
   await cluster.openAll()
-  await cluster.servers.get(3)!.close()
+  await cluster.server(3).close()
 
   // It listens elsewhere, as a replaced pod does while the others still have its old address in their DNS cache.
   const moved = { listen: { host: 'elsewhere' }, logger: { info: (line: string) => void lines.push(line) } }
 
-  await expect(cluster.open(3, 6_000, moved)).rejects.toThrow('to connect back to host3:5001')
+  await expect(cluster.open(3, { openTimeout: 6_000, ...moved })).rejects.toThrow('to connect back to host3:5001')
   expect(lines.join('\n')).toMatch(/still opening; it is waiting for members 1 and 2 to connect back to host3:5001.*DNS/)
 })
 

@@ -1,13 +1,13 @@
 import type { RaftServer } from '@copycat/raft'
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { Storage } from '@copycat/storage'
 import { type Transport, TransportError, type TransportServerOptions } from '@copycat/transport'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 
 /** Three boxes that have grown from the first. The local network has no secrets, so their transports imitate them. */
-async function grown(subnet = '10.0.0') {
-  const cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
+async function growCluster(subnet = '10.0.0') {
+  const cluster = new Cluster(memoryDisks(3))
   onTestFinished(() => cluster.close())
   const listeners = new Map<string, TransportServerOptions & { readonly secret: string }>()
   const warnings: string[] = []
@@ -35,7 +35,8 @@ async function grown(subnet = '10.0.0') {
   }
 
   function open(id: number, secret: string, storage?: Storage): Promise<RaftServer> {
-    return cluster.open(id, 20_000, {
+    return cluster.open(id, {
+      openTimeout: 20_000,
       ...(id === 1 ? { members: [memberOf(1)], bootstrap: 'single' } : { members: [memberOf(1), memberOf(id)], join: true }),
       ...(storage && { storage }),
       transport: transportOf(memberOf(id).host, secret),
@@ -44,7 +45,7 @@ async function grown(subnet = '10.0.0') {
   }
 
   async function stop(...ids: number[]): Promise<void> {
-    for (const id of ids) await cluster.servers.get(id)!.close()
+    for (const id of ids) await cluster.server(id).close()
   }
 
   for (const id of [1, 2, 3]) await open(id, 'old')
@@ -57,8 +58,8 @@ async function grown(subnet = '10.0.0') {
     stop,
     reinstall: () => open(1, 'generated', new Storage({ level: 'MEMORY' })),
     problemsOf: (id: number) =>
-      cluster.servers
-        .get(id)!
+      cluster
+        .server(id)
         .health.problems.map(({ message }) => message)
         .join('\n'),
   }
@@ -66,7 +67,7 @@ async function grown(subnet = '10.0.0') {
 
 describe('a founder that was reinstalled', () => {
   it('refuses to bootstrap while its former peers dial it, and names them', async () => {
-    const { stop, reinstall } = await grown()
+    const { stop, reinstall } = await growCluster()
     await stop(1)
     await expect(reinstall()).rejects.toMatchObject({
       code: 'COPYCAT_SPLIT_BRAIN',
@@ -78,7 +79,7 @@ describe('a founder that was reinstalled', () => {
   })
 
   it('keeps running if they come later, and reports them for as long as they dial', async () => {
-    const { cluster, warnings, open, stop, reinstall, problemsOf } = await grown()
+    const { cluster, warnings, open, stop, reinstall, problemsOf } = await growCluster()
     await stop(1, 2, 3)
     const founder = await reinstall()
     await Promise.all([open(2, 'old'), open(3, 'old')])
@@ -95,7 +96,7 @@ describe('a founder that was reinstalled', () => {
   })
 
   it('does not wait for them on loopback', async () => {
-    const { cluster, stop, reinstall } = await grown('127.0.0')
+    const { cluster, stop, reinstall } = await growCluster('127.0.0')
 
     await stop(1)
     const startedAt = cluster.time.context.monotonic()
@@ -107,7 +108,7 @@ describe('a founder that was reinstalled', () => {
 
 describe('a member that missed a rotation', () => {
   it('fails to open, names both causes, and opens with the new secret', async () => {
-    const { warnings, open, stop, problemsOf } = await grown()
+    const { warnings, open, stop, problemsOf } = await growCluster()
     await stop(3, 2, 1)
     await Promise.all([open(1, 'new'), open(2, 'new')])
 
@@ -122,20 +123,20 @@ describe('a member that missed a rotation', () => {
   })
 
   it('keeps running if it is open, and advises nothing that loses data', async () => {
-    const { cluster, open, stop, problemsOf } = await grown()
+    const { cluster, open, stop, problemsOf } = await growCluster()
     await stop(2, 1)
     await Promise.all([open(1, 'new'), open(2, 'new')])
     await cluster.time.sleep(5_000)
 
-    expect(cluster.servers.get(3)!.health.isLive).toBe(true)
+    expect(cluster.server(3).health.isLive).toBe(true)
     expect(problemsOf(3)).toContain('only copy')
     expect(problemsOf(3)).not.toMatch(/aside|gone for good/)
   })
 
   it('opens if only learners reject it', async () => {
-    const { cluster, open, stop } = await grown()
+    const { cluster, open, stop } = await growCluster()
 
-    for (const id of [2, 3]) await cluster.servers.get(1)!.cluster.demote(id)
+    for (const id of [2, 3]) await cluster.server(1).cluster.demote(id)
     await stop(1)
 
     expect((await open(1, 'new')).state).toBe('leader')

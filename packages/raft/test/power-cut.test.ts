@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { MemoryFileSystem } from '@copycat/storage'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 let cluster: Cluster
@@ -20,14 +20,11 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
 
   for (let turn = 0; turn < 50; turn++) {
     for (let at = 0; at < 20; at++) {
-      writes.push(
-        client.submit(new Add(1)).then(
-          () => {
-            acknowledged += 1
-          },
-          () => undefined,
-        ),
+      const write = client.submit(new Add(1)).then(
+        () => (acknowledged += 1),
+        () => undefined,
       )
+      writes.push(write)
     }
     await cluster.time.nextTurn()
   }
@@ -36,7 +33,7 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
   const before = acknowledged
 
   for (const fileSystem of fileSystems) fileSystem.powerCut()
-  await Promise.all([...cluster.servers.values()].map((server) => server.close().catch(() => undefined)))
+  await Promise.all(cluster.allServers.map((server) => server.close().catch(() => undefined)))
   await client.close()
   await Promise.all(writes)
   await cluster.openAll()
@@ -47,20 +44,16 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
 
 describe('a power cut of all members at once', () => {
   it('loses nothing that was acknowledged (D4)', async () => {
-    const { acknowledged, found } = await cutPowerOfAll([new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem()])
+    const { acknowledged, found } = await cutPowerOfAll(memoryDisks(3))
 
     expect(acknowledged).toBeGreaterThan(0)
     expect(found).toBeGreaterThanOrEqual(acknowledged)
   })
 
   it('loses what was acknowledged where syncs do nothing, so that the test above can fail (D4)', async () => {
-    const faults = { syncIsNoOp: true }
+    const disks = [1, 2, 3].map(() => new MemoryFileSystem({ syncIsNoOp: true }))
 
-    const outcome = await cutPowerOfAll([
-      new MemoryFileSystem(faults),
-      new MemoryFileSystem(faults),
-      new MemoryFileSystem(faults),
-    ])
+    const outcome = await cutPowerOfAll(disks)
 
     expect(outcome.acknowledged).toBeGreaterThan(0)
     expect(outcome.found).toBeLessThan(outcome.acknowledged)

@@ -1,21 +1,28 @@
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { MessageType } from '@copycat/protocol/wire'
-import { RaftServer } from '@copycat/raft'
+import { RaftServer, type RaftServerOptions } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import type { Connection } from '@copycat/transport'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { ServerMessageType } from '../src/wire/server-message-type.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, AddLater, Counter, Fail, Get } from './counter.ts'
+import { Gate } from './gate.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-function fresh(size: number = 3): Cluster {
-  cluster = new Cluster(Array.from({ length: size }, () => new MemoryFileSystem()))
+function createCluster(size: number = 3): Cluster {
+  cluster = new Cluster(memoryDisks(size))
   return cluster
+}
+
+/** Opens a server without any data, and expects that the cluster never admits it. */
+async function expectOpenToTimeOut(id: number, options: Partial<RaftServerOptions>): Promise<void> {
+  const opening = cluster.open(id, { storage: new Storage({ level: 'MEMORY' }), ...options })
+  await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 }
 
 /** Keep-alives that leave while it is silent get lost, as if the process had been stopped: the cluster is not told. */
@@ -33,7 +40,7 @@ class FallingSilent extends LocalTransport {
 
 describe('RaftServer', () => {
   it.each([1, 2, 3, 5])('serves commands and queries in a cluster of %i', async (size) => {
-    await fresh(size).openAll()
+    await createCluster(size).openAll()
     const client = await cluster.client()
 
     const results = await Promise.all(Array.from({ length: 100 }, () => client.submit(new Add(1))))
@@ -43,7 +50,7 @@ describe('RaftServer', () => {
   })
 
   it('keeps the writes that a lost leader acknowledged', async () => {
-    await fresh().openAll()
+    await createCluster().openAll()
     const client = await cluster.client()
 
     await client.submit(new Add(1))
@@ -55,19 +62,19 @@ describe('RaftServer', () => {
     expect(results).toEqual([2, 3])
   })
 
-  it('starts anew with everything that was acknowledged', async () => {
-    await fresh().openAll()
+  it('restarts with everything that was acknowledged', async () => {
+    await createCluster().openAll()
     const client = await cluster.client()
     for (let at = 1; at <= 200; at++) expect(await client.submit(new Add(1))).toBe(at)
 
-    await Promise.all([...cluster.servers.values()].map((server) => server.close()))
+    await cluster.closeServers()
     await cluster.openAll()
     expect(await client.submit(new Get())).toBe(200)
     expect(await client.submit(new Add(1))).toBe(201)
   })
 
   it('a handler that throws fails its command alike everywhere, and keeps what it changed (R18)', async () => {
-    await fresh().openAll()
+    await createCluster().openAll()
     const client = await cluster.client()
     await expect(client.submit(new Fail())).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',
@@ -82,7 +89,7 @@ describe('RaftServer', () => {
   })
 
   it('lets time pass on an idle log: a timer fires when it is due', async () => {
-    await fresh().openAll()
+    await createCluster().openAll()
     const client = await cluster.client()
 
     await client.submit(new AddLater())
@@ -95,7 +102,7 @@ describe('RaftServer', () => {
   })
 
   it('lets many timers that are due soon after each other share an entry while the log is not idle', async () => {
-    await fresh(1).openAll()
+    await createCluster(1).openAll()
     const client = await cluster.client()
     const leader = await cluster.leader()
 
@@ -111,7 +118,7 @@ describe('RaftServer', () => {
   })
 
   it('ends a session whose client is silent for longer than its time-out, and no other (X4)', async () => {
-    await fresh().openAll()
+    await createCluster().openAll()
     const transport = new FallingSilent({ network: cluster.network, context: cluster.time.context, logger: silentLogger })
     const silent = await cluster.client({ sessionTimeout: 300, transport, recovery: 'close' })
     const other = await cluster.client()
@@ -128,98 +135,54 @@ describe('RaftServer', () => {
   })
 
   it('keeps what it has when both others come back with wiped directories, because those have no vote (M8)', async () => {
-    await fresh().openAll()
-    const own = cluster.servers.get(1)!
+    await createCluster().openAll()
+    const own = cluster.server(1)
 
-    await Promise.all([2, 3].map((id) => cluster.servers.get(id)!.close()))
-    await Promise.all(
-      [2, 3].map((id) =>
-        expect(
-          RaftServer.open({
-            memberId: id,
-            members: cluster.members,
-            transport: cluster.transport(),
-            context: cluster.time.context,
-            stateMachine: new Counter(),
-            logger: silentLogger,
-            storage: new Storage({ level: 'MEMORY' }),
-            openTimeout: 1_000,
-          }),
-        ).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' }),
-      ),
-    )
+    await Promise.all([2, 3].map((id) => cluster.server(id).close()))
+    await Promise.all([2, 3].map((id) => expectOpenToTimeOut(id, { openTimeout: 1_000 })))
 
     expect(own.status.failure).toBeUndefined()
   })
 
   it('goes on when members of another cluster dial it by mistake', async () => {
-    await fresh().openAll()
+    await createCluster().openAll()
     const [own, ...others] = cluster.members
     const members = [own!, ...others.map(({ id }) => ({ id, host: `stranger${id}`, port: 5001 }))]
+    const startStrangers = () => Promise.all(others.map(({ id }) => expectOpenToTimeOut(id, { members, openTimeout: 500 })))
 
-    const unmetMembers = (): Promise<void[]> =>
-      Promise.all(
-        others.map(({ id }) =>
-          expect(
-            RaftServer.open({
-              memberId: id,
-              members,
-              transport: cluster.transport(),
-              context: cluster.time.context,
-              stateMachine: new Counter(),
-              logger: silentLogger,
-              storage: new Storage({ level: 'MEMORY' }),
-              openTimeout: 500,
-            }),
-          ).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' }),
-        ),
-      )
+    await startStrangers()
 
-    await unmetMembers()
-
-    expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
+    expect(cluster.allServers.map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
 
     // Nor do they keep it from starting anew, though it hears nobody else yet.
-    await Promise.all([...cluster.servers.values()].map((server) => server.close()))
-    const opening = expect(cluster.open(own!.id, 1_000)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
-    await Promise.all([opening, unmetMembers()])
+    await cluster.closeServers()
+    const opening = expect(cluster.open(own!.id, { openTimeout: 1_000 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+    await Promise.all([opening, startStrangers()])
   })
 
   it('refuses a hello at once while it recovers, so that whoever dials it tries again', async () => {
-    let recover = (): void => {}
-    const recovering = new Promise<void>((resolve) => {
-      recover = resolve
-    })
     const fileSystem = new MemoryFileSystem()
     cluster = new Cluster([fileSystem])
-
     await cluster.open(1)
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
 
     const list = fileSystem.list.bind(fileSystem)
-    let isListed = (): void => {}
-    const listed = new Promise<void>((resolve) => {
-      isListed = resolve
-    })
-
+    const recovery = new Gate()
     fileSystem.list = async (directory) => {
-      // What is looked at before it listens is no matter here.
-      if (directory.endsWith('log') && cluster.network.serverAt(cluster.members[0]!) !== undefined) {
-        isListed()
-        await recovering
-      }
+      const isListening = cluster.network.serverAt(cluster.members[0]!) !== undefined
+      if (directory.endsWith('log') && isListening) await recovery.pass()
       return list(directory)
     }
 
     const opening = cluster.open(1)
-    await listed
+    await recovery.reached
     const connection = await cluster.transport().connect(cluster.members[0]!)
 
     await expect(connection.request(ServerMessageType.hello, [new Uint8Array(1)], { timeout: 5_000 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
     })
 
-    recover()
+    recovery.open()
     await opening
   })
 
@@ -228,59 +191,47 @@ describe('RaftServer', () => {
     cluster = new Cluster([fileSystem])
 
     const open = fileSystem.open.bind(fileSystem)
-    let goOn = (): void => {}
-    const isBootstrapping = new Promise<void>((resolve) => {
-      fileSystem.open = async (path, options) => {
-        if (path.includes('/log/')) {
-          await new Promise<void>((proceed) => {
-            goOn = proceed
-            resolve()
-          })
-        }
-        return open(path, options)
-      }
-    })
+    const firstSegment = new Gate()
+    fileSystem.open = async (path, options) => {
+      if (path.includes('/log/')) await firstSegment.pass()
+      return open(path, options)
+    }
 
-    const given = new AbortController()
-    const opening = RaftServer.open({
-      memberId: 1,
-      members: cluster.members,
-      transport: cluster.transport(),
-      context: cluster.time.context,
-      stateMachine: new Counter(),
-      logger: silentLogger,
-      storage: new Storage({ directory: 'data', fileSystem }),
-      signal: given.signal,
-    })
-
+    const controller = new AbortController()
+    const opening = cluster.open(1, { storage: new Storage({ directory: 'data', fileSystem }), signal: controller.signal })
     opening.catch(() => undefined)
-    await isBootstrapping
-    given.abort()
+    await firstSegment.reached
+
+    controller.abort()
     for (let turn = 0; turn < 5; turn++) await cluster.time.nextTurn()
     await expect(fileSystem.lock('data/lock')).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
 
-    goOn()
+    firstSegment.open()
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
 
     fileSystem.open = open
     expect((await cluster.open(1)).state).toBe('leader')
   })
 
-  it('rejects an invalid drain timeout, and closes connections that it is given after close', async () => {
-    const server = await fresh(1).open(1)
+  it('rejects an invalid drain timeout, and keeps running', async () => {
+    const server = await createCluster(1).open(1)
 
     await expect(server.drain({ timeout: NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
     expect(server.state).toBe('leader')
+  })
 
+  it('closes a connection that it is given after it has closed', async () => {
+    const server = await createCluster(1).open(1)
     const another = cluster.transport({ network: new LocalNetwork() })
     await another.listen(cluster.members[0]!, (connection) => server.accept(connection))
     await server.close()
+
     const connection = await another.connect(cluster.members[0]!)
     await new Promise((resolve) => connection.onClose(resolve))
   })
 
   it('names option, value and rule of a bad option', async () => {
-    fresh()
+    createCluster()
     const options = {
       memberId: 1,
       members: cluster.members,
@@ -308,8 +259,8 @@ describe('RaftServer', () => {
   })
 
   it('says at openTimeout whom it could not reach', async () => {
-    fresh()
-    await expect(cluster.open(1, 300)).rejects.toMatchObject({
+    createCluster()
+    await expect(cluster.open(1, { openTimeout: 300 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       message: expect.stringMatching(/member 2 at host2:5001: .*member 3 at host3:5001: /s) as unknown,
     })

@@ -2,25 +2,24 @@ import diagnostics from 'node:diagnostics_channel'
 import { followersFirst, leaderFirst, type RaftClient } from '@copycat/client'
 import type { RaftServer } from '@copycat/raft'
 import type { RaftEvent } from '../src/base/diagnostics.ts'
-import { MemoryFileSystem } from '@copycat/storage'
 import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 let cluster: Cluster
 /** Who answered without asking another server, and at which level. */
 let answered: string[] = []
 
-function listen(event: unknown): void {
-  const told = event as RaftEvent
-  if (told.type === 'answered') answered.push(`${told.member} ${told.consistency}`)
+function listen(message: unknown): void {
+  const event = message as RaftEvent
+  if (event.type === 'answered') answered.push(`${event.member} ${event.consistency}`)
 }
 
 beforeEach(async () => {
   answered = []
   diagnostics.subscribe(raftChannel, listen)
-  cluster = new Cluster(Array.from({ length: 3 }, () => new MemoryFileSystem()))
+  cluster = new Cluster(memoryDisks(3))
   await cluster.openAll()
 })
 
@@ -41,11 +40,11 @@ async function clientOfFollower(): Promise<{ client: RaftClient; id: number }> {
 }
 
 /** The leader, once it has a lease. */
-async function withLeases(): Promise<RaftServer> {
+async function enableLeases(): Promise<RaftServer> {
   const leader = await cluster.leader()
   await cluster.client()
   await leader.cluster.setLeaseReads(true)
-  await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.leaseReadsEnabled))
+  await cluster.time.until(() => cluster.allServers.every((server) => server.cluster.leaseReadsEnabled))
 
   // A heartbeat dates the first lease.
   await cluster.time.sleep(200)
@@ -95,7 +94,7 @@ describe('reads: SERIALIZABLE', () => {
     expect(await client.submit(new Get())).toBe(1)
 
     for (const [other, server] of cluster.servers) if (other !== id) await server.close()
-    await cluster.time.until(() => cluster.servers.get(id)!.leader === undefined)
+    await cluster.time.until(() => cluster.server(id).leader === undefined)
     expect(await client.submit(new Get(), { consistency: 'SERIALIZABLE', maxStaleness: Infinity })).toBe(1)
 
     await cluster.time.sleep(600)
@@ -138,7 +137,7 @@ describe('reads: LINEARIZABLE_LEASE', () => {
   })
 
   it('are answered by the leader alone where they are on, until they are off again', async () => {
-    const leader = await withLeases()
+    const leader = await enableLeases()
     const client = await cluster.client()
 
     expect(await client.submit(new Add(1))).toBe(1)
@@ -151,11 +150,11 @@ describe('reads: LINEARIZABLE_LEASE', () => {
   })
 
   it('use no lease after a failed leadership transfer (L8)', async () => {
-    const leader = await withLeases()
+    const leader = await enableLeases()
     const client = await cluster.client({ strategy: leaderFirst })
     const successor = cluster.members.find(({ id }) => id !== leader.memberId)!.id
 
-    await cluster.servers.get(successor)!.close()
+    await cluster.server(successor).close()
 
     await expect(leader.cluster.transferLeadership(successor)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSFER',
@@ -167,21 +166,21 @@ describe('reads: LINEARIZABLE_LEASE', () => {
   })
 
   it('only the leader switches leases, and the switch survives it', async () => {
-    const leader = await withLeases()
-    const follower = [...cluster.servers.values()].find((server) => server !== leader)!
+    const leader = await enableLeases()
+    const follower = cluster.allServers.find((server) => server !== leader)!
     await expect(follower.cluster.setLeaseReads(false)).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
 
     await leader.close()
-    await cluster.time.until(() => [...cluster.servers.values()].some((server) => server !== leader && server.state === 'leader'))
+    await cluster.time.until(() => cluster.allServers.some((server) => server !== leader && server.state === 'leader'))
     expect(follower.cluster.leaseReadsEnabled).toBe(true)
   })
 
   it('the switch survives a restart of all servers', async () => {
-    await withLeases()
-    await Promise.all([...cluster.servers.values()].map((server) => server.close()))
+    await enableLeases()
+    await cluster.closeServers()
     cluster.servers.clear()
     await cluster.openAll()
-    await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.leaseReadsEnabled))
+    await cluster.time.until(() => cluster.allServers.every((server) => server.cluster.leaseReadsEnabled))
     const client = await cluster.client({ strategy: leaderFirst })
 
     // The lease begins with a heartbeat of the new leader.

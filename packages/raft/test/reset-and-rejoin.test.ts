@@ -2,14 +2,14 @@ import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { type LoggerTarget, silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 let cluster: Cluster
 let disks: readonly MemoryFileSystem[]
 
-async function fresh(size: number): Promise<void> {
-  disks = Array.from({ length: size }, () => new MemoryFileSystem())
+async function openCluster(size: number): Promise<void> {
+  disks = memoryDisks(size)
   cluster = new Cluster(disks)
   await cluster.openAll()
 }
@@ -22,10 +22,10 @@ async function damage(id: number, change: (disk: MemoryFileSystem) => Promise<vo
 
   for (let sum = 1; sum <= 20; sum++) expect(await client.submit(new Add(1))).toBe(sum)
   await cluster.time.waitFor(async () =>
-    expect(cluster.servers.get(id)!.status.lastApplied).toBe((await cluster.leader()).status.lastApplied),
+    expect(cluster.server(id).status.lastApplied).toBe((await cluster.leader()).status.lastApplied),
   )
 
-  await cluster.servers.get(id)!.close()
+  await cluster.server(id).close()
   await change(disks[id - 1]!)
 }
 
@@ -49,7 +49,7 @@ async function storeTerm(disk: MemoryFileSystem, currentTerm: number): Promise<v
 }
 
 /** Takes the lines of a logger. */
-function recorded(lines: string[]): LoggerTarget {
+function recordingLogger(lines: string[]): LoggerTarget {
   return { ...silentLogger, warn: (message: string) => lines.push(message) }
 }
 
@@ -70,26 +70,28 @@ const damages: readonly (readonly [string, RegExp, (disk: MemoryFileSystem) => P
 
 describe('a member with corrupt files', () => {
   it.each(damages)('quarantines them and rejoins: %s', async (_name, reason, change) => {
-    await fresh(3)
+    await openCluster(3)
     await damage(3, change)
     const lines: string[] = []
-    const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
-    const about = lines.filter((line) => line.includes('is corrupt'))
 
-    expect(about).toEqual([expect.stringMatching(reason)])
-    expect(about[0]).toMatch(/^member 3: .*moved its files to data\/quarantine and is rejoining without them$/)
+    const again = await cluster.open(3, { logger: recordingLogger(lines) })
+    const corruptionLines = lines.filter((line) => line.includes('is corrupt'))
+
+    expect(corruptionLines).toEqual([expect.stringMatching(reason)])
+    expect(corruptionLines[0]).toMatch(/^member 3: .*moved its files to data\/quarantine and is rejoining without them$/)
     expect(await disks[2]!.list('data/quarantine')).toContain('identity')
+
     // Its vote counts again, and it has everything.
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
 
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
     const client = await cluster.client()
     expect(await client.submit(new Get())).toBe(20)
     expect(again.status.failure).toBeUndefined()
   })
 
   it.each([0, 1])('is not assumed if a power cut kept its snapshot but not its new term after %i', async (term) => {
-    await fresh(3)
+    await openCluster(3)
     while ((await cluster.leader()).status.term < 2) {
       const leader = await cluster.leader()
       await leader.cluster.transferLeadership()
@@ -97,28 +99,28 @@ describe('a member with corrupt files', () => {
 
     await damage(3, () => Promise.resolve())
     const lines: string[] = []
-    const before = await cluster.open(3, 10_000, { logger: recorded(lines) })
+    const before = await cluster.open(3, { logger: recordingLogger(lines) })
     await cluster.time.sleep(1_000)
 
     const { index } = await before.cluster.backup('backup')
     expect(before.status.lastIndex).toBe(index)
 
-    const ended = before.status.term
+    const lastTerm = before.status.term
     await before.close()
     await storeTerm(disks[2]!, term)
 
-    const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
-    expect(again.status.term).toBeGreaterThanOrEqual(ended)
+    const again = await cluster.open(3, { logger: recordingLogger(lines) })
+    expect(again.status.term).toBeGreaterThanOrEqual(lastTerm)
     expect(await disks[2]!.list('data/quarantine')).toEqual([])
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
   })
 
-  it('refuses to open where the operator decides, and says what to do', async () => {
-    await fresh(3)
+  it('refuses to open if rejoin is manual, and says what to do', async () => {
+    await openCluster(3)
 
     await damage(3, flipBits)
 
-    await expect(cluster.open(3, 10_000, { rejoin: 'manual' })).rejects.toMatchObject({
+    await expect(cluster.open(3, { rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(/is corrupt at offset \d+.*; .*empty the directory and call cluster\.join/) as unknown,
     })
@@ -129,7 +131,7 @@ describe('a member with corrupt files', () => {
     ['is corrupt', async (disk: MemoryFileSystem) => disk.overwrite('data/identity', new Uint8Array(100))],
     ['is missing', (disk: MemoryFileSystem) => disk.unlink('data/identity')],
   ])('refuses to open where it does not know its cluster, because its identity %s', async (_name, change) => {
-    await fresh(3)
+    await openCluster(3)
     await damage(3, change)
 
     await expect(cluster.open(3)).rejects.toMatchObject({
@@ -141,7 +143,7 @@ describe('a member with corrupt files', () => {
   })
 
   it('refuses to open where nobody else has its data, and says what to do', async () => {
-    await fresh(1)
+    await openCluster(1)
     await damage(1, flipBits)
 
     await expect(cluster.open(1)).rejects.toMatchObject({
@@ -151,7 +153,7 @@ describe('a member with corrupt files', () => {
   })
 
   it('counts the voters that the cluster has, not those that bootstrapped it', async () => {
-    await fresh(1)
+    await openCluster(1)
     await cluster.join(2, 1)
     await cluster.join(3, 1)
     await damage(1, flipBits)
@@ -159,8 +161,8 @@ describe('a member with corrupt files', () => {
     const again = await cluster.open(1)
     expect(again.cluster.members.length).toBe(3)
 
-    await cluster.servers.get(3)!.cluster.remove(2)
-    await cluster.servers.get(3)!.cluster.leave()
+    await cluster.server(3).cluster.remove(2)
+    await cluster.server(3).cluster.leave()
     await again.close()
     await flipBits(disks[0]!)
     await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION' })
@@ -169,12 +171,12 @@ describe('a member with corrupt files', () => {
 
 describe('a server that must not trust its files while it runs', () => {
   it('resets and rejoins by itself, and forgets what its state machine has applied', async () => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.client()
     for (let sum = 1; sum <= 20; sum++) expect(await client.submit(new Add(1))).toBe(sum)
 
     const { memberId } = await cluster.leader()
-    const server = cluster.servers.get((memberId % 3) + 1)!
+    const server = cluster.server((memberId % 3) + 1)
     await cluster.time.waitFor(() => expect(server.status.lastApplied).toBeGreaterThan(20))
 
     const changes: string[] = []
@@ -184,14 +186,14 @@ describe('a server that must not trust its files while it runs', () => {
     await cluster.time.waitFor(() => expect(changes).toContain(`replaced ${server.memberId}`), 5_000)
     await cluster.time.waitFor(() => expect(server.health.isReady).toBe(true))
 
-    await cluster.servers.get(memberId)!.cluster.transferLeadership(server.memberId)
+    await cluster.server(memberId).cluster.transferLeadership(server.memberId)
     expect(await client.submit(new Add(1))).toBe(21)
     expect(server.state).toBe('leader')
   })
 
   it('can be closed meanwhile', async () => {
-    await fresh(3)
-    const server = cluster.servers.get(1)!
+    await openCluster(3)
+    const server = cluster.server(1)
 
     resetAndRejoin(server, new Error('the test says so'))
     await server.close()

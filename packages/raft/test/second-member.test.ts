@@ -11,13 +11,13 @@ let cluster: Cluster
 afterEach(() => cluster.close())
 
 /** A single voter, and a second member that has joined it. */
-async function voterAndLearner(): Promise<[RaftServer, RaftServer]> {
+async function voterAndLearner(): Promise<{ voter: RaftServer; learner: RaftServer }> {
   cluster = new Cluster([new MemoryFileSystem()])
-  return [await cluster.open(1), await cluster.join(2, 1)]
+  return { voter: await cluster.open(1), learner: await cluster.join(2, 1) }
 }
 
 function typesAt(id: number): string {
-  const { members } = cluster.servers.get(id)!.cluster
+  const { members } = cluster.server(id).cluster
   return members
     .map((member) => `${member.id} ${member.type}`)
     .sort()
@@ -26,13 +26,13 @@ function typesAt(id: number): string {
 
 describe('a member that joins a single voter', () => {
   it('stays a learner, which is ready and serves clients', async () => {
-    const [, second] = await voterAndLearner()
-    const client = await cluster.client({ strategy: () => [second.address] })
+    const { learner } = await voterAndLearner()
+    const client = await cluster.client({ strategy: () => [learner.address] })
     expect(await client.submit(new Add(1))).toBe(1)
 
     await cluster.time.sleep(60_000)
     expect(await client.submit(new Get())).toBe(1)
-    expect(second.health).toMatchObject({ isReady: true, canWrite: true })
+    expect(learner.health).toMatchObject({ isReady: true, canWrite: true })
     expect(typesAt(1)).toBe('1 voter, 2 learner')
   })
 
@@ -46,36 +46,36 @@ describe('a member that joins a single voter', () => {
   })
 
   it('can be switched off, and the voter still writes and restarts (M19)', async () => {
-    const [first, second] = await voterAndLearner()
+    const { voter, learner } = await voterAndLearner()
     const client = await cluster.client()
 
-    await second.close()
+    await learner.close()
     expect(await client.submit(new Add(1))).toBe(1)
 
-    await first.close()
+    await voter.close()
     const again = await cluster.open(1)
     expect(await client.submit(new Add(1))).toBe(2)
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
   })
 
   it('keeps waiting after it has lost its disk, and votes once a third has caught up', async () => {
-    const [first, second] = await voterAndLearner()
+    const { voter, learner } = await voterAndLearner()
     const client = await cluster.client()
 
-    await second.close()
+    await learner.close()
     await cluster.join(2, 1, { storage: new Storage({ level: 'MEMORY' }) })
     expect(typesAt(2)).toBe('1 voter, 2 learner')
 
     await cluster.join(3, 1)
     await cluster.time.waitFor(() => expect(typesAt(3)).toBe('1 voter, 2 voter, 3 voter'))
 
-    await first.close()
+    await voter.close()
     expect(await client.submit(new Add(1))).toBe(1)
   })
 
   it('does not count while it is down, so a third waits in its turn until both are up', async () => {
-    const [, second] = await voterAndLearner()
-    await second.close()
+    const { learner } = await voterAndLearner()
+    await learner.close()
     await cluster.join(3, 1)
     await cluster.time.sleep(30_000)
     expect(typesAt(1)).toBe('1 voter, 2 learner, 3 learner')
@@ -85,25 +85,25 @@ describe('a member that joins a single voter', () => {
   })
 
   it('votes when an operator promotes it', async () => {
-    const [first] = await voterAndLearner()
+    const { voter } = await voterAndLearner()
 
-    await first.cluster.promote(2)
+    await voter.cluster.promote(2)
     await cluster.time.sleep(5_000)
 
     expect(typesAt(1)).toBe('1 voter, 2 voter')
   })
 
   it('votes when it replaces the voter', async () => {
-    const [, second] = await voterAndLearner()
-    await second.cluster.replace(1, second.address)
+    const { learner } = await voterAndLearner()
+    await learner.cluster.replace(1, learner.address)
 
     expect(typesAt(2)).toBe('2 voter')
   })
 
   it('stays a learner for good when an operator demotes it', async () => {
-    const [first] = await voterAndLearner()
+    const { voter } = await voterAndLearner()
 
-    await first.cluster.demote(2)
+    await voter.cluster.demote(2)
     await cluster.join(3, 1)
     await cluster.time.sleep(5_000)
 
@@ -129,7 +129,7 @@ function slowDisk(): { storage: Storage; syncMillis: number } {
 /** A voter that gets ten writes a second for half a minute, and a learner with a slow disk. */
 async function voterAndSlowLearner(syncMillis: number): Promise<RaftServer> {
   cluster = new Cluster([new MemoryFileSystem()])
-  const first = await cluster.open(1)
+  const voter = await cluster.open(1)
   const disk = slowDisk()
   await cluster.join(2, 1, { storage: disk.storage })
   disk.syncMillis = syncMillis
@@ -139,7 +139,7 @@ async function voterAndSlowLearner(syncMillis: number): Promise<RaftServer> {
   for (let delay = 0; delay < 30_000; delay += 100)
     context.timer(context.monotonic() + delay, () => void client.submit(new Add(1)).catch(() => undefined))
   await cluster.time.sleep(500)
-  return first
+  return voter
 }
 
 describe('a third member beside a slow learner, under steady writes', () => {
@@ -169,7 +169,7 @@ describe('a third member beside a slow learner, under steady writes', () => {
 
 describe('removing the only voter', () => {
   it.each(['the voter', 'the learner', 'a client'])('hands over to the waiting learner, if %s asks', async (who) => {
-    const [first, second] = await voterAndLearner()
+    const { voter, learner } = await voterAndLearner()
     const client = await cluster.client()
     await client.submit(new Add(1))
 
@@ -178,36 +178,43 @@ describe('removing the only voter', () => {
       transport: cluster.transport(),
       context: cluster.time.context,
     })
-    await { 'the voter': first.cluster, 'the learner': second.cluster, 'a client': admin }[who]!.remove(1)
+    const callers: Record<string, { remove(id: number): Promise<unknown> }> = {
+      'the voter': voter.cluster,
+      'the learner': learner.cluster,
+      'a client': admin,
+    }
+
+    await callers[who]!.remove(1)
+
     expect(typesAt(2)).toBe('2 voter')
     expect(await client.submit(new Add(1))).toBe(2)
-    await cluster.time.waitFor(() => expect(first.status.failure).toMatchObject({ code: 'COPYCAT_REMOVED' }), 5_000)
+    await cluster.time.waitFor(() => expect(voter.status.failure).toMatchObject({ code: 'COPYCAT_REMOVED' }), 5_000)
   })
 
   it('is rejected while the learner is down', async () => {
-    const [first, second] = await voterAndLearner()
+    const { voter, learner } = await voterAndLearner()
 
-    await second.close()
+    await learner.close()
     await cluster.time.sleep(100)
 
-    await expect(first.cluster.remove(1)).rejects.toThrow('Start member 2, which is not connected')
+    await expect(voter.cluster.remove(1)).rejects.toThrow('Start member 2, which is not connected')
   })
 
   it('never promotes a member that was configured as a learner', async () => {
     cluster = new Cluster([new MemoryFileSystem()])
-    const first = await cluster.open(1)
+    const voter = await cluster.open(1)
 
     await cluster.join(2, 1, { type: 'learner' })
 
-    await expect(first.cluster.remove(1)).rejects.toThrow('Promote a learner first')
+    await expect(voter.cluster.remove(1)).rejects.toThrow('Promote a learner first')
     expect(typesAt(1)).toBe('1 voter, 2 learner')
   })
 
   it('waits for a learner that lags, and is called off by removing that', async () => {
-    const first = await voterAndSlowLearner(8_000)
-    await expect(first.cluster.remove(1, { timeout: 2_000 })).rejects.toThrow('member 2 has yet to confirm')
+    const voter = await voterAndSlowLearner(8_000)
+    await expect(voter.cluster.remove(1, { timeout: 2_000 })).rejects.toThrow('member 2 has yet to confirm')
 
-    await first.cluster.remove(2)
+    await voter.cluster.remove(2)
     expect(typesAt(1)).toBe('1 voter')
   })
 })
@@ -218,7 +225,7 @@ describe('the survivor of two voters', () => {
     cluster = new Cluster([fileSystem, new MemoryFileSystem()])
 
     await cluster.openAll()
-    await Promise.all([...cluster.servers.values()].map((server) => server.close()))
+    await cluster.closeServers()
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
     const shared = { transport: cluster.transport(), context: cluster.time.context, logger: silentLogger }
 

@@ -7,22 +7,18 @@ import {
   recordHeaderBytes,
   writeRecordHeader,
 } from '@copycat/protocol/wire'
-import { MemoryFileSystem } from '@copycat/storage'
 import type { CopycatError } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Board, Note, Watch } from './board.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { BorrowedSession, rawKey, registerRaw } from './raw-session.ts'
 
 let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-async function fresh(size: number): Promise<void> {
-  cluster = new Cluster(
-    Array.from({ length: size }, () => new MemoryFileSystem()),
-    () => new Board(),
-  )
+async function openCluster(size: number): Promise<void> {
+  cluster = new Cluster(memoryDisks(size), () => new Board())
   await cluster.openAll()
 }
 
@@ -51,20 +47,18 @@ function tinyCommands(session: number, firstSequence: number, count: number): Ui
 
 describe('sessions of a cluster', () => {
   it('accept a burst of tiny commands, because each frame frees the results that it acknowledges', async () => {
-    await fresh(1)
+    await openCluster(1)
     const connection = await cluster.transport().connect(cluster.members[0]!)
-
     const id = await registerRaw(connection)
 
     for (const firstSequence of [1, 10_001, 20_001]) {
-      expect(
-        errorOf(await connection.request(MessageType.commands, tinyCommands(id, firstSequence, 10_000), { timeout: 5_000 })),
-      ).toBeUndefined()
+      const answer = await connection.request(MessageType.commands, tinyCommands(id, firstSequence, 10_000), { timeout: 5_000 })
+      expect(errorOf(answer)).toBeUndefined()
     }
   })
 
   it('are listed by any server, page by page, with what is kept for them and where their clients are', async () => {
-    await fresh(3)
+    await openCluster(3)
     const clients = [
       await cluster.clientAt('follower', { sessionTimeout: 30_000, name: 'web-1' }),
       await cluster.clientAt('leader'),
@@ -88,8 +82,8 @@ describe('sessions of a cluster', () => {
         client: expect.stringMatching(/^[0-9a-f]{32}$/) as unknown,
       })
       expect(first!.eventBytes).toBeGreaterThan(3)
-
       expect(first!.age).toBeLessThan(10_000)
+
       expect(await server.cluster.sessions({ limit: 1 })).toMatchObject([{ id: ids[0] }])
       expect(await server.cluster.sessions({ after: ids[0]! })).toMatchObject([{ id: ids[1] }])
       expect(await server.cluster.session(ids[1]!)).toMatchObject({ id: ids[1] })
@@ -103,7 +97,7 @@ describe('sessions of a cluster', () => {
   })
 
   it('log nothing during a short pause, and free their results once the client is idle', async () => {
-    await fresh(1)
+    await openCluster(1)
     const leader = await cluster.leader()
     const client = await cluster.client({ sessionTimeout: 1_000 })
     const { id } = client.session
@@ -112,13 +106,9 @@ describe('sessions of a cluster', () => {
     const results = async (): Promise<number | undefined> => (await leader.cluster.session(id))?.results
     const connection = await cluster.transport().connect(cluster.members[0]!)
 
-    expect(
-      errorOf(
-        await connection.request(MessageType.keepAlive, [new BorrowedSession(client).renewal({ acknowledgedSequence: 1 })], {
-          timeout: 5_000,
-        }),
-      ),
-    ).toBeUndefined()
+    const renewal = new BorrowedSession(client).renewal({ acknowledgedSequence: 1 })
+    const answer = await connection.request(MessageType.keepAlive, [renewal], { timeout: 5_000 })
+    expect(errorOf(answer)).toBeUndefined()
     expect(await results()).toBe(1)
 
     await cluster.time.until(async () => (await results()) === 0)
@@ -126,12 +116,12 @@ describe('sessions of a cluster', () => {
   })
 
   it('are renewed with the heartbeats, which cost nothing more, but at once for a client that changes its server', async () => {
-    await fresh(3)
+    await openCluster(3)
     const { memberId } = await cluster.leader()
     const connection = await cluster.transport().connect(cluster.members[memberId - 1]!)
     const session = await registerRaw(connection)
 
-    const renewals = async (binding: (at: number) => number): Promise<number> => {
+    const timeRenewals = async (binding: (at: number) => number): Promise<number> => {
       const start = cluster.time.now()
 
       for (let at = 0; at < 8; at++) {
@@ -148,22 +138,23 @@ describe('sessions of a cluster', () => {
       return cluster.time.now() - start
     }
 
-    const patient = await renewals(() => 0)
+    const patient = await timeRenewals(() => 0)
 
     // Each after the first waits for a heartbeat of its own.
-    expect(patient).toBeGreaterThan(7 * 150 * 0.9)
-    expect(await renewals((at) => at + 100)).toBeLessThan(patient / 2)
+    const heartbeatInterval = 150
+    expect(patient).toBeGreaterThan(7 * heartbeatInterval * 0.9)
+    expect(await timeRenewals((at) => at + 100)).toBeLessThan(patient / 2)
 
     connection.close()
   })
 
   it.each(['leader', 'follower'] as const)('are ended by an operator, and a client at a %s learns that at once', async (role) => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.clientAt(role, { recovery: 'close' })
 
     await client.submit(new Watch())
     const { session } = client
-    const servers = [...cluster.servers.values()]
+    const servers = cluster.allServers
 
     const leader = await cluster.leader()
     const other = servers.find((server) => server !== leader)!
@@ -176,7 +167,7 @@ describe('sessions of a cluster', () => {
   })
 
   it('are ended while a renewal is on its way through the log, whose sender hears why', async () => {
-    await fresh(1)
+    await openCluster(1)
     const leader = await cluster.leader()
     const connection = await cluster.transport().connect(cluster.members[0]!)
 
@@ -203,10 +194,10 @@ describe('sessions of a cluster', () => {
   })
 
   it('are listed and ended through a follower, or the call says that the leader was lost', async () => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.clientAt('leader')
     const leader = await cluster.leader()
-    const other = [...cluster.servers.values()].find((server) => server !== leader)!
+    const other = cluster.allServers.find((server) => server !== leader)!
     const asked = Promise.allSettled([other.cluster.endSession(client.session.id), other.cluster.sessions()])
 
     await leader.close()
@@ -219,8 +210,8 @@ describe('sessions of a cluster', () => {
   })
 
   it('cannot be queried without a leader or with invalid numbers', async () => {
-    await fresh(3)
-    const [one, ...others] = [...cluster.servers.values()]
+    await openCluster(3)
+    const [one, ...others] = cluster.allServers
     await expect(one!.cluster.sessions({ limit: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'limit' })
     await expect(one!.cluster.endSession(-1)).rejects.toMatchObject({ option: 'id' })
 

@@ -14,39 +14,39 @@ let warnings: string[]
 
 /** A disk whose calls fail with an error code, or hang. */
 class SickDisk extends MemoryFileSystem {
-  ailments: Partial<Record<Call, string>> = {}
+  failures: Partial<Record<Call, string>> = {}
 
   override async open(path: string, options?: { readonly create?: boolean }): Promise<File> {
-    await this.suffer('open')
+    await this.failOrHang('open')
     const file = await super.open(path, options)
 
     const read = file.read.bind(file)
-    file.read = (position, length) => this.suffer('read').then(() => read(position, length))
+    file.read = (position, length) => this.failOrHang('read').then(() => read(position, length))
     const sync = file.sync.bind(file)
-    file.sync = () => this.suffer('sync').then(sync)
+    file.sync = () => this.failOrHang('sync').then(sync)
     return file
   }
 
   override async list(directory: string): Promise<readonly string[]> {
-    await this.suffer('list')
+    await this.failOrHang('list')
     return super.list(directory)
   }
 
   override async syncDirectory(path: string): Promise<void> {
-    await this.suffer('syncDirectory')
+    await this.failOrHang('syncDirectory')
     return super.syncDirectory(path)
   }
 
-  private async suffer(call: Call): Promise<void> {
-    while (this.ailments[call] === 'hang') await cluster.time.sleep(100)
+  private async failOrHang(call: Call): Promise<void> {
+    while (this.failures[call] === 'hang') await cluster.time.sleep(100)
 
-    const code = this.ailments[call]
+    const code = this.failures[call]
     if (code !== undefined) throw Object.assign(new Error(`${code}: cannot ${call}`), { code })
   }
 }
 
 afterEach(() => {
-  afflictAll({})
+  setFailures({})
   return cluster.close()
 })
 
@@ -60,8 +60,8 @@ async function start(size: number, options: Partial<RaftServerOptions> = {}) {
   return { leader: await cluster.leader(), client: await cluster.client() }
 }
 
-function afflictAll(ailments: SickDisk['ailments']): void {
-  for (const disk of disks) disk.ailments = ailments
+function setFailures(failures: SickDisk['failures']): void {
+  for (const disk of disks) disk.failures = failures
 }
 
 /** Writes enough to need several new segments. */
@@ -82,14 +82,14 @@ describe('a shortage in the process', () => {
     const { leader, client } = await start(size)
     const { lease } = client.session
 
-    afflictAll(Object.fromEntries(calls.map((call) => [call, code])))
+    setFailures(Object.fromEntries(calls.map((call) => [call, code])))
     const filled = fill(client)
     await cluster.time.sleep(8_000)
     expect(problemOf(leader, 'COPYCAT_SYSTEM_SHORTAGE')).toContain(code)
     expect(problemOf(leader, 'COPYCAT_DISK_STALLED')).toContain(code)
     expect(warnings.filter((line) => line.includes(code))).toHaveLength(size)
 
-    afflictAll({})
+    setFailures({})
     await filled
     await cluster.time.sleep(200)
     expect(problemOf(leader, 'COPYCAT_SYSTEM_SHORTAGE')).toBeUndefined()
@@ -99,7 +99,7 @@ describe('a shortage in the process', () => {
   it.each(['sync', 'syncDirectory'])('is fatal in %s, and the health names the error', async (call) => {
     const { leader, client } = await start(1)
 
-    afflictAll({ [call]: 'ENOMEM' })
+    setFailures({ [call]: 'ENOMEM' })
     fill(client).catch(() => undefined)
     await cluster.time.sleep(1_000)
 
@@ -108,7 +108,7 @@ describe('a shortage in the process', () => {
 
   it('does not keep a closed member from releasing its directory', async () => {
     const { leader, client } = await start(1)
-    afflictAll({ open: 'EMFILE', list: 'EMFILE' })
+    setFailures({ open: 'EMFILE', list: 'EMFILE' })
     fill(client).catch(() => undefined)
     await cluster.time.sleep(2_000)
 
@@ -124,7 +124,7 @@ it.each([1, 3])('renews a session with an event to acknowledge while the syncs o
   await client.submit(new Notify())
   const { lastIndex } = leader.status
 
-  afflictAll({ sync: 'hang' })
+  setFailures({ sync: 'hang' })
   await cluster.time.sleep(9_000)
 
   expect(lease.isValid()).toBe(true)
@@ -133,16 +133,21 @@ it.each([1, 3])('renews a session with an event to acknowledge while the syncs o
 })
 
 describe('a leader that cannot read', () => {
-  /** A follower misses some writes, and then the reads of the leader begin to suffer. */
+  /** A follower misses some writes, and then the reads of the leader begin to fail or hang. */
   async function leaveBehind(read: string, options: Partial<RaftServerOptions> = {}) {
     const { leader, client } = await start(3, options)
-    const [away, other] = [...cluster.servers.values()].filter((server) => server !== leader)
+    const [away, other] = cluster.allServers.filter((server) => server !== leader)
     await away!.close()
     await fill(client)
     await cluster.time.sleep(2_000)
 
-    disks[leader.memberId - 1]!.ailments = { read }
-    return { leader, client, other: other!, bringBack: (timeout: number) => cluster.open(away!.memberId, timeout) }
+    disks[leader.memberId - 1]!.failures = { read }
+    return {
+      leader,
+      client,
+      other: other!,
+      bringBack: (timeout: number) => cluster.open(away!.memberId, { openTimeout: timeout }),
+    }
   }
 
   it.each([
@@ -150,14 +155,14 @@ describe('a leader that cannot read', () => {
     ['log', 'hang', 14_000],
     ['snapshot', 'EIO', 6_000],
     ['snapshot', 'hang', 14_000],
-  ])('its %s (%s) steps down, so that a follower catches up', async (source, ailment, timeout) => {
-    const { leader, other, bringBack } = await leaveBehind(ailment, source === 'log' ? {} : { snapshotThresholdBytes: 10_000 })
+  ])('its %s (%s) steps down, so that a follower catches up', async (source, failure, timeout) => {
+    const { leader, other, bringBack } = await leaveBehind(failure, source === 'log' ? {} : { snapshotThresholdBytes: 10_000 })
     expect(leader.status.firstIndex > 1).toBe(source === 'snapshot')
 
     await bringBack(timeout)
 
     expect(other.state).toBe('leader')
-    expect(problemOf(leader, 'COPYCAT_DISK_UNREADABLE')).toContain(ailment === 'hang' ? 'has not finished' : ailment)
+    expect(problemOf(leader, 'COPYCAT_DISK_UNREADABLE')).toContain(failure === 'hang' ? 'has not finished' : failure)
   })
 
   it('stays if it only lacks descriptors', async () => {
@@ -166,7 +171,7 @@ describe('a leader that cannot read', () => {
 
     const back = bringBack(30_000)
     await cluster.time.sleep(15_000)
-    afflictAll({})
+    setFailures({})
     await back
 
     expect(leader.status).toMatchObject({ state: 'leader', term })
@@ -180,12 +185,12 @@ describe('a leader that cannot read', () => {
 
     await other.close()
     await cluster.time.sleep(7_000)
-    afflictAll({ read: 'EIO' })
+    setFailures({ read: 'EIO' })
     await cluster.time.sleep(2_000)
     expect(leader.status).toMatchObject({ state: 'leader', term })
     expect(problemOf(leader, 'COPYCAT_DISK_UNREADABLE')).toContain('EIO')
 
-    afflictAll({})
+    setFailures({})
     await back
     expect(problemOf(leader, 'COPYCAT_DISK_UNREADABLE')).toBeUndefined()
   })
@@ -197,7 +202,7 @@ describe('a leader that cannot read', () => {
     const back = bringBack(100_000)
     await cluster.time.sleep(2_000)
 
-    afflictAll({ read: 'EIO' })
+    setFailures({ read: 'EIO' })
     await cluster.time.sleep(55_000)
     await client.submit(new Store(1))
     expect(leader.status.term).toBe(term + 2)
@@ -207,7 +212,7 @@ describe('a leader that cannot read', () => {
     expect(lease.isValid()).toBe(true)
     expect(warnings.filter((line) => line.includes('failed to read')).length).toBeLessThanOrEqual(8)
 
-    afflictAll({})
+    setFailures({})
     await back
   })
 })

@@ -19,8 +19,11 @@ describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
     const { signal } = client.session.lease
 
     syncMillis.fill(millis)
-    const writes: Promise<unknown>[] = []
-    while (writes.push(client.submit(new Add(1))) < 100) await cluster.time.sleep(130)
+    const writes = [client.submit(new Add(1))]
+    while (writes.length < 100) {
+      await cluster.time.sleep(130)
+      writes.push(client.submit(new Add(1)))
+    }
     expect(leader.health).toMatchObject({ isReady: true, problems: [{ code: 'COPYCAT_DISK_SLOW' }] })
 
     await Promise.all(writes)
@@ -49,7 +52,7 @@ describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
     await leader.close()
     syncMillis.fill(millis)
 
-    expect((await cluster.open(1, 30_000)).status.term).toBe(2)
+    expect((await cluster.open(1, { openTimeout: 30_000 })).status.term).toBe(2)
   })
 })
 

@@ -1,6 +1,5 @@
 import { Duplex } from 'node:stream'
 import type { RaftClient } from '@copycat/client'
-import { MemoryFileSystem } from '@copycat/storage'
 import type { Address } from '@copycat/transport'
 import {
   type AcceptStream,
@@ -12,7 +11,7 @@ import {
 import { silentLogger } from '@copycat/utils'
 import { afterEach, expect, it } from 'vitest'
 import { Archive, Store } from './archive.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 
 const packetBytes = 5_000
 
@@ -70,7 +69,7 @@ afterEach(() => cluster.close())
 
 async function start() {
   links = { listeners: new Map(), bytesPerMilli: Infinity, sentBytes: 0 }
-  const disks = [1, 2, 3].map(() => new MemoryFileSystem())
+  const disks = memoryDisks(3)
   cluster = new Cluster(disks, () => new Archive(), { snapshotThresholdBytes: 10_000 })
   await Promise.all([1, 2, 3].map(open))
 
@@ -80,7 +79,7 @@ async function start() {
 }
 
 function open(id: number) {
-  return cluster.open(id, 30_000, { transport: new ThinTransport('member') })
+  return cluster.open(id, { openTimeout: 30_000, transport: new ThinTransport('member') })
 }
 
 it('writes a value that needs four election timeouts to reach the followers, without an election', async () => {
@@ -96,7 +95,7 @@ it('writes a value that needs four election timeouts to reach the followers, wit
 it('sends a snapshot only once, although its chunk takes longer than the timeouts for chunks and connections', async () => {
   const { leader, client } = await start()
   const away = (leader.memberId % 3) + 1
-  await cluster.servers.get(away)!.close()
+  await cluster.server(away).close()
   for (let count = 0; count < 10; count++) await client.submit(new Store(60_000))
   await cluster.time.sleep(2_000)
   expect(leader.status.firstIndex).toBeGreaterThan(1)

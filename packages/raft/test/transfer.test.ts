@@ -1,13 +1,12 @@
-import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { LeaderElectedEvent } from '../src/server/election-listeners.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, memoryDisks } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 
 let cluster: Cluster
 
-async function fresh(size: number): Promise<void> {
-  cluster = new Cluster(Array.from({ length: size }, () => new MemoryFileSystem()))
+async function openCluster(size: number): Promise<void> {
+  cluster = new Cluster(memoryDisks(size))
   await cluster.openAll()
 }
 
@@ -18,7 +17,7 @@ afterEach(() => cluster.close())
 
 describe('transfer of leadership', () => {
   it('the named member leads, long before an election timeout, and nothing is lost or done twice', async () => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.client()
 
     await client.submit(new Add(1))
@@ -41,7 +40,7 @@ describe('transfer of leadership', () => {
   })
 
   it('picks the most advanced member if none is named, and every server reports the new leader and term', async () => {
-    await fresh(3)
+    await openCluster(3)
     const leader = await cluster.leader()
     const { term } = leader.cluster
 
@@ -57,7 +56,7 @@ describe('transfer of leadership', () => {
     ['itself', 0],
     ['a stranger', 9],
   ])('to %s is refused', async (_, offset) => {
-    await fresh(3)
+    await openCluster(3)
     const leader = await cluster.leader()
 
     const to = offset === 0 ? leader.memberId : offset
@@ -70,9 +69,9 @@ describe('transfer of leadership', () => {
   })
 
   it('is reported by every server, once for each term', async () => {
-    await fresh(3)
+    await openCluster(3)
     const before = await cluster.leader()
-    const told = Array.from(cluster.servers.values(), (server) => {
+    const electionsByServer = Array.from(cluster.servers.values(), (server) => {
       const elections: LeaderElectedEvent[] = []
       server.onLeaderElection((election) => elections.push(election))
       return elections
@@ -80,31 +79,42 @@ describe('transfer of leadership', () => {
 
     const leader = await before.cluster.transferLeadership()
 
-    await cluster.time.waitFor(() => expect(told).toEqual(told.map(() => [{ leader, term: before.cluster.term }])))
+    await cluster.time.waitFor(() =>
+      expect(electionsByServer).toEqual(electionsByServer.map(() => [{ leader, term: before.cluster.term }])),
+    )
   })
 
-  it('is refused by a server that does not lead, by one that is alone, and while another is in progress', async () => {
-    await fresh(3)
+  it('is refused by a server that does not lead', async () => {
+    await openCluster(3)
     const leader = await cluster.leader()
+    const follower = cluster.allServers.find((server) => server !== leader)!
 
-    const follower = [...cluster.servers.values()].find((server) => server !== leader)!
     await expect(follower.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
+  })
+
+  it('is refused while another one is in progress', async () => {
+    await openCluster(3)
+    const leader = await cluster.leader()
 
     const first = leader.cluster.transferLeadership()
     await expect(leader.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER' })
 
     await first
-    await cluster.close()
-    await fresh(1)
-    await expect((await cluster.leader()).cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER' })
+  })
+
+  it('is refused by a server that is alone', async () => {
+    await openCluster(1)
+    const leader = await cluster.leader()
+
+    await expect(leader.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER' })
   })
 
   it('settles even if it is requested on a server that closed during a transfer', async () => {
-    await fresh(3)
+    await openCluster(3)
     const leader = await cluster.leader()
     const gone = cluster.members.find(({ id }) => id !== leader.memberId)!.id
 
-    await cluster.servers.get(gone)!.close()
+    await cluster.server(gone).close()
     const first = leader.cluster.transferLeadership(gone)
     await cluster.time.nextTurn()
     await Promise.allSettled([first, leader.close()])
@@ -113,18 +123,18 @@ describe('transfer of leadership', () => {
   })
 
   it('to a member that is gone is aborted, and commands that waited are served (E15)', async () => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.client()
 
     await client.submit(new Add(1))
     const leader = await cluster.leader()
     const gone = cluster.members.find(({ id }) => id !== leader.memberId)!.id
-    await cluster.servers.get(gone)!.close()
+    await cluster.server(gone).close()
 
-    const given = leader.cluster.transferLeadership(gone)
+    const transfer = leader.cluster.transferLeadership(gone)
     const command = client.submit(new Add(1))
 
-    await expect(given).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER', outcome: 'not-applied' })
+    await expect(transfer).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER', outcome: 'not-applied' })
     expect(await command).toBe(2)
     expect(leader.state).toBe('leader')
   })
@@ -132,7 +142,7 @@ describe('transfer of leadership', () => {
 
 describe('drain', () => {
   it('hands leadership over, then closes: nobody waits for an election timeout', async () => {
-    await fresh(3)
+    await openCluster(3)
     const client = await cluster.client()
 
     await client.submit(new Add(1))
@@ -149,7 +159,7 @@ describe('drain', () => {
 
   it('writes no audit line, because no operator asked for the transfer', async () => {
     const lines: string[] = []
-    const fileSystems = [1, 2, 3].map(() => new MemoryFileSystem())
+    const fileSystems = memoryDisks(3)
     cluster = new Cluster(fileSystems, undefined, { logger: { info: (line) => void lines.push(line) } })
 
     await cluster.openAll()
@@ -157,20 +167,24 @@ describe('drain', () => {
     await leader.drain()
     expect(lines.filter((line) => line.includes('audit'))).toEqual([])
 
-    const currentLeader = await cluster.leader()
-    await currentLeader.cluster.setLimits({ maxSessions: 500 })
+    const successor = await cluster.leader()
+    await successor.cluster.setLimits({ maxSessions: 500 })
     expect(lines.filter((line) => line.includes('audit'))).toHaveLength(1)
   })
 
-  it('of a follower, of a single server and without a majority just closes', async () => {
-    await fresh(1)
-
-    const leaderToDrain = await cluster.leader()
-    await leaderToDrain.drain()
-    await fresh(3)
-
+  it('of a single server just closes it', async () => {
+    await openCluster(1)
     const leader = await cluster.leader()
-    const others = [...cluster.servers.values()].filter((server) => server !== leader)
+
+    await leader.drain()
+
+    expect(leader.state).toBe('closed')
+  })
+
+  it('of a follower, and of a leader without a majority, just closes them', async () => {
+    await openCluster(3)
+    const leader = await cluster.leader()
+    const others = cluster.allServers.filter((server) => server !== leader)
     await others[0]!.drain()
     await others[1]!.close()
 

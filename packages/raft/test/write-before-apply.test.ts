@@ -38,7 +38,7 @@ it('a follower starts to sync a new entry before it applies the one that the sam
   const cluster = new Cluster(disks)
   onTestFinished(() => cluster.close())
 
-  await Promise.all(disks.map((disk, at) => cluster.open(at + 1, 10_000, { stateMachine: disk.machine() })))
+  await Promise.all(disks.map((disk, at) => cluster.open(at + 1, { stateMachine: disk.machine() })))
   const client = await cluster.clientAt('leader')
   const follower = disks[(await cluster.leader()).memberId % 3]!
 

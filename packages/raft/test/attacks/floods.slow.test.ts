@@ -19,32 +19,41 @@ import { Add } from '../counter.ts'
 import { rawKey, registerRaw } from '../raw-session.ts'
 import { AttackedCluster, honestSecrets } from './attacked-cluster.ts'
 
+interface Request {
+  readonly type: number
+  readonly bytes: Uint8Array
+}
+
 /** Makes request number `count` of a flood: its type and its bytes. The attacker and its victim have these sessions. */
-type Flood = (count: number, own: SessionId, victim: SessionId) => readonly [type: number, bytes: Uint8Array]
+type Flood = (count: number, own: SessionId, victim: SessionId) => Request
 
 const query: Flood = (_, session) => {
   const header = { session, index: 0, sequence: 0, consistency: Consistency.LINEARIZABLE, maxStaleness: undefined, count: 1 }
-  return [MessageType.queries, Buffer.concat([encodeQueryFrameHeader(header), new Uint8Array(8)])]
+  return { type: MessageType.queries, bytes: Buffer.concat([encodeQueryFrameHeader(header), new Uint8Array(8)]) }
 }
 
 const registration: Flood = (count) => {
   const key = new Uint8Array(16)
   new DataView(key.buffer).setUint32(0, count)
-  return [MessageType.register, encodeRegisterRequest({ key, timeout: 0, replaces: 0, replacedKey: key })]
+  return { type: MessageType.register, bytes: encodeRegisterRequest({ key, timeout: 0, replaces: 0, replacedKey: key }) }
 }
 
-const keepAlive: Flood = (count, session) => [
-  MessageType.keepAlive,
-  encodeKeepAliveRequest({ session, acknowledgedSequence: 0, eventIndex: 0, binding: count % 2 === 0 ? 0 : count, key: rawKey }),
-]
+const keepAlive: Flood = (count, session) => {
+  const request = { session, acknowledgedSequence: 0, eventIndex: 0, binding: count % 2 === 0 ? 0 : count, key: rawKey }
+  return { type: MessageType.keepAlive, bytes: encodeKeepAliveRequest(request) }
+}
 
-const floods: readonly (readonly [name: string, as: 'client' | 'member', count: number, flood: Flood])[] = [
-  ['registrations', 'client', 2_000, registration],
-  ['keep-alives', 'client', 5_000, keepAlive],
-  ['queries', 'client', 5_000, query],
-  ['ends of the victim', 'client', 5_000, (_, __, victim) => [MessageType.unregister, encodeUnregisterRequest(victim)]],
-  ['ends by an operator', 'member', 10_000, (count) => [ServerMessageType.endSession, encodeEndSession(1_000_000 + count)]],
-]
+const unregistration: Flood = (_count, _own, victim) => ({ type: MessageType.unregister, bytes: encodeUnregisterRequest(victim) })
+
+const endOfSession: Flood = (count) => ({ type: ServerMessageType.endSession, bytes: encodeEndSession(1_000_000 + count) })
+
+const floods = [
+  { name: 'registrations', as: 'client', count: 2_000, flood: registration },
+  { name: 'keep-alives', as: 'client', count: 5_000, flood: keepAlive },
+  { name: 'queries', as: 'client', count: 5_000, flood: query },
+  { name: 'ends of the victim', as: 'client', count: 5_000, flood: unregistration },
+  { name: 'ends by an operator', as: 'member', count: 10_000, flood: endOfSession },
+] as const
 
 describe('A flood', () => {
   it.each(['leader', 'follower'] as const)(
@@ -55,11 +64,11 @@ describe('A flood', () => {
       const victim = attacked.client.session.id
       const waits: Record<string, { readonly attack: number; readonly slowest: number }> = {}
 
-      for (const [name, as, count, flood] of floods) {
+      for (const { name, as, count, flood } of floods) {
         const connection = await attacked.dial(attacked.server(role), as)
         const own = await registerRaw(connection)
         const requests = Array.from({ length: count }, (_, at) => flood(at, own, victim))
-        waits[name] = await attacked.workDuring(answers(connection, requests))
+        waits[name] = await attacked.workDuring(sendAll(connection, requests))
       }
 
       // A short flood may be over before one command is done. A long one must not hold others up until its end.
@@ -90,7 +99,7 @@ it('A list of all sessions comes in pages, so that no request for it takes long'
   const [server] = attacked.servers
   const connection = await attacked.dial(server!)
 
-  await answers(
+  await sendAll(
     connection,
     Array.from({ length: 600 }, (_, count) => registration(count, 0, 0)),
   )
@@ -104,8 +113,8 @@ it('A list of all sessions comes in pages, so that no request for it takes long'
 })
 
 /** Resolves when every request is answered, whatever with. */
-async function answers(connection: Connection, requests: readonly (readonly [type: number, bytes: Uint8Array])[]): Promise<void> {
+async function sendAll(connection: Connection, requests: readonly Request[]): Promise<void> {
   await Promise.all(
-    requests.map(([type, bytes]) => connection.request(type, [bytes], { timeout: 60_000 }).catch(() => undefined)),
+    requests.map(({ type, bytes }) => connection.request(type, [bytes], { timeout: 60_000 }).catch(() => undefined)),
   )
 }

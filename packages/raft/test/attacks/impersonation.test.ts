@@ -1,6 +1,6 @@
 import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { RaftClient } from '@copycat/client'
-import { decodeResponse } from '@copycat/protocol/wire'
+import { decodeResponse, MessageType } from '@copycat/protocol/wire'
 import { Storage } from '@copycat/storage'
 import type { Address, Connection, PeerIdentity, Transport } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
@@ -18,46 +18,49 @@ const members = { members: secrets.members }
 const clients = { clients: secrets.clients }
 
 describe('Somebody who is no member', () => {
-  it.each<[string, () => Promise<[Attacked, Connection]>]>([
+  it.each<[string, () => Promise<Attacked & { connection: Connection }>]>([
     [
       'over TCP, with the secret of a client',
       async () => {
         const attacked = await serve()
-        return [attacked, await dial(new TcpTransport({ secrets: clients, ...quiet }), attacked.tcp)]
+        return { ...attacked, connection: await dial(new TcpTransport({ secrets: clients, ...quiet }), attacked.tcp) }
       },
     ],
     [
       'over WebSocket, with the secret of a client',
       async () => {
         const attacked = await serve()
-        return [attacked, await dial(new WebSocketTransport({ secrets: clients, ...quiet }), attacked.webSocket)]
+        return { ...attacked, connection: await dial(new WebSocketTransport({ secrets: clients, ...quiet }), attacked.webSocket) }
       },
     ],
     [
       'over TLS, with the certificate of a client',
       async () => {
         const { attacked, dialAs } = await serveWithCertificates()
-        return [attacked, await dialAs('web.example')]
+        return { ...attacked, connection: await dialAs('web.example') }
       },
     ],
   ])('cannot pose as one %s, and learns nothing about the cluster', async (_, attack) => {
-    const [{ server, client }, connection] = await attack()
-    const refusal = await acceptHandshake(connection).catch((error: unknown) => error)
+    const { server, client, connection } = await attack()
+
+    const refusal = await sayHello(connection).catch((error: unknown) => error)
     expect(refusal).toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })
     expect((refusal as Error).message).not.toMatch(/cluster |member \d|[0-9a-f]{8}/)
 
     const { type, parts } = encodeRaftMessage({ type: 'RequestVoteRequest', term: 99, lastLogIndex: 99, lastLogTerm: 99 })
     connection.send(type, parts)
 
-    for (const request of [
+    const memberRequests = [
       ServerMessageType.sessionList,
       ServerMessageType.endSession,
       ServerMessageType.membership,
-      1 + forwardedOffset,
-    ])
-      await expect(connection.request(request, [new Uint8Array(8)], { timeout: 5_000 })).rejects.toMatchObject({
-        code: 'COPYCAT_TRANSPORT_REMOTE_FAILURE',
-      })
+      MessageType.register + forwardedOffset,
+    ]
+    for (const request of memberRequests) {
+      const answer = connection.request(request, [new Uint8Array(8)], { timeout: 5_000 })
+      await expect(answer).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_REMOTE_FAILURE' })
+    }
+
     expect(await client.submit(new Add(1))).toBe(1)
     expect(server.status.term).toBe(1)
   })
@@ -71,37 +74,41 @@ describe('Somebody who is no member', () => {
   it('is not served where the transport does not say who has connected, unless the caller does', async () => {
     const { server } = await serve()
     const accept = async (identity?: PeerIdentity): Promise<Connection> => {
-      const transport = closing(new TcpTransport(quiet))
+      const transport = closeAfterTest(new TcpTransport(quiet))
       const listener = await transport.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
         server.accept(withoutIdentity(connection), identity),
       )
       return dial(new TcpTransport(quiet), listener.address)
     }
 
-    await expect(acceptHandshake(await accept())).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
-    await expect(acceptHandshake(await accept({ role: 'client', name: 'web' }))).rejects.toMatchObject({
+    await expect(sayHello(await accept())).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
+    await expect(sayHello(await accept({ role: 'client', name: 'web' }))).rejects.toMatchObject({
       code: 'COPYCAT_FORBIDDEN',
     })
-    expect(await acceptHandshake(await accept({ role: 'member', name: '' }))).toMatchObject({ memberId: 1 })
+    expect(await sayHello(await accept({ role: 'member', name: '' }))).toMatchObject({ memberId: 1 })
   })
 })
 
 describe('A member', () => {
-  it('is answered, by its secret or its certificate', async () => {
+  it('is recognized by its secret', async () => {
     const { tcp } = await serve()
-    expect(await acceptHandshake(await dial(new TcpTransport({ secrets: members, ...quiet }), tcp))).toMatchObject({
-      memberId: 1,
-    })
+    const connection = await dial(new TcpTransport({ secrets: members, ...quiet }), tcp)
 
+    expect(await sayHello(connection)).toMatchObject({ memberId: 1 })
+  })
+
+  it('is recognized by its certificate', async () => {
     const { dialAs } = await serveWithCertificates()
-    expect(await acceptHandshake(await dialAs('one.example'))).toMatchObject({ memberId: 1 })
+    const connection = await dialAs('one.example')
+
+    expect(await sayHello(connection)).toMatchObject({ memberId: 1 })
   })
 
   it('fails at once if its transport cannot prove to the others that it is one', async () => {
     const opening = RaftServer.open({
       memberId: 1,
       members: [1, 2].map((id) => ({ id, host: '127.0.0.1', port: id === 1 ? 0 : 9 })),
-      transport: closing(
+      transport: closeAfterTest(
         new TcpTransport({ secrets: { clients: { ...secrets.clients, ops: ['the secret of operators'] } }, ...quiet }),
       ),
       storage: new Storage({ level: 'MEMORY' }),
@@ -115,7 +122,7 @@ describe('A member', () => {
     const { tcp, server, client } = await serve()
     const connection = await dial(new TcpTransport({ secrets: members, ...quiet }), tcp)
 
-    await acceptHandshake(connection)
+    await sayHello(connection)
     const hasEnded = new Promise((resolve) => connection.onClose(resolve))
     const { type, parts } = encodeRaftMessage({
       type: 'RequestVoteRequest',
@@ -143,7 +150,7 @@ interface Attacked {
 /** A cluster of one server with secrets for both roles, over TCP and WebSocket. */
 async function serve(): Promise<Attacked & { readonly tcp: Address; readonly webSocket: Address }> {
   const server = await open(new TcpTransport({ secrets, ...quiet }))
-  const webSockets = closing(new WebSocketTransport({ secrets, ...quiet }))
+  const webSockets = closeAfterTest(new WebSocketTransport({ secrets, ...quiet }))
   const listener = await webSockets.listen({ host: '127.0.0.1', port: 0 }, (connection) => server.accept(connection))
   const client = await clientOf(server, new TcpTransport({ secrets: clients, ...quiet }))
   return { server, client, tcp: server.address, webSocket: listener.address }
@@ -166,7 +173,7 @@ async function serveWithCertificates(): Promise<{
 }
 
 async function clientOf({ address }: RaftServer, transport: Transport): Promise<RaftClient> {
-  const client = await RaftClient.open({ members: [address], transport: closing(transport), logger: silentLogger })
+  const client = await RaftClient.open({ members: [address], transport: closeAfterTest(transport), logger: silentLogger })
   onTestFinished(() => client.close())
   return client
 }
@@ -175,7 +182,7 @@ async function open(transport: Transport): Promise<RaftServer> {
   const server = await RaftServer.open({
     memberId: 1,
     members: [{ id: 1, host: '127.0.0.1', port: 0 }],
-    transport: closing(transport),
+    transport: closeAfterTest(transport),
     storage: new Storage({ level: 'MEMORY' }),
     stateMachine: new Counter(),
     logger: silentLogger,
@@ -185,7 +192,7 @@ async function open(transport: Transport): Promise<RaftServer> {
 }
 
 /** Says hello as a server that no configuration lists, which a bootstrapped cluster answers. */
-async function acceptHandshake(connection: Connection): Promise<unknown> {
+async function sayHello(connection: Connection): Promise<unknown> {
   const hello = encodeHello({
     minVersion: serverVersions.min,
     maxVersion: serverVersions.max,
@@ -207,10 +214,10 @@ async function acceptHandshake(connection: Connection): Promise<unknown> {
 }
 
 function dial(transport: Transport, address: Address): Promise<Connection> {
-  return closing(transport).connect(address)
+  return closeAfterTest(transport).connect(address)
 }
 
-function closing<T extends Transport>(transport: T): T {
+function closeAfterTest<T extends Transport>(transport: T): T {
   onTestFinished(() => transport.close())
   return transport
 }

@@ -38,7 +38,7 @@ describe('Poisoned messages', () => {
     // An empty message of this type is no poison: it asks for the cluster view.
     const expected = (type: number): number => poisons.length - Number(type === MessageType.cluster)
 
-    for (let type = 0; type < 256; type++) expect(await refusals(connection, type), `type ${type}`).toBe(expected(type))
+    for (let type = 0; type < 256; type++) expect(await countRefusals(connection, type), `type ${type}`).toBe(expected(type))
     expect(connection.isOpen).toBe(true)
 
     await attacked.add()
@@ -52,12 +52,12 @@ describe('Poisoned messages', () => {
     const requests = [...clientTypes.map((type) => type + forwardedOffset), ServerMessageType.endSession, ServerMessageType.hello]
     for (const type of requests) {
       const connection = await attacked.dial(server!, 'member')
-      expect(await refusals(connection, type), `type ${type}`).toBeGreaterThanOrEqual(poisons.length - 1)
+      expect(await countRefusals(connection, type), `type ${type}`).toBeGreaterThanOrEqual(poisons.length - 1)
     }
 
     for (const type of Object.values(ServerMessageType)) {
       const connection = await attacked.dial(server!, 'member')
-      await acceptHandshake(connection)
+      await sayHello(connection)
       for (const poison of poisons) connection.send(type, [poison])
       await attacked.add()
     }
@@ -102,7 +102,7 @@ describe('Poisoned commands', () => {
 })
 
 /** @returns how many of the poisons are refused as requests of this type. */
-async function refusals(connection: Connection, type: number): Promise<number> {
+async function countRefusals(connection: Connection, type: number): Promise<number> {
   const answers = await Promise.allSettled(
     poisons.map(async (poison) => decodeResponse(await connection.request(type, [poison], { timeout: 10_000 }))),
   )
@@ -120,7 +120,7 @@ function command(session: SessionId, sequence: number, payload: readonly number[
 }
 
 /** Introduces a server that no configuration lists, so that its messages reach the core. */
-async function acceptHandshake(connection: Connection): Promise<void> {
+async function sayHello(connection: Connection): Promise<void> {
   const hello = encodeHello({
     minVersion: serverVersions.min,
     maxVersion: serverVersions.max,

@@ -72,12 +72,12 @@ it('A client that hoards sessions, results and events through all members leaves
 
   await expect(hoard()).rejects.toThrow("client 'attacker' has 30 sessions")
 
-  const heard: unknown[] = []
-  attacked.client.session.onReceive((event) => void heard.push(event))
+  const received: unknown[] = []
+  attacked.client.session.onReceive((event) => void received.push(event))
 
   // No ticket was drawn for a command of the attacker that was refused.
   for (let own = 1; own <= 3; own++) expect(Number(await attacked.client.submit(new Draw()))).toBe(tickets + own)
-  expect(heard).toHaveLength(3)
+  expect(received).toHaveLength(3)
 
   const leader = attacked.server('leader')
   expect(await registerRaw(await attacked.dial(leader, 'member'), new Uint8Array(16).fill(99))).toBeGreaterThan(0)

@@ -14,7 +14,7 @@ import { MemoryFileSystem } from '@copycat/storage'
 import type { Connection } from '@copycat/transport'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Board, Note, Watch } from '../board.ts'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
 import { BorrowedSession, rawKey, registerRaw } from '../raw-session.ts'
 
 const forbidden = { code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' }
@@ -78,7 +78,7 @@ it('The key of a session is in no list and in no log', async () => {
 
 /** A client that watches the board, and the connection of an attacker with a session of its own, to the same server. */
 async function attack(role: 'leader' | 'follower'): Promise<{ readonly client: RaftClient; readonly connection: Connection }> {
-  const cluster = new Cluster([new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem()], () => new Board())
+  const cluster = new Cluster(memoryDisks(3), () => new Board())
   onTestFinished(() => cluster.close())
   await cluster.openAll()
   const client = await cluster.clientAt(role)

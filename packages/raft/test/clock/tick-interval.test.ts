@@ -1,8 +1,9 @@
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
-import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
+
+const day = 86_400_000
 
 class Wait extends Command {
   static readonly operation = 'wait'
@@ -13,7 +14,7 @@ class Ring extends ScheduledCommand {
 }
 
 /** A cluster with a timer of `delay` milliseconds, and no clients. */
-async function waiting(size: number, delay: number) {
+async function openWithTimer({ size, delay }: { size: number; delay: number }) {
   class Alarm extends StateMachine {
     state = {}
     configure(executor: Executor): void {
@@ -22,10 +23,7 @@ async function waiting(size: number, delay: number) {
     }
   }
 
-  const cluster = new Cluster(
-    Array.from({ length: size }, () => new MemoryFileSystem()),
-    () => new Alarm(),
-  )
+  const cluster = new Cluster(memoryDisks(size), () => new Alarm())
   onTestFinished(() => cluster.close())
   await cluster.openAll()
 
@@ -38,11 +36,11 @@ async function waiting(size: number, delay: number) {
 
 describe('an idle leader', () => {
   it.each([
-    [86_400_000, 1],
+    [day, 1],
     [1_000_000, 6],
     [90_000, 61],
   ])('with a delay of %d ms logs %d ticks in 61 s', async (delay, ticks) => {
-    const { cluster, leader } = await waiting(1, delay)
+    const { cluster, leader } = await openWithTimer({ size: 1, delay })
 
     const before = leader.status.lastIndex
     await cluster.time.sleep(61_000)
@@ -54,7 +52,7 @@ describe('an idle leader', () => {
     ['stops', 1],
     ['hands over', 3],
   ])('logs the time before it %s, so that a long delay loses none', async (_, size) => {
-    const { cluster, leader } = await waiting(size, 86_400_000)
+    const { cluster, leader } = await openWithTimer({ size, delay: day })
     const due = leader.status.nextTimerAt!
     await cluster.time.sleep(20_000)
 

@@ -7,7 +7,7 @@ import { Cluster } from '../cluster.ts'
 const day = 86_400_000
 
 /** One machine, whose clock is wrong by `clock.error` milliseconds. */
-function box() {
+function createMachine() {
   const cluster = new Cluster([new MemoryFileSystem()])
   onTestFinished(() => cluster.close())
   const real = cluster.time.context
@@ -16,13 +16,13 @@ function box() {
   const warnings: string[] = []
   const context = Object.assign(Object.create(real) as Context, { wall: () => real.wall() + clock.error })
   const logger = { ...silentLogger, warn: (line: string) => void (line.includes('clock') && warnings.push(line)) }
-  const open = (options?: Partial<RaftServerOptions>) => cluster.open(1, 10_000, { context, logger, ...options })
+  const open = (options?: Partial<RaftServerOptions>) => cluster.open(1, { context, logger, ...options })
   return { cluster, clock, warnings, open }
 }
 
 describe('a member whose clock says 1970', () => {
   it('goes on from the time of its log, so that setting the clock is no jump, and reports it until then', async () => {
-    const { cluster, clock, warnings, open } = box()
+    const { cluster, clock, warnings, open } = createMachine()
     const firstRun = await open()
     await firstRun.close()
     clock.error = clock.epoch
@@ -38,7 +38,7 @@ describe('a member whose clock says 1970', () => {
   })
 
   it('starts without a log, and warns of the jump when the clock is set', async () => {
-    const { cluster, clock, warnings, open } = box()
+    const { cluster, clock, warnings, open } = createMachine()
     clock.error = clock.epoch
     await open()
 
@@ -49,7 +49,7 @@ describe('a member whose clock says 1970', () => {
   })
 
   it('refuses to restore a backup', async () => {
-    const { clock, open } = box()
+    const { clock, open } = createMachine()
     clock.error = clock.epoch
 
     await expect(open({ restore: 'nightly.backup' })).rejects.toThrow('set the clock')
@@ -60,10 +60,10 @@ it.each([
   [2, [/may have run early/]],
   [540, [/are due now/, /may have run early/]],
 ])('a member that boots %d days ahead and is then corrected warns of the steps that look wrong', async (days, expected) => {
-  const { cluster, clock, warnings, open } = box()
+  const { cluster, clock, warnings, open } = createMachine()
+  const firstRun = await open()
+  await firstRun.close()
 
-  const secondRun = await open()
-  await secondRun.close()
   clock.error = days * day
   await open()
   clock.error = 0

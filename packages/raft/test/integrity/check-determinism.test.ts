@@ -1,9 +1,8 @@
 import { DeterminismGuard, StateMachineExecutor } from '@copycat/executor'
 import { type Executor, StateMachine } from '@copycat/state-machine'
-import { MemoryFileSystem } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
 import { Book } from './bookings.ts'
 
 class Careless extends StateMachine {
@@ -27,11 +26,7 @@ it.each([
   ['private field', 'produced a different state on a copy of Careless'],
   ['function', 'Careless.state.last.total cannot be written to a snapshot'],
 ])('a member that reports a %s still agrees with members that do not check', async (mistake, message) => {
-  const cluster = new Cluster(
-    [1, 2, 3].map(() => new MemoryFileSystem()),
-    () => new Careless(),
-    { logger: silentLogger },
-  )
+  const cluster = new Cluster(memoryDisks(3), () => new Careless(), { logger: silentLogger })
   onTestFinished(() => cluster.close())
 
   const checking = new StateMachineExecutor(new Careless(), {
@@ -39,7 +34,7 @@ it.each([
     createCopy: () => new Careless(),
   })
 
-  await Promise.all([cluster.open(1, 10_000, { stateMachine: checking }), cluster.open(2), cluster.open(3)])
+  await Promise.all([cluster.open(1, { stateMachine: checking }), cluster.open(2), cluster.open(3)])
   await cluster.time.sleep(2_000)
   const leader = await cluster.leader()
   if (leader.memberId !== 1) await leader.cluster.transferLeadership(1)
@@ -50,7 +45,7 @@ it.each([
   await expect(client.submit(new Book(mistake, 1))).rejects.toThrow(message)
 
   await cluster.time.sleep(1_000)
-  expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
+  expect(cluster.allServers.map(({ status }) => status.failure)).toEqual([undefined, undefined, undefined])
 
   await client.submit(new Book('harmless', 1))
 })

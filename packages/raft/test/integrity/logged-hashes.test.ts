@@ -3,7 +3,7 @@ import { MemoryFileSystem } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftServer, RaftServerOptions } from '../../src/index.ts'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
 import { Book, Bookings, Ids } from './bookings.ts'
 
 type Options = Partial<RaftServerOptions>
@@ -18,7 +18,7 @@ let warnings: string[]
 
 afterEach(() => cluster.close())
 
-const server = (id: number): RaftServer => cluster.servers.get(id)!
+const server = (id: number): RaftServer => cluster.server(id)
 
 /** The release in which a rule has become stricter, without a new revision. */
 const edited = (): Options => ({ stateMachine: new Bookings(4) })
@@ -27,7 +27,7 @@ const edited = (): Options => ({ stateMachine: new Bookings(4) })
 function start(ids: readonly number[], options: () => Options = () => ({})): Promise<string[]> {
   return Promise.all(
     ids.map((id) =>
-      cluster.open(id, 10_000, { transport: cluster.transport({ host: `host${id}` }), ...options() }).then(
+      cluster.open(id, { transport: cluster.transport({ host: `host${id}` }), ...options() }).then(
         () => 'open',
         (error: { code: string }) => error.code,
       ),
@@ -47,27 +47,27 @@ async function restart(ids: readonly number[], options?: () => Options): Promise
 /** Opens a cluster that member 1 leads. @returns the state machine of member 1. */
 async function open(size: number = 3, options: Options = {}): Promise<Bookings> {
   warnings = []
-  disks = Array.from({ length: size }, () => new MemoryFileSystem())
+  disks = memoryDisks(size)
   const logger = { ...silentLogger, warn: (line: string) => void (/hash/.test(line) && warnings.push(line)) }
   cluster = new Cluster(disks, () => new Bookings(), { logger, ...options })
 
   const first = new Bookings()
   await Promise.all([start([1], () => ({ stateMachine: first })), start(all.slice(1, size))])
-  await lead(1)
+  await makeLeader(1)
   client = await cluster.client({ sessionTimeout: 600_000 })
   return first
 }
 
-async function lead(id: number): Promise<void> {
+async function makeLeader(id: number): Promise<void> {
   await cluster.time.sleep(2_000)
   const leader = await cluster.leader()
   if (leader.memberId !== id) await leader.cluster.transferLeadership(id)
 }
 
-/** Makes one booking after the other. @returns their ids. */
-async function book(prefix: string, count: number, seats: (at: number) => number): Promise<string[]> {
+/** Makes one booking after the other, and returns their ids. `seats` can depend on the position of the booking. */
+async function book(prefix: string, { count = 1, seats }: { count?: number; seats: number | ((at: number) => number) }) {
   const ids = Array.from({ length: count }, (_, at) => `${prefix}${at}`)
-  for (const [at, id] of ids.entries()) await client.submit(new Book(id, seats(at)))
+  for (const [at, id] of ids.entries()) await client.submit(new Book(id, typeof seats === 'number' ? seats : seats(at)))
   return ids
 }
 
@@ -81,7 +81,7 @@ describe('an edit without a new revision', () => {
   it('keeps all members from opening if they are deployed at once, and a rollback has every booking (R19)', async () => {
     await open()
 
-    const acknowledged = await book('b', 100, (at) => 1 + (at % 10))
+    const acknowledged = await book('b', { count: 100, seats: (at) => 1 + (at % 10) })
     await cluster.time.sleep(200)
     const outcomes = await restart(all, edited)
 
@@ -95,11 +95,11 @@ describe('an edit without a new revision', () => {
 
   it('stops an updated majority in a rolling deploy, and a rollback has all that the old leader acknowledged', async () => {
     await open()
-    const small = await book('small', 20, () => 2)
+    const small = await book('small', { count: 20, seats: 2 })
     for (const id of [3, 2]) expect(await restart([id], edited)).toEqual(['open'])
 
-    await lead(1)
-    const large = await book('large', 1, () => 6)
+    await makeLeader(1)
+    const large = await book('large', { seats: 6 })
 
     expect(await failures()).toEqual([undefined, diverged, diverged])
     expect(server(2).status.failure!.message).toMatch(
@@ -111,10 +111,10 @@ describe('an edit without a new revision', () => {
 
   it('stops the old members if an updated one leads, and completing the deploy keeps what it answered', async () => {
     await open()
-    const small = await book('small', 3, () => 2)
+    const small = await book('small', { count: 3, seats: 2 })
 
     await restart([3], edited)
-    await lead(3)
+    await makeLeader(3)
 
     await expect(client.submit(new Book('large', 6))).rejects.toThrow('too many seats')
     expect(await failures()).toEqual([diverged, diverged, undefined])
@@ -126,11 +126,11 @@ describe('an edit without a new revision', () => {
     await open()
 
     for (const id of [3, 2]) await restart([id], edited)
-    await lead(1)
+    await makeLeader(1)
 
     // The first write uses up the hash that follows a quiet period at once.
-    await book('small', 3, () => 2)
-    await book('large', 1, () => 6)
+    await book('small', { count: 3, seats: 2 })
+    await book('large', { seats: 6 })
     await server(1)[method]()
     await start([1])
     await cluster.time.sleep(5_000)
@@ -140,7 +140,7 @@ describe('an edit without a new revision', () => {
 
   it('stops a member that is alone', async () => {
     await open(1)
-    const acknowledged = await book('b', 10, (at) => at)
+    const acknowledged = await book('b', { count: 10, seats: (at) => at })
     expect(await restart([1], edited)).toEqual([diverged])
 
     await start([1])
@@ -150,7 +150,7 @@ describe('an edit without a new revision', () => {
   it('is only a warning in a local cluster', async () => {
     await open(1)
 
-    await book('b', 10, (at) => at)
+    await book('b', { count: 10, seats: (at) => at })
     await stop([1])
     await cluster.time.sleep(1_000)
 
@@ -170,20 +170,20 @@ describe('an edit without a new revision', () => {
   it('leaves no snapshot of the wrong state for the rollback to find', async () => {
     await open()
     await restart([3], edited)
-    await lead(1)
-    await book('small', 3, () => 2)
+    await makeLeader(1)
+    await book('small', { count: 3, seats: 2 })
 
-    const acknowledged = await book('large', 1, () => 6)
+    const acknowledged = await book('large', { seats: 6 })
     await expect(server(3).cluster.backup('backup')).rejects.toThrow()
 
     await restart([3])
-    await lead(3)
+    await makeLeader(3)
     expect(await client.submit(new Ids())).toEqual(expect.arrayContaining(acknowledged))
   })
 
   it('is harmless if a snapshot holds the entries that it affects, even for a new member (R19)', async () => {
     await open()
-    const acknowledged = await book('b', 10, (at) => at)
+    const acknowledged = await book('b', { count: 10, seats: (at) => at })
 
     for (const id of all) await server(id).cluster.backup('backup')
     expect(await restart(all, edited)).toEqual(['open', 'open', 'open'])
@@ -196,6 +196,7 @@ describe('an edit without a new revision', () => {
   it('is harmless if it only rewords an error', async () => {
     await open()
     await expect(client.submit(new Book('large', 11))).rejects.toThrow('too many seats')
+
     const reworded = (): Options => ({ stateMachine: new Bookings(10, 'a booking can have at most ten seats') })
     expect(await restart(all, reworded)).toEqual(['open', 'open', 'open'])
   })
@@ -205,9 +206,9 @@ describe('a member with a corrupted state', () => {
   it('stops if it follows, and recovers by restarting', async () => {
     const machine = await open()
 
-    await lead(2)
+    await makeLeader(2)
     machine.state.rows.set('ghost', 1)
-    await book('b', 1, () => 1)
+    await book('b', { seats: 1 })
 
     expect(await failures()).toEqual([diverged, undefined, undefined])
     expect(await restart([1])).toEqual(['open'])
@@ -215,11 +216,11 @@ describe('a member with a corrupted state', () => {
 
   it('stops the cluster if it leads, until the option in the error is set once', async () => {
     const machine = await open()
-    const before = await book('before', 3, () => 1)
+    const before = await book('before', { count: 3, seats: 1 })
     await cluster.time.sleep(1_000)
 
     machine.state.rows.set('ghost', 1)
-    const after = await book('after', 1, () => 1)
+    const after = await book('after', { seats: 1 })
     expect(await failures()).toEqual([undefined, diverged, diverged])
     expect(server(2).status.failure!.message).toMatch(/restart all members with .* the ignoreHashesBefore option/)
     expect(await restart(all)).not.toContain('open')
@@ -235,7 +236,7 @@ describe('a member with a corrupted state', () => {
     expect(await client.submit(new Ids())).toEqual([...before, ...after])
     expect(warnings).toHaveLength(3)
 
-    await lead(1)
+    await makeLeader(1)
 
     // Neither a new member nor a restarted one needs the option.
     await cluster.join(4, 1, { type: 'learner' })
@@ -243,7 +244,7 @@ describe('a member with a corrupted state', () => {
 
     // Where it is left set, later hashes are still checked.
     leader.state.rows.set('ghost', 1)
-    await book('later', 1, () => 1)
+    await book('later', { seats: 1 })
     expect(await failures()).toEqual([undefined, diverged, diverged])
   })
 })
@@ -252,17 +253,21 @@ describe('a leader', () => {
   it('logs one hash for an isolated write, at most ten a second under load, and none while idle', { tags: 'heavy' }, async () => {
     await open()
 
-    const entriesOf = async (action: () => Promise<unknown>): Promise<number> => {
+    const countEntriesDuring = async (action: () => Promise<unknown>): Promise<number> => {
       const { lastIndex } = server(1).status
       await action()
       return server(1).status.lastIndex - lastIndex
     }
     await cluster.time.sleep(1_000)
-    expect(await entriesOf(() => book('one', 1, () => 1).then(() => cluster.time.sleep(120)))).toBe(2)
+    expect(await countEntriesDuring(() => book('one', { seats: 1 }).then(() => cluster.time.sleep(120)))).toBe(2)
+
     await cluster.time.sleep(1_000)
-    const busy = await entriesOf(async () => {
+    const busy = await countEntriesDuring(async () => {
       const calls: Promise<unknown>[] = []
-      for (let at = 0; at < 200; at++, await cluster.time.sleep(5)) calls.push(client.submit(new Book(`b${at}`, 1)))
+      for (let at = 0; at < 200; at++) {
+        calls.push(client.submit(new Book(`b${at}`, 1)))
+        await cluster.time.sleep(5)
+      }
       await Promise.all(calls)
     })
 
@@ -271,12 +276,12 @@ describe('a leader', () => {
 
     await client.close()
     await cluster.time.sleep(1_000)
-    expect(await entriesOf(() => cluster.time.sleep(60_000))).toBe(0)
+    expect(await countEntriesDuring(() => cluster.time.sleep(60_000))).toBe(0)
   })
 
   it('closes within 250 ms although its last hash cannot commit, and its successor warns of the tail', async () => {
     await open()
-    await book('b', 3, () => 1)
+    await book('b', { count: 3, seats: 1 })
     cluster.network.partition(['host1'], ['host2', 'host3'])
 
     const closedFrom = cluster.time.now()

@@ -5,7 +5,7 @@ import { MembershipChanges } from '../../src/membership/membership-changes.ts'
 import { encodeMembershipRequest } from '../../src/wire/membership.ts'
 import { fake } from '../fake.ts'
 
-const server = (id: number, rest: Partial<Server>): Server => ({
+const server = (id: number, rest: Partial<Server> = {}): Server => ({
   incarnation: `${id}`,
   id,
   host: `host${id}`,
@@ -56,27 +56,24 @@ function changesOf(
 }
 
 /** A server with this incarnation asks for the place of member 2. */
-function application(incarnation: string): Uint8Array {
-  const { id, host, port } = server(2, {})
+function joinRequest(incarnation: string): Uint8Array {
+  const { id, host, port } = server(2)
   const requester = { incarnation, isNew: false }
   return encodeMembershipRequest({ type: 'join', member: { id, host, port }, role: 'voter', replaces: 0, requester })
 }
 
-const voter = server(1, {})
+const maintain = (changes: MembershipChanges): void => changes.maintainMembers()
+
+const voter = server(1)
 
 describe('a joining member that falls silent before it has its vote', () => {
   it('has its promotion deferred, and gets its vote when it responds again', () => {
-    const voters = [voter, server(3, {})]
-    const withPromotionDeferred = changesOf([...voters, server(2, { role: 'learner', targetRole: 'voter' })], (changes) =>
-      changes.maintainMembers(),
-    )
+    const voters = [voter, server(3)]
+    const withPromotionDeferred = changesOf([...voters, server(2, { role: 'learner', targetRole: 'voter' })], maintain)
 
     expect(withPromotionDeferred).toEqual([...voters, server(2, { role: 'learner', isPromotionDeferred: true })])
-    expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers())).toBeUndefined()
-    expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers(), { reached: '2' })).toEqual([
-      ...voters,
-      server(2, {}),
-    ])
+    expect(changesOf(withPromotionDeferred!, maintain)).toBeUndefined()
+    expect(changesOf(withPromotionDeferred!, maintain, { reached: '2' })).toEqual([...voters, server(2)])
   })
 })
 
@@ -85,7 +82,7 @@ describe('a waiting learner that has missed an upgrade, and will stop when it ap
   const outdated = { reached: '2', isOutdated: true }
 
   it('is not promoted', () => {
-    expect(changesOf([voter, learner, server(3, {})], (changes) => changes.maintainMembers(), outdated)).toBeUndefined()
+    expect(changesOf([voter, learner, server(3)], maintain, outdated)).toBeUndefined()
   })
 
   it('does not take over from the only voter', () => {
@@ -109,7 +106,7 @@ describe('two learners that are being promoted beside a single voter', () => {
 describe('a member that comes back with an empty directory', () => {
   it('replaces its former incarnation only after that has been silent for an election timeout (M7)', () => {
     const comesBackAfter = (silence: number): readonly Server[] | undefined =>
-      changesOf([voter, server(2, {})], (changes) => changes.receive(application('new'), () => undefined), {
+      changesOf([voter, server(2)], (changes) => changes.receive(joinRequest('new'), () => undefined), {
         reached: 'new',
         silence,
       })

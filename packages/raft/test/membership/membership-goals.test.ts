@@ -8,33 +8,34 @@ import {
   withRole,
 } from '../../src/membership/membership-goals.ts'
 
-/**
- * `1` is a voter, `2l` a learner, `3l>voter` is to get a vote, `4v>removed` is to go, `5x` was given up; `'` marks a new
- * incarnation.
- */
-function servers(...texts: readonly string[]): Server[] {
-  return texts.map((text) => {
-    const [, id, isNew, role, targetRole] = /^(\d+)('?)(l|v|x)?(?:>(\w+))?$/.exec(text)!
-    const server: Server = {
-      id: Number(id),
-      incarnation: `${id}${isNew}`,
-      host: `host${id}`,
-      port: 5001,
-      role: role === 'l' || role === 'x' ? 'learner' : 'voter',
-      ...(role === 'x' ? { isPromotionDeferred: true } : {}),
-    }
-    return targetRole === undefined ? server : { ...server, targetRole: targetRole as NonNullable<Server['targetRole']> }
-  })
+function voter(id: number, rest: Partial<Server> = {}): Server {
+  return { id, incarnation: `${id}`, host: `host${id}`, port: 5001, role: 'voter', ...rest }
 }
+
+const learner = (id: number): Server => voter(id, { role: 'learner' })
+const joining = (id: number): Server => ({ ...learner(id), targetRole: 'voter' })
+const deferred = (id: number): Server => ({ ...learner(id), isPromotionDeferred: true })
+const leaving = (id: number): Server => voter(id, { targetRole: 'removed' })
+
+/** The id of a member that does not respond. */
+const silent = 9
 
 describe('a change of members that is aborted', () => {
   it.each([
-    { title: 'a joining member stays as a learner', present: servers('1', '2', '3l>voter'), after: servers('1', '2', '3x') },
-    { title: 'members that were to go stay', present: servers('1', '2v>removed', '3l>voter'), after: servers('1', '2', '3x') },
+    {
+      title: 'a joining member stays as a learner',
+      present: [voter(1), voter(2), joining(3)],
+      after: [voter(1), voter(2), deferred(3)],
+    },
+    {
+      title: 'members that were to go stay',
+      present: [voter(1), leaving(2), joining(3)],
+      after: [voter(1), voter(2), deferred(3)],
+    },
     {
       title: 'a wiped member that was to come back leaves its place to its former directory',
-      present: servers('1', '2', '3v>removed', "3'l>voter"),
-      after: servers('1', '2', '3'),
+      present: [voter(1), voter(2), leaving(3), { ...joining(3), incarnation: 'wiped' }],
+      after: [voter(1), voter(2), voter(3)],
     },
   ])('$title', ({ present, after }) => {
     const configuration: Configuration = { servers: present, settings: { leases: false } }
@@ -44,20 +45,40 @@ describe('a change of members that is aborted', () => {
 
 describe('deferred promotions', () => {
   it.each([
-    { title: 'wait beside a single voter', present: servers('1', '2x'), after: servers('1', '2x') },
-    { title: 'happen in pairs beside a single voter', present: servers('1', '2x', '3x'), after: servers('1', '2', '3') },
-    { title: 'do not count a silent learner', present: servers('1', '2x', '9x'), after: servers('1', '2x', '9x') },
-    { title: 'do not count a permanent learner', present: servers('1', '2x', '3l'), after: servers('1', '2x', '3l') },
-    { title: 'leave a silent learner behind', present: servers('1', '9x', '2x', '3x'), after: servers('1', '9x', '2', '3') },
-    { title: 'happen singly beside two voters', present: servers('1', '2', '3x'), after: servers('1', '2', '3') },
+    { title: 'wait beside a single voter', present: [voter(1), deferred(2)], after: [voter(1), deferred(2)] },
+    {
+      title: 'happen in pairs beside a single voter',
+      present: [voter(1), deferred(2), deferred(3)],
+      after: [voter(1), voter(2), voter(3)],
+    },
+    {
+      title: 'do not count a silent learner',
+      present: [voter(1), deferred(2), deferred(silent)],
+      after: [voter(1), deferred(2), deferred(silent)],
+    },
+    {
+      title: 'do not count a permanent learner',
+      present: [voter(1), deferred(2), learner(3)],
+      after: [voter(1), deferred(2), learner(3)],
+    },
+    {
+      title: 'leave a silent learner behind',
+      present: [voter(1), deferred(silent), deferred(2), deferred(3)],
+      after: [voter(1), deferred(silent), voter(2), voter(3)],
+    },
+    {
+      title: 'happen singly beside two voters',
+      present: [voter(1), voter(2), deferred(3)],
+      after: [voter(1), voter(2), voter(3)],
+    },
   ])('$title', ({ present, after }) => {
-    expect(withPromotions(present, ({ id }) => id !== 9)).toEqual(after)
+    expect(withPromotions(present, ({ id }) => id !== silent)).toEqual(after)
   })
 
   it.each([
-    { title: 'a cluster shrinks to two voters', present: servers('1', '2', '3'), goal: servers('1', '2') },
-    { title: 'the single voter is replaced', present: servers('1', '2x'), goal: servers('2') },
-    { title: 'one of two voters is replaced', present: servers('1', '2'), goal: servers('1', '3') },
+    { title: 'a cluster shrinks to two voters', present: [voter(1), voter(2), voter(3)], goal: [voter(1), voter(2)] },
+    { title: 'the single voter is replaced', present: [voter(1), deferred(2)], goal: [voter(2)] },
+    { title: 'one of two voters is replaced', present: [voter(1), voter(2)], goal: [voter(1), voter(3)] },
   ])('are not added when $title', ({ present, goal }) => {
     expect(withoutSecondVoter(goal, present)).toEqual(goal)
   })
@@ -65,14 +86,14 @@ describe('deferred promotions', () => {
 
 describe('another role for a member', () => {
   it('is refused for unknown members, and for the last voter', () => {
-    expect(() => withRole(servers('1', '2l'), { id: 3, role: 'voter' })).toThrow(/must be a member \(1, 2\)/)
-    expect(() => withRole(servers('1', '2l'), { id: 1, role: 'removed' })).toThrow(/member 1 is the last voter/)
-    expect(withRole(servers('1', '2l'), { id: 2, role: 'voter' })).toEqual(servers('1', '2'))
-    expect(withRole(servers('1', '2l'), { id: 3, role: 'removed' })).toEqual(servers('1', '2l'))
+    expect(() => withRole([voter(1), learner(2)], { id: 3, role: 'voter' })).toThrow(/must be a member \(1, 2\)/)
+    expect(() => withRole([voter(1), learner(2)], { id: 1, role: 'removed' })).toThrow(/member 1 is the last voter/)
+    expect(withRole([voter(1), learner(2)], { id: 2, role: 'voter' })).toEqual([voter(1), voter(2)])
+    expect(withRole([voter(1), learner(2)], { id: 3, role: 'removed' })).toEqual([voter(1), learner(2)])
   })
 
   it('cancels a deferred promotion if the new role is learner', () => {
-    expect(withRole(servers('1', '2x'), { id: 2, role: 'learner' })).toEqual(servers('1', '2l'))
-    expect(areSame(servers('1', '2x'), servers('1', '2l'))).toBe(false)
+    expect(withRole([voter(1), deferred(2)], { id: 2, role: 'learner' })).toEqual([voter(1), learner(2)])
+    expect(areSame([voter(1), deferred(2)], [voter(1), learner(2)])).toBe(false)
   })
 })

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { PeerLink } from '../../src/peers/peer-link.ts'
 
 /** A link whose dials end when the test says so. */
-class Bench {
+class Fixture {
   readonly dials: {
     readonly host: string
     readonly succeed: (connection?: object) => void
@@ -71,56 +71,58 @@ class Bench {
 }
 
 it('dials at once when the member is heard, also while an attempt goes on that began before the member was there', async () => {
-  const bench = new Bench()
-  bench.dials[0]!.fail()
-  await bench.settled()
-  expect(bench.dials).toHaveLength(1)
-  expect(bench.retries).toHaveLength(1)
+  const fixture = new Fixture()
+  fixture.dials[0]!.fail()
+  await fixture.settled()
+  expect(fixture.dials).toHaveLength(1)
+  expect(fixture.retries).toHaveLength(1)
 
-  bench.link.dialNow()
-  expect(bench.dials).toHaveLength(2)
-  expect(bench.retries).toHaveLength(0)
+  fixture.link.dialNow()
+  expect(fixture.dials).toHaveLength(2)
+  expect(fixture.retries).toHaveLength(0)
 
-  bench.link.dialNow()
-  await bench.settled()
-  expect(bench.dials).toHaveLength(3)
-  expect(bench.retries).toHaveLength(0)
+  fixture.link.dialNow()
+  await fixture.settled()
+  expect(fixture.dials).toHaveLength(3)
+  expect(fixture.retries).toHaveLength(0)
 
-  // It was heard before this attempt: that hurries it no more.
-  bench.dials[2]!.fail()
-  await bench.settled()
-  expect(bench.dials).toHaveLength(3)
-  expect(bench.retries).toHaveLength(1)
+  // The member was heard before this attempt began, which is no reason to hurry the next one.
+  fixture.dials[2]!.fail()
+  await fixture.settled()
+  expect(fixture.dials).toHaveLength(3)
+  expect(fixture.retries).toHaveLength(1)
 
-  bench.retries[0]!()
-  bench.dials[3]!.succeed()
-  await bench.settled()
-  expect(bench.opened).toBe(1)
+  fixture.retries[0]!()
+  fixture.dials[3]!.succeed()
+  await fixture.settled()
+  expect(fixture.opened).toBe(1)
 })
 
 it('tries the other address of the member at once when one fails, and waits only when all have failed', async () => {
-  const bench = new Bench()
-  bench.link.learn({ host: 'elsewhere', port: 2 })
-  bench.dials[0]!.fail()
-  await bench.settled()
-  expect(bench.dials).toHaveLength(2)
-  expect(bench.retries).toHaveLength(0)
+  const fixture = new Fixture()
+  fixture.link.learn({ host: 'elsewhere', port: 2 })
+  fixture.dials[0]!.fail()
+  await fixture.settled()
+  expect(fixture.dials).toHaveLength(2)
+  expect(fixture.retries).toHaveLength(0)
 
-  bench.dials[1]!.fail()
-  await bench.settled()
-  expect(bench.dials).toHaveLength(2)
-  expect(bench.retries).toHaveLength(1)
+  fixture.dials[1]!.fail()
+  await fixture.settled()
+  expect(fixture.dials).toHaveLength(2)
+  expect(fixture.retries).toHaveLength(1)
 
-  bench.retries[0]!()
-  expect(bench.dials.map(({ host }) => host)).toEqual(['there', 'elsewhere', 'elsewhere'])
+  fixture.retries[0]!()
+  expect(fixture.dials.map(({ host }) => host)).toEqual(['there', 'elsewhere', 'elsewhere'])
 })
 
-it('ends its attempt to connect and its waiting connection when it is stopped', async () => {
-  const connecting = new Bench()
+it('aborts its attempt to connect when it is stopped', async () => {
+  const connecting = new Fixture()
   connecting.link.stop()
   expect(connecting.dials[0]!.signal?.aborted).toBe(true)
+})
 
-  const handshaking = new Bench()
+it('closes a connection that is in its handshake when it is stopped', async () => {
+  const handshaking = new Fixture()
   let isClosed = false
   handshaking.dials[0]!.succeed({
     request: () => new Promise(() => {}),
@@ -135,25 +137,25 @@ it('ends its attempt to connect and its waiting connection when it is stopped', 
 })
 
 it('tries again, and reports no close, where a connection closes before it is reported', async () => {
-  const bench = new Bench()
+  const fixture = new Fixture()
 
-  bench.dials[0]!.succeed({ isOpen: false, onClose: (callback: () => void) => callback() })
-  await bench.settled()
+  fixture.dials[0]!.succeed({ isOpen: false, onClose: (callback: () => void) => callback() })
+  await fixture.settled()
 
-  expect(bench.opened).toBe(0)
-  expect(bench.closed).toBe(0)
-  expect(bench.retries).toHaveLength(1)
+  expect(fixture.opened).toBe(0)
+  expect(fixture.closed).toBe(0)
+  expect(fixture.retries).toHaveLength(1)
 })
 
 it('rejects a connection whose message limit is smaller than a block, and says why', async () => {
-  const bench = new Bench()
+  const fixture = new Fixture()
 
-  bench.dials[0]!.succeed({ maxMessageBytes: 512 * 1024 })
-  await bench.settled()
+  fixture.dials[0]!.succeed({ maxMessageBytes: 512 * 1024 })
+  await fixture.settled()
 
-  expect(bench.opened).toBe(0)
-  expect(bench.retries).toHaveLength(1)
-  expect(bench.failures).toEqual([
+  expect(fixture.opened).toBe(0)
+  expect(fixture.retries).toHaveLength(1)
+  expect(fixture.failures).toEqual([
     expect.objectContaining({
       code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
       message: expect.stringContaining('maxFrameBytes') as unknown,

@@ -50,8 +50,8 @@ class Disk {
   }
 }
 
-/** Three servers, each with the rooms that it knows of; messages between them arrive at once, unless they are lost. */
-class Bench {
+/** Three servers that report their disk space to each other. Messages arrive at once, unless they are lost. */
+class Fixture {
   now = 0
   leader = 1
   isLossy = false
@@ -92,8 +92,16 @@ class Bench {
     }
   }
 
+  diskOf(id: number): Disk {
+    return this.disks.get(id)!
+  }
+
+  reportsAt(id: number): DiskSpaceReports {
+    return this.diskSpace.get(id)!
+  }
+
   /** Each disk is measured once a second. */
-  pass(millis: number): void {
+  advance(millis: number): void {
     for (let passed = 0; passed < millis; passed += 1_000) {
       this.now += 1_000
       for (const reports of this.diskSpace.values()) reports.check()
@@ -108,102 +116,102 @@ class Bench {
 
 describe('DiskSpaceReports', () => {
   it('sends nothing while all disks have space', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.pass(60_000)
+    fixture.advance(60_000)
 
-    expect(bench.sent).toBe(0)
-    expect(bench.known).toEqual(['none', 'none', 'none'])
+    expect(fixture.sent).toBe(0)
+    expect(fixture.known).toEqual(['none', 'none', 'none'])
   })
 
   it('reports low disks to the leader, and the disk pressure of a majority to all members', () => {
-    const bench = new Bench()
-    bench.disks.get(2)!.pressure = 'low-space'
-    bench.disks.get(3)!.pressure = 'full'
+    const fixture = new Fixture()
+    fixture.diskOf(2).pressure = 'low-space'
+    fixture.diskOf(3).pressure = 'full'
 
-    bench.diskSpace.get(2)!.check()
-    bench.diskSpace.get(3)!.check()
-    expect(bench.diskSpace.get(1)!.ofMajority).toBe('low-space')
-    expect(bench.diskSpace.get(1)!.lacking.map(({ id }) => id)).toEqual([2, 3])
+    fixture.reportsAt(2).check()
+    fixture.reportsAt(3).check()
+    expect(fixture.reportsAt(1).ofMajority).toBe('low-space')
+    expect(fixture.reportsAt(1).lacking.map(({ id }) => id)).toEqual([2, 3])
 
-    bench.pass(1_000)
-    expect(bench.known).toEqual(['low-space', 'low-space', 'low-space'])
-    expect(bench.diskSpace.get(2)!.lacking.map(({ id }) => id)).toEqual([2])
+    fixture.advance(1_000)
+    expect(fixture.known).toEqual(['low-space', 'low-space', 'low-space'])
+    expect(fixture.reportsAt(2).lacking.map(({ id }) => id)).toEqual([2])
   })
 
   it('refuses a burst that the smaller disks of the followers cannot take, before they have seen it', () => {
-    const bench = new Bench()
-    const leader = bench.diskSpace.get(1)!
+    const fixture = new Fixture()
+    const leader = fixture.reportsAt(1)
 
-    for (const id of [2, 3]) bench.disks.get(id)!.freeBytes = 32 * mebibyte
-    bench.pass(10_000)
-    bench.disks.get(1)!.lastIndex = 10
+    for (const id of [2, 3]) fixture.diskOf(id).freeBytes = 32 * mebibyte
+    fixture.advance(10_000)
+    fixture.diskOf(1).lastIndex = 10
     expect(leader.ofMajority).toBe('none')
 
-    bench.disks.get(1)!.lastIndex = 11
+    fixture.diskOf(1).lastIndex = 11
     expect(leader.ofMajority).toBe('low-space')
     expect(leader.lacking[0]).toEqual({ id: 2, pressure: 'low-space', freeBytes: 32 * mebibyte, neededBytes: 34 * mebibyte })
   })
 
   it('notifies a new leader too, which may not have been there when a disk filled up', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'low-space'
-    bench.pass(2_000)
-    bench.leader = 3
-    bench.pass(5_000)
+    for (const id of [2, 3]) fixture.diskOf(id).pressure = 'low-space'
+    fixture.advance(2_000)
+    fixture.leader = 3
+    fixture.advance(5_000)
 
-    expect(bench.known).toEqual(['low-space', 'low-space', 'low-space'])
-    expect(bench.diskSpace.get(3)!.lacking.map(({ id }) => id)).toEqual([2, 3])
+    expect(fixture.known).toEqual(['low-space', 'low-space', 'low-space'])
+    expect(fixture.reportsAt(3).lacking.map(({ id }) => id)).toEqual([2, 3])
   })
 
   it('notifies a new leader before that can accept much growth', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'low-space'
-    bench.pass(2_000)
-    bench.leader = 3
-    for (const id of [1, 2, 3]) bench.diskSpace.get(id)!.reportNow()
+    for (const id of [2, 3]) fixture.diskOf(id).pressure = 'low-space'
+    fixture.advance(2_000)
+    fixture.leader = 3
+    for (const id of [1, 2, 3]) fixture.reportsAt(id).reportNow()
 
-    expect(bench.diskSpace.get(3)!.ofMajority).toBe('low-space')
-    expect(bench.diskSpace.get(3)!.lacking.map(({ id }) => id)).toEqual([2, 3])
+    expect(fixture.reportsAt(3).ofMajority).toBe('low-space')
+    expect(fixture.reportsAt(3).lacking.map(({ id }) => id)).toEqual([2, 3])
   })
 
   it.each([false, true])('takes growth again when there is space, also if that message is lost: %s', (isLossy) => {
-    const bench = new Bench()
-    for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'full'
-    bench.pass(10_000)
-    expect(bench.known).toEqual(['full', 'full', 'full'])
+    const fixture = new Fixture()
+    for (const id of [2, 3]) fixture.diskOf(id).pressure = 'full'
+    fixture.advance(10_000)
+    expect(fixture.known).toEqual(['full', 'full', 'full'])
 
-    for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'none'
-    bench.isLossy = isLossy
-    bench.pass(isLossy ? 10_000 : 2_000)
-    expect(bench.known).toEqual(['none', 'none', 'none'])
+    for (const id of [2, 3]) fixture.diskOf(id).pressure = 'none'
+    fixture.isLossy = isLossy
+    fixture.advance(isLossy ? 10_000 : 2_000)
+    expect(fixture.known).toEqual(['none', 'none', 'none'])
 
-    const { sent } = bench
-    bench.pass(60_000)
-    expect(bench.sent).toBe(sent)
+    const { sent } = fixture
+    fixture.advance(60_000)
+    expect(fixture.sent).toBe(sent)
   })
 
   it('names a member that could lead better where the disk of the leader is full, and those of a majority are not', () => {
-    const bench = new Bench()
-    const better = (): readonly unknown[] => [1, 2, 3].map((id) => bench.diskSpace.get(id)!.betterLeader)
+    const fixture = new Fixture()
+    const better = (): readonly unknown[] => [1, 2, 3].map((id) => fixture.reportsAt(id).betterLeader)
     expect(better()).toEqual([undefined, undefined, undefined])
 
-    bench.disks.get(1)!.pressure = 'low-space'
+    fixture.diskOf(1).pressure = 'low-space'
     expect(better()).toEqual([2, undefined, undefined])
 
-    bench.disks.get(3)!.pressure = 'low-space'
-    bench.diskSpace.get(3)!.check()
+    fixture.diskOf(3).pressure = 'low-space'
+    fixture.reportsAt(3).check()
     expect(better()).toEqual([undefined, undefined, undefined])
   })
 
   it('treats a report that it does not understand as enough space', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.diskSpace.get(1)!.receive('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
-    bench.diskSpace.get(1)!.receive('i3', new Uint8Array(0))
+    fixture.reportsAt(1).receive('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
+    fixture.reportsAt(1).receive('i3', new Uint8Array(0))
 
-    expect(bench.diskSpace.get(1)!.lacking).toEqual([])
+    expect(fixture.reportsAt(1).lacking).toEqual([])
   })
 })

@@ -37,7 +37,7 @@ const refused = { code: 'COPYCAT_QUOTA', outcome: 'not-applied' }
 async function open(maxMemoryBytes: number): Promise<Cluster> {
   const cluster = new Cluster([new MemoryFileSystem()], () => new Notes(), { sessionTimeout: 60_000 })
   onTestFinished(() => cluster.close())
-  await cluster.open(1, 10_000, { maxMemoryBytes })
+  await cluster.open(1, { maxMemoryBytes })
   return cluster
 }
 
@@ -68,14 +68,8 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     }
 
     await client.submit(new Clear())
-    await cluster.time.waitFor(
-      () =>
-        expect(cluster.servers.get(1)!.health).toMatchObject({
-          canWrite: true,
-          problems: [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP' }],
-        }),
-      20_000,
-    )
+    const writable = { canWrite: true, problems: [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP' }] }
+    await cluster.time.waitFor(() => expect(cluster.server(1).health).toMatchObject(writable), 20_000)
 
     await client.submit(new Note())
   })
@@ -96,10 +90,10 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     const cluster = await open(budget)
     const client = await cluster.client()
     await fill(client)
-    await cluster.servers.get(1)!.close()
+    await cluster.server(1).close()
 
     const answer = expect(client.submit(new Note())).rejects.toMatchObject(refused)
-    await cluster.open(1, 10_000, { maxMemoryBytes: budget })
+    await cluster.open(1, { maxMemoryBytes: budget })
     await answer
   })
 

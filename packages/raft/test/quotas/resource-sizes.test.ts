@@ -12,10 +12,14 @@ class Member {
   readonly accounts: MemoryAccount[] = []
   readonly sizes = new ResourceSizes((id) => this.accounts[id])
 
-  /** @returns the resources that have an alarm, and 'all'. */
+  /** Measures resources 0, 1, ... at these sizes. Returns the ids of those with an alarm, and 'all' for the cluster-wide one. */
   count(...bytes: readonly number[]): (number | 'all')[] {
     const count = this.sizes.beginCount(1_000, this.alarms, this.isLeader)
-    bytes.forEach((each, id) => count.visit((this.accounts[id] ??= { id, path: `/${id}`, sizeBytes: 0, markBytes: 0 }), each))
+    bytes.forEach((size, id) => {
+      this.accounts[id] ??= { id, path: `/${id}`, sizeBytes: 0, markBytes: 0 }
+      count.visit(this.accounts[id], size)
+    })
+
     this.use = { ...this.use, usedBytes: bytes.reduce((sum, each) => sum + each) }
     count.finish(this.use.usedBytes)
     this.alarms = this.sizes.evaluate(this.alarms, this.use, false)
@@ -123,20 +127,17 @@ describe('the alarm of a resource', () => {
 
 it('the cluster-wide alarm begins at 95 %, leaves a reserve of 2 %, and ends below 93 %', () => {
   const member = new Member()
-  const evenly = (total: number) => [
-    member.count(total - 500, ...Array.from({ length: 100 }, () => 5)).includes('all'),
-    member.sizes.hasCommonReserve(reserveOf(1), member.use),
-  ]
+  const smallResources = Array.from({ length: 100 }, () => 5)
+  const resizeTo = (total: number) => ({
+    hasAlarm: member.count(total - 500, ...smallResources).includes('all'),
+    hasReserve: member.sizes.hasCommonReserve(reserveOf(1), member.use),
+  })
 
-  expect([949, 950, 955, 975, 976, 930, 929].map(evenly)).toEqual([
-    [false, true],
-    [true, true],
-    [true, true],
-    [true, true],
-    [true, false],
-    [true, true],
-    [false, true],
-  ])
+  expect(resizeTo(949)).toEqual({ hasAlarm: false, hasReserve: true })
+  for (const total of [950, 955, 975]) expect(resizeTo(total)).toEqual({ hasAlarm: true, hasReserve: true })
+  expect(resizeTo(976)).toEqual({ hasAlarm: true, hasReserve: false })
+  expect(resizeTo(930)).toEqual({ hasAlarm: true, hasReserve: true })
+  expect(resizeTo(929)).toEqual({ hasAlarm: false, hasReserve: true })
 })
 
 it('the reserve of a reader ends 2 % above the mark, and at 90 %', () => {

@@ -11,7 +11,14 @@ function measure(sizes: readonly number[], mayAbandon: boolean): { isWriting: bo
   const left = [...sizes]
   const memory = { isCountable: true, backgroundBytes: 0, count: () => ({ next: () => ({ done: true, value: left.shift() }) }) }
   const state = { memory, appliedBytes: 0, limits: defaultLimits, control: { alarms: noAlarms } }
-  const snapshotter = { isWriting: true, handleMemoryCounted() {}, freeMemory: () => !(snapshotter.isWriting = !mayAbandon) }
+  const snapshotter = {
+    isWriting: true,
+    handleMemoryCounted() {},
+    freeMemory() {
+      snapshotter.isWriting = !mayAbandon
+      return mayAbandon
+    },
+  }
 
   const context = { monotonic: () => 0, nextTurn: (turn: () => void) => turns.push(turn) }
   let usedBytes: number | undefined

@@ -45,22 +45,32 @@ async function contentsOf(directory: string): Promise<readonly (readonly [string
   return Promise.all(paths.sort().map(async (path) => [path, await readFile(path, 'latin1')] as const))
 }
 
+/** A temporary folder, with paths for the old member's directory and for the backup. */
+async function createPaths(): Promise<{ folder: string; directory: string; file: string }> {
+  const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
+  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  return { folder, directory: join(folder, 'old'), file: join(folder, 'backup') }
+}
+
+/** Runs a member in this directory just long enough to write each text to the same page. */
+async function writeAndStop(directory: string, texts: readonly string[]): Promise<void> {
+  await using member = await open(directory)
+  for (const text of texts) await member.client.submit(new Write('page', text))
+}
+
 describe('recoverBackup', () => {
-  it('has all that the member had, and leaves its directory as it was', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-    onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const directory = join(folder, 'old')
-    const file = join(folder, 'backup')
-    const salvaged = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
+  it('saves everything that the member had, and leaves its directory unchanged', async () => {
+    const { folder, directory, file } = await createPaths()
+    const options = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
 
     {
       await using old = await open(directory)
       for (const text of ['first', 'second', 'last']) await old.client.submit(new Write('page', text))
-      await expect(recoverBackup(salvaged)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: process.pid })
+      await expect(recoverBackup(options)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: process.pid })
     }
 
     const before = await contentsOf(directory)
-    const { index } = await recoverBackup({ ...salvaged, stateMachine: new Diary() })
+    const { index } = await recoverBackup({ ...options, stateMachine: new Diary() })
     expect(index).toBeGreaterThan(4)
     expect(await contentsOf(directory)).toEqual(before)
     expect(await readBackup({ file, stateMachine: new Diary() })).toMatchObject({ index, sessions: 0 })
@@ -70,20 +80,14 @@ describe('recoverBackup', () => {
   })
 
   it('fails if the state machine does not reproduce the logged hashes, unless they are ignored', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-    onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const salvaged = { directory: join(folder, 'old'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
-
-    {
-      await using old = await open(salvaged.directory)
-      await old.client.submit(new Write('page', 'first'))
-    }
-
+    const { directory, file } = await createPaths()
+    await writeAndStop(directory, ['first'])
+    const options = { directory, memberId: 1, file, logger: silentLogger }
     const edited = (): Diary => Object.assign(new Diary(), { onClose: () => undefined })
 
-    await expect(recoverBackup({ ...salvaged, stateMachine: edited() })).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+    await expect(recoverBackup({ ...options, stateMachine: edited() })).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
 
-    await recoverBackup({ ...salvaged, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
+    await recoverBackup({ ...options, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
   })
 
   const zeroed = (length: number) => (bytes: Buffer) =>
@@ -96,15 +100,8 @@ describe('recoverBackup', () => {
     ['the term and vote are lost', 'meta', () => Buffer.alloc(0), 'last'],
     ['the identity is lost', 'identity', () => Buffer.alloc(0), 'last'],
   ])('is advised by a sole voter when %s, and saves what is intact', async (_, suffix, damage, saved) => {
-    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-    onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const directory = join(folder, 'old')
-    const file = join(folder, 'backup')
-
-    {
-      await using old = await open(directory)
-      for (const text of ['first', 'second', 'third', 'last']) await old.client.submit(new Write('page', text))
-    }
+    const { folder, directory, file } = await createPaths()
+    await writeAndStop(directory, ['first', 'second', 'third', 'last'])
 
     const [path] = (await contentsOf(directory)).find(([name]) => name.endsWith(suffix))!
     await writeFile(path, damage(await readFile(path)))
@@ -119,34 +116,25 @@ describe('recoverBackup', () => {
   })
 
   it('warns of acknowledged entries that the log lacks, even if the files that are left are intact', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-    onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const directory = join(folder, 'old')
-    const file = join(folder, 'backup')
-
-    {
-      await using old = await open(directory)
-      for (let count = 0; count < 5; count++) await old.client.submit(new Write('page', 'x'.repeat(20_000)))
-    }
+    const { directory, file } = await createPaths()
+    await writeAndStop(directory, Array<string>(5).fill('x'.repeat(20_000)))
 
     const warn = vi.fn()
-    const salvaged = { directory, memberId: 1, file, logger: { ...silentLogger, warn } }
-    await recoverBackup({ ...salvaged, stateMachine: new Diary() })
+    const options = { directory, memberId: 1, file, logger: { ...silentLogger, warn } }
+    await recoverBackup({ ...options, stateMachine: new Diary() })
     expect(warn).not.toHaveBeenCalled()
 
     const [newest] = (await contentsOf(directory)).findLast(([name]) => name.endsWith('.seg'))!
     await rm(newest)
-    const { index } = await recoverBackup({ ...salvaged, stateMachine: new Diary() })
+    const { index } = await recoverBackup({ ...options, stateMachine: new Diary() })
     expect(warn.mock.calls.join()).toContain(`the log ends with entry ${index} `)
   })
 
   it('refuses a directory without entries', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-    onTestFinished(() => rm(directory, { recursive: true, force: true }))
+    const { folder: directory, file } = await createPaths()
+    const options = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
 
-    const salvaged = { directory, memberId: 1, file: join(directory, 'backup'), stateMachine: new Diary(), logger: silentLogger }
-
-    await expect(recoverBackup(salvaged)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'directory' })
+    await expect(recoverBackup(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'directory' })
     expect(await readdir(directory)).toEqual([])
   })
 })

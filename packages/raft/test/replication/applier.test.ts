@@ -10,8 +10,12 @@ import { DiskReads } from '../../src/replication/disk-reads.ts'
 
 const session = 1
 
-/** A block of commands of session 1, the first with this sequence; the payload of each begins with its sequence. */
-function blockOf(firstIndex: LogIndex, firstSequence: number, count: number, payloadBytes: number = 1): Block {
+/**
+ * A block of commands. Entry 1 registers their session, so the sequence of each is one below its index. Its payload begins with
+ * its sequence.
+ */
+function blockOf({ firstIndex, count, payloadBytes = 1 }: { firstIndex: LogIndex; count: number; payloadBytes?: number }): Block {
+  const firstSequence = firstIndex - 1
   const size = recordHeaderBytes + payloadBytes
   const body = new Uint8Array(count * size)
   const view = new DataView(body.buffer)
@@ -24,8 +28,8 @@ function blockOf(firstIndex: LogIndex, firstSequence: number, count: number, pay
 }
 
 interface ApplierRun {
-  /** What was told to be applied, with the turn in which. */
-  readonly applied: [turn: number, index: LogIndex][]
+  /** The indexes that were reported as applied. */
+  readonly applied: { turn: number; index: LogIndex }[]
   /** The turns in which a large command was announced. */
   readonly announced: number[]
   /** Sequences of the commands that were run. */
@@ -40,22 +44,25 @@ interface ApplierRun {
   run(through: LogIndex): void
 }
 
-/** An applier whose handlers take as long as `cost` says, on a clock that nothing else moves. */
-function start(
-  blocks: readonly Block[],
-  cost: (sequence: number) => number,
-  diskFrom: LogIndex = Infinity,
-  cpuShare = 1,
-): ApplierRun {
-  const applied: [turn: number, index: LogIndex][] = []
+interface Conditions {
+  /** Milliseconds that the handler of a command takes. */
+  readonly cost?: (sequence: number) => number
+  /** The first entry that must be read from the disk. */
+  readonly diskFrom?: LogIndex
+  /** The part of the time in which the process has a processor. */
+  readonly cpuShare?: number
+}
+
+/** An applier on a clock that only its handlers move. */
+function start(blocks: readonly Block[], { cost = () => 0, diskFrom = Infinity, cpuShare = 1 }: Conditions = {}): ApplierRun {
+  const applied: ApplierRun['applied'] = []
   const announced: number[] = []
   const commands: number[] = []
-
   const warnings: string[] = []
   const turns: (() => void)[] = []
   const reads: (() => void)[] = []
-  let now = 0
 
+  let now = 0
   let turn = 0
   const system = new SystemContext()
   const context: Context = {
@@ -102,8 +109,8 @@ function start(
     replaces: 0,
     origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
   })
-
   state.apply({ kind: 'session', firstIndex: session, count: 1, term: 1, time: 0, body, bodyCrc: 0 })
+
   const blocksFrom = (from: LogIndex): readonly Block[] => blocks.filter(({ firstIndex }) => firstIndex >= from)
   const log = {
     lastIndex: Infinity,
@@ -114,7 +121,7 @@ function start(
 
   const applier = new Applier(log as unknown as Log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
     onLargeCommand: () => announced.push(turn),
-    onApplied: (index) => applied.push([turn, index]),
+    onApplied: (index) => applied.push({ turn, index }),
     fail: (error) => {
       throw error
     },
@@ -131,61 +138,72 @@ function start(
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1)
 
-const waited =
+const advice =
   'it came from session 1 of "web-1" (client web, from 10.0.0.7:1). '
   + 'Send less data per call or, if the handler is your own, split its work'
 
 describe('Applier', () => {
   it('ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next (P4)', () => {
-    const { applied, commands, warnings, run } = start([blockOf(2, 1, 100), blockOf(102, 101, 3)], () => 3)
+    const { applied, commands, warnings, run } = start(
+      [blockOf({ firstIndex: 2, count: 100 }), blockOf({ firstIndex: 102, count: 3 })],
+      { cost: () => 3 },
+    )
 
     run(104)
 
     expect(commands).toEqual(upTo(103))
-    expect(applied.at(-1)![1]).toBe(104)
+    expect(applied.at(-1)!.index).toBe(104)
 
     // Seven of them are 21 ms; an index is told only when all up to it are applied.
     expect(applied.slice(0, 3)).toEqual([
-      [0, 8],
-      [1, 15],
-      [2, 22],
+      { turn: 0, index: 8 },
+      { turn: 1, index: 15 },
+      { turn: 2, index: 22 },
     ])
     expect(applied).toHaveLength(Math.ceil(103 / 7))
     expect(warnings).toEqual([])
   })
 
   it('announces a large command once, and applies it in the next turn', () => {
-    const { applied, announced, commands, run } = start([blockOf(2, 1, 1), blockOf(3, 2, 2, 40_000)], (at) => 30 * (at - 1))
+    const { applied, announced, commands, run } = start(
+      [blockOf({ firstIndex: 2, count: 1 }), blockOf({ firstIndex: 3, count: 2, payloadBytes: 40_000 })],
+      { cost: (at) => 30 * (at - 1) },
+    )
 
     run(4)
 
     expect(announced).toEqual([0])
     expect(commands).toEqual([1, 2, 3])
     expect(applied).toEqual([
-      [0, 2],
-      [1, 3],
-      [2, 4],
+      { turn: 0, index: 2 },
+      { turn: 1, index: 3 },
+      { turn: 2, index: 4 },
     ])
   })
 
   it('does not announce a large block of small commands', () => {
-    const { applied, announced, run } = start([blockOf(2, 1, 100, 1_000)], () => 0)
+    const { applied, announced, run } = start([blockOf({ firstIndex: 2, count: 100, payloadBytes: 1_000 })])
     run(101)
 
-    expect({ announced, applied }).toEqual({ announced: [], applied: [[0, 101]] })
+    expect({ announced, applied }).toEqual({ announced: [], applied: [{ turn: 0, index: 101 }] })
   })
 
   it('applies what is quick in one turn, whatever the number of blocks (P4)', () => {
-    const { applied, commands, run } = start([blockOf(2, 1, 60), blockOf(62, 61, 60)], () => 0.01)
+    const { applied, commands, run } = start([blockOf({ firstIndex: 2, count: 60 }), blockOf({ firstIndex: 62, count: 60 })], {
+      cost: () => 0.01,
+    })
 
     run(121)
 
     expect(commands).toEqual(upTo(120))
-    expect(applied).toEqual([[0, 121]])
+    expect(applied).toEqual([{ turn: 0, index: 121 }])
   })
 
   it('reads newly committed entries only once after a turn that ended exactly with the last entry (P4)', async () => {
-    const { commands, turns, reads, apply } = start([blockOf(2, 1, 1), blockOf(3, 2, 1)], () => 25, 3)
+    const { commands, turns, reads, apply } = start(
+      [blockOf({ firstIndex: 2, count: 1 }), blockOf({ firstIndex: 3, count: 1 })],
+      { cost: () => 25, diskFrom: 3 },
+    )
     apply(2)
     apply(3)
     while (turns.length > 0) turns.shift()!()
@@ -197,11 +215,15 @@ describe('Applier', () => {
   })
 
   it('drops what it has read when a snapshot has brought the state further meanwhile', async () => {
-    const blocks = [blockOf(2, 1, 1), blockOf(3, 2, 1), blockOf(4, 3, 1)]
-    const ahead = start(blocks.slice(0, 2), () => 0)
+    const blocks = [
+      blockOf({ firstIndex: 2, count: 1 }),
+      blockOf({ firstIndex: 3, count: 1 }),
+      blockOf({ firstIndex: 4, count: 1 }),
+    ]
+    const ahead = start(blocks.slice(0, 2))
 
     ahead.run(3)
-    const { commands, reads, state, apply } = start(blocks, () => 0, 2)
+    const { commands, reads, state, apply } = start(blocks, { cost: () => 0, diskFrom: 2 })
     apply(4)
     state.install(ahead.state.snapshot())
 
@@ -215,18 +237,20 @@ describe('Applier', () => {
   })
 
   it('names the operation that alone took longer than a turn (P4)', () => {
-    const { warnings, state, run } = start([blockOf(2, 1, 3)], (sequence) => (sequence === 2 ? 545 : 2))
+    const { warnings, state, run } = start([blockOf({ firstIndex: 2, count: 3 })], {
+      cost: (sequence) => (sequence === 2 ? 545 : 2),
+    })
 
     run(4)
 
     expect(state.slowCommands.latest).toMatchObject([
       { origin: { name: 'web-1' }, index: 3, commands: 1, operation: 'operation 2', millis: 545 },
     ])
-    expect(warnings).toEqual([`operation 2 at entry 3 blocked the event loop for 545 ms; ${waited}`])
+    expect(warnings).toEqual([`operation 2 at entry 3 blocked the event loop for 545 ms; ${advice}`])
   })
 
   it('does not blame an operation for the time in which the process had no processor', () => {
-    const { warnings, state, run } = start([blockOf(2, 1, 3)], () => 600, Infinity, 0.01)
+    const { warnings, state, run } = start([blockOf({ firstIndex: 2, count: 3 })], { cost: () => 600, cpuShare: 0.01 })
 
     run(4)
 
@@ -235,7 +259,9 @@ describe('Applier', () => {
   })
 
   it('warns of a single slow run only if it is very slow', () => {
-    const { warnings, state, run } = start([blockOf(2, 1, 2)], (sequence) => (sequence === 1 ? 150 : 550))
+    const { warnings, state, run } = start([blockOf({ firstIndex: 2, count: 2 })], {
+      cost: (sequence) => (sequence === 1 ? 150 : 550),
+    })
 
     run(3)
 
@@ -244,7 +270,9 @@ describe('Applier', () => {
   })
 
   it('blames the last operation between two clock readings, and the exact one when it is slow again (P4)', () => {
-    const { warnings, run } = start([blockOf(2, 1, 100)], (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001))
+    const { warnings, run } = start([blockOf({ firstIndex: 2, count: 100 })], {
+      cost: (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001),
+    })
 
     run(101)
 
@@ -252,6 +280,6 @@ describe('Applier', () => {
     expect(warnings[0]).toMatch(
       /^one of 32 commands, the last of which is operation 63, at entry 64 blocked the event loop for 530 ms/,
     )
-    expect(warnings[1]).toBe(`operation 64 at entry 65 blocked the event loop for 530 ms; ${waited}`)
+    expect(warnings[1]).toBe(`operation 64 at entry 65 blocked the event loop for 530 ms; ${advice}`)
   })
 })

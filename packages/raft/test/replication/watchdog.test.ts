@@ -7,7 +7,7 @@ const configurationOf = (...ids: number[]): RaftCore['configuration'] =>
   fake({ servers: ids.map((id) => fake({ id, role: 'voter' })) })
 
 /** A watchdog of a server with an election timeout of 400 whose timers fire when the test says so. */
-class Bench {
+class Fixture {
   now = 0
   followerDoneAt = 0
   readonly core = {
@@ -63,13 +63,13 @@ class Bench {
 
 describe('Watchdog', () => {
   it('keeps checking in silence while all is well', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    for (let look = 0; look < 10; look++) bench.fire(5)
+    for (let look = 0; look < 10; look++) fixture.fire(5)
 
-    expect(bench.unfit).toBe(0)
-    expect(bench.lines).toEqual([])
-    expect(bench.now).toBe(10 * 105)
+    expect(fixture.unfit).toBe(0)
+    expect(fixture.lines).toEqual([])
+    expect(fixture.now).toBe(10 * 105)
   })
 
   it.each([
@@ -77,84 +77,84 @@ describe('Watchdog', () => {
     [300, 1_200],
     [Infinity, 8_100],
   ])('resigns over a hung disk if a follower needs %d ms for the write, after %d ms (D1)', (followerMillis, resignsAt) => {
-    const bench = new Bench()
-    bench.disk.newestWriteAt = 0
-    bench.followerDoneAt = followerMillis
+    const fixture = new Fixture()
+    fixture.disk.newestWriteAt = 0
+    fixture.followerDoneAt = followerMillis
 
-    while (bench.unfit === 0 && bench.now < 10_000) {
-      bench.disk.pendingWriteMillis += 100
-      bench.fire(0)
+    while (fixture.unfit === 0 && fixture.now < 10_000) {
+      fixture.disk.pendingWriteMillis += 100
+      fixture.fire(0)
     }
 
-    expect(bench.lines).toEqual([
+    expect(fixture.lines).toEqual([
       `the disk has not completed a write for ${resignsAt} ms: this server is stepping down as leader`,
     ])
   })
 
   it('says nothing of stepping down on the only voter', () => {
-    const bench = new Bench()
-    bench.core.configuration = configurationOf(1)
-    bench.disk.pendingWriteMillis = 60_000
+    const fixture = new Fixture()
+    fixture.core.configuration = configurationOf(1)
+    fixture.disk.pendingWriteMillis = 60_000
 
-    bench.fire(3_000)
+    fixture.fire(3_000)
 
-    expect(bench.lines).toEqual([])
-    expect(bench.turns).toEqual([])
+    expect(fixture.lines).toEqual([])
+    expect(fixture.turns).toEqual([])
   })
 
   it('does not blame the disk for the time in which the event loop was blocked', () => {
-    const bench = new Bench()
-    bench.disk.pendingWriteMillis = 9_100
-    bench.disk.newestWriteAt = 0
+    const fixture = new Fixture()
+    fixture.disk.pendingWriteMillis = 9_100
+    fixture.disk.newestWriteAt = 0
 
-    bench.fire(9_000)
+    fixture.fire(9_000)
 
-    expect(bench.lines).toEqual([])
+    expect(fixture.lines).toEqual([])
   })
 
   it('logs a stall that costs no leadership only as a detail', () => {
-    const bench = new Bench()
-    bench.fire(150.4)
-    expect(bench.unfit).toBe(0)
-    expect(bench.lines).toEqual([])
-    expect(bench.details).toEqual(['the event loop was blocked for 150 ms'])
+    const fixture = new Fixture()
+    fixture.fire(150.4)
+    expect(fixture.unfit).toBe(0)
+    expect(fixture.lines).toEqual([])
+    expect(fixture.details).toEqual(['the event loop was blocked for 150 ms'])
 
-    bench.core.role = 'follower'
-    bench.fire(450)
-    expect(bench.lines).toEqual([])
-    expect(bench.details.at(-1)).toBe('the event loop was blocked for 450 ms')
+    fixture.core.role = 'follower'
+    fixture.fire(450)
+    expect(fixture.lines).toEqual([])
+    expect(fixture.details.at(-1)).toBe('the event loop was blocked for 450 ms')
   })
 
   it('does not give leadership away for a slow command, which the successor would have to apply too', () => {
-    const bench = new Bench()
-    bench.applyingMillis += 800
-    bench.fire(850)
-    expect(bench.turns).toHaveLength(0)
+    const fixture = new Fixture()
+    fixture.applyingMillis += 800
+    fixture.fire(850)
+    expect(fixture.turns).toHaveLength(0)
 
-    bench.fire(850)
-    expect(bench.turns).toHaveLength(1)
+    fixture.fire(850)
+    expect(fixture.turns).toHaveLength(1)
   })
 
   it('a leader whose loop stood still for longer than an election timeout is unfit, after it has read its sockets (L16)', () => {
-    const bench = new Bench()
-    bench.fire(3_000)
-    expect(bench.unfit).toBe(0)
-    expect(bench.turns).toHaveLength(1)
+    const fixture = new Fixture()
+    fixture.fire(3_000)
+    expect(fixture.unfit).toBe(0)
+    expect(fixture.turns).toHaveLength(1)
 
-    bench.turns[0]!()
-    expect(bench.unfit).toBe(1)
-    expect(bench.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
+    fixture.turns[0]!()
+    expect(fixture.unfit).toBe(1)
+    expect(fixture.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
   })
 
   it('does nothing after a stall if pending messages show that another member leads (L16)', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.fire(3_000)
-    bench.core.role = 'follower'
-    bench.turns[0]!()
-    bench.fire(3_000)
+    fixture.fire(3_000)
+    fixture.core.role = 'follower'
+    fixture.turns[0]!()
+    fixture.fire(3_000)
 
-    expect(bench.unfit).toBe(0)
-    expect(bench.turns).toHaveLength(1)
+    expect(fixture.unfit).toBe(0)
+    expect(fixture.turns).toHaveLength(1)
   })
 })

@@ -2,10 +2,9 @@ import type { RaftClient } from '@copycat/client'
 import { Command, Query } from '@copycat/protocol'
 import { decodeResponse, encodeUnregisterRequest, MessageType } from '@copycat/protocol/wire'
 import type { Executor, SnapshotInstallation } from '@copycat/state-machine'
-import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, expect, it } from 'vitest'
 import type { RaftServer } from '../../src/server/raft-server.ts'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
 import { Diary, Write } from '../diary.ts'
 
 class Fill extends Command {
@@ -53,16 +52,13 @@ const sessionTimeout = 3_000
  */
 async function installing(): Promise<{ member: RaftServer; client: RaftClient; early: RaftClient; writer: RaftClient }> {
   gate = { isOpen: false, isReached: false }
-  cluster = new Cluster(
-    [1, 2, 3].map(() => new MemoryFileSystem()),
-    () => new SlowDiary(),
-  )
-  await Promise.all(cluster.members.map(({ id, host }) => cluster.open(id, 10_000, { transport: cluster.transport({ host }) })))
+  cluster = new Cluster(memoryDisks(3), () => new SlowDiary())
+  await Promise.all(cluster.members.map(({ id, host }) => cluster.open(id, { transport: cluster.transport({ host }) })))
 
   const writer = await cluster.clientAt('leader')
   await writer.submit(new Write('page', 'first'))
 
-  const servers = [...cluster.servers.values()]
+  const servers = cluster.allServers
   const member = servers.find(({ state }) => state === 'follower')!
   const others = servers.filter((server) => server !== member)
   const early = await cluster.client({ sessionTimeout: 30_000, strategy: () => [cluster.members[member.memberId - 1]!] })
@@ -91,9 +87,9 @@ it(
   async () => {
     const { member, client, writer } = await installing()
     const states: string[] = []
-    const heard: unknown[] = []
+    const received: unknown[] = []
     client.session.onStateChange((state) => states.push(state))
-    client.session.onReceive((event) => heard.push(event))
+    client.session.onReceive((event) => received.push(event))
 
     await client.submit(new Fill())
     expect(await client.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
@@ -103,11 +99,11 @@ it(
     expect(member.state).toBe('follower')
     expect(member.health.isReady).toBe(false)
     await expect(member.cluster.resources()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
 
     gate.isOpen = true
-    await cluster.time.until(() => member.health.isReady && heard.length > 0)
-    expect(heard).toEqual(['page: second'])
+    await cluster.time.until(() => member.health.isReady && received.length > 0)
+    expect(received).toEqual(['page: second'])
     expect(states).toEqual([])
   },
 )

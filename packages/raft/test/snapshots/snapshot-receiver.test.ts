@@ -15,8 +15,8 @@ function chunkAt(offset: number): FilledInstallSnapshot {
 }
 
 /** A receiver on a disk that does what a test says. */
-function receiving() {
-  const answers: number[] = []
+function createReceiver() {
+  const requestedOffsets: number[] = []
   const installed: number[] = []
   const timers: (() => void)[] = []
 
@@ -36,7 +36,7 @@ function receiving() {
     discard: () => Promise.resolve(void (disk.received = 0)),
   }
 
-  const driver = { step: (input: Input) => void answers.push((input as Input & { type: 'snapshotReceived' }).offset) }
+  const driver = { step: (input: Input) => void requestedOffsets.push((input as Input & { type: 'snapshotReceived' }).offset) }
   const installer = {
     install: ({ index }: StoredSnapshot) => Promise.resolve(void installed.push(index)),
     fail: (error: Error) => {
@@ -58,27 +58,27 @@ function receiving() {
   })
   const receive = (offset: number): Promise<void> =>
     receiver.receive({ type: 'receiveSnapshot', from: 's1', request: chunkAt(offset) })
-  return { answers, disk, installed, receive, timers }
+  return { requestedOffsets, disk, installed, receive, timers }
 }
 
 it('asks for one chunk after the other, and installs the snapshot when it is whole', async () => {
-  const { answers, installed, receive } = receiving()
+  const { requestedOffsets, installed, receive } = createReceiver()
 
   for (const offset of [0, 40, 80]) {
     expect(installed).toEqual([])
     await receive(offset)
   }
 
-  expect(answers).toEqual([40, 80, 100])
+  expect(requestedOffsets).toEqual([40, 80, 100])
   expect(installed).toEqual([9])
 })
 
 it('fetches a snapshot again if the disk has corrupted it', async () => {
-  const { answers, disk, installed, receive } = receiving()
+  const { requestedOffsets, disk, installed, receive } = createReceiver()
   disk.isDamaging = true
 
   for (const offset of [0, 40, 80]) await receive(offset)
-  expect(answers).toEqual([40, 80, 0])
+  expect(requestedOffsets).toEqual([40, 80, 0])
   expect(installed).toEqual([])
 
   disk.isDamaging = false
@@ -87,12 +87,12 @@ it('fetches a snapshot again if the disk has corrupted it', async () => {
 })
 
 it('asks for the same chunk a second later when the disk is full', async () => {
-  const { answers, disk, receive, timers } = receiving()
+  const { requestedOffsets, disk, receive, timers } = createReceiver()
   await receive(0)
   disk.isFull = true
   await receive(40)
-  expect(answers).toEqual([40])
+  expect(requestedOffsets).toEqual([40])
 
   timers[0]!()
-  expect(answers).toEqual([40, 40])
+  expect(requestedOffsets).toEqual([40, 40])
 })

@@ -7,9 +7,9 @@ import { SnapshotSender } from '../../src/snapshots/snapshot-sender.ts'
 import type { FilledInstallSnapshot } from '../../src/wire/raft-message.ts'
 import { fake } from '../fake.ts'
 
-const asked: SendSnapshotEffect = { type: 'sendSnapshot', to: 's2', term: 3, lastIndex: 0, offset: 0, round: 1 }
+const effect: SendSnapshotEffect = { type: 'sendSnapshot', to: 's2', term: 3, lastIndex: 0, offset: 0, round: 1 }
 
-function snapshot(index: number, isCorrupt: boolean = false): StoredSnapshot {
+function snapshot(index: number, { isCorrupt = false } = {}): StoredSnapshot {
   return {
     path: 'file',
     index,
@@ -26,7 +26,7 @@ function snapshot(index: number, isCorrupt: boolean = false): StoredSnapshot {
   }
 }
 
-function sending(stored: StoredSnapshot[]) {
+function createSender(stored: StoredSnapshot[]) {
   const core = { currentTerm: 3, role: 'leader' as Role }
   const inputs: Input[] = []
   const sent: FilledInstallSnapshot[] = []
@@ -42,37 +42,37 @@ function sending(stored: StoredSnapshot[]) {
 
 it('sends the newest snapshot, and continues the same one at the requested offset', async () => {
   const stored = [snapshot(5)]
-  const { sender, sent, inputs } = sending(stored)
+  const { sender, sent, inputs } = createSender(stored)
 
-  await sender.send(asked)
+  await sender.send(effect)
   stored.unshift(snapshot(8))
-  await sender.send({ ...asked, lastIndex: 5, offset: 60 })
-  expect(sent.map(({ lastIndex, offset, size, chunk }) => [lastIndex, offset, size, chunk.length])).toEqual([
-    [5, 0, 100, 100],
-    [5, 60, 100, 40],
+  await sender.send({ ...effect, lastIndex: 5, offset: 60 })
+  expect(sent).toMatchObject([
+    { lastIndex: 5, offset: 0, size: 100, chunk: new Uint8Array(100) },
+    { lastIndex: 5, offset: 60, size: 100, chunk: new Uint8Array(40) },
   ])
 
   stored.pop()
-  await sender.send({ ...asked, lastIndex: 5, offset: 80 })
+  await sender.send({ ...effect, lastIndex: 5, offset: 80 })
   expect(sent.at(-1)).toMatchObject({ lastIndex: 8, offset: 0 })
   expect(inputs).toHaveLength(3)
 })
 
 it('sends nothing of a corrupt snapshot, but makes a new one', async () => {
-  const { sender, sent, inputs } = sending([snapshot(5, true)])
-  await sender.send(asked)
+  const { sender, sent, inputs } = createSender([snapshot(5, { isCorrupt: true })])
+  await sender.send(effect)
   expect(sent).toEqual([])
   expect(inputs).toEqual([{ type: 'snapshotSent', to: 's2', snapshot: undefined }])
 
-  await sender.send(asked)
+  await sender.send(effect)
   expect(sent).toMatchObject([{ lastIndex: 9 }])
 })
 
 it('sends nothing after its term', async () => {
-  const { core, sender, sent, inputs } = sending([snapshot(5)])
+  const { core, sender, sent, inputs } = createSender([snapshot(5)])
   core.role = 'follower'
 
-  await sender.send(asked)
+  await sender.send(effect)
 
   expect(sent).toEqual([])
   expect(inputs).toHaveLength(1)

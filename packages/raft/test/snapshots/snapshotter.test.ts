@@ -8,6 +8,7 @@ import { silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { Snapshotter, type SnapshotSource } from '../../src/snapshots/snapshotter.ts'
 import { fake } from '../fake.ts'
+import { Gate } from '../gate.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -15,7 +16,7 @@ setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void
 
 /** A snapshotter whose state has the size that the test sets, on a log with 1 MiB for each entry. */
-class Bench {
+class Fixture {
   now = 0
   neededFrom = Infinity
   commitIndex = 0
@@ -124,186 +125,182 @@ class Bench {
 
 describe('Snapshotter', () => {
   it.each(['before its first chunk', 'between two slices'])('publishes no snapshot whose state is dropped %s', async (when) => {
-    const bench = new Bench()
-    bench.chunks = 100
-    const applied = bench.apply(20)
+    const fixture = new Fixture()
+    fixture.chunks = 100
+    const applied = fixture.apply(20)
 
     if (when === 'between two slices') await applied
-    expect(bench.snapshotter.isWriting).toBe(true)
+    expect(fixture.snapshotter.isWriting).toBe(true)
 
-    bench.snapshotter.stateDropped()
-    bench.timers.shift()?.()
-    await bench.settle()
-    expect(bench.snapshotter.isWriting).toBe(false)
-    expect(bench.stored).toEqual([])
+    fixture.snapshotter.stateDropped()
+    fixture.timers.shift()?.()
+    await fixture.settle()
+    expect(fixture.snapshotter.isWriting).toBe(false)
+    expect(fixture.stored).toEqual([])
   })
 
   it('abandons a snapshot to free memory, but not two in a row, and not while space is short', async () => {
-    const bench = new Bench()
-    bench.chunks = 6
+    const fixture = new Fixture()
+    fixture.chunks = 6
 
-    const interrupted = async (): Promise<[boolean, number | undefined]> => {
-      await bench.apply(20)
-      const isFreed = bench.snapshotter.freeMemory()
-      bench.timers.shift()!()
-      await bench.settle()
-      return [isFreed, bench.stored[0]?.index]
+    const interruptSnapshot = async () => {
+      await fixture.apply(20)
+      const isFreed = fixture.snapshotter.freeMemory()
+      fixture.timers.shift()!()
+      await fixture.settle()
+      return { isFreed, newestSnapshot: fixture.stored[0]?.index }
     }
 
-    expect([await interrupted(), await interrupted(), await interrupted(), await interrupted()]).toEqual([
-      [true, undefined],
-      [false, 40],
-      [true, 40],
-      [false, 80],
-    ])
+    expect(await interruptSnapshot()).toEqual({ isFreed: true, newestSnapshot: undefined })
+    expect(await interruptSnapshot()).toEqual({ isFreed: false, newestSnapshot: 40 })
+    expect(await interruptSnapshot()).toEqual({ isFreed: true, newestSnapshot: 40 })
+    expect(await interruptSnapshot()).toEqual({ isFreed: false, newestSnapshot: 80 })
 
-    bench.snapshotter.setSpacePressure(true)
-    await bench.settle()
-    expect(await interrupted()).toEqual([false, 100])
+    fixture.snapshotter.setSpacePressure(true)
+    await fixture.settle()
+    expect(await interruptSnapshot()).toEqual({ isFreed: false, newestSnapshot: 100 })
   })
 
   it('keeps no state in memory while it waits for the disk after the last chunk', async () => {
-    const bench = new Bench()
-    bench.disk = new Promise(() => {})
+    const fixture = new Fixture()
+    fixture.disk = new Promise(() => {})
 
-    await bench.apply(20)
+    await fixture.apply(20)
     await nextTurn()
     collectGarbage()
 
-    expect(bench.written).toBe(1)
-    expect(bench.stored).toEqual([])
-    expect(bench.snapshotter.isWriting).toBe(false)
-    expect(bench.captures.map((capture) => capture.deref())).toEqual([undefined])
+    expect(fixture.written).toBe(1)
+    expect(fixture.stored).toEqual([])
+    expect(fixture.snapshotter.isWriting).toBe(false)
+    expect(fixture.captures.map((capture) => capture.deref())).toEqual([undefined])
   })
 
   it('takes an abandoned snapshot again, also if the log is short', async () => {
-    const bench = new Bench()
-    bench.chunks = 6
-    bench.state.turn.totalMillis = 60_000
+    const fixture = new Fixture()
+    fixture.chunks = 6
+    fixture.state.turn.totalMillis = 60_000
 
-    await bench.apply(1)
-    expect(bench.snapshotter.freeMemory()).toBe(true)
+    await fixture.apply(1)
+    expect(fixture.snapshotter.freeMemory()).toBe(true)
 
     for (let pause = 0; pause < 2; pause++) {
-      bench.timers.shift()?.()
-      await bench.settle()
-      await bench.apply(1)
+      fixture.timers.shift()?.()
+      await fixture.settle()
+      await fixture.apply(1)
     }
-    expect(bench.stored).toMatchObject([{ index: 2 }])
+    expect(fixture.stored).toMatchObject([{ index: 2 }])
   })
 
   it('takes a snapshot of a short log that would make a restart slow', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
     for (const millis of [450, 100, 450]) {
-      bench.state.turn.totalMillis += millis
-      await bench.apply(1)
+      fixture.state.turn.totalMillis += millis
+      await fixture.apply(1)
     }
 
-    expect(bench.stored).toMatchObject([{ index: 2 }])
+    expect(fixture.stored).toMatchObject([{ index: 2 }])
   })
 
   it('does not slow down a start with such a snapshot', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.restartWith(3)
-    bench.state.turn.totalMillis = 2_000
-    for (let entry = 1; entry <= 3; entry++) await bench.apply(1)
+    fixture.restartWith(3)
+    fixture.state.turn.totalMillis = 2_000
+    for (let entry = 1; entry <= 3; entry++) await fixture.apply(1)
 
-    expect(bench.stored).toMatchObject([{ index: 3 }])
+    expect(fixture.stored).toMatchObject([{ index: 3 }])
   })
 
   it('takes a snapshot when the state has lost half of its memory, unless that is little', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
     for (const mebibytes of [100, 60, 40, 30, 10, 1]) {
-      await bench.apply(1)
-      bench.snapshotter.handleMemoryCounted(mebibytes * mebibyte)
-      await bench.settle()
+      await fixture.apply(1)
+      fixture.snapshotter.handleMemoryCounted(mebibytes * mebibyte)
+      await fixture.settle()
     }
 
-    expect(bench.stored).toMatchObject([{ index: 5 }, { index: 3 }])
+    expect(fixture.stored).toMatchObject([{ index: 5 }, { index: 3 }])
   })
 
   it('writes for as long as the server has applied since the last slice, but not for a whole turn', async () => {
-    const bench = new Bench()
-    bench.chunks = 100
+    const fixture = new Fixture()
+    fixture.chunks = 100
 
-    await bench.apply(20)
-    const written = [bench.written]
+    await fixture.apply(20)
+    const written = [fixture.written]
     for (const millis of [0, 10, 500]) {
-      bench.state.turn.totalMillis += millis
-      bench.timers.shift()!()
-      await bench.settle()
-      written.push(bench.written)
+      fixture.state.turn.totalMillis += millis
+      fixture.timers.shift()!()
+      await fixture.settle()
+      written.push(fixture.written)
     }
 
     expect(written).toEqual([4, 8, 18, 34])
   })
 
   it('takes a snapshot of a short log where space is short, but seldom', async () => {
-    const bench = new Bench()
-    await bench.apply(1)
-    expect(bench.stored).toEqual([])
+    const fixture = new Fixture()
+    await fixture.apply(1)
+    expect(fixture.stored).toEqual([])
 
-    bench.snapshotter.setSpacePressure(true)
-    await bench.apply(1)
-    expect(bench.stored).toMatchObject([{ index: 1 }])
+    fixture.snapshotter.setSpacePressure(true)
+    await fixture.apply(1)
+    expect(fixture.stored).toMatchObject([{ index: 1 }])
 
-    bench.snapshotter.setSpacePressure(true)
-    await bench.apply(1)
-    expect(bench.stored).toMatchObject([{ index: 1 }])
+    fixture.snapshotter.setSpacePressure(true)
+    await fixture.apply(1)
+    expect(fixture.stored).toMatchObject([{ index: 1 }])
 
-    bench.now += 5_000
-    bench.snapshotter.setSpacePressure(true)
-    await bench.apply(0)
-    expect(bench.stored).toMatchObject([{ index: 3 }])
-    expect(bench.log.start.index).toBe(3)
+    fixture.now += 5_000
+    fixture.snapshotter.setSpacePressure(true)
+    await fixture.apply(0)
+    expect(fixture.stored).toMatchObject([{ index: 3 }])
+    expect(fixture.log.start.index).toBe(3)
   })
 
   it('keeps the log for a follower only for a limited time, because a full disk may never take the snapshot', async () => {
-    const bench = new Bench()
-    await bench.apply(20)
-    bench.neededFrom = 21
-    await bench.apply(100)
-    expect(bench.log.start.index).toBe(20)
+    const fixture = new Fixture()
+    await fixture.apply(20)
+    fixture.neededFrom = 21
+    await fixture.apply(100)
+    expect(fixture.log.start.index).toBe(20)
 
-    await bench.apply(100)
-    expect(bench.log.start.index).toBe(220)
+    await fixture.apply(100)
+    expect(fixture.log.start.index).toBe(220)
   })
 
   it('writes a large state in slices of a few milliseconds, and gives way after each (S10)', async () => {
-    const bench = new Bench()
-    bench.chunks = 100
+    const fixture = new Fixture()
+    fixture.chunks = 100
 
-    await bench.apply(20)
-    const slices = [bench.written]
-    for (const goOn of bench.timers) {
-      const before = bench.written
+    await fixture.apply(20)
+    const slices = [fixture.written]
+    for (const goOn of fixture.timers) {
+      const before = fixture.written
       goOn()
-      await bench.settle()
-      slices.push(bench.written - before)
+      await fixture.settle()
+      slices.push(fixture.written - before)
     }
 
     expect(Math.max(...slices)).toBeLessThanOrEqual(5)
-    expect(bench.written).toBe(100)
-    expect(bench.stored).toHaveLength(1)
+    expect(fixture.written).toBe(100)
+    expect(fixture.stored).toHaveLength(1)
   })
 
   it('the log is cut only up to a snapshot that this server has published (C3)', async () => {
-    const bench = new Bench()
-    let answer = (): void => {}
-    bench.disk = new Promise((resolve) => {
-      answer = resolve
-    })
+    const fixture = new Fixture()
+    const gate = new Gate()
+    fixture.disk = gate.pass()
 
-    await bench.apply(20)
-    expect(bench.written).toBe(1)
-    expect(bench.log.start.index).toBe(0)
+    await fixture.apply(20)
+    expect(fixture.written).toBe(1)
+    expect(fixture.log.start.index).toBe(0)
 
-    answer()
-    await bench.settle()
-    expect(bench.log.start.index).toBe(20)
+    gate.open()
+    await fixture.settle()
+    expect(fixture.log.start.index).toBe(20)
   })
 })
 
@@ -313,103 +310,103 @@ describe('a Snapshotter after a restart', () => {
     ['tight', false, true],
     ['short', true, true],
   ])('takes one snapshot of a long log, as soon as it is replayed (disk space is %s)', async (_, isShort, isTight) => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.restartWith(40)
-    bench.snapshotter.setSpacePressure(isShort, isTight)
-    for (let entry = 1; entry <= 40; entry++) await bench.apply(1)
+    fixture.restartWith(40)
+    fixture.snapshotter.setSpacePressure(isShort, isTight)
+    for (let entry = 1; entry <= 40; entry++) await fixture.apply(1)
 
-    expect(bench.written).toBe(1)
-    expect(bench.stored[0]?.index).toBe(40)
-    expect(bench.log.start.index).toBe(40)
+    expect(fixture.written).toBe(1)
+    expect(fixture.stored[0]?.index).toBe(40)
+    expect(fixture.log.start.index).toBe(40)
   })
 
   it('does not wait for entries that are not committed, because a leader may replace them with fewer', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.restartWith(40)
-    bench.commitIndex = 30
-    await bench.apply(30)
+    fixture.restartWith(40)
+    fixture.commitIndex = 30
+    await fixture.apply(30)
 
-    expect(bench.stored).toMatchObject([{ index: 30 }])
+    expect(fixture.stored).toMatchObject([{ index: 30 }])
   })
 
   it('does not wait for committed entries that its full disk cannot store', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.restartWith(40)
-    bench.log.lastIndex = 30
-    bench.snapshotter.setSpacePressure(true)
-    await bench.apply(30)
+    fixture.restartWith(40)
+    fixture.log.lastIndex = 30
+    fixture.snapshotter.setSpacePressure(true)
+    await fixture.apply(30)
 
-    expect(bench.stored).toMatchObject([{ index: 30 }])
+    expect(fixture.stored).toMatchObject([{ index: 30 }])
   })
 
   it('does not wait for newer entries, which a busy server may never catch up with', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.restartWith(40)
-    bench.log.lastIndex = bench.commitIndex = 50
-    await bench.apply(40)
+    fixture.restartWith(40)
+    fixture.log.lastIndex = fixture.commitIndex = 50
+    await fixture.apply(40)
 
-    expect(bench.stored).toMatchObject([{ index: 40 }])
+    expect(fixture.stored).toMatchObject([{ index: 40 }])
   })
 })
 
 describe('a Snapshotter that needs space', () => {
   /** Has snapshots at the entries 40 and 20, and the log after the older one. */
-  async function withSpare(): Promise<Bench> {
-    const bench = new Bench()
-    await bench.apply(20)
-    await bench.apply(20)
-    return bench
+  async function withSpare(): Promise<Fixture> {
+    const fixture = new Fixture()
+    await fixture.apply(20)
+    await fixture.apply(20)
+    return fixture
   }
 
-  async function keptAfterRelief(bench: Bench, isShort: boolean): Promise<unknown> {
-    bench.snapshotter.setSpacePressure(isShort, true)
-    await bench.settle()
-    return { snapshots: bench.stored.map(({ index }) => index), start: bench.log.start.index }
+  async function keptAfterRelief(fixture: Fixture, { isShort }: { isShort: boolean }): Promise<unknown> {
+    fixture.snapshotter.setSpacePressure(isShort, true)
+    await fixture.settle()
+    return { snapshots: fixture.stored.map(({ index }) => index), start: fixture.log.start.index }
   }
 
   it.each([true, false])('removes the spare snapshot without writing another one (short already: %s)', async (isShort) => {
-    expect(await keptAfterRelief(await withSpare(), isShort)).toEqual({ snapshots: [40], start: 40 })
+    expect(await keptAfterRelief(await withSpare(), { isShort })).toEqual({ snapshots: [40], start: 40 })
   })
 
   it('keeps the spare snapshot if the newest one cannot be verified', async () => {
-    const bench = await withSpare()
-    bench.verify = () => Promise.reject(new Error('EIO'))
+    const fixture = await withSpare()
+    fixture.verify = () => Promise.reject(new Error('EIO'))
 
-    expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [40, 20], start: 20 })
+    expect(await keptAfterRelief(fixture, { isShort: true })).toEqual({ snapshots: [40, 20], start: 20 })
   })
 
   it('removes nothing for a snapshot of the leader that is not installed yet', async () => {
-    const bench = await withSpare()
-    bench.stored.unshift({ ...bench.stored[0]!, index: 90 })
+    const fixture = await withSpare()
+    fixture.stored.unshift({ ...fixture.stored[0]!, index: 90 })
 
-    expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [90, 40, 20], start: 20 })
+    expect(await keptAfterRelief(fixture, { isShort: true })).toEqual({ snapshots: [90, 40, 20], start: 20 })
   })
 
   it('rests long after a large snapshot, unless the next one is known to free space', async () => {
-    const bench = new Bench()
-    bench.stateBytes = 40 * mebibyte
-    bench.disk = Promise.resolve().then(() => void (bench.now += 5_000))
+    const fixture = new Fixture()
+    fixture.stateBytes = 40 * mebibyte
+    fixture.disk = Promise.resolve().then(() => void (fixture.now += 5_000))
 
-    await bench.apply(20)
-    await bench.apply(1)
-    bench.now += 3_000
-    expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [20], start: 20 })
+    await fixture.apply(20)
+    await fixture.apply(1)
+    fixture.now += 3_000
+    expect(await keptAfterRelief(fixture, { isShort: true })).toEqual({ snapshots: [20], start: 20 })
 
-    bench.snapshotter.expedite()
-    expect(await keptAfterRelief(bench, true)).toEqual({ snapshots: [21], start: 21 })
+    fixture.snapshotter.expedite()
+    expect(await keptAfterRelief(fixture, { isShort: true })).toEqual({ snapshots: [21], start: 21 })
   })
 
   it('takes an early snapshot before space is short, unless a follower catches up', async () => {
-    const bench = new Bench()
-    await bench.apply(3)
-    bench.neededFrom = 1
-    expect(await keptAfterRelief(bench, false)).toEqual({ snapshots: [], start: 0 })
+    const fixture = new Fixture()
+    await fixture.apply(3)
+    fixture.neededFrom = 1
+    expect(await keptAfterRelief(fixture, { isShort: false })).toEqual({ snapshots: [], start: 0 })
 
-    bench.neededFrom = Infinity
-    expect(await keptAfterRelief(bench, false)).toEqual({ snapshots: [3], start: 3 })
+    fixture.neededFrom = Infinity
+    expect(await keptAfterRelief(fixture, { isShort: false })).toEqual({ snapshots: [3], start: 3 })
   })
 })
