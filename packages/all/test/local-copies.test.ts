@@ -131,7 +131,8 @@ describe('A local copy', () => {
 
     const copy = await stock.local()
 
-    expect([copy.size, ...['0', '1', '1000', 'new'].map((key) => copy.get(key))]).toEqual([1_001, undefined, 1, 1, 1])
+    expect(copy.size).toBe(1_001)
+    expect(['0', '1', '1000', 'new'].map((key) => copy.get(key))).toEqual([undefined, 1, 1, 1])
   })
 
   it('keeps serving while its session is lost, and reports the differences afterwards', async () => {

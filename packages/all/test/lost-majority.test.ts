@@ -57,7 +57,6 @@ describe('Without a majority', () => {
       resources: [DistributedMap, DistributedQueue, DistributedLock, DistributedLeaderElection],
     })
     const leader = await cluster.leader()
-
     const [stays, goes] = cluster.members.filter((id) => id !== leader)
     const copycat = cluster.replica(stays!)
     const [map, queue, lock, other, election] = await cluster.until(
@@ -82,6 +81,7 @@ describe('Without a majority', () => {
     const waiting = watch({ lock: lock.lock(), take: queue.take(), campaign: election.campaign(), patient })
     await cluster.advance(100)
 
+    // The majority is lost.
     await cluster.kill(leader)
     await cluster.kill(goes!)
 
@@ -117,6 +117,7 @@ describe('Without a majority', () => {
     await cluster.advance(0)
     expect(late).toEqual({ release: 'ok', dispose: 'ok' })
 
+    // The majority returns.
     await cluster.restart(leader, goes!)
     await cluster.until(queue.add('item'))
     await cluster.advance(1_000)

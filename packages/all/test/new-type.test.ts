@@ -221,7 +221,8 @@ describe('a new type in a rolling update', () => {
 
     const worker = await jobs.work((job) => void seen.push(job))
     await worker.close()
-    ;(await news.onMessage((message) => void seen.push(message))).close()
+    const subscription = await news.onMessage((message) => void seen.push(message))
+    subscription.close()
     await finishUpdate()
     await cluster.until(Promise.all([jobs.add('a'), news.publish('b')]))
     await cluster.advance(1_000)

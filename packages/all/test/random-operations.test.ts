@@ -47,22 +47,21 @@ describe('Operations with random fields', () => {
       const random = randomOf(type.type.length)
       const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)]!
       const first = new Server(type)
-
       let other = new Server(type)
       const names = first.executor.operations
       const position = { index: 0, time: 1_000_000 }
       const sessions: SessionId[] = []
 
-      const both = (run: (server: Server) => unknown): void => {
-        const one = run(first)
-        const two = run(other)
-        const told = first.events.splice(0)
-        const toldToo = other.events.splice(0)
+      const runOnBoth = (run: (server: Server) => unknown): void => {
+        const result = run(first)
+        const otherResult = run(other)
+        const events = first.events.splice(0)
+        const otherEvents = other.events.splice(0)
 
         // A call of `expect` for each operation would take most of the time.
-        if (one !== two || told.join() !== toldToo.join()) {
-          expect(two).toEqual(one)
-          expect(toldToo).toEqual(told)
+        if (result !== otherResult || events.join() !== otherEvents.join()) {
+          expect(otherResult).toEqual(result)
+          expect(otherEvents).toEqual(events)
         }
       }
 
@@ -71,19 +70,20 @@ describe('Operations with random fields', () => {
         const chance = random()
         if (sessions.length < 3) {
           sessions.push(position.index)
-          both(({ executor }) => executor.sessionRegistered(position.index, position))
+          runOnBoth(({ executor }) => executor.sessionRegistered(position.index, position))
         } else if (chance < 0.02) {
           const [ended] = sessions.splice(Math.floor(random() * 3), 1)
-          both(({ executor }) => executor.sessionEnded(ended!, 'expired', position))
+          runOnBoth(({ executor }) => executor.sessionEnded(ended!, 'expired', position))
         } else if (chance < 0.1) {
           position.time += Math.floor(random() * 1_000)
-          both(({ executor }) => executor.advance(position.time, position.index))
+          runOnBoth(({ executor }) => executor.advance(position.time, position.index))
         } else {
           const bytes = operation(pick(names), () => pick(numbers), random)
           const session = pick(sessions)
 
           // One of them finds no such operation.
-          for (const kind of ['command', 'query'] as const) both((server) => server.submit(kind, bytes, { ...position }, session))
+          for (const kind of ['command', 'query'] as const)
+            runOnBoth((server) => server.submit(kind, bytes, { ...position }, session))
         }
 
         if (step % 50 !== 0) continue

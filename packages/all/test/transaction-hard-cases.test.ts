@@ -150,7 +150,8 @@ describe('A handler that throws keeps its changes', () => {
       await client
         .submitCommand((out) => out.writeBytes(bytes), String)
         .catch((error: unknown) => {
-          expect([error, cluster.runtime.stateHash()]).toMatchObject([{ outcome: 'not-applied' }, before])
+          expect(error).toMatchObject({ outcome: 'not-applied' })
+          expect(cluster.runtime.stateHash()).toBe(before)
         })
     }
   })

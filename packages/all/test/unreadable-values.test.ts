@@ -41,8 +41,9 @@ describe('An unreadable value', () => {
     heard = []
   })
 
-  function open<R extends Resource>(type: ResourceType<R>): Promise<[reader: R, writer: R]> {
-    return Promise.all([older.copycat.create('/it', type), newer.copycat.create('/it', type)])
+  async function open<R extends Resource>(type: ResourceType<R>): Promise<{ reader: R; writer: R }> {
+    const [reader, writer] = await Promise.all([older.copycat.create('/it', type), newer.copycat.create('/it', type)])
+    return { reader, writer }
   }
 
   function expectReports(...keys: unknown[]): void {
@@ -54,7 +55,7 @@ describe('An unreadable value', () => {
   }
 
   it.each([DistributedMap, DistributedSortedMap])('does not stop an iteration, watch or listener of a $type', async (type) => {
-    const [map, writer] = await open(type as ResourceType<DistributedMap<string, unknown>>)
+    const { reader: map, writer } = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
     expect(await listed(map.entries(options))).toEqual([['b', 'fine']])
@@ -69,7 +70,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not stop readers if it is a key', async () => {
-    const [map, writer] = await open(DistributedMap)
+    const { reader: map, writer } = await open(DistributedMap)
 
     for (const key of values) await writer.set(key, 1)
 
@@ -92,7 +93,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not stop the readers of a set', async () => {
-    const [set, writer] = await open(DistributedSet)
+    const { reader: set, writer } = await open(DistributedSet)
 
     await set.onAdd(hear, options)
     for (const value of values) await writer.add(value)
@@ -104,7 +105,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not stop the readers of a multimap', async () => {
-    const [map, writer] = await open(DistributedMultiMap)
+    const { reader: map, writer } = await open(DistributedMultiMap)
 
     await map.onChange('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
@@ -115,7 +116,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not stop the readers of a group, or change which member is the oldest', async () => {
-    const [group, writer] = await open(DistributedGroup)
+    const { reader: group, writer } = await open(DistributedGroup)
 
     await group.onJoin(hear, options)
     const [first] = await Promise.all(values.map((value) => writer.join(value)))
@@ -127,7 +128,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not hide the next change of an atomic value', async () => {
-    const [atomic, writer] = await open(DistributedAtomicValue)
+    const { reader: atomic, writer } = await open(DistributedAtomicValue)
 
     await atomic.onChange(hear, options)
     for (const value of values) await writer.set(value)
@@ -138,7 +139,7 @@ describe('An unreadable value', () => {
   })
 
   it('does not hide a leader', async () => {
-    const [election, writer] = await open(DistributedLeaderElection)
+    const { reader: election, writer } = await open(DistributedLeaderElection)
 
     await election.onChange(hear, options)
     const { epoch } = await writer.campaign({ data: new Invoice() })
@@ -156,7 +157,7 @@ describe('An unreadable value', () => {
   })
 
   it('is logged by default, but only eight times at first', async () => {
-    const [topic, writer] = await open(DistributedTopic)
+    const { reader: topic, writer } = await open(DistributedTopic)
 
     await topic.onMessage(hear)
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)

@@ -13,8 +13,9 @@ import { FakeTerminal } from './fake-terminal.ts'
 import { openReplica } from './one-replica.ts'
 
 describe('the commands for resources', () => {
-  it('write and read maps and atomic values', async () => {
-    const { replica, run, fail } = await openReplica()
+  it('write and read a map', async () => {
+    const { replica, run } = await openReplica()
+
     expect(await run('put', '/config', 'color', 'blue')).toBe('Stored. /config was created.\n')
     expect(await run('put', '/config', 'color', 'red')).toBe('Stored.\n')
 
@@ -25,11 +26,21 @@ describe('the commands for resources', () => {
 
     const map = await replica.get('/config', DistributedMap)
     expect(await map!.get('limits')).toEqual({ users: 10 })
+  })
+
+  it('delete a key of a map, which needs no confirmation', async () => {
+    const { run, fail } = await openReplica()
+    await run('put', '/config', 'color', 'red')
+
     await expect(run('delete', '/config', 'color', '--yes')).rejects.toThrow(
       'ended with 2: copycat: --yes only applies when you delete a whole',
     )
     expect(await run('delete', '/config', 'color')).toBe('Removed.\n')
     expect(await fail('get', '/config', 'color')).toBe('copycat: /config has no key color. ')
+  })
+
+  it('write and read an atomic value, and delete it only after a confirmation', async () => {
+    const { run, fail } = await openReplica()
 
     await run('put', '/motto', 'once')
     expect(await run('get', '/motto')).toBe('once\n')

@@ -38,7 +38,10 @@ describe('a command', () => {
 
     await soon(call)
     if (fault === 'leadership changes') leader.requests.leadershipEnded()
-    else await (leader.connections[0]!.close(), soon(call))
+    else {
+      leader.connections[0]!.close()
+      await soon(call)
+    }
     leader.commits = true
     leader.proceed()
     if (fault === 'leadership changes') leader.requests.leadershipStarted()

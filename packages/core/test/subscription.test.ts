@@ -83,14 +83,14 @@ describe('a subscription', () => {
   })
 
   describe.each([
-    ['the resource is deleted', deletion, 'COPYCAT_RESOURCE_DELETED', [['deleted'], [], 0]],
-    ['the client may no longer read', redacted, 'COPYCAT_FORBIDDEN', [['gap'], ['unsubscribe'], 1]],
-  ] as const)('ends when %s', (_, event, code, end) => {
+    ['the resource is deleted', deletion, 'COPYCAT_RESOURCE_DELETED', { heard: ['deleted'], waiting: [], logLines: 0 }],
+    ['the client may no longer read', redacted, 'COPYCAT_FORBIDDEN', { heard: ['gap'], waiting: ['unsubscribe'], logLines: 1 }],
+  ] as const)('ends when %s', (_, event, code, expected) => {
     it('and an event says so', async () => {
       const { client, heard } = await listening()
       client.publish(id, event.of(null), added.of('late'))
 
-      expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
+      expect({ heard, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
     })
 
     it('during a gap', async () => {
@@ -99,7 +99,7 @@ describe('a subscription', () => {
       client.loseEvents()
       await client.fail('subscribe', refusal(code))
 
-      expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
+      expect({ heard, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
     })
   })
 })

@@ -100,7 +100,8 @@ describe('a migration in slices', () => {
     const machine = updatedTo(Third)
 
     for (let slice = 0; slice < 3; slice++) {
-      expect([totalOf(machine), thrownBy(() => machine.query('sum'))]).toMatchObject([migrating, migrating])
+      expect(totalOf(machine)).toMatchObject(migrating)
+      expect(thrownBy(() => machine.query('sum'))).toMatchObject(migrating)
 
       machine.restart()
       expect(machine.manager.preparer.storedVersions().get('shop')).toEqual({ oldest: 1, newest: 2 })
@@ -224,7 +225,8 @@ describe('a migration in slices', () => {
     totalOf(machine)
     machine.cluster.isOverQuota = true
     runSlices(machine)
-    expect([totalOf(machine), machine.problems]).toMatchObject([migrating, ['COPYCAT_MIGRATION_FAILED']])
+    expect(totalOf(machine)).toMatchObject(migrating)
+    expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
 
     machine.cluster.isOverQuota = false
     machine.advance(1_000)
@@ -280,7 +282,8 @@ describe('a migration that takes too long', () => {
 
     const machine = updatedTo(shop(2, { 2: slowAtFirst })).limitTime()
 
-    expect([totalOf(machine), totalOf(machine), runs]).toMatchObject([migrating, migrating, 1])
+    expect([totalOf(machine), totalOf(machine)]).toMatchObject([migrating, migrating])
+    expect(runs).toBe(1)
     expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
 
     return machine

@@ -164,26 +164,22 @@ describe('a client', () => {
     )
     const conditions = [{ query: latin1FromBytes(verdict), comparison: 'absent', expected: '' } as const]
 
-    const transaction = (tag: number, withVerdict: boolean, ...commands: Uint8Array[]): Uint8Array =>
-      bytesOf((out) =>
-        writeTransaction(
-          out,
-          tag,
-          withVerdict ? conditions : [],
-          commands.map((part) => () => void out.writeBytes(part)),
-        ),
-      )
+    const transaction = (tag: number, { withVerdict = false, command }: { withVerdict?: boolean; command?: Uint8Array }) =>
+      bytesOf((out) => {
+        const writers = command === undefined ? [] : [() => void out.writeBytes(command)]
+        writeTransaction(out, tag, withVerdict ? conditions : [], writers)
+      })
 
     const forgeries = [
       outcome,
       verdict,
       ...[ManagerTag.transaction, ManagerTag.preparedTransaction].flatMap((tag) => [
-        transaction(tag, false, outcome),
-        transaction(tag, true, honest),
+        transaction(tag, { command: outcome }),
+        transaction(tag, { withVerdict: true, command: honest }),
       ]),
-      transaction(ManagerTag.preparedTransaction, false, honest),
-      transaction(ManagerTag.verify, true),
-      transaction(ManagerTag.readAll, true),
+      transaction(ManagerTag.preparedTransaction, { command: honest }),
+      transaction(ManagerTag.verify, { withVerdict: true }),
+      transaction(ManagerTag.readAll, { withVerdict: true }),
       bytesOf((out) =>
         encodeOutcome(changes, out.writeUint8(ManagerTag.preparedCreate).writeString('/forged').writeString('counter')),
       ),

@@ -37,13 +37,14 @@ class Orders extends StateMachine {
   }
 }
 
-/** @returns the executor, and a function that applies one command. */
-function start(machine: Orders, checksDeterminism: boolean): [StateMachineExecutor, () => unknown] {
+/** Returns the executor, and a function that applies one command. */
+function start(machine: Orders, { checksDeterminism }: { checksDeterminism: boolean }) {
   const executor = new StateMachineExecutor(machine, checksDeterminism ? { determinismGuard: new DeterminismGuard() } : {})
   executor.attach({ publish: () => {}, checkFailed: (error) => expect.unreachable(error.message) })
   const bytes = operationBytes(new Run(), new Serializer())
   executor.sessionRegistered(1, { index: 1, time: 1 })
-  return [executor, () => executor.command(bytes, 0, bytes.length, { index: 2, time: 1 }, 1)]
+
+  return { executor, run: () => executor.command(bytes, 0, bytes.length, { index: 2, time: 1 }, 1) }
 }
 
 describe.each<[string, (machine: Orders) => unknown]>([
@@ -54,12 +55,12 @@ describe.each<[string, (machine: Orders) => unknown]>([
   ['latest', (machine) => (machine.latest = 1)],
 ])('a change of the field %s, which a snapshot would lose,', (field, handler) => {
   it('fails the command in development', () => {
-    const [, run] = start(new Orders(handler), true)
+    const { run } = start(new Orders(handler), { checksDeterminism: true })
     expect(run).toThrow(new RegExp(`changed Orders\\.${field}, .* Move it into Orders\\.state`))
   })
 
   it('fails the next snapshot in every mode, so that the log is kept', () => {
-    const [executor, run] = start(new Orders(handler), false)
+    const { executor, run } = start(new Orders(handler), { checksDeterminism: false })
 
     run()
 
@@ -73,7 +74,7 @@ it('private caches, a second reference to the state and the open sessions may ch
     orders.cache(1)
     orders.alias.orders = new Map([[1, 'tea']])
   })
-  const [executor, run] = start(machine, true)
+  const { executor, run } = start(machine, { checksDeterminism: true })
 
   run()
 
@@ -89,7 +90,7 @@ it('a class with its own snapshot() may keep its state in any field', () => {
     install(): void {}
   }
 
-  const [executor, run] = start(new OwnSnapshot((machine) => machine.nextId++), true)
+  const { executor, run } = start(new OwnSnapshot((machine) => machine.nextId++), { checksDeterminism: true })
   run()
 
   expect([...executor.snapshot()]).not.toEqual([])

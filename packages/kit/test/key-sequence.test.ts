@@ -5,46 +5,46 @@ import { KeySequence } from '../src/key-sequence.ts'
 
 describe('KeySequence', () => {
   it('lists the keys that were not removed, in order and between any two places', () => {
+    const lastPlace = 2_200
     const ordinal = fc.nat(2_100)
-    fc.assert(
-      fc.property(
-        fc.nat(2_000),
-        fc.integer({ min: 1, max: 3 }),
-        fc.array(ordinal),
-        fc.tuple(ordinal, ordinal),
-        ordinal,
-        (count, step, removed, gone, after) => {
-          const sequence = new KeySequence()
-          const model = new Map<number, string>()
-          const remove = (at: number): void => {
-            sequence.remove(at)
-            model.delete(at)
-          }
+    const inputs = fc.record({
+      count: fc.nat(2_000),
+      step: fc.integer({ min: 1, max: 3 }),
+      removed: fc.array(ordinal),
+      removedRange: fc.tuple(ordinal, ordinal),
+      after: ordinal,
+    })
 
-          for (let at = 1; at <= count; at += step) {
-            sequence.append(at, `key ${at}`)
-            model.set(at, `key ${at}`)
-          }
-          for (const at of removed) remove(at)
+    const property = fc.property(inputs, ({ count, step, removed, removedRange, after }) => {
+      const sequence = new KeySequence()
+      const model = new Map<number, string>()
+      const remove = (at: number): void => {
+        sequence.remove(at)
+        model.delete(at)
+      }
 
-          // Enough to remove whole chunks.
-          for (let at = Math.min(...gone); at < Math.max(...gone); at++) remove(at)
-          sequence.append(2_200, 'last')
-          model.set(2_200, 'last')
+      for (let at = 1; at <= count; at += step) {
+        sequence.append(at, `key ${at}`)
+        model.set(at, `key ${at}`)
+      }
+      for (const at of removed) remove(at)
 
-          expect(sequence.get(after)).toEqual(model.get(after))
-          expect(sequence.get(2_200)).toBe('last')
-          for (const through of [after + 300, 2_200]) {
-            expect([...sequence.between(after, through)]).toEqual(
-              [...model].filter(([at]) => at > after && at <= through).map(([, key]) => key),
-            )
-          }
+      // Enough to remove whole chunks.
+      for (let at = Math.min(...removedRange); at < Math.max(...removedRange); at++) remove(at)
+      sequence.append(lastPlace, 'last')
+      model.set(lastPlace, 'last')
 
-          sequence.clear()
-          expect([...sequence.between(0, 2_200)]).toEqual([])
-        },
-      ),
-      { numRuns: runCount(60) },
-    )
+      expect(sequence.get(after)).toEqual(model.get(after))
+      expect(sequence.get(lastPlace)).toBe('last')
+      for (const through of [after + 300, lastPlace]) {
+        const expected = [...model].filter(([at]) => at > after && at <= through).map(([, key]) => key)
+        expect([...sequence.between(after, through)]).toEqual(expected)
+      }
+
+      sequence.clear()
+      expect([...sequence.between(0, lastPlace)]).toEqual([])
+    })
+
+    fc.assert(property, { numRuns: runCount(60) })
   })
 })

@@ -26,7 +26,8 @@ describe('RequestTable', () => {
     expect(table.countOf(9)).toBe(2)
 
     for (const waiter of table.of(9)) table.delete(waiter)
-    expect([table.size, ...table.sessions()]).toEqual([1, 10])
+    expect(table.size).toBe(1)
+    expect([...table.sessions()]).toEqual([10])
   })
 
   it('has the same requests and counts after a snapshot, and visits them by rank', () => {

@@ -13,7 +13,7 @@ import type { Instance } from '../src/open/instance.ts'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 /** Opens Copycat, and returns it with the client that handles its calls. */
-type Open = (members: readonly Member[]) => Promise<readonly [Copycat, CopycatClient]>
+type Open = (members: readonly Member[]) => Promise<{ copycat: Copycat; client: CopycatClient }>
 
 function newTransport(): TcpTransport {
   const transport = new TcpTransport({ logger: silentLogger, heartbeatInterval: Infinity, handshakeTimeout: 20_000 })
@@ -24,13 +24,13 @@ function newTransport(): TcpTransport {
 function clientWith(options: { readonly strategy?: ConnectionStrategy }): Open {
   return async (members) => {
     const client = await CopycatClient.open({ members, transport: newTransport(), logger: silentLogger, ...options })
-    return [client, client]
+    return { copycat: client, client }
   }
 }
 
 const instance: Open = async (members) => {
   const copycat = await openCopycat({ members, role: 'client', logger: silentLogger, handleSignals: false })
-  return [copycat, (copycat as Instance)['opened'] as CopycatClient]
+  return { copycat, client: (copycat as Instance)['opened'] as CopycatClient }
 }
 
 describe('A client whose server is not the leader', () => {
@@ -46,9 +46,9 @@ describe('A client whose server is not the leader', () => {
         CopycatReplica.open({ ...common, memberId: id, transport: newTransport(), storage: new Storage({ level: 'MEMORY' }) }),
       ),
     )
-
     onTestFinished(async () => void (await Promise.all(replicas.map((replica) => replica.close()))))
-    const [copycat, client] = await open(members)
+
+    const { copycat, client } = await open(members)
     onTestFinished(() => copycat.close())
 
     const serverOfClient = (): number | undefined =>

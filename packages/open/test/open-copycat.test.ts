@@ -259,17 +259,17 @@ describe('a local cluster whose definition is edited in place', () => {
   const Edited = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += Math.min(n, 5)) } })
   const warningsOf = ({ lines }: Project): string[] => lines.filter((line) => !line.startsWith('info'))
 
-  async function add(project: Project, type: typeof Before, n: number): Promise<[number, CopycatInstance]> {
+  async function add(project: Project, type: typeof Before, n: number): Promise<{ total: number; copycat: CopycatInstance }> {
     const copycat = await project.open({ resources: [type] })
     const stock = await copycat.create('/stock', type)
-    return [await stock.add(n), copycat]
+    return { total: await stock.add(n), copycat }
   }
 
   /** A project with the files that a process leaves when it is killed after one command. */
   async function killed(): Promise<Project> {
     const project = newProject()
     const copy = newProject()
-    const [, copycat] = await add(project, Before, 10)
+    const { copycat } = await add(project, Before, 10)
     cpSync(project.dataDir, copy.dataDir, { recursive: true, filter: (path) => !basename(path).includes('lock') })
     await copycat.close()
 
@@ -278,17 +278,21 @@ describe('a local cluster whose definition is edited in place', () => {
 
   it.each(['close', 'drain'] as const)('keeps what was acknowledged before %s()', async (end) => {
     const project = newProject()
+    const { copycat } = await add(project, Before, 10)
+    await copycat[end]()
 
-    await (await add(project, Before, 10))[1][end]()
+    const { total } = await add(project, Edited, 10)
 
-    expect((await add(project, Edited, 10))[0]).toBe(15)
+    expect(total).toBe(15)
     expect(warningsOf(project)).toEqual([])
   })
 
   it('keeps what was acknowledged before the process was killed', async () => {
     const project = await killed()
 
-    expect((await add(project, Edited, 10))[0]).toBe(15)
+    const { total } = await add(project, Edited, 10)
+
+    expect(total).toBe(15)
     expect(warningsOf(project)).toEqual([])
   })
 })

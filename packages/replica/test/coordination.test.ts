@@ -2,71 +2,72 @@ import { CopycatClient } from '@copycat/core'
 import { DistributedLeaderElection, DistributedLock, DistributedTopic } from '@copycat/resources-coordination'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { CopycatReplica } from '../src/index.ts'
 
+async function openThreeReplicas(): Promise<CopycatReplica[]> {
+  const network = new LocalNetwork()
+  const members = [1, 2, 3].map((id) => ({ id, host: `server-${id}`, port: 5001 }))
+  const replicas = await Promise.all(
+    members.map(({ id }) =>
+      CopycatReplica.open({
+        memberId: id,
+        logger: {},
+        members,
+        transport: new LocalTransport({ network }),
+        storage: new Storage({ level: 'MEMORY' }),
+        resources: [DistributedLock, DistributedLeaderElection, DistributedTopic],
+      }),
+    ),
+  )
+  onTestFinished(async () => {
+    await Promise.all(replicas.map((replica) => replica.close()))
+  })
+
+  return replicas
+}
+
 describe('coordination on a real cluster', () => {
-  it('grants locks, elects leaders and delivers messages across replicas', async () => {
-    const network = new LocalNetwork()
-    const members = [1, 2, 3].map((id) => ({ id, host: `server-${id}`, port: 5001 }))
-    const replicas = await Promise.all(
-      members.map(({ id }) =>
-        CopycatReplica.open({
-          memberId: id,
-          logger: {},
-          members,
-          transport: new LocalTransport({ network }),
-          storage: new Storage({ level: 'MEMORY' }),
-          resources: [DistributedLock, DistributedLeaderElection, DistributedTopic],
-        }),
-      ),
-    )
+  it('passes a lock from replica to replica', async () => {
+    const replicas = await openThreeReplicas()
+    const locks = await Promise.all(replicas.map((replica) => replica.create('/lock', DistributedLock)))
 
-    try {
-      const locks = await Promise.all(replicas.map((replica) => replica.create('/lock', DistributedLock)))
-      const first = await locks[0]!.lock()
-      const second = locks[1]!.lock()
-      expect(await locks[2]!.tryLock()).toBe(undefined)
-      expect(await locks[2]!.tryLock({ timeout: 50 })).toBe(undefined)
+    const first = await locks[0]!.lock()
+    const second = locks[1]!.lock()
+    expect(await locks[2]!.tryLock()).toBe(undefined)
+    expect(await locks[2]!.tryLock({ timeout: 50 })).toBe(undefined)
 
-      await first.release()
-      expect((await second).token).toBeGreaterThan(0)
+    await first.release()
+    const secondHold = await second
+    expect(secondHold.token).toBeGreaterThan(0)
 
-      const third = locks[2]!.lock()
-      const [elections, topics] = await Promise.all([
-        Promise.all(replicas.map((replica) => replica.create('/leader', DistributedLeaderElection))),
-        Promise.all(replicas.map((replica) => replica.create('/news', DistributedTopic<string>))),
-      ])
-      const leadership = await elections[1]!.campaign()
-      expect(await elections[0]!.isLeader(leadership.epoch)).toBe(true)
+    const third = locks[2]!.lock()
+    await secondHold.release()
+    const thirdHold = await third
+    expect(thirdHold.token).toBeGreaterThan(0)
+    expect(secondHold.signal.aborted).toBe(true)
+  })
 
-      const heard: string[] = []
-      const both = new Promise<void>((resolve) => {
-        topics[2]!
-          .onMessage((message) => {
-            heard.push(message)
-            if (heard.length === 2) resolve()
-          })
-          .then(
-            async () => {
-              await topics[0]!.publish('one')
-              await topics[1]!.publish('two')
-            },
-            (error: unknown) => heard.push(String(error)),
-          )
-      })
+  it('elects a leader that the other replicas know of', async () => {
+    const replicas = await openThreeReplicas()
+    const elections = await Promise.all(replicas.map((replica) => replica.create('/leader', DistributedLeaderElection)))
 
-      await both
-      expect(heard).toEqual(['one', 'two'])
+    const leadership = await elections[1]!.campaign()
 
-      const secondHold = await second
-      await secondHold.release()
-      expect((await third).token).toBeGreaterThan((await second).signal.aborted ? 0 : Infinity)
+    expect(await elections[0]!.isLeader(leadership.epoch)).toBe(true)
+    await leadership.resign()
+  })
 
-      await leadership.resign()
-    } finally {
-      await Promise.all(replicas.map((replica) => replica.close()))
-    }
+  it('delivers the messages of other replicas in order', async () => {
+    const replicas = await openThreeReplicas()
+    const topics = await Promise.all(replicas.map((replica) => replica.create('/news', DistributedTopic<string>)))
+    const messages: string[] = []
+    await topics[2]!.onMessage((message) => messages.push(message))
+
+    await topics[0]!.publish('one')
+    await topics[1]!.publish('two')
+
+    await expect.poll(() => messages).toEqual(['one', 'two'])
   })
 
   it('leaves a block at once, and sends the release before later calls and before draining ends', async () => {

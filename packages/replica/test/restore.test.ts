@@ -113,7 +113,10 @@ describe('after a restore', () => {
   it('no request of the backup holds or gets a lock with its old token', async () => {
     await using site = await Site.open()
 
-    for (const replica of site.replicas) (await replica.create('/lock', DistributedLock)).lock().catch(() => undefined)
+    for (const replica of site.replicas) {
+      const contended = await replica.create('/lock', DistributedLock)
+      contended.lock().catch(() => undefined)
+    }
     await site.time.sleep(100)
     await site.restore(await site.backup())
     const lock = await site.copycat.create('/lock', DistributedLock)

@@ -344,8 +344,10 @@ describe('ReplicatedState', () => {
     const restored = start()
     restored.state.install([...server.state.snapshot()])
 
-    for (const { state } of [server, restored])
-      expect([state.limits, state.sessions.accounts]).toMatchObject([limits, { limits }])
+    for (const { state } of [server, restored]) {
+      expect(state.limits).toMatchObject(limits)
+      expect(state.sessions.accounts).toMatchObject({ limits })
+    }
   })
 })
 

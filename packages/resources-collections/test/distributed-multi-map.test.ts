@@ -46,19 +46,21 @@ describe('DistributedMultiMap', () => {
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const { cluster, parties } = await createFixture(DistributedMultiMap<string, number>, 3)
         let pairs: Pair[] = []
-        const [told, toldOfA, expected]: string[][] = [[], [], []]
+        const changes: string[] = []
+        const changesOfA: string[] = []
+        const expected: string[] = []
         const textOf = ({ type, key, value }: Pick<MultiMapChange<string, number>, 'type' | 'key' | 'value'>): string =>
           `${type} ${key} ${value}`
         const watching = parties[2]!.resource
 
-        await watching.onChange((change) => told!.push(textOf(change)))
-        await watching.onChange('a', (change) => toldOfA!.push(textOf(change)))
+        await watching.onChange((change) => changes.push(textOf(change)))
+        await watching.onChange('a', (change) => changesOfA.push(textOf(change)))
         let now = 0
 
         const drop = (type: 'delete' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
           const gone = pairs.filter(goes)
           pairs = pairs.filter((pair) => !gone.includes(pair))
-          for (const pair of gone) expected!.push(textOf({ type, ...pair }))
+          for (const pair of gone) expected.push(textOf({ type, ...pair }))
           return gone
         }
 
@@ -69,13 +71,13 @@ describe('DistributedMultiMap', () => {
             due: now + (options.ttl ?? Infinity),
             owner: options.persistence === 'EPHEMERAL' ? party : undefined,
           })
-          expected!.push(textOf({ type: 'set', key, value }))
+          expected.push(textOf({ type: 'set', key, value }))
         }
 
         for (const { kind, party, key, value, options, milliseconds } of steps) {
           const { resource: map, client } = parties[party]!
-          const of = pairs.filter((pair) => pair.key === key)
-          const present = of.find((pair) => pair.value === value)
+          const pairsOfKey = pairs.filter((pair) => pair.key === key)
+          const present = pairsOfKey.find((pair) => pair.value === value)
 
           if (kind === 'set') {
             expect(await map.add(key, value, options)).toBe(present === undefined)
@@ -84,14 +86,14 @@ describe('DistributedMultiMap', () => {
             expect(await map.delete(key, value)).toBe(present !== undefined)
             drop('delete', (pair) => pair === present)
           } else if (kind === 'removeAll') {
-            expect(await map.deleteAll(key)).toEqual(of.map((pair) => pair.value))
+            expect(await map.deleteAll(key)).toEqual(pairsOfKey.map((pair) => pair.value))
             drop('delete', (pair) => pair.key === key)
           } else if (kind === 'replaceValues') {
-            expect(await map.replaceValues(key, [value, 7])).toEqual(of.map((pair) => pair.value))
+            expect(await map.replaceValues(key, [value, 7])).toEqual(pairsOfKey.map((pair) => pair.value))
             drop('delete', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
 
             for (const each of [value, 7]) {
-              const kept = of.find((pair) => pair.value === each)
+              const kept = pairsOfKey.find((pair) => pair.value === each)
               if (kept === undefined) put(key, each, party, {})
               else Object.assign(kept, { due: Infinity, owner: undefined })
             }
@@ -122,8 +124,8 @@ describe('DistributedMultiMap', () => {
         }
 
         await settled()
-        expect(told).toEqual(expected)
-        expect(toldOfA).toEqual(expected!.filter((text) => text.split(' ')[1] === 'a'))
+        expect(changes).toEqual(expected)
+        expect(changesOfA).toEqual(expected.filter((text) => text.split(' ')[1] === 'a'))
 
         const keys: string[] = []
         const values: number[] = []

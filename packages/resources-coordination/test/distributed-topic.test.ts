@@ -15,28 +15,28 @@ describe('DistributedTopic', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
         const { parties } = await createFixture(DistributedTopic<number>, 3)
-        const listening: {
+        const subscribers: {
           readonly party: number
           readonly listener: Listener
           readonly heard: number[]
           readonly expected: number[]
         }[] = []
-        const open = new Set<(typeof listening)[number]>()
+        const open = new Set<(typeof subscribers)[number]>()
 
         for (const [message, { kind, party, which }] of steps.entries()) {
           const { resource, client } = parties[party]!
           if (kind === 'publish') {
             await resource.publish(message)
-            for (const one of open) one.expected.push(message)
+            for (const subscriber of open) subscriber.expected.push(message)
           } else if (kind === 'listen') {
             const heard: number[] = []
-            const one = { party, listener: await resource.onMessage((each) => heard.push(each)), heard, expected: [] }
-            listening.push(one)
-            open.add(one)
+            const subscriber = { party, listener: await resource.onMessage((each) => heard.push(each)), heard, expected: [] }
+            subscribers.push(subscriber)
+            open.add(subscriber)
           } else if (kind === 'close') {
-            const one = [...open][which]
-            one?.listener.close()
-            if (one !== undefined) open.delete(one)
+            const subscriber = [...open][which]
+            subscriber?.listener.close()
+            if (subscriber !== undefined) open.delete(subscriber)
           } else {
             client.end('expired')
             client.recover()
@@ -44,7 +44,7 @@ describe('DistributedTopic', () => {
           await settled()
         }
 
-        for (const { heard, expected } of listening) expect(heard).toEqual(expected)
+        for (const { heard, expected } of subscribers) expect(heard).toEqual(expected)
       }),
       { numRuns },
     )

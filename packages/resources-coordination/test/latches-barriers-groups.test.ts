@@ -9,6 +9,23 @@ import { createFixture } from '@copycat/resource-manager/testing'
 
 type Outcome = 'waiting' | 'through' | 'broken' | 'failed'
 
+/** A call of `await`, with its outcome so far and the outcome that the model expects. */
+interface Waiter {
+  readonly party: number
+  readonly controller: AbortController
+  actual: Outcome
+  expected: Outcome
+}
+
+function startWaiting(resource: DistributedCountDownLatch | DistributedBarrier, party: number): Waiter {
+  const waiter: Waiter = { party, controller: new AbortController(), actual: 'waiting', expected: 'waiting' }
+  resource.await({ signal: waiter.controller.signal }).then(
+    () => (waiter.actual = 'through'),
+    (error: { code: string }) => (waiter.actual = error.code === 'COPYCAT_BARRIER_BROKEN' ? 'broken' : 'failed'),
+  )
+  return waiter
+}
+
 describe('DistributedCountDownLatch', () => {
   it('resolves all waits when the count reaches 0, and not before', async () => {
     const step = fc.record({
@@ -19,7 +36,7 @@ describe('DistributedCountDownLatch', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const { parties } = await createFixture(DistributedCountDownLatch)
-        const waiters: { readonly party: number; readonly controller: AbortController; actual: Outcome; expected: Outcome }[] = []
+        const waiters: Waiter[] = []
         let count = 0
 
         for (const { kind, party, which } of steps) {
@@ -29,34 +46,21 @@ describe('DistributedCountDownLatch', () => {
             expect(await resource.trySetCount(which + 1)).toBe(count === 0)
             if (count === 0) count = which + 1
           } else if (kind === 'down') {
-            if (count === 1) for (const one of waiting) one.expected = 'through'
+            if (count === 1) for (const waiter of waiting) waiter.expected = 'through'
             count = Math.max(0, count - 1)
             expect(await resource.countDown()).toBe(count)
           } else if (kind === 'await') {
-            const one: (typeof waiters)[number] = {
-              party,
-              controller: new AbortController(),
-              actual: 'waiting',
-              expected: count === 0 ? 'through' : 'waiting',
-            }
-
-            waiters.push(one)
-            resource.await({ signal: one.controller.signal }).then(
-              () => {
-                one.actual = 'through'
-              },
-              () => {
-                one.actual = 'failed'
-              },
-            )
+            const waiter = startWaiting(resource, party)
+            waiters.push(waiter)
+            if (count === 0) waiter.expected = 'through'
           } else if (kind === 'abort') {
-            const one = waiting[which]
-            one?.controller.abort()
-            if (one !== undefined) one.expected = 'failed'
+            const waiter = waiting[which]
+            waiter?.controller.abort()
+            if (waiter !== undefined) waiter.expected = 'failed'
           } else {
             client.end('expired')
             client.recover()
-            for (const one of waiting) if (one.party === party) one.expected = 'failed'
+            for (const waiter of waiting) if (waiter.party === party) waiter.expected = 'failed'
           }
 
           await settled()
@@ -70,16 +74,16 @@ describe('DistributedCountDownLatch', () => {
 
   it('resolves a wait that has missed the event', async () => {
     const {
-      parties: [one, other],
+      parties: [waiter, other],
     } = await createFixture(DistributedCountDownLatch)
 
-    await one!.resource.trySetCount(1)
-    const waiting = one!.resource.await()
+    await waiter!.resource.trySetCount(1)
+    const waiting = waiter!.resource.await()
     await settled()
 
-    one!.client.miss(true)
+    waiter!.client.miss(true)
     await other!.resource.countDown()
-    one!.client.miss(false)
+    waiter!.client.miss(false)
 
     await expect(waiting).resolves.toBe(undefined)
   })
@@ -89,13 +93,13 @@ describe('DistributedBarrier', () => {
   it('does not let a party that has missed events arrive twice', async () => {
     for (let hops = 0; hops < 10; hops++) {
       const {
-        parties: [one, other],
+        parties: [waiter, other],
       } = await createFixture(DistributedBarrier)
-      await one!.resource.initialize(2)
+      await waiter!.resource.initialize(2)
 
-      const first = one!.resource.await()
+      const first = waiter!.resource.await()
       await settled()
-      one!.client.miss(false)
+      waiter!.client.miss(false)
 
       // The last party arrives while the first one checks its request.
       for (let hop = 0; hop < hops; hop++) await Promise.resolve()
@@ -108,17 +112,17 @@ describe('DistributedBarrier', () => {
 
   it('rejects with an unknown outcome if it is deleted after a round whose event was missed', async () => {
     const {
-      parties: [one, other],
+      parties: [waiter, other],
     } = await createFixture(DistributedBarrier)
-    await one!.resource.initialize(2)
+    await waiter!.resource.initialize(2)
 
-    const waiting = one!.resource.await()
+    const waiting = waiter!.resource.await()
     await settled()
-    one!.client.miss(true)
+    waiter!.client.miss(true)
     expect(await other!.resource.await()).toBe(1)
 
     await other!.copycat.delete('/it')
-    one!.client.miss(false)
+    waiter!.client.miss(false)
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
   })
 
@@ -134,37 +138,24 @@ describe('DistributedBarrier', () => {
 
         expect(await parties[0]!.resource.initialize(3)).toBe(3)
 
-        const waiters: { readonly party: number; readonly controller: AbortController; actual: Outcome; expected: Outcome }[] = []
+        const waiters: Waiter[] = []
         for (const { kind, party, which } of steps) {
           const { resource, client } = parties[party]!
           const waiting = waiters.filter(({ expected }) => expected === 'waiting')
           if (kind === 'arrive') {
-            const one: (typeof waiters)[number] = {
-              party,
-              controller: new AbortController(),
-              actual: 'waiting',
-              expected: 'waiting',
-            }
-
-            waiters.push(one)
-            resource.await({ signal: one.controller.signal }).then(
-              () => {
-                one.actual = 'through'
-              },
-              (error: unknown) => {
-                one.actual = (error as { code: string }).code === 'COPYCAT_BARRIER_BROKEN' ? 'broken' : 'failed'
-              },
-            )
-            if (waiting.length === 2) for (const each of [...waiting, one]) each.expected = 'through'
+            const waiter = startWaiting(resource, party)
+            waiters.push(waiter)
+            if (waiting.length === 2) for (const each of [...waiting, waiter]) each.expected = 'through'
           } else {
-            const leaving = kind === 'abort' ? waiting.slice(which, which + 1) : waiting.filter((one) => one.party === party)
+            const leaving =
+              kind === 'abort' ? waiting.slice(which, which + 1) : waiting.filter((waiter) => waiter.party === party)
             if (kind === 'end') {
               client.end('expired')
               client.recover()
             }
 
-            for (const one of leaving) if (kind === 'abort') one.controller.abort()
-            if (leaving.length > 0) for (const one of waiting) one.expected = leaving.includes(one) ? 'failed' : 'broken'
+            for (const waiter of leaving) if (kind === 'abort') waiter.controller.abort()
+            if (leaving.length > 0) for (const waiter of waiting) waiter.expected = leaving.includes(waiter) ? 'failed' : 'broken'
           }
 
           await settled()

@@ -93,11 +93,9 @@ describe("onDuplicate: 'replace'", () => {
     expect(runs[0]!.job.signal.aborted).toBe(false)
 
     await runs[0]![end]()
-    expect([(await queue.get(id))!.state, started(), await queue.get({ key: 'k' })]).toMatchObject([
-      state,
-      ['old', 'newest'],
-      { data: 'newest' },
-    ])
+    expect(await queue.get(id)).toMatchObject({ state })
+    expect(started()).toEqual(['old', 'newest'])
+    expect(await queue.get({ key: 'k' })).toMatchObject({ data: 'newest' })
   })
 
   it('cancels a job in its backoff, and takes the key of one that has ended', async () => {

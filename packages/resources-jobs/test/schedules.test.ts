@@ -101,7 +101,8 @@ describe('a schedule', () => {
     await queue.work((job) => (++runs > 0 && kind === 'a snooze' ? job.snooze(60 * minute) : Promise.reject(new Error())))
     for (let step = 0; step < 3; step++) await shop.pass(minute)
 
-    expect([runs, await queue.schedules()]).toMatchObject([count, [{ skipped: 2 }]])
+    expect(runs).toBe(count)
+    expect(await queue.schedules()).toMatchObject([{ skipped: 2 }])
   })
 
   it('that skips an occurrence ends the backoff of an earlier job that was retried', async () => {

@@ -139,7 +139,10 @@ describe('a handler that catches the errors of its steps', () => {
 
     void worker.close({ timeout: 100 })
     await shop.pass(50)
-    for (const open of gates.splice(0)) await (open(), settled())
+    for (const open of gates.splice(0)) {
+      open()
+      await settled()
+    }
     await queue.work(handler)
     await settled()
 

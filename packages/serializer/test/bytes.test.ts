@@ -21,6 +21,7 @@ describe('bytes', () => {
     const { Serializer } = await import('../src/index.ts')
     const copy = new Serializer().copy(Uint8Array.of(1, 2))
 
-    expect([copy.constructor, ...copy]).toEqual([Uint8Array, 1, 2])
+    expect(copy.constructor).toBe(Uint8Array)
+    expect([...copy]).toEqual([1, 2])
   })
 })

@@ -316,7 +316,8 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
     await Promise.all([...attacks, ...attacks, ...attacks].map((attack) => attack()))
     expect(await Promise.all([echo(established), newcomer.then(echo)])).toEqual([value, value])
 
-    ;(await newcomer).close()
+    const admitted = await newcomer
+    admitted.close()
   }
 
   await expect.poll(() => open.size).toBeLessThanOrEqual(20)

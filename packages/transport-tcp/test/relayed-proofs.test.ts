@@ -45,7 +45,6 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
 
     const toServer = connect(server.address).on('error', () => {})
     const up: number[] = []
-
     const down: number[] = []
     const relay = await rawServer((toClient) => {
       for (const [from, to, recorded] of [
@@ -70,7 +69,10 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
     connection.send(1, [Uint8Array.of(1)])
     const first = await batchOf(up, 1)
     connection.send(1, [Uint8Array.of(2)])
-    toServer.end(Buffer.concat(forge({ first, second: await batchOf(up, 2), answer: await batchOf(down, 1) })))
+    const second = await batchOf(up, 2)
+    const answer = await batchOf(down, 1)
+
+    toServer.end(Buffer.concat(forge({ first, second, answer })))
 
     await expect
       .poll(() => closed)

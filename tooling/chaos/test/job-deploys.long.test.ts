@@ -134,6 +134,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   onTestFinished(() => load.stop())
   await delay(5_000)
 
+  // A rolling update, while long jobs are running.
   for (const { id } of members) {
     await Promise.all([long, long, long].map((task) => load.add(task)))
     await services.stop(id, 'SIGTERM')
@@ -146,6 +147,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   const { jobs: active } = await jobs.list('active')
   expect(active.filter(({ interruptions, session }) => interruptions > 0 || session === undefined)).toEqual([])
 
+  // One process blocks its event loop.
   const blocker = await load.add(block)
   const ofBlocked = await jobsOfEnded(jobs)
   expect(ofBlocked).toContain(blocker)
@@ -153,6 +155,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   await surely(() => jobs.result(blocker))
   await delay(3_000)
 
+  // The leader is killed.
   const leader = services.diary().at(-1)!.leader!
   await services.stop(leader, 'SIGKILL')
   const killedAt = now()
@@ -160,6 +163,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   await services.start(leader)
   await delay(killedAt + 40_000 - now())
 
+  // Every job finishes in its first attempt.
   await load.stop()
   const idle = { waiting: 0, delayed: 0, retrying: 0, active: 0 }
   await vi.waitFor(async () => expect(await jobs.counts()).toMatchObject(idle), { timeout: 60_000, interval: 500 })
@@ -167,10 +171,8 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
 
   const completed: JobInfo<Task, unknown>[] = []
   for await (const job of jobs.jobs('completed')) completed.push(job)
-  expect(
-    completed.filter(({ attemptsMade }) => attemptsMade !== 1),
-    'neither a stop nor a stall uses an attempt',
-  ).toEqual([])
+  const retried = completed.filter(({ attemptsMade }) => attemptsMade !== 1)
+  expect(retried, 'neither a stop nor a stall uses an attempt').toEqual([])
 
   const diary = services.diary()
   const waits = { short: 0, blocked: 0, killed: 0 }
@@ -182,15 +184,15 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
     if (ofKilled.includes(id)) expect(events, `job ${id}`).toMatch(/begins completes$/)
     else expect(events, `job ${id}`).toMatch(task === long ? /^(begins stops )*begins completes$/ : /^begins completes$/)
 
-    const kind = ofKilled.includes(id) ? 'killed' : ofBlocked.includes(id) ? 'blocked' : 'short'
+    let kind: keyof typeof waits = 'short'
+    if (ofKilled.includes(id)) kind = 'killed'
+    else if (ofBlocked.includes(id)) kind = 'blocked'
     if (task === short) waits[kind] = Math.max(waits[kind], Math.round(entries[0]!.time - time))
   }
-  expect(
-    diary.filter(
-      ({ id, event, time }) => ofBlocked.includes(id) && event === 'stops' && !stopped.some((one) => one.time === time),
-    ),
-    'the block stops no handler',
-  ).toEqual([])
+
+  const laterStops = diary.filter(({ event, time }) => event === 'stops' && !stopped.some((one) => one.time === time))
+  const stoppedByBlock = laterStops.filter(({ id }) => ofBlocked.includes(id))
+  expect(stoppedByBlock, 'the block stops no handler').toEqual([])
 
   console.log(
     `${load.added.size} jobs, ${stopped.length} stopped by drains, ${ofBlocked.length} in the blocked and ${ofKilled.length} `

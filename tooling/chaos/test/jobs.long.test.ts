@@ -169,7 +169,9 @@ it(
     expect(await jobs.counts()).toMatchObject({ waiting: 0, delayed: 0, retrying: 0, active: 0 })
 
     const written: number[] = []
-    for await (const number of (await client.create('/ends', DistributedMap<number, number>)).values()) written.push(number)
+    const ends = await client.create('/ends', DistributedMap<number, number>)
+    for await (const number of ends.values()) written.push(number)
+
     // The comparisons below keep this process busy for longer than a session lasts.
     await client.close()
 
@@ -183,15 +185,12 @@ it(
     expect(new Set(attempts.map(({ token }) => token)).size, 'no two attempts have the same token').toBe(attempts.length)
 
     const lastToken = new Map(attempts.sort((a, b) => a.token - b.token).map(({ number, token }) => [number, token]))
-    expect(
-      done.filter(({ key, result }) => result !== lastToken.get(Number(key))),
-      'the last attempt of a job has ended it',
-    ).toEqual([])
+    const withStaleResult = done.filter(({ key, result }) => result !== lastToken.get(Number(key)))
+    expect(withStaleResult, 'the last attempt of a job has ended it').toEqual([])
     expect(written.sort(ascending)).toEqual(numbers.filter((number) => kindOf(number) === 'ends in a transaction'))
 
-    expect(attempts.filter(({ number, start }) => kindOf(number) === 'delayed' && start < addedAt[number]! + jobDelay)).toEqual(
-      [],
-    )
+    const early = attempts.filter(({ number, start }) => kindOf(number) === 'delayed' && start < addedAt[number]! + jobDelay)
+    expect(early).toEqual([])
     expect(busiestGroup(attempts)).toBe(groupLimit)
     console.log(`${done.length} done, ${failed.length} failed, ${attempts.length} attempts, ${kills} kills`)
   },

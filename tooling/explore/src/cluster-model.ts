@@ -44,7 +44,10 @@ export class ClusterModel {
   /** When the events have happened with which the world starts. */
   initial(): ClusterState {
     const state = Int32Array.of(...this.#world.servers.map((id) => this.#situations.initial(id)), beginning, 0)
-    for (const code of codesOf(this.#world.start)) this.move(state, ...this.find(state, code))
+    for (const code of codesOf(this.#world.start)) {
+      const { server, move } = this.find(state, code)
+      this.move(state, server, move)
+    }
     state[this.#history + 1] = 0
 
     const lost = this.#world.servers.indexOf(this.#world.lost ?? 0)
@@ -53,12 +56,12 @@ export class ClusterModel {
   }
 
   /** @returns the server and the move with this code. @throws {Error} when that cannot happen here. */
-  find(state: ClusterState, code: string): [number, Move] {
+  find(state: ClusterState, code: string): { server: number; move: Move } {
     const codes: string[] = []
     for (let server = 0; server < this.#history; server++) {
       for (const move of this.moves(state, server)) {
         const other = this.codeOf(state, server, move)
-        if (other === code) return [server, move]
+        if (other === code) return { server, move }
         codes.push(other)
       }
     }

@@ -20,7 +20,7 @@ export function replay(
   const model = new ClusterModel({ ...world, limits: anything }, only)
   const state = model.initial()
   for (const code of codes) {
-    const [server, move] = model.find(state, code)
+    const { server, move } = model.find(state, code)
     print(model.tell(state, server, move))
     const promise = model.move(state, server, move)
     if (promise !== undefined) return promise

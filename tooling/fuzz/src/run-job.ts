@@ -48,11 +48,10 @@ export function runJob(job: Job, told: (progress: Progress) => void): Promise<Jo
     child.on('error', reject)
     child.on('exit', (code, signal) => {
       clearTimeout(watch)
-      const crash = isHanging
-        ? `no input ended for ${maxSilence / 1000} s`
-        : last.isOver && code === 0
-          ? undefined
-          : `the process ended with ${signal ?? `code ${code}`}`
+      let crash: string | undefined
+      if (isHanging) crash = `no input ended for ${maxSilence / 1000} s`
+      else if (!last.isOver || code !== 0) crash = `the process ended with ${signal ?? `code ${code}`}`
+
       resolve({ ...last, job, time: performance.now() - start, crash })
     })
   })

@@ -65,12 +65,11 @@ export function simulatedRegisterHistory({
     const type = random(10)
     const value = recorder.size
 
-    const input: RegisterInput =
-      type < 5
-        ? { type: 'read' }
-        : type < 9
-          ? { type: 'write', value }
-          : { type: 'compareAndSet', expected: registers.get(key) ?? null, value }
+    let input: RegisterInput
+    if (type < 5) input = { type: 'read' }
+    else if (type < 9) input = { type: 'write', value }
+    else input = { type: 'compareAndSet', expected: registers.get(key) ?? null, value }
+
     const pending = recorder.invoke(client, key, input)
     calls[client] = { input, key, pending, isLost: random(100) < unknownPercent, isApplied: false, output: undefined }
   }

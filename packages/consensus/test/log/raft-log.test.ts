@@ -48,7 +48,8 @@ describe('TermRuns', () => {
 
           // Nothing is known below the start. That an entry of a lower term lies there is known if the start has a higher one.
           const last = Math.min(index, terms.length)
-          expect(runs.lastIndexNotAbove(index, term)).toBe(last < start ? last : notAbove < start ? 0 : notAbove)
+          const withinLog = notAbove < start ? 0 : notAbove
+          expect(runs.lastIndexNotAbove(index, term)).toBe(last < start ? last : withinLog)
 
           const first = index + 1
           let difference = first

@@ -24,14 +24,14 @@ it('answers probes, and ends by itself after SIGTERM', async () => {
   const [line] = (await once(process.stdout, 'data')) as [Buffer]
   const { port } = JSON.parse(line.toString()) as { port: number }
 
-  const get = async (url: string): Promise<[number, string]> => {
+  const get = async (url: string): Promise<{ status: number; body: string }> => {
     const response = await fetch(`http://127.0.0.1:${port}${url}`, { headers: { connection: 'close' } })
-    return [response.status, await response.text()]
+    return { status: response.status, body: await response.text() }
   }
 
-  expect(await get('/livez')).toEqual([200, 'OK'])
-  expect(await get('/readyz')).toEqual([200, 'OK'])
-  expect(await get('/')).toEqual([200, '1'])
+  expect(await get('/livez')).toEqual({ status: 200, body: 'OK' })
+  expect(await get('/readyz')).toEqual({ status: 200, body: 'OK' })
+  expect(await get('/')).toEqual({ status: 200, body: '1' })
 
   const exit = once(process, 'exit')
   process.kill('SIGTERM')

@@ -54,7 +54,8 @@ export function objectKind(): FuzzKind {
       const isWrittenAgain = isAccepted && random.chance(1, writtenAgain)
       if (isWrittenAgain) checkWrittenAgain(value)
 
-      return { target: isWrittenAgain ? 'written again' : isAccepted ? 'accepted' : 'refused', size: bytes.length }
+      if (isWrittenAgain) return { target: 'written again', size: bytes.length }
+      return { target: isAccepted ? 'accepted' : 'refused', size: bytes.length }
     },
   }
 }

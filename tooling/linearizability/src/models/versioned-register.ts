@@ -102,12 +102,9 @@ function versionedAfter(input: VersionedRegisterInput, output: Seen): State | un
 
 function describeVersioned(input: VersionedRegisterInput, output: Seen): string {
   const { type } = input
-  const call =
-    type === 'get'
-      ? 'get'
-      : type === 'set'
-        ? `set ${scalarText(input.value)}`
-        : `${type} ${scalarText(input.expected)}, ${scalarText(input.value)}`
+  let call = 'get'
+  if (type === 'set') call = `set ${scalarText(input.value)}`
+  else if (type !== 'get') call = `${type} ${scalarText(input.expected)}, ${scalarText(input.value)}`
 
   return describeCall<VersionedRegisterOutput | undefined>(call, output, ({ value, version, previous, isSet } = {}) =>
     partsText(

@@ -21,11 +21,8 @@ export function formatComparisons(comparisons: readonly Comparison[]): string[] 
     ['', 'seeds', 'differ', ''],
     ...comparisons.map((comparison) => {
       const { way, seeds, differing, mustDiffer } = comparison
-      const verdict = isAsItMustBe(comparison)
-        ? 'ok'
-        : mustDiffer
-          ? 'WRONG: all must differ'
-          : `WRONG: ${differing.slice(0, 10).join(', ')}`
+      const problem = mustDiffer ? 'all must differ' : differing.slice(0, 10).join(', ')
+      const verdict = isAsItMustBe(comparison) ? 'ok' : `WRONG: ${problem}`
       return [way, String(seeds), String(differing.length), verdict]
     }),
   ])

@@ -164,10 +164,10 @@ export class RestoreWorkload implements Workload {
   private async setAlarm({ resources, world, random, name }: Actor): Promise<void> {
     const clock = await resources.create('/alarms', AlarmClock, limited)
     const isCalm = this.calls.isCalm(world.now())
-    const [earliest] = this.medians()
+    const earliest = this.medians().lower
     const { timeOfDay, pending } = await clock.setAlarm(random.between(1, 5_000), limited)
 
-    const [, latest] = this.medians()
+    const latest = this.medians().upper
     const off = Math.max(earliest - timeOfDay, timeOfDay - latest)
     this.outside.hasSeenRightDate ||= off <= calmTolerance
     if (isCalm ? off > calmTolerance : off > faultTolerance && this.outside.hasSeenRightDate && this.wereMostClocksRight())
@@ -178,10 +178,10 @@ export class RestoreWorkload implements Workload {
   }
 
   /** The two middle clocks of the servers; of an odd number, the same one twice. */
-  private medians(): [number, number] {
+  private medians(): { lower: number; upper: number } {
     const walls = this.ports.clocks().map((clock) => clock.wall())
     walls.sort((a, b) => a - b)
-    return [walls[Math.floor((walls.length - 1) / 2)]!, walls[Math.floor(walls.length / 2)]!]
+    return { lower: walls[Math.floor((walls.length - 1) / 2)]!, upper: walls[Math.floor(walls.length / 2)]! }
   }
 
   /** Earlier clusters count too, because a backup brings their time of day along. */

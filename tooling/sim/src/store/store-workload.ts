@@ -340,12 +340,10 @@ export class StoreWorkload implements Workload {
    * late, so it is compared with what the client knew when it sent the command.
    */
   private moved({ action, key }: StoreInput, output: StoreOutput, seen: number, { seen: all }: Progress, name: string): void {
-    const position =
-      action === 'sum' || action === 'add'
-        ? output
-        : action === 'get' || action === 'put' || action === 'cas' || action === 'putFor'
-          ? (output as readonly number[])[1]
-          : undefined
+    let position: unknown
+    if (action === 'sum' || action === 'add') position = output
+    else if (['get', 'put', 'cas', 'putFor'].includes(action)) position = (output as readonly number[])[1]
+
     if (typeof position !== 'number') return
 
     const known = reads.has(action) ? (all.get(key) ?? 0) : seen

@@ -13,26 +13,26 @@ type Durably = <Result>(write: Promise<Result>) => Promise<Result>
 /** Redis with the client `ioredis`. */
 export function openRedisStore({ kind, host, port, enableAutoPipelining = false }: StoreAddress): Store {
   const clients: Redis[] = []
-  const connect = (): readonly [Redis, Durably] => {
+  const connect = (): { client: Redis; durably: Durably } => {
     const client = new Redis({ host, port, enableAutoPipelining })
     clients.push(client)
-    return [client, kind === 'redis' ? (write) => write : withReplica(client)]
+    return { client, durably: kind === 'redis' ? (write) => write : withReplica(client) }
   }
 
-  const [redis, durably] = connect()
+  const { client: redis, durably } = connect()
   return {
     put: (key, value) => durably(redis.set(key, value)),
     get: (key) => redis.get(key),
     getSerializable: (key) => redis.get(key),
     openLocker: async () => {
-      const [client, safely] = connect()
+      const { client, durably } = connect()
       const script = String(await client.script('LOAD', release))
       const holder = randomUUID()
       return async () => {
         // Redis has no line of waiting clients, so they ask again.
         while ((await client.set('lock', holder, 'PX', 30_000, 'NX')) === null) await delay(1)
-        await safely(Promise.resolve())
-        await safely(client.evalsha(script, 1, 'lock', holder))
+        await durably(Promise.resolve())
+        await durably(client.evalsha(script, 1, 'lock', holder))
       }
     },
     close: async () => {

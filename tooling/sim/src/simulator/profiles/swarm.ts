@@ -115,40 +115,55 @@ function withOldCopy(options: RunOptions): RunOptions {
   return { ...options, faults, healing: 'oldCopy', partlyHealedMillis: 18_000, healedMillis: 46_000 }
 }
 
+type Shape = Pick<RunOptions, 'servers' | 'clients' | 'loops' | 'thinkMillis' | 'burst'>
+
+/** The size of the cluster and of its load. */
+function drawShape(profile: ProfileName, random: SeededRandom): Shape {
+  switch (profile) {
+    case 'speed':
+      return { servers: 5, clients: 10, loops: 1, thinkMillis: 2_500, burst: 16 }
+    case 'overload':
+      return {
+        servers: random.pick([3, 3, 5]),
+        ...random.pick([
+          { clients: 8, loops: 2 },
+          { clients: 4, loops: 4 },
+        ]),
+        thinkMillis: 300,
+        burst: 1,
+      }
+    case 'sessions':
+      return {
+        servers: random.pick([1, 3, 3, 5]),
+        clients: random.between(4, 12),
+        loops: random.between(1, 2),
+        thinkMillis: random.pick([200, 500, 1_500]),
+        burst: random.pick([1, 1, 3]),
+      }
+    case 'resources':
+      return {
+        servers: random.pick([1, 3, 3, 3, 5]),
+        clients: random.between(2, 6),
+        loops: random.between(1, 2),
+        thinkMillis: random.pick([100, 300, 600]),
+        burst: 1,
+      }
+    default:
+      return { servers: random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 7]), ...drawLoad(random) }
+  }
+}
+
+function drawSessionTimeout(profile: ProfileName, random: SeededRandom): number {
+  if (profile === 'sessions') return random.pick([1_000, 1_500, 2_500])
+  if (profile === 'resources') return random.pick([1_500, 2_500, 5_000])
+  return random.pick([1_500, 5_000, 5_000, 10_000])
+}
+
 function drawAll(seed: number, profile: ProfileName): RunOptions {
   const random = SeededRandom.of(seed, 'swarm', profile)
   const depth = profile === 'stream' || (profile !== 'speed' && random.chance(1, 10)) ? 'stream' : 'message'
   const electionTimeout = random.pick([300, 500, 500, 500, 1_000])
-  const shape =
-    profile === 'speed'
-      ? { servers: 5, clients: 10, loops: 1, thinkMillis: 2_500, burst: 16 }
-      : profile === 'overload'
-        ? {
-            servers: random.pick([3, 3, 5]),
-            ...random.pick([
-              { clients: 8, loops: 2 },
-              { clients: 4, loops: 4 },
-            ]),
-            thinkMillis: 300,
-            burst: 1,
-          }
-        : profile === 'sessions'
-          ? {
-              servers: random.pick([1, 3, 3, 5]),
-              clients: random.between(4, 12),
-              loops: random.between(1, 2),
-              thinkMillis: random.pick([200, 500, 1_500]),
-              burst: random.pick([1, 1, 3]),
-            }
-          : profile === 'resources'
-            ? {
-                servers: random.pick([1, 3, 3, 3, 5]),
-                clients: random.between(2, 6),
-                loops: random.between(1, 2),
-                thinkMillis: random.pick([100, 300, 600]),
-                burst: 1,
-              }
-            : { servers: random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 7]), ...drawLoad(random) }
+  const shape = drawShape(profile, random)
 
   const faults =
     profile === 'overload'
@@ -165,13 +180,7 @@ function drawAll(seed: number, profile: ProfileName): RunOptions {
     depth,
     electionTimeout,
     heartbeatInterval: Math.floor((electionTimeout * 3) / 10),
-    sessionTimeout: random.pick(
-      profile === 'sessions'
-        ? [1_000, 1_500, 2_500]
-        : profile === 'resources'
-          ? [1_500, 2_500, 5_000]
-          : [1_500, 5_000, 5_000, 10_000],
-    ),
+    sessionTimeout: drawSessionTimeout(profile, random),
     requestTimeout: random.pick([800, 2_000, 5_000]),
     maxInFlight: random.pick([2, 1_024, 1_024, 1_024]),
     maxSegmentSize: profile === 'speed' ? 65_536 : random.logBetween(2_048, 65_536),

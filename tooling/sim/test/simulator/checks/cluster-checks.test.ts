@@ -66,84 +66,82 @@ describe('the checks of elections', () => {
   })
 
   it('report a leader without the votes of a majority in its term (I1)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const two = cluster
-          .server(2)
-          .votes(2, 2)
-          .sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
-        two.is({ role: 'leader' })
-      }),
-    ).toBe('I1')
+    const violation = violationAfter((cluster) => {
+      const two = cluster.server(2).votes(2, 2).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
+      two.is({ role: 'leader' })
+    })
+
+    expect(violation).toBe('I1')
   })
 
   it('report a leader that needs the vote of a wiped member (I1)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const three = cluster.server(3)
-        three.core.incarnation = 'wiped'
-        three.votes(2, 2).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true })
-        cluster.server(2).votes(2, 2).is({ role: 'leader' })
-      }),
-    ).toBe('I1')
+    const violation = violationAfter((cluster) => {
+      const three = cluster.server(3)
+      three.core.incarnation = 'wiped'
+      three.votes(2, 2).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true })
+      cluster.server(2).votes(2, 2).is({ role: 'leader' })
+    })
+
+    expect(violation).toBe('I1')
   })
 
   it('report a second vote in a term (I2)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const two = cluster.server(2).votes(2, 1).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true })
-        two.votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
-      }),
-    ).toBe('I2')
+    const violation = violationAfter((cluster) => {
+      const two = cluster.server(2).votes(2, 1).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true })
+      two.votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
+    })
+
+    expect(violation).toBe('I2')
   })
 
   it('report a vote that is not on the disk (I3)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true }))).toBe(
-      'I3',
+    const withoutVote = violationAfter((cluster) =>
+      cluster.server(3).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true }),
     )
-    expect(
-      violationAfter((cluster) =>
-        cluster.server(3).votes(2, 1).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true }),
-      ),
-    ).toBe('I3')
-    expect(
-      violationAfter((cluster) =>
-        cluster.server(3).votes(1, 3).sends(1, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
-      ),
-    ).toBe('I3')
+    expect(withoutVote).toBe('I3')
+
+    const otherCandidate = violationAfter((cluster) =>
+      cluster.server(3).votes(2, 1).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true }),
+    )
+    expect(otherCandidate).toBe('I3')
+
+    const olderTerm = violationAfter((cluster) =>
+      cluster.server(3).votes(1, 3).sends(1, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
+    )
+    expect(olderTerm).toBe('I3')
   })
 
   it('report a server that starts without the vote on its disk (I3)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const two = cluster.server(2)
-        two.stops()
-        two.core.votedFor = undefined
-        two.starts([1, 1, 1])
-      }),
-    ).toBe('I3')
+    const violation = violationAfter((cluster) => {
+      const two = cluster.server(2)
+      two.stops()
+      two.core.votedFor = undefined
+      two.starts([1, 1, 1])
+    })
+
+    expect(violation).toBe('I3')
   })
 
   it('report a term that decreases, also across a restart, and one that is lower than that of the last entry (I4)', () => {
     expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('I4')
     expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastTerm: 2 }))).toBe('I4')
-    expect(
-      violationAfter((cluster) => {
-        const two = cluster.server(2)
-        two.stops()
-        two.core.currentTerm = 0
-        two.starts([1, 1, 1])
-      }),
-    ).toBe('I4')
+
+    const afterRestart = violationAfter((cluster) => {
+      const two = cluster.server(2)
+      two.stops()
+      two.core.currentTerm = 0
+      two.starts([1, 1, 1])
+    })
+    expect(afterRestart).toBe('I4')
   })
 
   it('report a leader that misses a committed entry (I7)', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(2).votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
-        cluster.server(3).votes(2, 3).is({ role: 'leader' })
-      }),
-    ).toBe('I7')
+    const violation = violationAfter((cluster) => {
+      cluster.server(2).votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
+      cluster.server(3).votes(2, 3).is({ role: 'leader' })
+    })
+
+    expect(violation).toBe('I7')
   })
 
   it('require only entries that were committed in earlier terms (I7)', () => {
@@ -172,26 +170,24 @@ describe('the checks of elections', () => {
   })
 
   it('report a leader that has had no contact with a majority for too long (I15)', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.now += 500
-        cluster.server(1).is({})
-      }),
-    ).toBeUndefined()
+    const shortSilence = violationAfter((cluster) => {
+      cluster.now += 500
+      cluster.server(1).is({})
+    })
+    expect(shortSilence).toBeUndefined()
 
-    expect(
-      violationAfter((cluster) => {
-        cluster.now += 900
-        cluster.server(1).is({})
-      }),
-    ).toBe('I15')
-    expect(
-      violationAfter((cluster) => {
-        cluster.now += 900
-        cluster.server(1).process.resumedAt = cluster.now
-        cluster.server(1).is({})
-      }),
-    ).toBeUndefined()
+    const longSilence = violationAfter((cluster) => {
+      cluster.now += 900
+      cluster.server(1).is({})
+    })
+    expect(longSilence).toBe('I15')
+
+    const afterPause = violationAfter((cluster) => {
+      cluster.now += 900
+      cluster.server(1).process.resumedAt = cluster.now
+      cluster.server(1).is({})
+    })
+    expect(afterPause).toBeUndefined()
   })
 })
 
@@ -203,15 +199,15 @@ describe('the checks of replication', () => {
   })
 
   it('report a leader that removes entries, and a write that leaves a gap (I6)', () => {
-    expect(
-      violationAfter((cluster) =>
-        cluster
-          .server(1)
-          .stores(commands(4, 1, 'd'))
-          .is({})
-          .writes([], 4),
-      ),
-    ).toBe('I6')
+    const truncation = violationAfter((cluster) =>
+      cluster
+        .server(1)
+        .stores(commands(4, 1, 'd'))
+        .is({})
+        .writes([], 4),
+    )
+    expect(truncation).toBe('I6')
+
     expect(violationAfter((cluster) => cluster.server(3).writes([second]))).toBe('I6')
   })
 
@@ -219,41 +215,40 @@ describe('the checks of replication', () => {
     const third = commands(4, 1, 'd')
 
     expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('I8')
-    expect(
-      violationAfter((cluster) => {
-        for (const id of [1, 2]) cluster.server(id).stores(third).is({})
-        cluster.elect(2)
-        cluster.server(1).is({ commitIndex: 4 })
-      }),
-    ).toBe('I8')
+
+    const earlierTerm = violationAfter((cluster) => {
+      for (const id of [1, 2]) cluster.server(id).stores(third).is({})
+      cluster.elect(2)
+      cluster.server(1).is({ commitIndex: 4 })
+    })
+    expect(earlierTerm).toBe('I8')
   })
 
   it('report a commit index that decreases, and one that covers other entries than the committed ones (I9)', () => {
     expect(violationAfter((cluster) => cluster.server(2).is({ commitIndex: 2, lastApplied: 2 }))).toBe('I9')
-    expect(
-      violationAfter((cluster) => {
-        const three = cluster.server(3).receives(1, appendEntries({ blocks: [commands(1, 2, 'x')], commitIndex: 1 }))
-        three.stores(commands(1, 2, 'x')).is({ currentTerm: 2, commitIndex: 1 })
-      }),
-    ).toBe('I9')
+
+    const otherEntries = violationAfter((cluster) => {
+      const three = cluster.server(3).receives(1, appendEntries({ blocks: [commands(1, 2, 'x')], commitIndex: 1 }))
+      three.stores(commands(1, 2, 'x')).is({ currentTerm: 2, commitIndex: 1 })
+    })
+    expect(otherEntries).toBe('I9')
   })
 
   it('report a follower that commits more than its requests have proven (I10)', () => {
-    expect(
-      violationAfter((cluster) =>
-        cluster
-          .server(3)
-          .receives(1, appendEntries({ blocks: [first], commitIndex: 3 }))
-          .stores(first, second)
-          .is({ currentTerm: 1, commitIndex: 3 }),
-      ),
-    ).toBe('I10')
-    expect(
-      violationAfter((cluster) => {
-        const three = cluster.server(3).receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
-        three.stores(first, second).is({ currentTerm: 1, commitIndex: 3 })
-      }),
-    ).toBeUndefined()
+    const unproven = violationAfter((cluster) =>
+      cluster
+        .server(3)
+        .receives(1, appendEntries({ blocks: [first], commitIndex: 3 }))
+        .stores(first, second)
+        .is({ currentTerm: 1, commitIndex: 3 }),
+    )
+    expect(unproven).toBe('I10')
+
+    const proven = violationAfter((cluster) => {
+      const three = cluster.server(3).receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
+      three.stores(first, second).is({ currentTerm: 1, commitIndex: 3 })
+    })
+    expect(proven).toBeUndefined()
   })
 
   it('report indexes that contradict each other (I11)', () => {
@@ -266,117 +261,115 @@ describe('the checks of replication', () => {
 
     expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe('I12')
     expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe('I12')
-    expect(
-      violationAfter((cluster) =>
-        cluster
-          .server(2)
-          .stores(third)
-          .is({})
-          .sends(1, { ...acknowledgement(2, 4), success: false }),
-      ),
-    ).toBeUndefined()
 
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(1).stores(third).is({})
-        cluster.checks.acknowledged(4, 'a command')
-      }),
-    ).toBe('I12')
+    const refusal = violationAfter((cluster) =>
+      cluster
+        .server(2)
+        .stores(third)
+        .is({})
+        .sends(1, { ...acknowledgement(2, 4), success: false }),
+    )
+    expect(refusal).toBeUndefined()
+
+    const toClient = violationAfter((cluster) => {
+      cluster.server(1).stores(third).is({})
+      cluster.checks.acknowledged(4, 'a command')
+    })
+    expect(toClient).toBe('I12')
   })
 
   it('report a leader that counts an entry which is not durable at the follower (I13)', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(1).core.matches.set(3, 1)
-        cluster.server(1).receives(2, acknowledgement(1, 3)).is({})
-      }),
-    ).toBe('I13')
-    expect(
-      violationAfter((cluster) => {
-        cluster.corrupt.add(3)
-        cluster.server(1).core.matches.set(3, 1)
-        cluster.server(1).receives(3, acknowledgement(1, 1)).is({})
-      }),
-    ).toBeUndefined()
+    const atHealthy = violationAfter((cluster) => {
+      cluster.server(1).core.matches.set(3, 1)
+      cluster.server(1).receives(2, acknowledgement(1, 3)).is({})
+    })
+    expect(atHealthy).toBe('I13')
+
+    const atCorrupt = violationAfter((cluster) => {
+      cluster.corrupt.add(3)
+      cluster.server(1).core.matches.set(3, 1)
+      cluster.server(1).receives(3, acknowledgement(1, 1)).is({})
+    })
+    expect(atCorrupt).toBeUndefined()
   })
 
   it('report a leader that counts an acknowledgement of an older term (I13)', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.elect(2)
-        cluster.server(1).receives(2, acknowledgement(1, 3))
-        cluster.server(1).core.matches.set(2, 3)
-        cluster.server(1).is({})
-      }),
-    ).toBe('I13')
+    const violation = violationAfter((cluster) => {
+      cluster.elect(2)
+      cluster.server(1).receives(2, acknowledgement(1, 3))
+      cluster.server(1).core.matches.set(2, 3)
+      cluster.server(1).is({})
+    })
+
+    expect(violation).toBe('I13')
   })
 
   it('accept a late answer to a deposed leader about entries that the follower has removed since (I13)', () => {
     const third = commands(4, 1, 'd')
 
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(1).stores(third).is({})
-        cluster.server(3).is({ currentTerm: 2 })
-        cluster.server(1).core.matches.set(3, 4)
-        cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
-      }),
-    ).toBeUndefined()
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(1).stores(third).is({})
-        cluster.server(3).writes([first]).writes([second]).writes([third])
-        cluster.server(3).is({ currentTerm: 2 })
-        cluster.server(1).core.matches.set(3, 4)
-        cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
-      }),
-    ).toBe('I13')
+    const removedSince = violationAfter((cluster) => {
+      cluster.server(1).stores(third).is({})
+      cluster.server(3).is({ currentTerm: 2 })
+      cluster.server(1).core.matches.set(3, 4)
+      cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
+    })
+    expect(removedSince).toBeUndefined()
+
+    const notSynced = violationAfter((cluster) => {
+      cluster.server(1).stores(third).is({})
+      cluster.server(3).writes([first]).writes([second]).writes([third])
+      cluster.server(3).is({ currentTerm: 2 })
+      cluster.server(1).core.matches.set(3, 4)
+      cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
+    })
+    expect(notSynced).toBe('I13')
   })
 
   it('report the removal of a committed entry, and the replacement of an entry by the same one (I14)', () => {
     expect(violationAfter((cluster) => cluster.server(2).writes([], 3))).toBe('I14')
-    expect(
-      violationAfter((cluster) => {
-        const third = commands(4, 1, 'd')
-        cluster.server(2).stores(third).is({}).writes([third], 4)
-      }),
-    ).toBe('I14')
+
+    const replacement = violationAfter((cluster) => {
+      const third = commands(4, 1, 'd')
+      cluster.server(2).stores(third).is({}).writes([third], 4)
+    })
+    expect(replacement).toBe('I14')
   })
 })
 
 describe('the checks of state machines', () => {
   it('report different states, entries out of order, and entries that were never committed (I21)', () => {
-    expect(
-      violationAfter((cluster) =>
-        cluster
-          .server(3)
-          .receives(1, appendEntries({ blocks: [first], commitIndex: 1 }))
-          .stores(first)
-          .is({ currentTerm: 1, commitIndex: 1 })
-          .applies(first, 99),
-      ),
-    ).toBe('I21')
+    const otherState = violationAfter((cluster) =>
+      cluster
+        .server(3)
+        .receives(1, appendEntries({ blocks: [first], commitIndex: 1 }))
+        .stores(first)
+        .is({ currentTerm: 1, commitIndex: 1 })
+        .applies(first, 99),
+    )
+    expect(otherState).toBe('I21')
+
     expect(violationAfter((cluster) => cluster.server(2).applies(second, 12))).toBe('I21')
-    expect(
-      violationAfter((cluster) =>
-        cluster
-          .server(3)
-          .receives(1, appendEntries({ blocks: [first], commitIndex: 1 }))
-          .stores(first)
-          .is({ currentTerm: 1, commitIndex: 1 })
-          .applies(commands(1, 1, 'invented'), 11),
-      ),
-    ).toBe('I21')
+
+    const neverCommitted = violationAfter((cluster) =>
+      cluster
+        .server(3)
+        .receives(1, appendEntries({ blocks: [first], commitIndex: 1 }))
+        .stores(first)
+        .is({ currentTerm: 1, commitIndex: 1 })
+        .applies(commands(1, 1, 'invented'), 11),
+    )
+    expect(neverCommitted).toBe('I21')
   })
 
   it('assertion: report a server that stops because of a broken invariant', () => {
-    expect(
-      violationAfter((cluster) =>
-        cluster.checks.told({ type: 'failed', member: 2, error: new InvariantError('this cannot be') }),
-      ),
-    ).toBe('assertion')
-    expect(
-      violationAfter((cluster) => cluster.checks.told({ type: 'failed', member: 2, error: new Error('the disk is full') })),
-    ).toBeUndefined()
+    const brokenInvariant = violationAfter((cluster) =>
+      cluster.checks.told({ type: 'failed', member: 2, error: new InvariantError('this cannot be') }),
+    )
+    expect(brokenInvariant).toBe('assertion')
+
+    const fullDisk = violationAfter((cluster) =>
+      cluster.checks.told({ type: 'failed', member: 2, error: new Error('the disk is full') }),
+    )
+    expect(fullDisk).toBeUndefined()
   })
 })

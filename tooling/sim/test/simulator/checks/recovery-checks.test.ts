@@ -17,13 +17,13 @@ describe('the checks of recovery', () => {
   })
 
   it('report a log that no server ever had, although each of its entries existed (I5)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const three = cluster.server(3).writes([commands(1, 2, 'x')])
-        three.stops()
-        three.starts([2, 1, 1])
-      }),
-    ).toBe('I5')
+    const violation = violationAfter((cluster) => {
+      const three = cluster.server(3).writes([commands(1, 2, 'x')])
+      three.stops()
+      three.starts([2, 1, 1])
+    })
+
+    expect(violation).toBe('I5')
   })
 
   it('report missing durable entries (I49)', () => {
@@ -32,27 +32,26 @@ describe('the checks of recovery', () => {
   })
 
   it('report corruption that a server does not notice when it opens its disk (I49)', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.corrupt.add(2)
-        restarted([1])(cluster)
-      }),
-    ).toBe('I49')
+    const violation = violationAfter((cluster) => {
+      cluster.corrupt.add(2)
+      restarted([1])(cluster)
+    })
+
+    expect(violation).toBe('I49')
   })
 
   it('accept a server with an empty or an older disk', () => {
-    expect(
-      violationAfter((cluster) => {
-        cluster.server(2).faultCounts.wipedDisk += 1
-        restarted([1])(cluster)
-      }),
-    ).toBeUndefined()
-    expect(
-      violationAfter((cluster) => {
-        cluster.checks.hasLostWrites(2)
-        restarted([1])(cluster)
-      }),
-    ).toBeUndefined()
+    const wiped = violationAfter((cluster) => {
+      cluster.server(2).faultCounts.wipedDisk += 1
+      restarted([1])(cluster)
+    })
+    expect(wiped).toBeUndefined()
+
+    const olderDisk = violationAfter((cluster) => {
+      cluster.checks.hasLostWrites(2)
+      restarted([1])(cluster)
+    })
+    expect(olderDisk).toBeUndefined()
   })
 
   it('accept any state of unsynced writes after a power cut', () => {

@@ -12,7 +12,7 @@ class Counter extends StateMachine {
 }
 
 describe('stateDigest', () => {
-  it('is equal for equal values and different for others', () => {
+  it('is equal for equal values', () => {
     const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true })
 
     fc.assert(
@@ -20,7 +20,9 @@ describe('stateDigest', () => {
         expect(value(a)).toBe(value(b))
       }),
     )
+  })
 
+  it('is different for different values', () => {
     const different = [
       0,
       -0,
