@@ -15,8 +15,8 @@ describe('A local copy', () => {
     const [{ cluster, stock }, other] = await openShops()
     await other.stock.setAll(Object.entries({ a: 1, b: 2 }))
     await using copy = await stock.local()
-    const told: unknown[] = []
-    copy.onChange(({ type, key, value, previous }) => void told.push([type, key, value, previous]))
+    const reported: unknown[] = []
+    copy.onChange(({ type, key, value, previous }) => void reported.push([type, key, value, previous]))
 
     expect(copy.get('a')).toBe(1)
     expect(copy.has('c')).toBe(false)
@@ -27,7 +27,7 @@ describe('A local copy', () => {
     cluster.advance(5)
     await copy.refresh()
     expect([...copy]).toEqual([['c', 4]])
-    expect(told.map(String)).toEqual(['update,a,3,1', 'delete,b,,2', 'set,c,4,', 'expire,a,,3'])
+    expect(reported.map(String)).toEqual(['update,a,3,1', 'delete,b,,2', 'set,c,4,', 'expire,a,,3'])
   })
 
   it('decodes a large map page by page, so that it does not block the process', async () => {
@@ -141,8 +141,8 @@ describe('A local copy', () => {
 
     const copy = await stock.local()
     const strict = await stock.local({ maxAge: 100 })
-    const told: string[] = []
-    copy.onChange(({ type, key }) => void told.push(`${type} ${key}`))
+    const reported: string[] = []
+    copy.onChange(({ type, key }) => void reported.push(`${type} ${key}`))
     client.end('expired')
 
     await Promise.all([other.stock.setAll(Object.entries({ changed: 2, added: 2 })), other.stock.delete('removed')])
@@ -156,7 +156,7 @@ describe('A local copy', () => {
     await settled()
     expect(copy.age).toBe(0)
     expect(strict.get('changed')).toBe(2)
-    expect(told).toEqual(['update changed', 'set added', 'delete removed'])
+    expect(reported).toEqual(['update changed', 'set added', 'delete removed'])
   })
 
   it('stays younger than maxAge while nothing changes, without log entries', async () => {

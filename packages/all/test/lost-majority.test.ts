@@ -71,9 +71,9 @@ describe('Without a majority', () => {
 
     const handle = await cluster.until(lock.lock())
     const lost = await cluster.until(copycat.create('/lost', DistributedLock).then((resource) => resource.lock()))
-    const heard: number[] = []
+    const received: number[] = []
     const elected: number[] = []
-    await cluster.until(map.onChange('late', ({ value }) => heard.push(value!)))
+    await cluster.until(map.onChange('late', ({ value }) => received.push(value!)))
 
     await cluster.until(election.campaign())
     await cluster.until(election.onElection((epoch) => void elected.push(epoch)))
@@ -125,7 +125,7 @@ describe('Without a majority', () => {
     expect(waiting['patient']).toBe('ok')
     expect(calls['onChange']).toBe('ok')
     expect(await cluster.until(map.get('late'))).toBeUndefined()
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
     expect(await cluster.until(lock.tryLock())).toBeDefined()
     expect(elected).toHaveLength(1)
   })

@@ -233,16 +233,16 @@ describe('a new type in a rolling update', () => {
   it('does not create a resource whose path the client has deleted meanwhile', async () => {
     const { client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
-    const told: string[] = []
+    const reported: string[] = []
 
-    await settings.onChange(() => {}, { onDelete: () => void told.push('listener') })
-    await settings.local({ onDelete: () => void told.push('copy') })
+    await settings.onChange(() => {}, { onDelete: () => void reported.push('listener') })
+    await settings.local({ onDelete: () => void reported.push('copy') })
     await client.delete('/settings')
     await finishUpdate()
 
     await expect(settings.get('a')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect(await client.exists('/settings')).toBe(false)
-    expect(told.sort()).toEqual(['copy', 'listener'])
+    expect(reported.sort()).toEqual(['copy', 'listener'])
   })
 
   it('fails permanently, and says so, if another type takes the path', async () => {

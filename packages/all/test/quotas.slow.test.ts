@@ -42,7 +42,7 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
     const value = 'x'.repeat(20_000)
     await untilRefused(130, (n) => quiet.set(n, value))
 
-    const named = { ...refused, message: expect.stringMatching(/^'\/flooded' is over quota: .* MiB.*delete/) as unknown }
+    const named = { ...refused, message: expect.stringMatching(/^'\/flooded' is over quota: .* MiB.*delete/) }
     expect(await untilRefused(100, (n) => flooded.set(n, value))).toMatchObject(named)
 
     const checkAlarm = async (): Promise<void> => {

@@ -28,7 +28,7 @@ const numbers = (count: number): number[] => Array.from({ length: count }, (_, a
 const pairs = (count: number, from = 0): [number, number][] => numbers(count).map((at) => [from + at, at])
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-class Bench {
+class Fixture {
   readonly cluster = new StateMachineCluster(new ResourceManager(allResources))
   readonly greedySession = new StateMachineClient(this.cluster)
   readonly greedy = new ResourceClient(this.greedySession, new Serializer())
@@ -60,44 +60,44 @@ class Bench {
 
 describe('values that expire together', () => {
   it('are removed in slices and in order, without delaying the timers of another resource', async () => {
-    const bench = new Bench()
-    const large = await bench.greedy.create('/large', DistributedMap)
-    const small = await bench.other.create('/small', DistributedMap)
+    const fixture = new Fixture()
+    const large = await fixture.greedy.create('/large', DistributedMap)
+    const small = await fixture.other.create('/small', DistributedMap)
 
     await large.setAll(pairs(many), { ttl: 10 })
     await small.set('k', 1, { ttl: 11 })
 
     const expired: unknown[] = []
     await large.onChange(({ key }) => expired.push(key))
-    await bench.tick(11)
+    await fixture.tick(11)
     expect(expired.length).toBeLessThanOrEqual(500)
     expect(await small.size()).toBe(0)
 
-    await bench.finish()
+    await fixture.finish()
     expect(expired).toEqual(numbers(many))
   })
 
   it('are removed in slices across many resources, and a command never sees an expired value', async () => {
-    const bench = new Bench()
-    const maps = await Promise.all(numbers(30).map((at) => bench.greedy.create(`/${at}`, DistributedMap)))
+    const fixture = new Fixture()
+    const maps = await Promise.all(numbers(30).map((at) => fixture.greedy.create(`/${at}`, DistributedMap)))
 
     for (const map of maps) await map.setAll(pairs(100), { ttl: 10 })
-    const small = await bench.other.create('/small', DistributedMap)
+    const small = await fixture.other.create('/small', DistributedMap)
     await small.set('k', 1, { ttl: 10 })
-    await bench.tick(10)
+    await fixture.tick(10)
 
     expect(await maps.at(-1)!.size()).toBe(100)
     expect(await small.setIfAbsent('k', 2)).toBe(true)
-    expect(await bench.finish()).toBe(2)
+    expect(await fixture.finish()).toBe(2)
   })
 
   it('are removed in the same order across resources on a server that started from a snapshot', async () => {
     const heardWith = async (restarts: boolean): Promise<string[]> => {
-      const { cluster, greedy } = new Bench()
-      const heard: string[] = []
+      const { cluster, greedy } = new Fixture()
+      const received: string[] = []
       const maps = await Promise.all(numbers(3).map((at) => greedy.create(`/${at}`, DistributedMap<number, number>)))
       for (const [at, map] of maps.entries())
-        await map.onChange(({ type, key }) => type === 'expire' && heard.push(`${at} ${key}`))
+        await map.onChange(({ type, key }) => type === 'expire' && received.push(`${at} ${key}`))
 
       for (const step of numbers(120)) {
         await maps[(step * step + (step >> 2)) % 3]!.set(step % 7, 1, { ttl: 1 + ((step * 5) % 3) })
@@ -105,32 +105,32 @@ describe('values that expire together', () => {
         if (step % 10 === 9) cluster.advance(1)
       }
       await turn()
-      return heard
+      return received
     }
 
-    const heard = await heardWith(false)
+    const received = await heardWith(false)
 
-    expect(heard.length).toBeGreaterThan(50)
-    expect(await heardWith(true)).toEqual(heard)
+    expect(received.length).toBeGreaterThan(50)
+    expect(await heardWith(true)).toEqual(received)
   })
 
   it('are not removed between the parts of a transaction', async () => {
-    const bench = new Bench()
-    const map = await bench.greedy.create('/map', DistributedMap)
+    const fixture = new Fixture()
+    const map = await fixture.greedy.create('/map', DistributedMap)
 
     await map.setAll(pairs(many), { ttl: 1 })
-    const heard: string[] = []
-    await map.onChange(({ type }) => heard.push(type))
-    await bench.tick()
+    const received: string[] = []
+    await map.onChange(({ type }) => received.push(type))
+    await fixture.tick()
 
-    await bench.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).set(key, 1)))
+    await fixture.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).set(key, 1)))
     await turn()
 
-    expect(heard.slice(-3)).toEqual(['expire', 'set', 'set'])
+    expect(received.slice(-3)).toEqual(['expire', 'set', 'set'])
   })
 
   it('are removed at least as fast as a writer adds them', async () => {
-    const { cluster, greedy } = new Bench()
+    const { cluster, greedy } = new Fixture()
     const map = await greedy.create('/map', DistributedMap)
     for (const round of numbers(5)) {
       await map.setAll(pairs(many, round * many), { ttl: 1 })
@@ -181,15 +181,15 @@ describe('timers that a small command sets', () => {
 
 describe('the end of a session', () => {
   it('hides all its values at once, and reports each in slices', async () => {
-    const bench = new Bench()
-    const greedyMap = await bench.greedy.create('/map', DistributedMap)
+    const fixture = new Fixture()
+    const greedyMap = await fixture.greedy.create('/map', DistributedMap)
     await greedyMap.setAll(pairs(many), { persistence: 'EPHEMERAL' })
 
-    const map = await bench.other.create('/map', DistributedMap)
+    const map = await fixture.other.create('/map', DistributedMap)
     const expired: unknown[] = []
     let gaps = 0
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
-    bench.greedySession.end('expired')
+    fixture.greedySession.end('expired')
 
     const last = many - 1
     expect(await map.size()).toBe(0)
@@ -201,7 +201,7 @@ describe('the end of a session', () => {
     expect(gaps).toBe(1)
     expect(await map.setIfAbsent(last, 'new')).toBe(true)
 
-    await bench.finish()
+    await fixture.finish()
     expect(expired).toHaveLength(many)
     expect(new Set(expired).size).toEqual(many)
     expect(await map.size()).toBe(1)
@@ -209,16 +209,16 @@ describe('the end of a session', () => {
   })
 
   it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
 
-    const greedyMap = await bench.greedy.create('/map', DistributedSortedMap)
+    const greedyMap = await fixture.greedy.create('/map', DistributedSortedMap)
     await greedyMap.setAll(entries, { persistence: 'EPHEMERAL' })
 
-    const map = await bench.other.create('/map', DistributedSortedMap)
+    const map = await fixture.other.create('/map', DistributedSortedMap)
     await map.setAll(['a', 'b5x', 'c'].map((key) => [key, 1]))
-    bench.greedySession.end('expired')
-    const query = vi.spyOn(bench.cluster.runtime, 'query')
+    fixture.greedySession.end('expired')
+    const query = vi.spyOn(fixture.cluster.runtime, 'query')
 
     const keys = async (options: RangeOptions): Promise<string[]> => {
       const found: string[] = []
@@ -230,17 +230,17 @@ describe('the end of a session', () => {
     expect(query).toHaveBeenCalledTimes(6)
     expect(await keys({ reverse: true, limit: 2, pageSize: 1 })).toEqual(['c', 'b5x'])
 
-    const { index } = bench.cluster
+    const { index } = fixture.cluster
     await map.clear({ from: 'b' })
-    expect(bench.cluster.index - index).toBe(6)
+    expect(fixture.cluster.index - index).toBe(6)
     expect(await map.size()).toBe(1)
 
-    await bench.finish()
+    await fixture.finish()
   })
 
   it('removes its members, waiting requests and items in slices, and leaves nothing', async () => {
-    const bench = new Bench()
-    const { greedy, other } = bench
+    const fixture = new Fixture()
+    const { greedy, other } = fixture
     const group = await greedy.create('/group', DistributedGroup)
     const lock = await greedy.create('/lock', DistributedLock)
     const queue = await greedy.create('/queue', DistributedQueue)
@@ -248,30 +248,30 @@ describe('the end of a session', () => {
     void Promise.allSettled(numbers(many).flatMap((at) => [group.join(at), lock.lock(), queue.take()]))
     await turn()
     const locking = (await other.create('/lock', DistributedLock)).lock()
-    bench.greedySession.end('expired')
+    fixture.greedySession.end('expired')
 
     const seen = await other.create('/group', DistributedGroup)
     expect(await seen.members()).toHaveLength(many - 1_000)
 
     const items = await other.create('/queue', DistributedQueue)
     await items.add('item')
-    await bench.finish()
+    await fixture.finish()
     await locking
     expect(await seen.members()).toEqual([])
     expect(await items.take()).toBe('item')
   })
 
   it('goes on removing its subscriptions after the map was cleared', async () => {
-    const bench = new Bench()
-    const map = await bench.greedy.create('/map', DistributedMap)
+    const fixture = new Fixture()
+    const map = await fixture.greedy.create('/map', DistributedMap)
 
     await Promise.all(numbers(many).map((key) => map.onChange(key, () => {})))
-    bench.greedySession.end('expired')
-    const otherMap = await bench.other.create('/map', DistributedMap)
+    fixture.greedySession.end('expired')
+    const otherMap = await fixture.other.create('/map', DistributedMap)
     await otherMap.clear()
-    await bench.finish()
+    await fixture.finish()
 
-    expect(Buffer.concat([...bench.cluster.runtime.snapshot()]).length).toBeLessThan(200)
+    expect(Buffer.concat([...fixture.cluster.runtime.snapshot()]).length).toBeLessThan(200)
   })
 })
 
@@ -295,8 +295,8 @@ describe('many waiting requests', () => {
   }
 
   it.each(Object.keys(gatherings))('of a %s are released in slices and in order, and a later one is not', async (name) => {
-    const bench = new Bench()
-    const gathering = await gatherings[name]!(bench.greedy)
+    const fixture = new Fixture()
+    const gathering = await gatherings[name]!(fixture.greedy)
     const released: number[] = []
 
     for (const at of numbers(many)) void gathering.wait().then(() => released.push(at))
@@ -307,19 +307,19 @@ describe('many waiting requests', () => {
     await turn()
     expect(released.length).toBeLessThanOrEqual(1_000)
 
-    await bench.finish()
+    await fixture.finish()
     expect(released).toEqual(numbers(many))
   })
 })
 
 describe('a large map', () => {
   it('is cleared in one step with its timers, and notifies listeners and watches of a gap', async () => {
-    const { cluster, greedy } = new Bench()
+    const { cluster, greedy } = new Fixture()
     const map = await greedy.create('/map', DistributedMap)
 
     for (const from of [0, 6_000]) await map.setAll(pairs(6_000, from), { ttl: 10 })
-    const heard: unknown[] = []
-    await map.onChange(({ type }) => heard.push(type), { onGap: () => heard.push('gap') })
+    const received: unknown[] = []
+    await map.onChange(({ type }) => received.push(type), { onGap: () => received.push('gap') })
 
     const watched = map.watch().next()
     await turn()
@@ -329,36 +329,36 @@ describe('a large map', () => {
     expect((await watched).value).toEqual({ type: 'gap' })
     expect(await map.size()).toBe(1)
     expect(cluster.runtime.nextDue).toBe(Infinity)
-    expect(heard).toEqual(['gap', 'set'])
+    expect(received).toEqual(['gap', 'set'])
   })
 
   it('publishes only so many bytes for one command, and then a gap', async () => {
-    const map = await new Bench().greedy.create('/map', DistributedMap)
+    const map = await new Fixture().greedy.create('/map', DistributedMap)
 
     // Larger values would not be part of their events.
     for (const key of numbers(20)) await map.set(key, new Uint8Array(1024 * 1024))
 
-    const heard: unknown[] = []
-    await map.onChange(({ key }) => heard.push(key), { onGap: () => heard.push('gap') })
+    const received: unknown[] = []
+    await map.onChange(({ key }) => received.push(key), { onGap: () => received.push('gap') })
     await map.clear()
     await turn()
 
-    expect(heard).toEqual([...numbers(16), 'gap'])
+    expect(received).toEqual([...numbers(16), 'gap'])
   })
 
   it('takes 12,000 listeners of one client, and calls only the one of the key', async () => {
-    const map = await new Bench().greedy.create('/map', DistributedMap)
-    const heard: number[] = []
+    const map = await new Fixture().greedy.create('/map', DistributedMap)
+    const received: number[] = []
 
-    await Promise.all(numbers(12_000).map((at) => map.onChange(`order/${at}/status`, () => heard.push(at))))
+    await Promise.all(numbers(12_000).map((at) => map.onChange(`order/${at}/status`, () => received.push(at))))
     await map.set('order/11999/status', 'sent')
     await turn()
 
-    expect(heard).toEqual([11_999])
+    expect(received).toEqual([11_999])
   })
 
   it('counts any number of values of a key, and refuses to list or remove too many at once', async () => {
-    const map = await new Bench().greedy.create('/map', DistributedMultiMap)
+    const map = await new Fixture().greedy.create('/map', DistributedMultiMap)
 
     await Promise.all([map.add('a', 1), map.add('z', 1), ...numbers(20_001).map((at) => map.add('k', at))])
 
@@ -370,11 +370,11 @@ describe('a large map', () => {
 
 describe('a transaction', () => {
   it('publishes only so many events to all sessions of a topic, and then a gap', async () => {
-    const { cluster, greedy } = new Bench()
+    const { cluster, greedy } = new Fixture()
     const topic = await greedy.create('/topic', DistributedTopic)
-    const heard: unknown[] = []
+    const received: unknown[] = []
 
-    await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push('gap') })
+    await topic.onMessage((message) => received.push(message), { onGap: () => received.push('gap') })
     for (let count = 1; count < 400; count++) {
       const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer())
       const topic = await listener.create('/topic', DistributedTopic)
@@ -385,7 +385,7 @@ describe('a transaction', () => {
     await topic.publish('later')
     await turn()
 
-    expect(heard).toEqual([...numbers(500), 'gap', 'later'])
+    expect(received).toEqual([...numbers(500), 'gap', 'later'])
   })
 })
 
@@ -399,9 +399,9 @@ describe('a snapshot', () => {
   }
 
   it.each(Object.keys(fillers))('is taken of more long %s than one encoded value holds', async (name) => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     for (const at of numbers(9))
-      await fillers[name]!(new ResourceClient(new StateMachineClient(bench.cluster), new Serializer()), at)
-    await bench.tick()
+      await fillers[name]!(new ResourceClient(new StateMachineClient(fixture.cluster), new Serializer()), at)
+    await fixture.tick()
   })
 })

@@ -329,10 +329,10 @@ describe('Quotas, limits', () => {
 describe('Order of watches', () => {
   it('watchers get the parts in order, with one version, before the answer, and nothing of a refused run (Z15)', async () => {
     const [{ cluster, copycat, stock, orders, revenue }, other] = await openShops()
-    const told: unknown[] = []
+    const reported: unknown[] = []
 
-    await stock.onChange(({ key, value, version }) => void told.push([key, value, version]))
-    await orders.onChange(({ key, value, version }) => void told.push([key, value, version]))
+    await stock.onChange(({ key, value, version }) => void reported.push([key, value, version]))
+    await orders.onChange(({ key, value, version }) => void reported.push([key, value, version]))
     await copycat.transaction(async (t) => {
       if ((await t.on(revenue).get()) === 0n) await other.revenue.set(1)
       t.on(stock).set('a', 1)
@@ -341,7 +341,7 @@ describe('Order of watches', () => {
       t.on(stock).set('a', 4)
     })
 
-    expect(told).toEqual(
+    expect(reported).toEqual(
       [
         ['b', 2],
         [7, 3],

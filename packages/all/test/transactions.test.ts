@@ -132,9 +132,9 @@ describe('A transaction', () => {
   it('stores a result, offers an item and publishes a message in one step', async () => {
     const [{ cluster, copycat, orders, mails }] = await openShops()
     const topic = await copycat.create('/sent', DistributedTopic<string>)
-    const heard: string[] = []
+    const received: string[] = []
 
-    await topic.onMessage((message) => void heard.push(message))
+    await topic.onMessage((message) => void received.push(message))
     const taken = mails.take()
     const { index } = cluster
 
@@ -146,7 +146,7 @@ describe('A transaction', () => {
 
     expect(await taken).toBe('hello')
     expect((await orders.getVersioned(1))?.version).toBe(index + 1)
-    expect(heard).toEqual(['sent'])
+    expect(received).toEqual(['sent'])
   })
 
   it('keeps its place among the calls of its client if its function does not wait', async () => {

@@ -48,13 +48,13 @@ describe('two copies of Copycat in one process', () => {
     onTestFinished(() => replica.close())
 
     const map = await replica.create('/map', second.DistributedMap<string, number>)
-    const heard: unknown[] = []
+    const received: unknown[] = []
 
-    await map.onChange(({ value }) => heard.push(value))
+    await map.onChange(({ value }) => received.push(value))
     await map.set('a', 1)
     await map.set('a', 2)
     expect(await map.get('a')).toBe(2)
-    await expect.poll(() => heard).toEqual([1, 2])
+    await expect.poll(() => received).toEqual([1, 2])
 
     const lock = await replica.create('/lock', second.DistributedLock)
     const hold = await lock.lock()

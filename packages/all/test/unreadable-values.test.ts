@@ -30,15 +30,15 @@ describe('An unreadable value', () => {
   const values = [new Invoice(), 'fine']
   let [older, newer] = [] as unknown as [Shop, Shop]
   let reports: DecodeFailure[]
-  let heard: unknown[]
+  let received: unknown[]
   const options = { onDecodeError: (value: DecodeFailure): void => void reports.push(value) }
-  const hear = (value: unknown): void => void heard.push(value)
+  const hear = (value: unknown): void => void received.push(value)
 
   beforeEach(async () => {
     ;[older, newer] = await openShops()
     newer.serializer.register(Invoice, 1000)
     reports = []
-    heard = []
+    received = []
   })
 
   async function open<R extends Resource>(type: ResourceType<R>): Promise<{ reader: R; writer: R }> {
@@ -59,7 +59,7 @@ describe('An unreadable value', () => {
     await map.onChange(({ value }) => hear(value), options)
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
     expect(await listed(map.entries(options))).toEqual([['b', 'fine']])
-    expect(heard).toEqual(['fine'])
+    expect(received).toEqual(['fine'])
 
     const watch = map.watch({ ...options, initial: true })
     expect((await watch.next()).value).toMatchObject({ key: 'b' })
@@ -100,7 +100,7 @@ describe('An unreadable value', () => {
 
     expect(await listed(set.values(options))).toEqual(['fine'])
     expect([...(await set.local(options))]).toEqual(['fine'])
-    expect(heard).toEqual(['fine'])
+    expect(received).toEqual(['fine'])
     expectReports(undefined, undefined, undefined)
   })
 
@@ -111,7 +111,7 @@ describe('An unreadable value', () => {
     await writer.replaceValues('a', values)
 
     expect(await listed(map.values(options))).toEqual(['fine'])
-    expect(heard).toEqual(['fine'])
+    expect(received).toEqual(['fine'])
     expectReports('a', 'a')
   })
 
@@ -121,7 +121,7 @@ describe('An unreadable value', () => {
     await group.onJoin(hear, options)
     const [first] = await Promise.all(values.map((value) => writer.join(value)))
 
-    for (const members of [await group.members(options), (await group.local(options)).members(), heard])
+    for (const members of [await group.members(options), (await group.local(options)).members(), received])
       expect(members).toMatchObject([{ metadata: 'fine' }])
     await expect(group.oldest()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     expectReports(first!.id, first!.id, first!.id)
@@ -134,7 +134,7 @@ describe('An unreadable value', () => {
     for (const value of values) await writer.set(value)
     await settled()
 
-    expect(heard).toMatchObject([{ value: 'fine', isPreviousMissing: true }])
+    expect(received).toMatchObject([{ value: 'fine', isPreviousMissing: true }])
     expectReports(undefined)
   })
 
@@ -145,7 +145,7 @@ describe('An unreadable value', () => {
     const { epoch } = await writer.campaign({ data: new Invoice() })
     await settled()
 
-    expect(heard).toMatchObject([{ epoch, data: undefined }])
+    expect(received).toMatchObject([{ epoch, data: undefined }])
     expectReports(epoch)
   })
 
@@ -163,7 +163,7 @@ describe('An unreadable value', () => {
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
 
-    expect(heard).toHaveLength(40)
+    expect(received).toHaveLength(40)
     expect(older.logged).toHaveLength(8)
     expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable \d+-byte value.*8 so far/)
   })

@@ -34,37 +34,36 @@ testBytes({
 describe('MappedBuffer', () => {
   it.each(bufferFields)('reads back any $name that it wrote (R17)', (field) => {
     const opened: Buffer[] = []
-    fc.assert(
-      fc
-        .property(valuesOf(field.values), fc.constantFrom('little', 'big'), (value, endian) => {
-          checkRoundTrip(
-            field,
-            value,
-            (initial, max) => {
-              opened.push(create(initial, max))
-              return opened.at(-1)!
-            },
-            endian,
-          )
-        })
-        .afterEach(() => {
-          opened.pop()?.close()
-        }),
-      { numRuns: runCount(30) },
-    )
+
+    const property = fc
+      .property(valuesOf(field.values), fc.constantFrom('little', 'big'), (value, endian) => {
+        checkRoundTrip(
+          field,
+          value,
+          (initial, max) => {
+            opened.push(create(initial, max))
+            return opened.at(-1)!
+          },
+          endian,
+        )
+      })
+      .afterEach(() => {
+        opened.pop()?.close()
+      })
+
+    fc.assert(property, { numRuns: runCount(30) })
   })
 
   it('has the same bytes as a plain array after any writes, reads, compacts and flushes', () => {
-    fc.assert(
-      fc.property(stepsWithin(size), fc.nat({ max: size }), (steps, initial) => {
-        const buffer = create(initial, size)
-        try {
-          checkAgainstModel(buffer, steps)
-        } finally {
-          buffer.close()
-        }
-      }),
-      { numRuns: runCount(20) },
-    )
+    const property = fc.property(stepsWithin(size), fc.nat({ max: size }), (steps, initial) => {
+      const buffer = create(initial, size)
+      try {
+        checkAgainstModel(buffer, steps)
+      } finally {
+        buffer.close()
+      }
+    })
+
+    fc.assert(property, { numRuns: runCount(20) })
   })
 })

@@ -170,7 +170,7 @@ describe('FileBuffer', () => {
         code: 'COPYCAT_BUFFER_FILE',
         outcome: 'not-applied',
         path,
-        cause: expect.objectContaining({ code: 'ENOENT' }) as unknown,
+        cause: expect.objectContaining({ code: 'ENOENT' }),
       }),
     )
   })

@@ -58,23 +58,23 @@ describe('readVarint and writeVarint', () => {
 
 describe('latin1', () => {
   it('round-trips any bytes at any offset', () => {
-    fc.assert(
-      fc.property(anyBytes, fc.nat({ max: 9 }), (bytes, at) => {
-        const padded = new Uint8Array(at + bytes.length + 3)
+    const property = fc.property(anyBytes, fc.nat({ max: 9 }), (bytes, at) => {
+      const padded = new Uint8Array(at + bytes.length + 3)
 
-        padded.set(bytes, at)
-        const text = latin1FromBytes(padded, at, at + bytes.length)
+      padded.set(bytes, at)
+      const text = latin1FromBytes(padded, at, at + bytes.length)
 
-        expect(text.length).toBe(bytes.length)
-        expect(latin1InChunks(padded, at, at + bytes.length)).toBe(text)
+      expect(text.length).toBe(bytes.length)
+      expect(latin1InChunks(padded, at, at + bytes.length)).toBe(text)
 
-        for (const write of [writeLatin1, writeLatin1InLoop]) {
-          const copy = new Uint8Array(padded.length)
-          write(copy, at, text)
-          expect(copy).toEqual(padded)
-        }
-      }),
-    )
+      for (const write of [writeLatin1, writeLatin1InLoop]) {
+        const copy = new Uint8Array(padded.length)
+        write(copy, at, text)
+        expect(copy).toEqual(padded)
+      }
+    })
+
+    fc.assert(property)
   })
 
   it('accepts texts that are longer than one chunk of the fallback', () => {
@@ -100,34 +100,33 @@ describe('latin1', () => {
 
 describe('utf8', () => {
   it('round-trips any text, and writes the same bytes as TextEncoder', () => {
-    fc.assert(
-      fc.property(anyText, (text) => {
-        const expected = new TextEncoder().encode(text)
-        expect(utf8Length(text)).toBe(expected.length)
+    const property = fc.property(anyText, (text) => {
+      const expected = new TextEncoder().encode(text)
+      expect(utf8Length(text)).toBe(expected.length)
 
-        const bytes = new Uint8Array(expected.length + 2)
-        expect(writeUtf8(bytes, 1, text)).toBe(expected.length)
-        expect(bytes.subarray(1, 1 + expected.length)).toEqual(expected)
-        expect(utf8FromBytes(bytes, 1, 1 + expected.length)).toBe(text)
-      }),
-    )
+      const bytes = new Uint8Array(expected.length + 2)
+      expect(writeUtf8(bytes, 1, text)).toBe(expected.length)
+      expect(bytes.subarray(1, 1 + expected.length)).toEqual(expected)
+      expect(utf8FromBytes(bytes, 1, 1 + expected.length)).toBe(text)
+    })
+
+    fc.assert(property)
   })
 
   it('reads any bytes with the same result with and without native code', () => {
-    fc.assert(
-      fc.property(anyBytes, (bytes) => {
-        const outcome = (read: () => string): string => {
-          try {
-            return read()
-          } catch (error) {
-            expect(error).toBeInstanceOf(MalformedBytesError)
-            return 'refused'
-          }
+    const property = fc.property(anyBytes, (bytes) => {
+      const outcome = (read: () => string): string => {
+        try {
+          return read()
+        } catch (error) {
+          expect(error).toBeInstanceOf(MalformedBytesError)
+          return 'refused'
         }
-        expect(outcome(() => utf8FromBytes(bytes))).toBe(outcome(() => strictUtf8(bytes, 0, bytes.length)))
-      }),
-      { numRuns: runCount(1000) },
-    )
+      }
+      expect(outcome(() => utf8FromBytes(bytes))).toBe(outcome(() => strictUtf8(bytes, 0, bytes.length)))
+    })
+
+    fc.assert(property, { numRuns: runCount(1000) })
   })
 
   it('keeps a replacement character and a byte order mark of the text', () => {
@@ -145,29 +144,29 @@ describe('utf8', () => {
   })
 
   it('handles invalid text like the engine', () => {
-    fc.assert(
-      fc.property(brokenText, (text) => {
-        expect(utf8LengthInLoop(text)).toBe(new TextEncoder().encode(text).length)
+    const property = fc.property(brokenText, (text) => {
+      expect(utf8LengthInLoop(text)).toBe(new TextEncoder().encode(text).length)
 
-        const isKept = new TextDecoder().decode(new TextEncoder().encode(text)) === text
-        expect(isWellFormed(text)).toBe(isKept)
-        expect(isWellFormedInLoop(text)).toBe(isKept)
-      }),
-    )
+      const isKept = new TextDecoder().decode(new TextEncoder().encode(text)) === text
+      expect(isWellFormed(text)).toBe(isKept)
+      expect(isWellFormedInLoop(text)).toBe(isKept)
+    })
+
+    fc.assert(property)
   })
 })
 
 describe('utf8 without native code', () => {
   it('reads and writes shared memory, which browsers do not decode or encode', () => {
-    fc.assert(
-      fc.property(anyText, (text) => {
-        const bytes = new Uint8Array(new SharedArrayBuffer(400))
-        const length = writeUtf8WithEncoder(bytes, 3, text)
+    const property = fc.property(anyText, (text) => {
+      const bytes = new Uint8Array(new SharedArrayBuffer(400))
+      const length = writeUtf8WithEncoder(bytes, 3, text)
 
-        expect(length).toBe(utf8Length(text))
-        expect(strictUtf8(bytes, 3, 3 + length)).toBe(text)
-      }),
-    )
+      expect(length).toBe(utf8Length(text))
+      expect(strictUtf8(bytes, 3, 3 + length)).toBe(text)
+    })
+
+    fc.assert(property)
   })
 
   it('refuses invalid bytes in shared memory, and reports their place', () => {

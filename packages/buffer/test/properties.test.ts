@@ -13,37 +13,36 @@ const size = 100_000
 describe.each(bufferKinds(newFile))('%s', (_name, create) => {
   it.each(bufferFields)('reads back any $name that it wrote (R17)', (field) => {
     const opened: Buffer[] = []
-    fc.assert(
-      fc
-        .property(valuesOf(field.values), fc.constantFrom('little', 'big'), (value, endian) => {
-          checkRoundTrip(
-            field,
-            value,
-            (initial, max) => {
-              opened.push(create(initial, max))
-              return opened.at(-1)!
-            },
-            endian,
-          )
-        })
-        .afterEach(() => {
-          opened.pop()?.close()
-        }),
-      { numRuns: runCount(60) },
-    )
+
+    const property = fc
+      .property(valuesOf(field.values), fc.constantFrom('little', 'big'), (value, endian) => {
+        checkRoundTrip(
+          field,
+          value,
+          (initial, max) => {
+            opened.push(create(initial, max))
+            return opened.at(-1)!
+          },
+          endian,
+        )
+      })
+      .afterEach(() => {
+        opened.pop()?.close()
+      })
+
+    fc.assert(property, { numRuns: runCount(60) })
   })
 
   it('has the same bytes as a plain array after any writes, reads, compacts and flushes', () => {
-    fc.assert(
-      fc.property(stepsWithin(size), fc.nat({ max: size }), (steps, initial) => {
-        const buffer = create(initial, size)
-        try {
-          checkAgainstModel(buffer, steps)
-        } finally {
-          buffer.close()
-        }
-      }),
-      { numRuns: runCount(40) },
-    )
+    const property = fc.property(stepsWithin(size), fc.nat({ max: size }), (steps, initial) => {
+      const buffer = create(initial, size)
+      try {
+        checkAgainstModel(buffer, steps)
+      } finally {
+        buffer.close()
+      }
+    })
+
+    fc.assert(property, { numRuns: runCount(40) })
   })
 })

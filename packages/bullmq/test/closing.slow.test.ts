@@ -5,7 +5,9 @@ import { Application, next, openCluster } from './application.ts'
 /** A worker with a running job, which ends at `finish()`. */
 async function withRunningJob() {
   const lines: string[] = []
-  const warn = (line: string): void => void (line.includes('job 1') && lines.push(line))
+  const warn = (line: string): void => {
+    if (line.includes('job 1')) lines.push(line)
+  }
   const cluster = await openCluster({ logger: { ...silentLogger, warn } })
   const app = await Application.open(cluster)
   const queue = (await Application.open(cluster)).queue()

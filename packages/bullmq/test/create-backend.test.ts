@@ -209,7 +209,7 @@ describe('queues and workers', () => {
     await ended
 
     expect(await job.getState()).toBe('completed')
-    expect(app.errors).toMatchObject([{ message: expect.stringMatching(/return value of job 1 was not stored/) as unknown }])
+    expect(app.errors).toMatchObject([{ message: expect.stringMatching(/return value of job 1 was not stored/) }])
   })
 
   it('says what is too large, and what needs Redis', async () => {
@@ -331,13 +331,13 @@ it('a listener goes on after its last event, from the stored ones into the live 
   const first = next(app.events(), 'added')
 
   await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
-  const heard: string[] = []
-  app.events((await first)[1] as string).on('added', ({ name }) => heard.push(name))
+  const received: string[] = []
+  app.events((await first)[1] as string).on('added', ({ name }) => received.push(name))
   await queue.add('three', {})
-  await expect.poll(() => heard).toHaveLength(2)
+  await expect.poll(() => received).toHaveLength(2)
 
   await queue.add('four', {})
-  await expect.poll(() => heard).toEqual(['two', 'three', 'four'])
+  await expect.poll(() => received).toEqual(['two', 'three', 'four'])
 })
 
 describe('completeInTransaction', () => {

@@ -91,7 +91,13 @@ describe("BullMQ's worker", () => {
     await add(app.queue(), 60)
     const sent = vi.spyOn(MoveToActive.codec!, 'write')
     const started: string[] = []
-    app.worker((job) => (started.push(job.id!), never()), { concurrency: 50 })
+    app.worker(
+      (job) => {
+        started.push(job.id!)
+        return never()
+      },
+      { concurrency: 50 },
+    )
 
     await expect.poll(() => started).toEqual(many(50, (at) => String(at + 1)))
     expect(await app.queue().getJobCounts('active', 'waiting')).toMatchObject({ active: 50, waiting: 10 })
@@ -104,7 +110,15 @@ describe("BullMQ's worker", () => {
     const cluster = await openCluster()
     const apps = [await Application.open(cluster), await Application.open(cluster)]
     const started = [0, 0]
-    const workers = apps.map((app, at) => app.worker(() => (started[at]!++, never()), { concurrency: 100, drainDelay: 600 }))
+    const workers = apps.map((app, at) =>
+      app.worker(
+        () => {
+          started[at]!++
+          return never()
+        },
+        { concurrency: 100, drainDelay: 600 },
+      ),
+    )
 
     await Promise.all(workers.map((worker) => next(worker, 'drained')))
     await add(apps[0]!.queue(), 100)

@@ -132,7 +132,10 @@ describe('the commands for resources', () => {
     const next = (await other.create('/lock', DistributedLock)).lock()
     expect(await fail('resources', 'release', '/lock')).toMatch(/This ends session \d+ of "web-1" .* Nothing was changed/)
 
-    const ask = async (): Promise<string> => (await Promise.all([first.release(), next]), 'yes')
+    const ask = async (): Promise<string> => {
+      await Promise.all([first.release(), next])
+      return 'yes'
+    }
     const slow = Object.assign(new FakeTerminal(env, 'yes'), { ask })
     expect(await runCli(['resources', 'release', '/lock'], slow)).toBe(ExitCode.failed)
     expect(slow.errors).toContain('was released in the meantime')

@@ -36,8 +36,8 @@ describe('serverSettings', () => {
       await serverSettings({ config, id: 3, listen: '0.0.0.0:5001' }, { members: '3=c:5001, 4=d' }, env, silentLogger),
     ).toEqual({
       directory: resolve('from-env'),
-      settings: expect.anything() as unknown,
-      placement: expect.anything() as unknown,
+      settings: expect.anything(),
+      placement: expect.anything(),
       files: [config],
       probePort: undefined,
       metricsPort: undefined,
@@ -131,7 +131,10 @@ describe('copycat server', () => {
 
     const second = terminalOf(2)
     const serving = runCli(['server', '--id', '1', '--data-dir', dataDir], first)
-    onTestFinished(async () => void (ending.abort(), await serving))
+    onTestFinished(async () => {
+      ending.abort()
+      await serving
+    })
 
     await expect.poll(() => first.errors).toMatch(/is open at/)
     expect(await runCli(['server', '--id', '2', '--data-dir', dataDir], second)).toBe(ExitCode.failed)
@@ -150,7 +153,10 @@ describe('copycat server with an address', () => {
       const ending = new AbortController()
       const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
       const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
-      onTestFinished(async () => void (ending.abort(), await serving))
+      onTestFinished(async () => {
+        ending.abort()
+        await serving
+      })
 
       await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
 
@@ -184,7 +190,13 @@ describe('copycat server without members', () => {
       const ending = new AbortController()
       const terminal = Object.assign(new FakeTerminal(), { signal: ending.signal })
       const serving = runCli(['server', '--data-dir', dataDir], terminal)
-      return { terminal, stop: () => (ending.abort(), serving) }
+      return {
+        terminal,
+        stop: () => {
+          ending.abort()
+          return serving
+        },
+      }
     }
 
     const run = async (env: Record<string, string>, ...args: string[]): Promise<string> => {

@@ -109,7 +109,10 @@ async function startServer(dataDir: string, setup?: Setup, flags: readonly strin
   const ending = new AbortController()
   const terminal = Object.assign(new FakeTerminal(setup?.env), { signal: ending.signal })
   const serving = runCli(['server', '--data-dir', dataDir, ...place, ...flags], terminal)
-  onTestFinished(async () => void (ending.abort(), await serving))
+  onTestFinished(async () => {
+    ending.abort()
+    await serving
+  })
   const openAt = /is open at \S+:(\d+)/
 
   await expect.poll(() => terminal.errors, { timeout: 30_000 }).toMatch(openAt)
@@ -133,7 +136,7 @@ async function roleOf(address: Address, options: TcpTransportOptions): Promise<'
     return 'member'
   } catch (error) {
     if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) return 'client'
-    expect(error).toMatchObject({ code: expect.stringMatching(/^COPYCAT_TRANSPORT_(HANDSHAKE|AUTHENTICATION)$/) as unknown })
+    expect(error).toMatchObject({ code: expect.stringMatching(/^COPYCAT_TRANSPORT_(HANDSHAKE|AUTHENTICATION)$/) })
     return undefined
   } finally {
     await transport.close()

@@ -72,7 +72,10 @@ export class LoneLeader {
       leader: fake<LeaderLink>({
         clusterView: { leader: 1, members: [address] },
         isServing: () => true,
-        serveAsLeader: (request, ...rest) => (this.requests.requests[request](...rest), true),
+        serveAsLeader: (request, ...rest) => {
+          this.requests.requests[request](...rest)
+          return true
+        },
         reportConnections() {},
       }),
       writeGate: { checkReserve() {}, growthCheck: () => undefined, allowsMore: () => true },
@@ -157,7 +160,10 @@ export class LoneLeader {
         close() {},
       },
       reads: {
-        add: (read) => (this.reads.push(read), proceedSoon()),
+        add: (read) => {
+          this.reads.push(read)
+          return proceedSoon()
+        },
         failAll: (error) => this.reads.splice(0).forEach((read) => read.failed(error)),
       },
     }

@@ -86,7 +86,7 @@ describe('RaftSession', () => {
     platform.suspendedMillis = 400
 
     expect(session.state).toBe('SUSPENDED')
-    expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the machine was suspended for 300 ms/) as unknown })
+    expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the machine was suspended for 300 ms/) })
   })
 
   it('blames the wall clock if the platform cannot tell whether the machine was suspended', () => {
@@ -97,7 +97,7 @@ describe('RaftSession', () => {
     context.wallAhead += 300
 
     expect(session.state).toBe('SUSPENDED')
-    expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
+    expect(signal.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) })
   })
 
   it('is not certain after the wall clock ran ahead, as on a suspended machine (P13)', () => {
@@ -131,25 +131,25 @@ describe('RaftSession', () => {
   })
 
   it('lapses a margin before any server can end it, for all clock rates within the bound (L6)', () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 100, max: 60_000 }),
-        fc.double({ min: 0.95, max: 1.05, noNaN: true }),
-        fc.double({ min: 0.95, max: 1.05, noNaN: true }),
-        (timeout, clientRate, serverRate) => {
-          const context = new VirtualContext()
-          const session = createSession(context, timeout)
+    const property = fc.property(
+      fc.integer({ min: 100, max: 60_000 }),
+      fc.double({ min: 0.95, max: 1.05, noNaN: true }),
+      fc.double({ min: 0.95, max: 1.05, noNaN: true }),
+      (timeout, clientRate, serverRate) => {
+        const context = new VirtualContext()
+        const session = createSession(context, timeout)
 
-          // The server cannot have received the renewal before it was sent.
-          const trulyExpired = timeout / serverRate
-          const trulyLapsed = (session.validUntil - context.monotonic()) / clientRate
+        // The server cannot have received the renewal before it was sent.
+        const trulyExpired = timeout / serverRate
+        const trulyLapsed = (session.validUntil - context.monotonic()) / clientRate
 
-          session.end('CLOSED')
+        session.end('CLOSED')
 
-          expect(trulyLapsed + timeout * 0.05).toBeLessThan(trulyExpired)
-        },
-      ),
+        expect(trulyLapsed + timeout * 0.05).toBeLessThan(trulyExpired)
+      },
     )
+
+    fc.assert(property)
   })
 })
 

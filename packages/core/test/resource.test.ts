@@ -144,16 +144,16 @@ describe('submitRelease', () => {
 describe('the events of a resource', () => {
   it('reach the listeners for their resource and type, until these are closed', async () => {
     const { client, shelf } = await openShelf()
-    const heard: string[] = []
-    const listener = shelf.overhear((item) => heard.push(item))
+    const received: string[] = []
+    const listener = shelf.overhear((item) => received.push(item))
 
-    shelf.overhear((item) => heard.push(item.toUpperCase()))
+    shelf.overhear((item) => received.push(item.toUpperCase()))
     client.publish(id + 1, added.of('elsewhere'))
     client.publish(id, delivered.of({ request: 1, item: 'other' }), added.of('jam'))
     listener.close()
     client.publish(id, added.of('tea'))
 
-    expect(heard).toEqual(['jam', 'JAM', 'TEA'])
+    expect(received).toEqual(['jam', 'JAM', 'TEA'])
   })
 
   it('have a new epoch after a gap and after a deletion', async () => {

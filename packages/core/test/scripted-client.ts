@@ -157,8 +157,14 @@ export class ScriptedClient implements OperationClient {
         isQuery,
         bytes,
         options,
-        answer: (result) => (resolve(typeof result === 'string' ? opaqueBytes(result) : result), setImmediate()),
-        fail: (error) => (reject(error), setImmediate()),
+        answer: (result) => {
+          resolve(typeof result === 'string' ? opaqueBytes(result) : result)
+          return setImmediate()
+        },
+        fail: (error) => {
+          reject(error)
+          return setImmediate()
+        },
       })
     })
   }

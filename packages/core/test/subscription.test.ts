@@ -6,35 +6,35 @@ import { added, id, openShelf, refusal } from './shelf.ts'
 
 async function listening(topic = '') {
   const { client, shelf } = await openShelf()
-  const heard: string[] = []
-  const listener = shelf.onAdded(topic, (item) => heard.push(item), {
-    onGap: () => heard.push('gap'),
-    onDelete: () => heard.push('deleted'),
+  const received: string[] = []
+  const listener = shelf.onAdded(topic, (item) => received.push(item), {
+    onGap: () => received.push('gap'),
+    onDelete: () => received.push('deleted'),
   })
   const first = await client.answer('subscribe')
-  return { client, shelf, heard, first, listener: await listener }
+  return { client, shelf, received, first, listener: await listener }
 }
 
 describe('a subscription', () => {
   it('delivers the events after its own confirmation, even before the response', async () => {
     const { client, shelf } = await openShelf()
-    const heard: string[] = []
+    const received: string[] = []
 
-    void shelf.onAdded('', (item) => heard.push(item))
+    void shelf.onAdded('', (item) => received.push(item))
     client.publish(id, subscribed.of(2), added.of('early'), subscribed.of(1), added.of('jam'))
 
-    expect(heard).toEqual(['jam'])
+    expect(received).toEqual(['jam'])
   })
 
   it('delivers the events on its topic, and those without one', async () => {
-    const { client, heard } = await listening('food')
+    const { client, received } = await listening('food')
     client.publish(id, ['added', 'jam', 'food'], ['added', 'saw', 'tools'], ['added', 'oil', ['tools', 'food']], added.of('bag'))
 
-    expect(heard).toEqual(['jam', 'oil', 'bag'])
+    expect(received).toEqual(['jam', 'oil', 'bag'])
   })
 
   it('unsubscribes once when it is closed, and then stays silent', async () => {
-    const { client, heard, listener } = await listening()
+    const { client, received, listener } = await listening()
 
     listener.close()
     listener.close()
@@ -42,7 +42,7 @@ describe('a subscription', () => {
     client.loseEvents()
 
     expect(await client.waiting()).toEqual(['unsubscribe'])
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
   })
 
   it.each([
@@ -59,47 +59,52 @@ describe('a subscription', () => {
   })
 
   it('renews itself under the same id after a gap, and reports the gap once it listens again', async () => {
-    const { client, heard, first } = await listening()
+    const { client, received, first } = await listening()
     client.loseEvents()
     client.loseEvents()
     await client.answer('subscribe')
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
     expect((await client.answer('subscribe')).bytes).toEqual(first.bytes)
 
     client.publish(id, added.of('jam'), skipped.of(null))
-    expect(heard).toEqual(['gap', 'jam', 'gap'])
+    expect(received).toEqual(['gap', 'jam', 'gap'])
   })
 
   it('reports the gap and backs off after three renewals over the quota', async () => {
-    const { client, heard } = await listening()
+    const { client, received } = await listening()
     client.loseEvents()
     for (let attempt = 0; attempt < 3; attempt++) await client.fail('subscribe', refusal('COPYCAT_QUOTA'))
     expect(await client.waiting()).toEqual([])
-    expect(heard).toEqual(['gap'])
+    expect(received).toEqual(['gap'])
 
     await client.advance(500)
     await client.answer('subscribe')
-    expect(heard).toEqual(['gap', 'gap'])
+    expect(received).toEqual(['gap', 'gap'])
   })
 
   describe.each([
-    ['the resource is deleted', deletion, 'COPYCAT_RESOURCE_DELETED', { heard: ['deleted'], waiting: [], logLines: 0 }],
-    ['the client may no longer read', redacted, 'COPYCAT_FORBIDDEN', { heard: ['gap'], waiting: ['unsubscribe'], logLines: 1 }],
+    ['the resource is deleted', deletion, 'COPYCAT_RESOURCE_DELETED', { received: ['deleted'], waiting: [], logLines: 0 }],
+    [
+      'the client may no longer read',
+      redacted,
+      'COPYCAT_FORBIDDEN',
+      { received: ['gap'], waiting: ['unsubscribe'], logLines: 1 },
+    ],
   ] as const)('ends when %s', (_, event, code, expected) => {
     it('and an event says so', async () => {
-      const { client, heard } = await listening()
+      const { client, received } = await listening()
       client.publish(id, event.of(null), added.of('late'))
 
-      expect({ heard, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
+      expect({ received, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
     })
 
     it('during a gap', async () => {
-      const { client, heard } = await listening()
+      const { client, received } = await listening()
 
       client.loseEvents()
       await client.fail('subscribe', refusal(code))
 
-      expect({ heard, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
+      expect({ received, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
     })
   })
 })

@@ -8,9 +8,9 @@ describe('WaitingRequests', () => {
     const judged = new EventType<{ readonly request: number }>('judged')
     const changed = new EventType<unknown>('changed')
     const requests = new WaitingRequests()
-    const told: string[] = []
+    const reported: string[] = []
 
-    for (const request of [1, 2, 3]) requests.add(request, (event) => told.push(`${request}: ${JSON.stringify(event)}`))
+    for (const request of [1, 2, 3]) requests.add(request, (event) => reported.push(`${request}: ${JSON.stringify(event)}`))
     for (const event of [
       judged.of({ request: 2 }),
       judged.of({ request: 4 }),
@@ -26,7 +26,7 @@ describe('WaitingRequests', () => {
     requests.remove(1)
     requests.dispatch(deletion.of(null))
 
-    expect(told).toEqual(['2: ["judged",{"request":2}]', '2: ["\\u0000deletion",null]', '3: ["\\u0000deletion",null]'])
+    expect(reported).toEqual(['2: ["judged",{"request":2}]', '2: ["\\u0000deletion",null]', '3: ["\\u0000deletion",null]'])
     expect(requests.size).toBe(2)
   })
 })

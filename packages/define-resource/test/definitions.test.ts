@@ -80,7 +80,10 @@ describe.each([
     const manager = new ResourceManager([Ids])
     const admitted: Uint8Array[] = []
     const admit = manager.admit.bind(manager)
-    manager.admit = (bytes, start, end) => (admitted.push(bytes.slice(start, end)), admit(bytes, start, end))
+    manager.admit = (bytes, start, end) => {
+      admitted.push(bytes.slice(start, end))
+      return admit(bytes, start, end)
+    }
 
     const resource = await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)
     await resource.make({})

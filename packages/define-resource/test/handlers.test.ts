@@ -64,7 +64,12 @@ it('a command and a query can return the whole state, if it has no table', () =>
     defineResource({
       name: 'whole',
       state: { n: 0 },
-      commands: { add: (c) => ((c.state.n += 1), c.state) },
+      commands: {
+        add: (c) => {
+          c.state.n += 1
+          return c.state
+        },
+      },
       queries: { read: (c) => ({ state: c.state }) },
     }),
   )
@@ -135,7 +140,14 @@ describe('a command that makes a mistake', () => {
     ['an unknown event', (c) => c.emit('nose' as 'note', 1), /not listed in the definition's events/],
     ['an unknown code', (c) => c.fail('ON' as 'NO'), /not listed in the definition's errors/],
     ['too much data in an error', (c) => c.fail('NO', 'no', 'x'.repeat(3_000)), /at most 2048 bytes/],
-    ['an await', async (c) => void (await Promise.resolve(), (c.state.n += 1)), /changeAndRun returned a promise/],
+    [
+      'an await',
+      async (c) => {
+        await Promise.resolve()
+        c.state.n += 1
+      },
+      /changeAndRun returned a promise/,
+    ],
     ['an unknown field', (c) => Object.assign(c.state, { m: 1 }), /state\.m cannot be added/],
     ['half a character as key', (c) => c.state.rows.set('😀'.slice(1), 1), /well-formed/],
     ['a row read as a property', (c) => Reflect.get(c.state.rows, 'old') as unknown, /rows is a table, not an object: use/],
@@ -176,7 +188,7 @@ describe('a command that makes a mistake', () => {
     const before = [...machine.manager.snapshot()]
     const error = thrownBy(() => machine.command('changeAndRun'))
 
-    expect(error).toMatchObject({ code, outcome: 'not-applied', message: expect.stringMatching(message) as unknown })
+    expect(error).toMatchObject({ code, outcome: 'not-applied', message: expect.stringMatching(message) })
     expect([...machine.manager.snapshot()]).toEqual(before)
   })
 })
@@ -278,7 +290,10 @@ describe('stored values', () => {
 
   it('are copied when the handler returns, even from another realm', () => {
     const mine = runInNewContext('({ list: [1], at: new Date(5) })') as { list: number[] }
-    const machine = machineOf((c) => (c.state.rows.set('a', mine), mine.list.push(2)))
+    const machine = machineOf((c) => {
+      c.state.rows.set('a', mine)
+      return mine.list.push(2)
+    })
 
     machine.command('run')
     mine.list.push(3)

@@ -157,11 +157,18 @@ describe('a client', () => {
       hasFailed: false,
     }
 
-    const outcome = bytesOf((out) => (writeOperationHeader(out, ManagerTag.outcome, id), encodeOutcome(changes, out)))
-    const verdict = bytesOf((out) => (writeOperationHeader(out, ManagerTag.verdict, id), out.writeVarint(0).writeUint8(1)))
-    const honest = bytesOf(
-      (out) => (writeOperationHeader(out, ManagerTag.command, id), out.writeLatin1(`\x03add${encodeValue({ input: 1 })}`)),
-    )
+    const outcome = bytesOf((out) => {
+      writeOperationHeader(out, ManagerTag.outcome, id)
+      return encodeOutcome(changes, out)
+    })
+    const verdict = bytesOf((out) => {
+      writeOperationHeader(out, ManagerTag.verdict, id)
+      return out.writeVarint(0).writeUint8(1)
+    })
+    const honest = bytesOf((out) => {
+      writeOperationHeader(out, ManagerTag.command, id)
+      return out.writeLatin1(`\x03add${encodeValue({ input: 1 })}`)
+    })
     const conditions = [{ query: latin1FromBytes(verdict), comparison: 'absent', expected: '' } as const]
 
     const transaction = (tag: number, { withVerdict = false, command }: { withVerdict?: boolean; command?: Uint8Array }) =>

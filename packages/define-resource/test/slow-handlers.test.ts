@@ -11,15 +11,29 @@ function slowType(take: (millis: number) => void) {
   return defineResource({
     name: 'slow',
     state: { done: 0 },
-    input: { validate: z.number().refine((millis) => (take(millis), true)) },
-    timers: { work: (c, millis) => ((c.state.done += 1), take(Number(millis))) },
+    input: {
+      validate: z.number().refine((millis) => {
+        take(millis)
+        return true
+      }),
+    },
+    timers: {
+      work: (c, millis) => {
+        c.state.done += 1
+        return take(Number(millis))
+      },
+    },
     commands: {
-      work: (c, millis: number) => ((c.state.done += 1), take(millis)),
+      work: (c, millis: number) => {
+        c.state.done += 1
+        return take(millis)
+      },
       later: (c, millis: number) => c.timers.work.set(String(millis), { after: 1 }),
       validate() {},
       slowToEncode: () => ({
         get value() {
-          return (take(600), 1)
+          take(600)
+          return 1
         },
       }),
       loop(c) {
@@ -39,7 +53,12 @@ function slowType(take: (millis: number) => void) {
 
 function slowMachine(): { machine: Machine; runs: number[] } {
   const runs: number[] = []
-  const machine: Machine = new Machine(slowType((millis) => void (runs.push(millis), (machine.cluster.time += millis))))
+  const machine: Machine = new Machine(
+    slowType((millis) => {
+      runs.push(millis)
+      machine.cluster.time += millis
+    }),
+  )
   return { machine: machine.limitTime(), runs }
 }
 
@@ -82,7 +101,10 @@ describe('a handler that exceeds its time limit', () => {
     const { machine, runs } = slowMachine()
 
     machine.command('later', 1_000)
-    const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => (machine.advance(millis), runs.length))
+    const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => {
+      machine.advance(millis)
+      return runs.length
+    })
 
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.query('done')).toBe(0)

@@ -17,7 +17,10 @@ function stored(value: unknown): unknown[] {
       name: 'values',
       state: { field: [] as unknown[], rows: table<{ value: unknown }>() },
       commands: {
-        write: (c) => void (c.state.rows.set('a', { value }), c.state.field.push(value)),
+        write: (c) => {
+          c.state.rows.set('a', { value })
+          c.state.field.push(value)
+        },
         read: (c) => void (found = [c.state.field[0], c.state.rows.get('a')!.value]),
       },
     }),

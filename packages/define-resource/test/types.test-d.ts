@@ -106,7 +106,10 @@ defineResource({
   errors: ['NO'],
   commands: {
     // @ts-expect-error a handler is synchronous
-    later: async (c) => (await Promise.resolve(), ++c.state.n),
+    later: async (c) => {
+      await Promise.resolve()
+      return ++c.state.n
+    },
     // @ts-expect-error a handler has one input
     restock: (c, _sku: string, n: number) => (c.state.n += n),
     refuse: (c) => c.fail('NO'),

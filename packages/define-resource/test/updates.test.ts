@@ -183,12 +183,19 @@ describe('a new version', () => {
   })
 
   it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
-    ['throws', (state) => ((state.euros = 0), void JSON.parse('{')), /to version 2 failed.*SyntaxError.*Fix it/],
+    [
+      'throws',
+      (state) => {
+        state.euros = 0
+        JSON.parse('{')
+      },
+      /to version 2 failed.*SyntaxError.*Fix it/,
+    ],
     ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*table, row/],
   ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
     const machine = new Machine(OldWallet)
     machine.restart(wallet(migrate))
-    const error = { code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied', message: expect.stringMatching(message) as unknown }
+    const error = { code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied', message: expect.stringMatching(message) }
     expect(thrownBy(() => machine.command('pay', 1))).toMatchObject(error)
 
     machine.restart(OldWallet)

@@ -10,7 +10,13 @@ describe('a layer', () => {
 
     for (let row = 0; row < 1_000; row++) rows.put(String(row), 'value')
     let lookups = 0
-    const layer = new Layer({ get: (key) => rows.get(key), nextKey: (from) => (lookups++, rows.nextKey(from)) })
+    const layer = new Layer({
+      get: (key) => rows.get(key),
+      nextKey: (from) => {
+        lookups++
+        return rows.nextKey(from)
+      },
+    })
     for (let row = 0; row < 1_000; row++) {
       layer.put(new Layer(layer).nextKey('')!, null)
       if (added !== '') layer.put(added + String(row), 'value')

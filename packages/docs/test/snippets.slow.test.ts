@@ -58,7 +58,7 @@ describe('a snippet', () => {
   it('that throws has an exit code other than 0', async () => {
     expect(await runSnippet(root, write(`throw new Error('planted')\n`), 20_000)).toMatchObject({
       exitCode: 1,
-      output: expect.stringContaining('planted') as unknown,
+      output: expect.stringContaining('planted'),
     })
   })
 

@@ -7,23 +7,23 @@ const name = fc.string({ unit: fc.constantFrom(...'abcXYZ019._-'), minLength: 1,
 
 describe('OperationTable', () => {
   it('finds each name at any place, and no other', () => {
-    fc.assert(
-      fc.property(fc.uniqueArray(name, { maxLength: 30 }), name, fc.nat(9), (names, other, shift) => {
-        const table = new OperationTable<string>()
-        for (const each of names) expect(table.add(each, each)).toBe(true)
+    const property = fc.property(fc.uniqueArray(name, { maxLength: 30 }), name, fc.nat(9), (names, other, shift) => {
+      const table = new OperationTable<string>()
+      for (const each of names) expect(table.add(each, each)).toBe(true)
 
-        const lookUp = (wanted: string): string | undefined => {
-          const bytes = Uint8Array.from([...Array<number>(shift).fill(7), ...bytesOf(wanted), 9, 9])
-          return table.find(bytes, shift, bytes.length)
-        }
+      const lookUp = (wanted: string): string | undefined => {
+        const bytes = Uint8Array.from([...Array<number>(shift).fill(7), ...bytesOf(wanted), 9, 9])
+        return table.find(bytes, shift, bytes.length)
+      }
 
-        for (const each of names) {
-          expect(lookUp(each)).toBe(each)
-          expect(table.named(each)).toBe(each)
-        }
-        expect(lookUp(other)).toBe(names.includes(other) ? other : undefined)
-      }),
-    )
+      for (const each of names) {
+        expect(lookUp(each)).toBe(each)
+        expect(table.named(each)).toBe(each)
+      }
+      expect(lookUp(other)).toBe(names.includes(other) ? other : undefined)
+    })
+
+    fc.assert(property)
   })
 
   it('distinguishes names with the same hash', () => {
@@ -34,7 +34,7 @@ describe('OperationTable', () => {
 
     table.add(one, 1)
     const bytes = Uint8Array.from(bytesOf(two))
-    expect(table.find(bytes, 0, bytes.length)).toBe(undefined)
+    expect(table.find(bytes, 0, bytes.length)).toBeUndefined()
 
     table.add(two, 2)
     expect(table.find(bytes, 0, bytes.length)).toBe(2)
@@ -48,8 +48,8 @@ describe('OperationTable', () => {
     const bytes = Uint8Array.from([...bytesOf('put'), 0])
 
     expect(table.find(bytes, 0, 4)).toBe(1)
-    for (const end of [0, 1, 3]) expect(table.find(bytes, 0, end)).toBe(undefined)
-    expect(table.find(new Uint8Array(0), 0, 0)).toBe(undefined)
+    for (const end of [0, 1, 3]) expect(table.find(bytes, 0, end)).toBeUndefined()
+    expect(table.find(new Uint8Array(0), 0, 0)).toBeUndefined()
   })
 
   it('keeps the first of two values for a name', () => {

@@ -110,7 +110,7 @@ describe('StateMachineTester', () => {
     expect(bob.submit(new Get('a'))).toBe('1')
 
     tester.advance(1)
-    expect(bob.submit(new Get('a'))).toBe(undefined)
+    expect(bob.submit(new Get('a'))).toBeUndefined()
   })
 
   it('lists the entries that were cleaned', () => {
@@ -153,7 +153,7 @@ describe('StateMachineTester', () => {
     expect(restored.scheduled[0]?.operation).toEqual(new Remove('a'))
 
     restored.advance(50)
-    expect(again.submit(new Get('a'))).toBe(undefined)
+    expect(again.submit(new Get('a'))).toBeUndefined()
 
     again.submit(new Put('b', '1'))
     expect(again.events).toEqual([{ key: 'b', value: '1' }])

@@ -96,39 +96,38 @@ const anyStep = fc.oneof(
 
 describe('StoredValues', () => {
   it('expire on time and in order with a single timer, with or without snapshots in between', () => {
-    fc.assert(
-      fc.property(fc.array(anyStep, { maxLength: 60, size: 'max' }), (steps) => {
-        const model = new Model()
-        const steady = new StateMachineTester(new Shelf())
-        const { id } = steady.register()
-        let restored = restarted(steady)
-        const submit = (command: Command<void>): void => [steady, restored].forEach((each) => each.session(id).submit(command))
+    const property = fc.property(fc.array(anyStep, { maxLength: 60, size: 'max' }), (steps) => {
+      const model = new Model()
+      const steady = new StateMachineTester(new Shelf())
+      const { id } = steady.register()
+      let restored = restarted(steady)
+      const submit = (command: Command<void>): void => [steady, restored].forEach((each) => each.session(id).submit(command))
 
-        for (const step of steps) {
-          if ('store' in step) {
-            submit(new Store(step.store))
-            for (const key of step.store.keys) model.store(key, step.store.retention, steady.time)
-          } else if ('delete' in step) {
-            submit(new Delete(step.delete))
-            model.delete(step.delete)
-          } else if ('clear' in step) {
-            submit(new Clear())
-            for (const key of model.keys) model.delete(key)
-          } else if ('advance' in step) for (const each of [steady, restored]) each.advance(step.advance)
-          else restored = restarted(restored)
+      for (const step of steps) {
+        if ('store' in step) {
+          submit(new Store(step.store))
+          for (const key of step.store.keys) model.store(key, step.store.retention, steady.time)
+        } else if ('delete' in step) {
+          submit(new Delete(step.delete))
+          model.delete(step.delete)
+        } else if ('clear' in step) {
+          submit(new Clear())
+          for (const key of model.keys) model.delete(key)
+        } else if ('advance' in step) for (const each of [steady, restored]) each.advance(step.advance)
+        else restored = restarted(restored)
 
-          const ended = model.advance(steady.time)
-          const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
-          for (const { machine, scheduled } of [steady, restored]) {
-            expect(machine.keys).toEqual([...model.keys])
-            expect(machine.ended.splice(0)).toEqual(ended)
-            expect(scheduled.map(({ due }) => due)).toEqual(timers)
-          }
-          expect(restored.stateHash()).toBe(steady.stateHash())
+        const ended = model.advance(steady.time)
+        const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
+        for (const { machine, scheduled } of [steady, restored]) {
+          expect(machine.keys).toEqual([...model.keys])
+          expect(machine.ended.splice(0)).toEqual(ended)
+          expect(scheduled.map(({ due }) => due)).toEqual(timers)
         }
-      }),
-      { numRuns: runCount(40) },
-    )
+        expect(restored.stateHash()).toBe(steady.stateHash())
+      }
+    })
+
+    fc.assert(property, { numRuns: runCount(40) })
   })
 
   it('have another hash if a value expires at another time, even if it is not the first to expire', () => {

@@ -386,7 +386,7 @@ describe('joining with a token', () => {
 
     await expect(third!.open({ join: token })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringContaining('without a majority') as unknown,
+      message: expect.stringContaining('without a majority'),
     })
   })
 

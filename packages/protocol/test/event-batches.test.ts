@@ -51,18 +51,18 @@ describe('messages of events', () => {
   })
 
   it('are decoded or refused, wherever they are cut (T6)', () => {
-    fc.assert(
-      fc.property(message, fc.nat(), (said, cut) => {
-        const bytes = encodeEvents(said)
-        const part = bytes.subarray(0, cut % bytes.length)
-        try {
-          // Cut between two batches, the message is valid.
-          expect(encodeEvents(decodeEvents(part))).toEqual(part)
-        } catch (error) {
-          expect(error).toMatchObject({ code: 'COPYCAT_PROTOCOL' })
-        }
-      }),
-    )
+    const property = fc.property(message, fc.nat(), (said, cut) => {
+      const bytes = encodeEvents(said)
+      const part = bytes.subarray(0, cut % bytes.length)
+      try {
+        // Cut between two batches, the message is valid.
+        expect(encodeEvents(decodeEvents(part))).toEqual(part)
+      } catch (error) {
+        expect(error).toMatchObject({ code: 'COPYCAT_PROTOCOL' })
+      }
+    })
+
+    fc.assert(property)
   })
 })
 

@@ -178,7 +178,7 @@ describe("bootstrap: 'majority'", () => {
     createCluster(3)
     await expect(cluster.open(1, { openTimeout: 300 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringContaining('member 1 is waiting for 1 of member 2, member 3') as unknown,
+      message: expect.stringContaining('member 1 is waiting for 1 of member 2, member 3'),
     })
   })
 
@@ -195,7 +195,7 @@ describe("bootstrap: 'majority'", () => {
     }
 
     await expect(open(3, { bootstrap: 'majority', openTimeout: 2_000 })).rejects.toMatchObject({
-      message: expect.stringContaining('member 3 has lost its directory') as unknown,
+      message: expect.stringContaining('member 3 has lost its directory'),
     })
   })
 

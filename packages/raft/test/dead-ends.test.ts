@@ -79,7 +79,7 @@ describe('a founder that was reverted to a copy from when it was the only voter'
       (reverted) => cluster.time.sleep(2_000).then(() => reverted.status.failure),
       (error: unknown) => error,
     )
-    const expected = { code: 'COPYCAT_LOST_WRITES', message: expect.stringContaining('other members have newer data') as unknown }
+    const expected = { code: 'COPYCAT_LOST_WRITES', message: expect.stringContaining('other members have newer data') }
 
     expect(failure).toMatchObject(expected)
     await expect(cluster.open(1, { storage })).rejects.toMatchObject(expected)

@@ -110,7 +110,7 @@ describe('whatever a handler throws', () => {
     for (const operation of [new Throw(what), new Ask(what)]) {
       const error: unknown = await client.submit(operation, { timeout: 5_000 }).catch((reason: unknown) => reason)
       expect(CopycatError.is(error, 'COPYCAT_TIMEOUT')).toBe(false)
-      expect(error).toMatchObject({ outcome: expect.stringMatching(/^(applied|unknown)$/) as unknown })
+      expect(error).toMatchObject({ outcome: expect.stringMatching(/^(applied|unknown)$/) })
     }
 
     await client.submit(new Throw('nothing at all'))
@@ -153,7 +153,7 @@ describe('whatever a handler throws', () => {
 
     await expect(client.submit(new Ask('no end'), { consistency })).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',
-      message: expect.stringContaining('out of stack') as unknown,
+      message: expect.stringContaining('out of stack'),
     })
     expect(server.state).toBe('failed')
     expect(server.status.failure).toBeInstanceOf(HaltError)

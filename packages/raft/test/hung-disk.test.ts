@@ -49,7 +49,7 @@ it.each(['data/meta', 'data/log'])('fails to open within its timeout when a disk
 
   await expect(cluster.open(1, { openTimeout: 100 })).rejects.toMatchObject({
     code: 'COPYCAT_TIMEOUT',
-    message: expect.stringContaining('its disk has not responded') as unknown,
+    message: expect.stringContaining('its disk has not responded'),
   })
 })
 

@@ -45,7 +45,7 @@ describe('join: true', () => {
     for (const opening of openings)
       await expect(opening).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',
-        message: expect.stringContaining('is waiting to reach a member of the cluster it should join') as unknown,
+        message: expect.stringContaining('is waiting to reach a member of the cluster it should join'),
       })
     expect(await clusterIdOf(fileSystems[0]!, 1)).toBeUndefined()
   })

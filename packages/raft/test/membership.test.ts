@@ -166,7 +166,11 @@ describe('members', () => {
   ] as const)('that joined as a %s and restart with the type %s warn once if these differ', async (joined, type, expected) => {
     await openCluster(1)
     const warnings: string[] = []
-    const logger = { warn: (message: string) => void (message.includes('type option') && warnings.push(message)) }
+    const logger = {
+      warn: (message: string) => {
+        if (message.includes('type option')) warnings.push(message)
+      },
+    }
     const first = await cluster.join(2, 1, { type: joined, logger })
 
     if (joined === 'voter') await first.cluster.promote(2)
@@ -199,7 +203,7 @@ describe('members', () => {
 
     await expect(joining).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringContaining('member 2 is not responding at nowhere:5001') as unknown,
+      message: expect.stringContaining('member 2 is not responding at nowhere:5001'),
     })
     expect(idsAt(1)).toEqual([1])
   })
@@ -214,7 +218,7 @@ describe('the remaining one of two voters', () => {
     const survivor = cluster.server(1)
     await expect(survivor.cluster.remove(2, { force: true })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
-      message: expect.stringContaining('is not allowed while member 2 is still responding') as unknown,
+      message: expect.stringContaining('is not allowed while member 2 is still responding'),
     })
 
     await cluster.server(2).close()
@@ -235,7 +239,7 @@ describe('the remaining one of two voters', () => {
     await cluster.server(3).close()
 
     await expect(cluster.server(1).cluster.remove(3, { force: true })).rejects.toMatchObject({
-      message: expect.stringContaining('is allowed only on the remaining member of a cluster with two voters') as unknown,
+      message: expect.stringContaining('is allowed only on the remaining member of a cluster with two voters'),
     })
   })
 })
@@ -279,7 +283,7 @@ describe('members with empty directories', () => {
     await cluster.server(3).close()
 
     await expect(cluster.open(3, { openTimeout: 3_000, ...inMemory() })).rejects.toMatchObject({
-      message: expect.stringContaining('member 3 has lost its directory') as unknown,
+      message: expect.stringContaining('member 3 has lost its directory'),
     })
 
     const opening = cluster.open(3, inMemory())
@@ -304,7 +308,7 @@ describe('members with empty directories', () => {
     const running = cluster.server(3)
 
     await expect(cluster.open(3, { openTimeout: 1_500, ...inMemory(), members })).rejects.toMatchObject({
-      message: expect.stringMatching(/one at host3:5001, and one at elsewhere:5001/) as unknown,
+      message: expect.stringMatching(/one at host3:5001, and one at elsewhere:5001/),
     })
     expect(running.status.failure).toBeUndefined()
     expect(running.leader).toBeDefined()

@@ -124,7 +124,7 @@ describe('a member that was restored from an old copy of its directory (D15)', (
 
     await expect(cluster.open(3, { openTimeout: 20_000, rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_LOST_WRITES',
-      message: expect.stringMatching(/^member 3 acknowledged entry .*; .*empty the directory and call cluster\.join/) as unknown,
+      message: expect.stringMatching(/^member 3 acknowledged entry .*; .*empty the directory and call cluster\.join/),
     })
   })
 })

@@ -71,7 +71,7 @@ describe('a founder that was reinstalled', () => {
     await stop(1)
     await expect(reinstall()).rejects.toMatchObject({
       code: 'COPYCAT_SPLIT_BRAIN',
-      message: expect.stringContaining('10.0.0.2 and 10.0.0.3 tried to reach member 1') as unknown,
+      message: expect.stringContaining('10.0.0.2 and 10.0.0.3 tried to reach member 1'),
     })
 
     await stop(2, 3)
@@ -114,7 +114,7 @@ describe('a member that missed a rotation', () => {
 
     await expect(open(3, 'old')).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
-      message: expect.stringMatching(/COPYCAT_SECRET.* reinstalled .* only copy/) as unknown,
+      message: expect.stringMatching(/COPYCAT_SECRET.* reinstalled .* only copy/),
     })
     expect(warnings.filter((line) => /^member 3: .*aside/.test(line))).toEqual([])
     expect(problemsOf(1)).not.toContain('two clusters')

@@ -262,7 +262,7 @@ describe('RaftServer', () => {
     createCluster()
     await expect(cluster.open(1, { openTimeout: 300 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringMatching(/member 2 at host2:5001: .*member 3 at host3:5001: /s) as unknown,
+      message: expect.stringMatching(/member 2 at host2:5001: .*member 3 at host3:5001: /s),
     })
   })
 })

@@ -122,7 +122,7 @@ describe('a member with corrupt files', () => {
 
     await expect(cluster.open(3, { rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
-      message: expect.stringMatching(/is corrupt at offset \d+.*; .*empty the directory and call cluster\.join/) as unknown,
+      message: expect.stringMatching(/is corrupt at offset \d+.*; .*empty the directory and call cluster\.join/),
     })
     expect(await disks[2]!.list('data/quarantine')).toEqual([])
   })
@@ -138,7 +138,7 @@ describe('a member with corrupt files', () => {
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(
         /data\/identity is corrupt.*; if a majority is running without this member, empty the directory/,
-      ) as unknown,
+      ),
     })
   })
 
@@ -148,7 +148,7 @@ describe('a member with corrupt files', () => {
 
     await expect(cluster.open(1)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
-      message: expect.stringMatching(/copycat recover.*restore that or another backup/) as unknown,
+      message: expect.stringMatching(/copycat recover.*restore that or another backup/),
     })
   })
 

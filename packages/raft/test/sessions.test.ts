@@ -75,11 +75,11 @@ describe('sessions of a cluster', () => {
       const first = listed.find(({ id }) => id === clients[0]!.session.id)
       expect(first).toMatchObject({
         name: 'web-1',
-        address: expect.stringMatching(/^member \d$/) as unknown,
+        address: expect.stringMatching(/^member \d$/),
         timeout: 30_000,
         results: 1,
         events: 3,
-        client: expect.stringMatching(/^[0-9a-f]{32}$/) as unknown,
+        client: expect.stringMatching(/^[0-9a-f]{32}$/),
       })
       expect(first!.eventBytes).toBeGreaterThan(3)
       expect(first!.age).toBeLessThan(10_000)

@@ -16,9 +16,9 @@ function clientIn(network = new LocalNetwork(), more: { openTimeout?: number; re
 
 it('a client is live from its construction to the end of its drain, and ready while it is open', async () => {
   const client = clientIn((await openCluster(1)).network)
-  const heard: unknown[] = []
-  client.onStateChange((state) => heard.push(state))
-  client.onFailure((failure) => heard.push(failure))
+  const received: unknown[] = []
+  client.onStateChange((state) => received.push(state))
+  client.onFailure((failure) => received.push(failure))
 
   expect(await client.health()).toMatchObject({ isLive: true, isReady: false, problems: [{ code: 'COPYCAT_STARTING' }] })
   await expect(client.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
@@ -32,7 +32,7 @@ it('a client is live from its construction to the end of its drain, and ready wh
   await drained
   expect(await client.health()).toMatchObject({ isLive: false, isReady: false })
   await expect(client.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-  expect(heard).toEqual(['CONNECTED', 'CLOSED'])
+  expect(received).toEqual(['CONNECTED', 'CLOSED'])
 })
 
 it.each(['drain', 'close'] as const)('%s aborts an opening', async (method) => {

@@ -34,8 +34,8 @@ describe('coordination on a real cluster', () => {
 
     const first = await locks[0]!.lock()
     const second = locks[1]!.lock()
-    expect(await locks[2]!.tryLock()).toBe(undefined)
-    expect(await locks[2]!.tryLock({ timeout: 50 })).toBe(undefined)
+    expect(await locks[2]!.tryLock()).toBeUndefined()
+    expect(await locks[2]!.tryLock({ timeout: 50 })).toBeUndefined()
 
     await first.release()
     const secondHold = await second

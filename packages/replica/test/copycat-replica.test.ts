@@ -44,7 +44,7 @@ describe('CopycatReplica', () => {
       replicas: [one, two, three],
     } = await openCluster(3)
     const users = await one!.create('/users', DistributedMap<string, { name: string }>)
-    expect(await users.set('ada', { name: 'Ada' })).toBe(undefined)
+    expect(await users.set('ada', { name: 'Ada' })).toBeUndefined()
 
     const same = await two!.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
@@ -83,7 +83,7 @@ describe('CopycatReplica', () => {
     expect(await two!.delete('/a')).toBe(true)
 
     const fresh = await one!.create('/a', DistributedMap<string, number>)
-    expect(await fresh.get('key')).toBe(undefined)
+    expect(await fresh.get('key')).toBeUndefined()
     for (const dead of [old, other]) {
       await expect(dead.set('key', 2)).rejects.toMatchObject({ name: 'ResourceDeletedError', outcome: 'not-applied', path: '/a' })
       await expect(dead.get('key')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
@@ -573,7 +573,7 @@ describe('CopycatReplica', () => {
 
     await time().waitFor(async () =>
       expect((await replica.health()).problems.slice(0, 1)).toMatchObject([
-        { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/) as unknown },
+        { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/) },
       ]),
     )
 

@@ -8,23 +8,23 @@ describe('events of resources', () => {
   it('reach every replica that listens, before the results of later operations', async () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/users', DistributedMap<string, number>)))
-    const heard: (readonly [string, number | undefined])[][] = []
+    const received: (readonly [string, number | undefined])[][] = []
 
     await Promise.all(
       maps.map(async (map, at) => {
-        heard[at] = []
-        await map.onChange(({ key, value }) => void heard[at]!.push([key, value]))
+        received[at] = []
+        await map.onChange(({ key, value }) => void received[at]!.push([key, value]))
       }),
     )
     await maps[0]!.set('ada', 1)
 
-    expect(heard[0]).toEqual([['ada', 1]])
+    expect(received[0]).toEqual([['ada', 1]])
 
     await Promise.all(Array.from({ length: 50 }, (_, value) => maps[value % 3]!.set('grace', value)))
     for (const [at, map] of maps.entries()) {
       expect(await map.size()).toBe(2)
-      expect(heard[at]).toHaveLength(51)
-      expect(heard[at]).toEqual(heard[0])
+      expect(received[at]).toHaveLength(51)
+      expect(received[at]).toEqual(received[0])
     }
   })
 
@@ -32,8 +32,8 @@ describe('events of resources', () => {
     const {
       replicas: [one],
     } = await openCluster(1)
-    const told: string[] = []
-    const listen = (failure: unknown): void => void told.push(((failure as ListenerFailure).error as Error).message)
+    const reported: string[] = []
+    const listen = (failure: unknown): void => void reported.push(((failure as ListenerFailure).error as Error).message)
 
     subscribe(listenerChannel, listen)
     onTestFinished(() => void unsubscribe(listenerChannel, listen))
@@ -53,7 +53,7 @@ describe('events of resources', () => {
     await one!.close()
 
     expect(changes).toEqual([1])
-    expect(new Set(told)).toEqual(new Set(['change', 'session', 'server']))
+    expect(new Set(reported)).toEqual(new Set(['change', 'session', 'server']))
   })
 
   it('continue without a gap when the leader is closed', async () => {

@@ -114,11 +114,11 @@ describe('the option clusterId', () => {
     const volumes = new Map(machines.disks)
 
     await loseDisks(machines, old)
-    const giveUp = new AbortController()
-    expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: giveUp.signal }))).toBe(true)
+    const controller = new AbortController()
+    expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: controller.signal }))).toBe(true)
     expect(machines.warnings).toContainEqual(expect.stringContaining(`is waiting for a member of cluster ${clusterId}`))
 
-    giveUp.abort()
+    controller.abort()
     await machines.time.sleep(1_000)
     for (const [id, volume] of volumes) machines.disks.set(id, volume)
     expect(await readOrder(machines, (await machines.until(start(machines, [1, 2, 3], 3, { clusterId })))[0]!)).toBe('paid')

@@ -22,18 +22,18 @@ it('listeners get changes of large values, without the previous value if that is
     resources: [DistributedMap, DistributedAtomicValue],
   })
 
-  const heard: unknown[] = []
+  const received: unknown[] = []
   const hear =
     (what: string) =>
     ({ type, value, previous, isPreviousMissing }: Change): void => {
-      heard.push([what, type, value?.length, previous?.length, isPreviousMissing])
+      received.push([what, type, value?.length, previous?.length, isPreviousMissing])
     }
 
   const map = await replica.create('/map', DistributedMap<string, Uint8Array>)
-  await map.onChange(hear('map'), { onGap: () => heard.push(['map', 'gap']) })
+  await map.onChange(hear('map'), { onGap: () => received.push(['map', 'gap']) })
 
   const value = await replica.create('/value', DistributedAtomicValue<Uint8Array>)
-  await value.onChange(hear('value'), { onGap: () => heard.push(['value', 'gap']) })
+  await value.onChange(hear('value'), { onGap: () => received.push(['value', 'gap']) })
   for (const megabytes of [1, 5, 5]) await map.set('k', bytes(megabytes))
   await map.delete('k')
   for (const megabytes of [1, 5, 5]) await value.set(bytes(megabytes))
@@ -44,11 +44,11 @@ it('listeners get changes of large values, without the previous value if that is
     [what, 'update', 5_000_000, undefined, true],
   ]
 
-  expect(heard).toEqual([...changes('map'), ['map', 'delete', undefined, undefined, true], ...changes('value')])
+  expect(received).toEqual([...changes('map'), ['map', 'delete', undefined, undefined, true], ...changes('value')])
 
   // The entry is as large as it may be, so its event is larger than what is kept for a client.
   await map.set('k', new Uint8Array(8 * 1024 * 1024 - 50))
-  await expect.poll(() => heard).toContainEqual(['map', 'gap'])
+  await expect.poll(() => received).toContainEqual(['map', 'gap'])
 })
 
 interface Change {

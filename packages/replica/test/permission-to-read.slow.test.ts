@@ -84,11 +84,11 @@ describe('the permission to read', { timeout: 60_000 }, () => {
   it('ends the events of listeners, watches and waiting calls on its paths when it is revoked', async () => {
     const { web, restart } = await open('/')
     const { id } = web.session
-    const heard: unknown[] = []
+    const received: unknown[] = []
 
     for (const path of ['/topic', '/public/topic']) {
       const topic = await web.create(path, DistributedTopic)
-      await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push(`gap in ${path}`) })
+      await topic.onMessage((message) => received.push(message), { onGap: () => received.push(`gap in ${path}`) })
     }
 
     const map = await web.create('/map', DistributedMap)
@@ -117,7 +117,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     await publicTopic.publish('public')
 
     expect(await waiting).toMatchObject([{ reason: forbidden }, { reason: forbidden }, { reason: forbidden }])
-    await vi.waitFor(() => expect(heard).toEqual(['gap in /topic', 'public']), patiently)
+    await vi.waitFor(() => expect(received).toEqual(['gap in /topic', 'public']), patiently)
     await expect.poll(() => queue.peek(), patiently).toBe('secret')
     expect(web.session.id).toBe(id)
   })

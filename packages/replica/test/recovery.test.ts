@@ -10,7 +10,7 @@ describe('recovery of a session that the cluster has ended', () => {
     } = await openCluster(2, () => [Presence], { recovery: 'recover' })
     const own = await one!.create('/presence', Presence)
     const other = await two!.create('/presence', Presence)
-    const told: string[] = []
+    const reported: string[] = []
 
     const recoveries: SessionRecovery[] = []
     one!.onRecover((recovery) => recoveries.push(recovery))
@@ -24,15 +24,15 @@ describe('recovery of a session that the cluster has ended', () => {
 
     // `other` uses another session, so its command could overtake a subscription that is not awaited.
     await own.onAppear(
-      (name) => told.push(name),
+      (name) => reported.push(name),
       () => {
-        told.push('gap')
+        reported.push('gap')
         gapTold()
       },
     )
 
     await other.appear('bob', () => undefined)
-    await time().waitFor(() => expect(told).toEqual(['bob']))
+    await time().waitFor(() => expect(reported).toEqual(['bob']))
     const before = one!.session
     expect(await two!.server.cluster.endSession(before.id)).toBe(true)
 
@@ -46,7 +46,7 @@ describe('recovery of a session that the cluster has ended', () => {
 
     await other.appear('cyd', () => undefined)
     await own.present()
-    expect(told.filter((name) => name !== 'ada')).toEqual(['bob', 'gap', 'cyd'])
+    expect(reported.filter((name) => name !== 'ada')).toEqual(['bob', 'gap', 'cyd'])
   })
 
   it('serves the application again by default', async () => {

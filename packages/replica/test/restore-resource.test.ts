@@ -107,12 +107,12 @@ describe('restoreResource', () => {
     await map.set('expired', 1, { ttl: hour / 2 })
     await map.set('ephemeral', 1, { persistence: 'EPHEMERAL' })
 
-    const began = Date.now()
+    const startedAt = Date.now()
     await map.set('expiring', 1, { ttl: hour + 1_500 })
     await backup()
     await replica.delete('/map')
 
-    const context = Object.assign(new SystemContext(), { wall: () => began + hour })
+    const context = Object.assign(new SystemContext(), { wall: () => startedAt + hour })
     expect(await restore('/map', { context })).toMatchObject({ type: 'map', commands: 2 })
 
     const restored = (await replica.get('/map', DistributedMap))!

@@ -22,9 +22,9 @@ describe('an error from the thread of a replica', () => {
     ]
 
     for (const error of errors) {
-      const told = crossed(error)
-      expect(told).toBeInstanceOf(error.constructor)
-      expect(told).toMatchObject({ code: error.code, outcome: error.outcome, message: error.message })
+      const reported = crossed(error)
+      expect(reported).toBeInstanceOf(error.constructor)
+      expect(reported).toMatchObject({ code: error.code, outcome: error.outcome, message: error.message })
     }
   })
 

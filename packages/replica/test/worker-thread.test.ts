@@ -153,7 +153,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       storage: { module: new URL('./misbehaving.ts', import.meta.url), export: 'shortLivedStorage' },
     }
 
-    const told = await Promise.all(
+    const reported = await Promise.all(
       [here, inThread].map(async (either) => {
         const replica = await CopycatReplica.open(either)
         const states: string[] = []
@@ -171,8 +171,8 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       }),
     )
 
-    expect(told[0]).toEqual({ states: ['failed', 'closed'], codes: ['COPYCAT_STORAGE_FAILED'] })
-    expect(told[1]).toEqual(told[0])
+    expect(reported[0]).toEqual({ states: ['failed', 'closed'], codes: ['COPYCAT_STORAGE_FAILED'] })
+    expect(reported[1]).toEqual(reported[0])
   })
 
   it('fails when its thread ends, and rejects waiting calls', async () => {
@@ -186,7 +186,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     expect(states).toContain('failed')
     expect(await replica.health()).toMatchObject({
       isLive: false,
-      problems: [{ code: 'COPYCAT_FAILED', message: expect.stringContaining('code 7') as unknown }],
+      problems: [{ code: 'COPYCAT_FAILED', message: expect.stringContaining('code 7') }],
     })
     await expect(misbehaving.exit()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
   })
@@ -205,7 +205,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     expect(first).toBeLessThan(asked - 1_500)
 
     await blocked
-    expect(await stalledSince()).toBe(undefined)
+    expect(await stalledSince()).toBeUndefined()
   })
 
   it('releases everything when Node.js refuses to start the thread', async () => {

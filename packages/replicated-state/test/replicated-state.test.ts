@@ -201,41 +201,39 @@ const histories = fc.array(fc.array(steps, { minLength: 1, maxLength: 8 }), { mi
 
 describe('ReplicatedState', () => {
   it('goes on from a snapshot like the original: it answers, publishes and fires timers alike', () => {
-    fc.assert(
-      fc.property(histories, fc.double({ min: 0, max: 1, noNaN: true }), (turns, part) => {
-        const { blocks } = new History(turns)
-        const middle = Math.floor(blocks.length * part)
-        const original = start()
+    const property = fc.property(histories, fc.double({ min: 0, max: 1, noNaN: true }), (turns, part) => {
+      const { blocks } = new History(turns)
+      const middle = Math.floor(blocks.length * part)
+      const original = start()
 
-        apply(original, blocks.slice(0, middle))
-        const expected = visible(original)
-        const copy = start()
+      apply(original, blocks.slice(0, middle))
+      const expected = visible(original)
+      const copy = start()
 
-        // The original goes on while the chunks are made: nothing of that may show in them.
-        copy.state.install(whileApplying(original, blocks.slice(middle)))
-        expect(visible(copy)).toEqual(expected)
+      // The original goes on while the chunks are made: nothing of that may show in them.
+      copy.state.install(whileApplying(original, blocks.slice(middle)))
+      expect(visible(copy)).toEqual(expected)
 
-        apply(copy, blocks.slice(middle))
-        expect(visible(copy)).toEqual(visible(original))
-      }),
-      { numRuns: runCount(300) },
-    )
+      apply(copy, blocks.slice(middle))
+      expect(visible(copy)).toEqual(visible(original))
+    })
+
+    fc.assert(property, { numRuns: runCount(300) })
   })
 
   it('comes to the same state whatever the boundaries of the blocks are, and where an apply stops inside of one', () => {
-    fc.assert(
-      fc.property(histories, (turns) => {
-        const { blocks } = new History(turns)
-        const whole = start()
+    const property = fc.property(histories, (turns) => {
+      const { blocks } = new History(turns)
+      const whole = start()
 
-        apply(whole, blocks)
-        const cut = start()
-        apply(cut, blocks.flatMap(singles))
+      apply(whole, blocks)
+      const cut = start()
+      apply(cut, blocks.flatMap(singles))
 
-        expect(visible(cut)).toEqual(visible(whole))
-      }),
-      { numRuns: runCount(200) },
-    )
+      expect(visible(cut)).toEqual(visible(whole))
+    })
+
+    fc.assert(property, { numRuns: runCount(200) })
   })
 
   it('has the same hash whatever the boundaries of the blocks are, also where one session fills a large one', () => {

@@ -109,13 +109,13 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const speaker = await member().copycat.create('/talk', Talk)
     const hearer = await member().copycat.create('/talk', Talk)
-    const heard: string[] = []
+    const received: string[] = []
 
     await speaker.say('', 'before')
-    const listener = await hearer.onSaid('', (words) => heard.push(words))
+    const listener = await hearer.onSaid('', (words) => received.push(words))
     await speaker.say('', 'one')
     await hearer.say('', 'two')
-    expect(heard).toEqual(['one', 'two'])
+    expect(received).toEqual(['one', 'two'])
 
     const saying = speaker.say('', 'three')
     listener.close()
@@ -123,7 +123,7 @@ describe('events of a resource', () => {
 
     await speaker.say('', 'four')
     await turn()
-    expect(heard).toEqual(['one', 'two'])
+    expect(received).toEqual(['one', 'two'])
     expect(await speaker.isHeard()).toBe(false)
   })
 
@@ -131,17 +131,17 @@ describe('events of a resource', () => {
     const { member } = cluster(LateClient)
     const { copycat } = member()
     const talk = await copycat.create('/talk', Talk)
-    const heard: string[] = []
+    const received: string[] = []
 
-    await talk.onSaid('', (words) => heard.push(`all ${words}`))
+    await talk.onSaid('', (words) => received.push(`all ${words}`))
     const saying = talk.say('news', 'early')
-    const subscribing = talk.onSaid('news', (words) => heard.push(words))
+    const subscribing = talk.onSaid('news', (words) => received.push(words))
 
     await talk.say('news', 'one')
     await saying
     await subscribing
 
-    expect(heard).toEqual(['all early', 'all one', 'one'])
+    expect(received).toEqual(['all early', 'all one', 'one'])
   })
 
   it('report a deletion right after the subscription', async () => {
@@ -161,15 +161,18 @@ describe('events of a resource', () => {
     const { member } = cluster(LateClient)
     const { client, copycat } = member()
     const talk = await copycat.create('/talk', Talk)
-    const told: string[] = []
+    const reported: string[] = []
 
     client.miss(true)
-    const subscribing = talk.onSaid('', () => undefined, { onGap: () => told.push('gap'), onDelete: () => told.push('deleted') })
+    const subscribing = talk.onSaid('', () => undefined, {
+      onGap: () => reported.push('gap'),
+      onDelete: () => reported.push('deleted'),
+    })
     client.miss(false)
     await member().copycat.delete('/talk')
     await subscribing
 
-    expect(told).toEqual(['gap', 'deleted'])
+    expect(reported).toEqual(['gap', 'deleted'])
   })
 
   it('are sent to a session once, and reach its listeners by kind, topic and resource', async () => {
@@ -178,24 +181,24 @@ describe('events of a resource', () => {
     const talk = await copycat.create('/talk', Talk)
     const same = await copycat.create('/talk', Talk)
     const other = await copycat.create('/other', Talk)
-    const heard: string[] = []
+    const received: string[] = []
 
     for (const [name, instance] of [
       ['a', talk],
       ['b', same],
       ['c', other],
     ] as const)
-      await instance.onSaid('news', (words) => heard.push(`${name} ${words}`))
+      await instance.onSaid('news', (words) => received.push(`${name} ${words}`))
 
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
-    expect(heard).toEqual(['a x', 'b x'])
+    expect(received).toEqual(['a x', 'b x'])
 
     await copycat.delete('/talk')
     const again = await copycat.create('/talk', Talk)
-    await again.onSaid('news', (words) => heard.push(`again ${words}`))
+    await again.onSaid('news', (words) => received.push(`again ${words}`))
     await again.say('news', 'z')
-    expect(heard).toEqual(['a x', 'b x', 'again z'])
+    expect(received).toEqual(['a x', 'b x', 'again z'])
     expect(machines.index).toBeGreaterThan(0)
   })
 
@@ -203,23 +206,23 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const { copycat } = member()
     const talk = await copycat.create('/talk', Talk)
-    const heard: string[] = []
+    const received: string[] = []
     const listeners: Listener[] = []
 
     for (const topic of ['news', 'weather', ''])
-      listeners.push(await talk.onSaid(topic, (words) => heard.push(`${topic}: ${words}`)))
+      listeners.push(await talk.onSaid(topic, (words) => received.push(`${topic}: ${words}`)))
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
     await talk.say('', 'z')
     await talk.say('sports', 'w')
-    expect(heard).toEqual(['news: x', ': x', 'weather: y', ': y', ': z', ': w'])
+    expect(received).toEqual(['news: x', ': x', 'weather: y', ': y', ': z', ': w'])
 
-    heard.length = 0
+    received.length = 0
     listeners[1]!.close()
     listeners[2]!.close()
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
-    expect(heard).toEqual(['news: x'])
+    expect(received).toEqual(['news: x'])
   })
 
   it('of one session take only so much memory, which closed listeners free', async () => {
@@ -269,10 +272,10 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
-    const heard: string[] = []
+    const received: string[] = []
 
     const hearer = await hearing.copycat.create('/talk', Talk)
-    await hearer.onSaid('', (words) => heard.push(words), { onGap: () => heard.push('gap') })
+    await hearer.onSaid('', (words) => received.push(words), { onGap: () => received.push('gap') })
     hearing.client.end('expired')
     expect(await speaker.isHeard()).toBe(false)
 
@@ -283,7 +286,7 @@ describe('events of a resource', () => {
 
     await speaker.say('', 'back')
     await turn()
-    expect(heard).toEqual(['gap', 'back'])
+    expect(received).toEqual(['gap', 'back'])
   })
 
   it('after a gap are delivered after onGap, even if the session lives and onGap throws', async () => {
@@ -291,11 +294,11 @@ describe('events of a resource', () => {
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
 
-    const heard: string[] = []
+    const received: string[] = []
     const hearer = await hearing.copycat.create('/talk', Talk)
-    const listener = await hearer.onSaid('', (words) => heard.push(words), {
+    const listener = await hearer.onSaid('', (words) => received.push(words), {
       onGap: () => {
-        heard.push('gap')
+        received.push('gap')
         throw new Error('a listener that throws, on purpose')
       },
     })
@@ -307,7 +310,7 @@ describe('events of a resource', () => {
     await speaker.say('', 'after')
     await speaker.say('', 'more')
     await turn()
-    expect(heard).toEqual(['gap', 'after', 'more'])
+    expect(received).toEqual(['gap', 'after', 'more'])
     expect(takeWarnings()).toEqual([expect.stringContaining('a listener that throws, on purpose')])
 
     listener.close()
@@ -319,10 +322,10 @@ describe('events of a resource', () => {
     const { member } = cluster()
     const speaker = await member().copycat.create('/talk', Talk)
     const hearing = member()
-    const heard: string[] = []
+    const received: string[] = []
 
     const hearer = await hearing.copycat.create('/talk', Talk)
-    await hearer.onSaid('', (words) => heard.push(words))
+    await hearer.onSaid('', (words) => received.push(words))
     hearing.client.end('expired')
 
     hearing.client.failNext(new OverloadedError('on purpose'))
@@ -331,7 +334,7 @@ describe('events of a resource', () => {
     await speaker.say('', 'back')
     await turn()
 
-    expect(heard).toEqual(['back'])
+    expect(received).toEqual(['back'])
   })
 
   it('are not subscribed again when the listener is closed while the cluster is overloaded', async () => {
@@ -355,24 +358,24 @@ describe('events of a resource', () => {
     const { client, copycat } = member()
     const here = await copycat.create('/talk', Talk)
     const there = await new ResourceClient(client, new Serializer()).create('/talk', Talk)
-    const heard: string[] = []
+    const received: string[] = []
 
-    await here.onSaid('', (words) => heard.push(words))
+    await here.onSaid('', (words) => received.push(words))
     const listener = await there.onSaid('', () => undefined)
     listener.close()
     await here.say('', 'one')
 
-    expect(heard).toEqual(['one'])
+    expect(received).toEqual(['one'])
   })
 
   it('end with the resource: onDelete is called once, and the listeners are closed', async () => {
     const { machines, member } = cluster()
     const { client, copycat } = member()
     const talk = await copycat.create('/talk', Talk)
-    const heard: string[] = []
+    const received: string[] = []
     const gone: string[] = []
 
-    await talk.onSaid('', (words) => heard.push(words), { onDelete: () => gone.push('first') })
+    await talk.onSaid('', (words) => received.push(words), { onDelete: () => gone.push('first') })
     await talk.onSaid('news', () => undefined, { onDelete: () => gone.push('second') })
 
     const closed = await talk.onSaid('', () => undefined, { onDelete: () => gone.push('closed') })
@@ -382,7 +385,7 @@ describe('events of a resource', () => {
 
     const again = await copycat.create('/talk', Talk)
     await again.say('', 'of another')
-    expect(heard).toEqual(['last'])
+    expect(received).toEqual(['last'])
     expect(gone).toEqual(['first', 'second'])
 
     const { index } = machines

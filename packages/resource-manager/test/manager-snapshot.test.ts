@@ -69,64 +69,64 @@ class Run {
 
 describe('a snapshot of the resource manager', () => {
   it('leads to the same results, events, timers and snapshots as the whole log (S11)', { tags: 'heavy' }, () => {
-    fc.assert(
-      fc.property(steps, (history) => {
-        const run = new Run()
-        const { journal } = run
-        journal.register()
+    const property = fc.property(steps, (history) => {
+      const run = new Run()
+      const { journal } = run
+      journal.register()
 
-        for (const step of history) {
-          run.take(step)
-          if (step.do !== 'snapshot') continue
+      for (const step of history) {
+        run.take(step)
+        if (step.do !== 'snapshot') continue
 
-          const { sessions, chunks } = journal.snapshot()
-          const written = [...chunks]
-          const copy = journal.restore(sessions, written)
-          expect(Array.from(copy.manager.snapshot(), hex)).toEqual(written.map(hex))
+        const { sessions, chunks } = journal.snapshot()
+        const written = [...chunks]
+        const copy = journal.restore(sessions, written)
+        expect(Array.from(copy.manager.snapshot(), hex)).toEqual(written.map(hex))
 
-          journal.join(copy)
-        }
-        for (let number = 0; number < 8; number++) journal.query(run.ids[number] ?? 1, new Read())
-      }),
-    )
+        journal.join(copy)
+      }
+      for (let number = 0; number < 8; number++) journal.query(run.ids[number] ?? 1, new Read())
+    })
+
+    fc.assert(property)
   })
 
   it('shows nothing of entries that are applied while it is written', { tags: 'heavy' }, () => {
-    fc.assert(
-      fc.property(steps, steps, (before, after) => {
-        const run = new Run()
-        const { journal } = run
+    const property = fc.property(steps, steps, (before, after) => {
+      const run = new Run()
+      const { journal } = run
 
-        journal.register()
-        for (const step of before) run.take(step)
-        const expected = Array.from(journal.snapshot().chunks, hex)
-        const { chunks } = journal.snapshot()
-        for (const step of after) run.take(step)
+      journal.register()
+      for (const step of before) run.take(step)
+      const expected = Array.from(journal.snapshot().chunks, hex)
+      const { chunks } = journal.snapshot()
+      for (const step of after) run.take(step)
 
-        expect(Array.from(chunks, hex)).toEqual(expected)
-      }),
-    )
+      expect(Array.from(chunks, hex)).toEqual(expected)
+    })
+
+    fc.assert(property)
   })
 
   it('replaces the whole state of a replica that has fallen behind', { tags: 'heavy' }, () => {
-    fc.assert(
-      fc.property(steps, steps, (before, after) => {
-        const run = new Run()
-        const { journal } = run
-        const stale = journal.member()
-        const here = journal.register()
-        for (const step of before) run.take(step)
+    const property = fc.property(steps, steps, (before, after) => {
+      const run = new Run()
+      const { journal } = run
+      const stale = journal.member()
+      const here = journal.register()
+      for (const step of before) run.take(step)
 
-        const early = journal.snapshot()
-        journal.restore(early.sessions, early.chunks, stale)
-        for (const step of after) run.take(step)
-        if (journal.sessions.includes(here)) journal.end(here, 'expired')
+      const early = journal.snapshot()
+      journal.restore(early.sessions, early.chunks, stale)
+      for (const step of after) run.take(step)
+      if (journal.sessions.includes(here)) journal.end(here, 'expired')
 
-        const late = journal.snapshot()
-        journal.join(journal.restore(late.sessions, late.chunks, stale))
-        for (const step of before) run.take(step)
-      }),
-    )
+      const late = journal.snapshot()
+      journal.join(journal.restore(late.sessions, late.chunks, stale))
+      for (const step of before) run.take(step)
+    })
+
+    fc.assert(property)
   })
 
   it('has chunks of bounded size, also of large state', { tags: 'heavy' }, () => {

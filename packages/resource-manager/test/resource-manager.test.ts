@@ -135,8 +135,8 @@ describe('ResourceManager', () => {
   it('answers exists, typeOf and get', async () => {
     const { copycat } = cluster()
     expect(await copycat.exists('/a')).toBe(false)
-    expect(await copycat.typeOf('/a')).toBe(undefined)
-    expect(await copycat.get('/a', Counter)).toBe(undefined)
+    expect(await copycat.typeOf('/a')).toBeUndefined()
+    expect(await copycat.get('/a', Counter)).toBeUndefined()
 
     await copycat.create('/a', Counter)
     expect(await copycat.exists('/a')).toBe(true)

@@ -7,31 +7,31 @@ const path = fc.string({ unit: fc.constantFrom('a', 'b', '/', 'ä', '\u{1f600}')
 
 describe('SortedPaths', () => {
   it('lists paths like a sorted set, by prefix and from any place', () => {
-    fc.assert(
-      fc.property(
-        fc.uniqueArray(path),
-        fc.array(path),
-        path,
-        fc.option(path),
-        fc.nat(5),
-        (added, removed, prefix, from, maxCount) => {
-          const sortedPaths = new SortedPaths()
-          const model = new Set<string>()
+    const property = fc.property(
+      fc.uniqueArray(path),
+      fc.array(path),
+      path,
+      fc.option(path),
+      fc.nat(5),
+      (added, removed, prefix, from, maxCount) => {
+        const sortedPaths = new SortedPaths()
+        const model = new Set<string>()
 
-          for (const each of added) {
-            sortedPaths.add(each)
-            model.add(each)
-          }
+        for (const each of added) {
+          sortedPaths.add(each)
+          model.add(each)
+        }
 
-          for (const each of removed) if (model.delete(each)) sortedPaths.remove(each)
-          const after = from ?? ''
-          const expected = [...model].sort().filter((each) => each.startsWith(prefix) && each > after)
+        for (const each of removed) if (model.delete(each)) sortedPaths.remove(each)
+        const after = from ?? ''
+        const expected = [...model].sort().filter((each) => each.startsWith(prefix) && each > after)
 
-          expect(sortedPaths.list(prefix, after, maxCount)).toEqual(expected.slice(0, maxCount))
-          expect(sortedPaths.list('', '', Infinity)).toEqual([...model].sort())
-        },
-      ),
+        expect(sortedPaths.list(prefix, after, maxCount)).toEqual(expected.slice(0, maxCount))
+        expect(sortedPaths.list('', '', Infinity)).toEqual([...model].sort())
+      },
     )
+
+    fc.assert(property)
   })
 
   it('refuses to add a path twice, and to remove one that it does not have', () => {

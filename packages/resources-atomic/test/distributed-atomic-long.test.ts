@@ -18,41 +18,40 @@ describe('DistributedAtomicLong', () => {
       by: fc.oneof(fc.bigInt({ min: -3n, max: 3n }), fc.bigInt({ min: -most - 1n, max: most })),
     })
 
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-        const { parties } = await createFixture(DistributedAtomicLong)
-        let model = 0n
-        const moved = async (real: Promise<bigint>, to: bigint, returned: bigint): Promise<void> => {
-          if (BigInt.asIntN(64, to) === to) {
-            expect(await real).toBe(returned)
-            model = to
-          } else {
-            await expect(real).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION', outcome: 'applied' })
-          }
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const { parties } = await createFixture(DistributedAtomicLong)
+      let model = 0n
+      const moved = async (real: Promise<bigint>, to: bigint, returned: bigint): Promise<void> => {
+        if (BigInt.asIntN(64, to) === to) {
+          expect(await real).toBe(returned)
+          model = to
+        } else {
+          await expect(real).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION', outcome: 'applied' })
         }
+      }
 
-        for (const { kind, party, by } of steps) {
-          const { resource } = parties[party]!
-          if (kind === 'add') await moved(resource.increment(by), model + by, model + by)
-          if (kind === 'getAndSet') await moved(resource.getAndSet(by), by, model)
-          if (kind === 'set')
-            await moved(
-              resource.set(by).then(() => by),
-              by,
-              by,
-            )
+      for (const { kind, party, by } of steps) {
+        const { resource } = parties[party]!
+        if (kind === 'add') await moved(resource.increment(by), model + by, model + by)
+        if (kind === 'getAndSet') await moved(resource.getAndSet(by), by, model)
+        if (kind === 'set')
+          await moved(
+            resource.set(by).then(() => by),
+            by,
+            by,
+          )
 
-          if (kind === 'up') await moved(resource.increment(), model + 1n, model + 1n)
-          if (kind === 'down') await moved(resource.increment(-1), model - 1n, model - 1n)
-          if (kind === 'compareAndSet') {
-            expect(await resource.compareAndSet(by, 7)).toBe(model === by)
-            if (model === by) model = 7n
-          }
-          expect(await parties[1 - party]!.resource.get()).toBe(model)
+        if (kind === 'up') await moved(resource.increment(), model + 1n, model + 1n)
+        if (kind === 'down') await moved(resource.increment(-1), model - 1n, model - 1n)
+        if (kind === 'compareAndSet') {
+          expect(await resource.compareAndSet(by, 7)).toBe(model === by)
+          if (model === by) model = 7n
         }
-      }),
-      { numRuns },
-    )
+        expect(await parties[1 - party]!.resource.get()).toBe(model)
+      }
+    })
+
+    await fc.assert(property, { numRuns })
   })
 
   it('refuses a huge number without converting it to digits', () => {

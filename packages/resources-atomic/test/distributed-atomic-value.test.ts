@@ -22,7 +22,7 @@ describe('DistributedAtomicValue', () => {
     } = await createFixture(DistributedAtomicValue<number>)
 
     await expect(one!.resource.update(() => Promise.reject(new Error('no')))).rejects.toThrow('no')
-    expect(await one!.resource.getVersioned()).toBe(undefined)
+    expect(await one!.resource.getVersioned()).toBeUndefined()
   })
 
   it('uses the persistence and ttl of withOptions, and refuses invalid ones', async () => {
@@ -33,7 +33,7 @@ describe('DistributedAtomicValue', () => {
 
     await one!.resource.withOptions({ ttl: 10 }).set('short')
     cluster.advance(10)
-    expect(await one!.resource.get()).toBe(undefined)
+    expect(await one!.resource.get()).toBeUndefined()
 
     await one!.resource.withOptions({ ttl: 10 }).set('for good', { ttl: Infinity, persistence: 'PERSISTENT' })
     cluster.advance(1000)

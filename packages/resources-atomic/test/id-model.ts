@@ -16,27 +16,27 @@ export async function givesNoIdTwice(
     blockSize: fc.integer({ min: 1, max: 4 }),
     ends: fc.boolean(),
   })
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
-      const { parties } = await createFixture(DistributedIdGenerator, 3)
-      const seen: number[][] = [[], [], []]
 
-      for (const { party, count, blockSize, ends } of steps) {
-        const { resource, client } = parties[party]!
-        if (ends) {
-          client.end('expired')
-          client.recover()
-        }
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    const { parties } = await createFixture(DistributedIdGenerator, 3)
+    const seen: number[][] = [[], [], []]
 
-        const ids = await Promise.all(Array.from({ length: count }, () => resource.nextId({ blockSize })))
-        seen[party]!.push(...ids)
+    for (const { party, count, blockSize, ends } of steps) {
+      const { resource, client } = parties[party]!
+      if (ends) {
+        client.end('expired')
+        client.recover()
       }
 
-      const all = seen.flat()
+      const ids = await Promise.all(Array.from({ length: count }, () => resource.nextId({ blockSize })))
+      seen[party]!.push(...ids)
+    }
 
-      expect(new Set(all).size).toBe(all.length)
-      for (const ids of seen) expect(ids).toEqual([...ids].sort((a, b) => a - b))
-    }),
-    parameters,
-  )
+    const all = seen.flat()
+
+    expect(new Set(all).size).toBe(all.length)
+    for (const ids of seen) expect(ids).toEqual([...ids].sort((a, b) => a - b))
+  })
+
+  await fc.assert(property, parameters)
 }

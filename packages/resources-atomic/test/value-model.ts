@@ -129,21 +129,20 @@ async function run(
 export async function behavesAsAVariable(
   parameters: { readonly numRuns: number; readonly endOnFailure?: boolean } = { numRuns },
 ): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
-      const real = await createFixture(DistributedAtomicValue<Stored>, 3)
-      const model = new Model()
-      const changes: ValueChange<Stored>[] = []
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    const real = await createFixture(DistributedAtomicValue<Stored>, 3)
+    const model = new Model()
+    const changes: ValueChange<Stored>[] = []
 
-      await real.parties[2]!.resource.onChange((change) => changes.push(change))
-      for (const one of steps) await run(one, model, real)
-      await settled()
-      expect(changes.map(({ type, value, previous }) => ({ type, value, previous }))).toEqual(model.changes)
+    await real.parties[2]!.resource.onChange((change) => changes.push(change))
+    for (const one of steps) await run(one, model, real)
+    await settled()
+    expect(changes.map(({ type, value, previous }) => ({ type, value, previous }))).toEqual(model.changes)
 
-      const versions = changes.map(({ version }) => version)
-      expect(versions).toEqual([...versions].sort((a, b) => a - b))
-      expect(await real.parties[0]!.resource.get()).toBe(model.present)
-    }),
-    parameters,
-  )
+    const versions = changes.map(({ version }) => version)
+    expect(versions).toEqual([...versions].sort((a, b) => a - b))
+    expect(await real.parties[0]!.resource.get()).toBe(model.present)
+  })
+
+  await fc.assert(property, parameters)
 }

@@ -62,10 +62,10 @@ describe('DistributedMap', () => {
     const map = await newMap<unknown, unknown>()
     await map.set({ a: 1, b: 2 }, 'first')
     expect(await map.get({ a: 1, b: 2 })).toBe('first')
-    expect(await map.get({ b: 2, a: 1 })).toBe(undefined)
+    expect(await map.get({ b: 2, a: 1 })).toBeUndefined()
 
     await map.set(1, 'number')
-    expect(await map.get(1n)).toBe(undefined)
+    expect(await map.get(1n)).toBeUndefined()
 
     await map.set('list', [1, new Date(5)])
     expect(await map.compareAndSet('list', [1, new Date(5)], [])).toBe(true)
@@ -116,29 +116,29 @@ describe('DistributedMap', () => {
   it('behaves like a Map, with random operations', async () => {
     const key = fc.constantFrom<unknown>('a', 'b', 0, -0, null, undefined, [1], { a: 'b' }, '')
     const value = fc.constantFrom<unknown>(1, 2, undefined, null, 'x'.repeat(300), { deep: [new Date(1)] })
-    await fc.assert(
-      fc.asyncProperty(
-        fc.commands(
-          [
-            key.chain((k) => value.map((v) => new PutStep(k, v))),
-            key.chain((k) => value.map((v) => new PutIfAbsentStep(k, v))),
-            key.chain((k) => value.map((v) => new ReplaceStep(k, v))),
-            fc.tuple(key, value, value).map(([k, expected, v]) => new ReplaceValueStep(k, expected, v)),
-            key.map((k) => new RemoveStep(k)),
-            key.chain((k) => value.map((v) => new RemoveValueStep(k, v))),
-            key.map((k) => new GetStep(k)),
-            fc.constant(new IterateStep()),
-            fc.constant(new ClearStep()),
-          ],
-          { maxCommands: 60 },
-        ),
-        async (commands) => {
-          const real = await newMap<unknown, unknown>()
-          await fc.asyncModelRun(() => ({ model: new Map<string, [unknown, unknown]>(), real }), commands)
-        },
+
+    const property = fc.asyncProperty(
+      fc.commands(
+        [
+          key.chain((k) => value.map((v) => new PutStep(k, v))),
+          key.chain((k) => value.map((v) => new PutIfAbsentStep(k, v))),
+          key.chain((k) => value.map((v) => new ReplaceStep(k, v))),
+          fc.tuple(key, value, value).map(([k, expected, v]) => new ReplaceValueStep(k, expected, v)),
+          key.map((k) => new RemoveStep(k)),
+          key.chain((k) => value.map((v) => new RemoveValueStep(k, v))),
+          key.map((k) => new GetStep(k)),
+          fc.constant(new IterateStep()),
+          fc.constant(new ClearStep()),
+        ],
+        { maxCommands: 60 },
       ),
-      { numRuns },
+      async (commands) => {
+        const real = await newMap<unknown, unknown>()
+        await fc.asyncModelRun(() => ({ model: new Map<string, [unknown, unknown]>(), real }), commands)
+      },
     )
+
+    await fc.assert(property, { numRuns })
   })
 
   it('an iteration yields each key that exists throughout exactly once, and no key twice (Z10)', async () => {
@@ -147,8 +147,11 @@ describe('DistributedMap', () => {
       kind: fc.constantFrom('set', 'delete', 'again'),
       between: fc.nat(12),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(write, { maxLength: 60 }), fc.integer({ min: 1, max: 7 }), async (writes, pageSize) => {
+
+    const property = fc.asyncProperty(
+      fc.array(write, { maxLength: 60 }),
+      fc.integer({ min: 1, max: 7 }),
+      async (writes, pageSize) => {
         const map = await newMap<number, string>()
 
         for (let key = 0; key < 20; key++) await map.set(key, 'before')
@@ -166,9 +169,10 @@ describe('DistributedMap', () => {
 
         expect(new Set(seen).size).toBe(seen.length)
         for (let key = 0; key < 20; key++) if (!touched.has(key)) expect(seen).toContain(key)
-      }),
-      { numRuns },
+      },
     )
+
+    await fc.assert(property, { numRuns })
   })
 
   it('ends an iteration although another client adds keys faster than it reads', async () => {

@@ -42,101 +42,101 @@ describe('DistributedMultiMap', () => {
       milliseconds: fc.nat(60),
       options: fc.constantFrom<WriteOptions>({}, {}, { ttl: 40 }, { persistence: 'EPHEMERAL' }),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-        const { cluster, parties } = await createFixture(DistributedMultiMap<string, number>, 3)
-        let pairs: Pair[] = []
-        const changes: string[] = []
-        const changesOfA: string[] = []
-        const expected: string[] = []
-        const textOf = ({ type, key, value }: Pick<MultiMapChange<string, number>, 'type' | 'key' | 'value'>): string =>
-          `${type} ${key} ${value}`
-        const watching = parties[2]!.resource
 
-        await watching.onChange((change) => changes.push(textOf(change)))
-        await watching.onChange('a', (change) => changesOfA.push(textOf(change)))
-        let now = 0
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const { cluster, parties } = await createFixture(DistributedMultiMap<string, number>, 3)
+      let pairs: Pair[] = []
+      const changes: string[] = []
+      const changesOfA: string[] = []
+      const expected: string[] = []
+      const textOf = ({ type, key, value }: Pick<MultiMapChange<string, number>, 'type' | 'key' | 'value'>): string =>
+        `${type} ${key} ${value}`
+      const watching = parties[2]!.resource
 
-        const drop = (type: 'delete' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
-          const gone = pairs.filter(goes)
-          pairs = pairs.filter((pair) => !gone.includes(pair))
-          for (const pair of gone) expected.push(textOf({ type, ...pair }))
-          return gone
-        }
+      await watching.onChange((change) => changes.push(textOf(change)))
+      await watching.onChange('a', (change) => changesOfA.push(textOf(change)))
+      let now = 0
 
-        const put = (key: string, value: number, party: number, options: WriteOptions): void => {
-          pairs.push({
-            key,
-            value,
-            due: now + (options.ttl ?? Infinity),
-            owner: options.persistence === 'EPHEMERAL' ? party : undefined,
-          })
-          expected.push(textOf({ type: 'set', key, value }))
-        }
+      const drop = (type: 'delete' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
+        const gone = pairs.filter(goes)
+        pairs = pairs.filter((pair) => !gone.includes(pair))
+        for (const pair of gone) expected.push(textOf({ type, ...pair }))
+        return gone
+      }
 
-        for (const { kind, party, key, value, options, milliseconds } of steps) {
-          const { resource: map, client } = parties[party]!
-          const pairsOfKey = pairs.filter((pair) => pair.key === key)
-          const present = pairsOfKey.find((pair) => pair.value === value)
+      const put = (key: string, value: number, party: number, options: WriteOptions): void => {
+        pairs.push({
+          key,
+          value,
+          due: now + (options.ttl ?? Infinity),
+          owner: options.persistence === 'EPHEMERAL' ? party : undefined,
+        })
+        expected.push(textOf({ type: 'set', key, value }))
+      }
 
-          if (kind === 'set') {
-            expect(await map.add(key, value, options)).toBe(present === undefined)
-            if (present === undefined) put(key, value, party, options)
-          } else if (kind === 'delete') {
-            expect(await map.delete(key, value)).toBe(present !== undefined)
-            drop('delete', (pair) => pair === present)
-          } else if (kind === 'removeAll') {
-            expect(await map.deleteAll(key)).toEqual(pairsOfKey.map((pair) => pair.value))
-            drop('delete', (pair) => pair.key === key)
-          } else if (kind === 'replaceValues') {
-            expect(await map.replaceValues(key, [value, 7])).toEqual(pairsOfKey.map((pair) => pair.value))
-            drop('delete', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
+      for (const { kind, party, key, value, options, milliseconds } of steps) {
+        const { resource: map, client } = parties[party]!
+        const pairsOfKey = pairs.filter((pair) => pair.key === key)
+        const present = pairsOfKey.find((pair) => pair.value === value)
 
-            for (const each of [value, 7]) {
-              const kept = pairsOfKey.find((pair) => pair.value === each)
-              if (kept === undefined) put(key, each, party, {})
-              else Object.assign(kept, { due: Infinity, owner: undefined })
-            }
-          } else if (kind === 'clear') {
-            await map.clear()
-            drop('delete', () => true)
-          } else if (kind === 'advance') {
-            cluster.advance(milliseconds)
-            now += milliseconds
-            for (const due of [...pairs].sort((a, b) => a.due - b.due)) if (due.due <= now) drop('expire', (pair) => pair === due)
-          } else {
-            client.end('expired')
-            client.recover()
-            drop('expire', ({ owner }) => owner === party)
+        if (kind === 'set') {
+          expect(await map.add(key, value, options)).toBe(present === undefined)
+          if (present === undefined) put(key, value, party, options)
+        } else if (kind === 'delete') {
+          expect(await map.delete(key, value)).toBe(present !== undefined)
+          drop('delete', (pair) => pair === present)
+        } else if (kind === 'removeAll') {
+          expect(await map.deleteAll(key)).toEqual(pairsOfKey.map((pair) => pair.value))
+          drop('delete', (pair) => pair.key === key)
+        } else if (kind === 'replaceValues') {
+          expect(await map.replaceValues(key, [value, 7])).toEqual(pairsOfKey.map((pair) => pair.value))
+          drop('delete', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
+
+          for (const each of [value, 7]) {
+            const kept = pairsOfKey.find((pair) => pair.value === each)
+            if (kept === undefined) put(key, each, party, {})
+            else Object.assign(kept, { due: Infinity, owner: undefined })
           }
-
-          const entries: [string, number][] = []
-          for await (const entry of map.entries({ pageSize: 3 })) entries.push(entry)
-          expect(entries).toEqual(pairs.map((pair) => [pair.key, pair.value]))
-
-          const valuesOfKey = pairs.filter((pair) => pair.key === key).map((pair) => pair.value)
-          expect(await map.get(key)).toEqual(valuesOfKey)
-          expect(await map.count(key)).toBe(valuesOfKey.length)
-          expect(await map.has(key)).toBe(valuesOfKey.length > 0)
-          expect(await map.hasEntry(key, value)).toBe(valuesOfKey.includes(value))
-          expect(await map.size()).toBe(pairs.length)
-          expect(await map.isEmpty()).toBe(pairs.length === 0)
+        } else if (kind === 'clear') {
+          await map.clear()
+          drop('delete', () => true)
+        } else if (kind === 'advance') {
+          cluster.advance(milliseconds)
+          now += milliseconds
+          for (const due of [...pairs].sort((a, b) => a.due - b.due)) if (due.due <= now) drop('expire', (pair) => pair === due)
+        } else {
+          client.end('expired')
+          client.recover()
+          drop('expire', ({ owner }) => owner === party)
         }
 
-        await settled()
-        expect(changes).toEqual(expected)
-        expect(changesOfA).toEqual(expected.filter((text) => text.split(' ')[1] === 'a'))
+        const entries: [string, number][] = []
+        for await (const entry of map.entries({ pageSize: 3 })) entries.push(entry)
+        expect(entries).toEqual(pairs.map((pair) => [pair.key, pair.value]))
 
-        const keys: string[] = []
-        const values: number[] = []
+        const valuesOfKey = pairs.filter((pair) => pair.key === key).map((pair) => pair.value)
+        expect(await map.get(key)).toEqual(valuesOfKey)
+        expect(await map.count(key)).toBe(valuesOfKey.length)
+        expect(await map.has(key)).toBe(valuesOfKey.length > 0)
+        expect(await map.hasEntry(key, value)).toBe(valuesOfKey.includes(value))
+        expect(await map.size()).toBe(pairs.length)
+        expect(await map.isEmpty()).toBe(pairs.length === 0)
+      }
 
-        for await (const key of watching.keys({ pageSize: 2 })) keys.push(key)
-        for await (const value of watching.values()) values.push(value)
-        expect(keys).toEqual([...new Set(pairs.map(({ key }) => key))])
-        expect(values).toEqual(pairs.map(({ value }) => value))
-      }),
-      { numRuns },
-    )
+      await settled()
+      expect(changes).toEqual(expected)
+      expect(changesOfA).toEqual(expected.filter((text) => text.split(' ')[1] === 'a'))
+
+      const keys: string[] = []
+      const values: number[] = []
+
+      for await (const key of watching.keys({ pageSize: 2 })) keys.push(key)
+      for await (const value of watching.values()) values.push(value)
+      expect(keys).toEqual([...new Set(pairs.map(({ key }) => key))])
+      expect(values).toEqual(pairs.map(({ value }) => value))
+    })
+
+    await fc.assert(property, { numRuns })
   })
 })
 

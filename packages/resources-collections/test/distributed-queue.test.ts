@@ -87,7 +87,7 @@ describe('DistributedQueue', () => {
     await settled()
     cluster.advance(39)
     await settled()
-    expect(error).toBe(undefined)
+    expect(error).toBeUndefined()
 
     cluster.advance(1)
     await settled()

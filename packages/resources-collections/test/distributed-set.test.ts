@@ -25,66 +25,66 @@ describe('DistributedSet', () => {
       ),
       milliseconds: fc.nat(60),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-        const { cluster, parties } = await createFixture(DistributedSet<string | undefined>, 3)
-        const model = new Map<string | undefined, Entry>()
-        const watching = parties[2]!.resource
-        const told = { added: 0, removed: new Array<string | undefined>() }
-        const expected = { added: 0, removed: new Array<string | undefined>() }
 
-        await watching.onAdd(() => {
-          told.added += 1
-        })
-        await watching.onRemove((value) => told.removed.push(value))
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const { cluster, parties } = await createFixture(DistributedSet<string | undefined>, 3)
+      const model = new Map<string | undefined, Entry>()
+      const watching = parties[2]!.resource
+      const reported = { added: 0, removed: new Array<string | undefined>() }
+      const expected = { added: 0, removed: new Array<string | undefined>() }
 
-        let now = 0
-        const drop = (value: string | undefined): void => {
-          model.delete(value)
-          expected.removed.push(value)
+      await watching.onAdd(() => {
+        reported.added += 1
+      })
+      await watching.onRemove((value) => reported.removed.push(value))
+
+      let now = 0
+      const drop = (value: string | undefined): void => {
+        model.delete(value)
+        expected.removed.push(value)
+      }
+
+      for (const { kind, party, value, options, milliseconds } of steps) {
+        const { resource: set, client } = parties[party]!
+        if (kind === 'add') {
+          expect(await set.add(value, options)).toBe(!model.has(value))
+
+          if (model.has(value)) continue
+
+          expected.added += 1
+          model.set(value, {
+            due: now + (options.ttl ?? Infinity),
+            owner: options.persistence === 'EPHEMERAL' ? party : undefined,
+          })
+        } else if (kind === 'delete') {
+          expect(await set.delete(value)).toBe(model.has(value))
+          if (model.has(value)) drop(value)
+        } else if (kind === 'clear') {
+          await set.clear()
+          for (const each of [...model.keys()]) drop(each)
+        } else if (kind === 'advance') {
+          cluster.advance(milliseconds)
+          now += milliseconds
+          for (const [each, { due }] of [...model].sort(([, a], [, b]) => a.due - b.due)) if (due <= now) drop(each)
+        } else {
+          client.end('expired')
+          client.recover()
+          for (const [each, { owner }] of [...model]) if (owner === party) drop(each)
         }
 
-        for (const { kind, party, value, options, milliseconds } of steps) {
-          const { resource: set, client } = parties[party]!
-          if (kind === 'add') {
-            expect(await set.add(value, options)).toBe(!model.has(value))
+        const values: (string | undefined)[] = []
+        for await (const each of set.values({ pageSize: 2 })) values.push(each)
+        expect(values).toEqual([...model.keys()])
+        expect(await set.size()).toBe(model.size)
+        expect(await set.isEmpty()).toBe(model.size === 0)
+        expect(await set.has(value)).toBe(model.has(value))
+      }
+      await settled()
 
-            if (model.has(value)) continue
+      expect(reported).toEqual(expected)
+    })
 
-            expected.added += 1
-            model.set(value, {
-              due: now + (options.ttl ?? Infinity),
-              owner: options.persistence === 'EPHEMERAL' ? party : undefined,
-            })
-          } else if (kind === 'delete') {
-            expect(await set.delete(value)).toBe(model.has(value))
-            if (model.has(value)) drop(value)
-          } else if (kind === 'clear') {
-            await set.clear()
-            for (const each of [...model.keys()]) drop(each)
-          } else if (kind === 'advance') {
-            cluster.advance(milliseconds)
-            now += milliseconds
-            for (const [each, { due }] of [...model].sort(([, a], [, b]) => a.due - b.due)) if (due <= now) drop(each)
-          } else {
-            client.end('expired')
-            client.recover()
-            for (const [each, { owner }] of [...model]) if (owner === party) drop(each)
-          }
-
-          const values: (string | undefined)[] = []
-          for await (const each of set.values({ pageSize: 2 })) values.push(each)
-          expect(values).toEqual([...model.keys()])
-          expect(await set.size()).toBe(model.size)
-          expect(await set.isEmpty()).toBe(model.size === 0)
-          expect(await set.has(value)).toBe(model.has(value))
-        }
-        await settled()
-
-        expect(told).toEqual(expected)
-      }),
-      { numRuns },
-    )
+    await fc.assert(property, { numRuns })
   })
 
   it('refuses a value that cannot be serialized', async () => {

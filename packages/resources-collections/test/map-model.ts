@@ -128,7 +128,7 @@ async function run(
 
   switch (kind) {
     case 'set':
-      expect(await map.set(key, value, options)).toBe(undefined)
+      expect(await map.set(key, value, options)).toBeUndefined()
       return model.put(key, value, party, options)
     case 'setIfAbsent':
       expect(await map.setIfAbsent(key, value, options)).toBe(present === undefined)
@@ -195,30 +195,29 @@ const plain = ({ type, key, value, previous }: Change): PlainChange => ({ type, 
 export async function behavesAsAMap(
   parameters: { readonly numRuns: number; readonly endOnFailure?: boolean } = { numRuns },
 ): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
-      const real = await createFixture(DistributedMap<string, number>, 3)
-      const [{ resource: map }, , { resource: listening }] = [real.parties[0]!, real.parties[1]!, real.parties[2]!]
-      const model = new Model()
-      const all: Change[] = []
-      const ofA: Change[] = []
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    const real = await createFixture(DistributedMap<string, number>, 3)
+    const [{ resource: map }, , { resource: listening }] = [real.parties[0]!, real.parties[1]!, real.parties[2]!]
+    const model = new Model()
+    const all: Change[] = []
+    const ofA: Change[] = []
 
-      await listening.onChange((change) => all.push(change))
-      await listening.onChange('a', (change) => ofA.push(change))
-      const watch = new Reader(listening, { from: 0 })
-      await settled()
+    await listening.onChange((change) => all.push(change))
+    await listening.onChange('a', (change) => ofA.push(change))
+    const watch = new Reader(listening, { from: 0 })
+    await settled()
 
-      for (const one of steps) await run(one, model, real)
-      await watch.stop()
-      expect(all.map(plain)).toEqual(model.changes)
-      expect(ofA.map(plain)).toEqual(model.changes.filter(({ key }) => key === 'a'))
-      expect(watch.items).toEqual(all)
+    for (const one of steps) await run(one, model, real)
+    await watch.stop()
+    expect(all.map(plain)).toEqual(model.changes)
+    expect(ofA.map(plain)).toEqual(model.changes.filter(({ key }) => key === 'a'))
+    expect(watch.items).toEqual(all)
 
-      const entries: [string, number][] = []
-      for await (const entry of map) entries.push(entry)
-      expect(new Map(entries)).toEqual(new Map([...model.entries].map(([key, { value }]) => [key, value])))
-      expect(await map.size()).toBe(model.entries.size)
-    }),
-    parameters,
-  )
+    const entries: [string, number][] = []
+    for await (const entry of map) entries.push(entry)
+    expect(new Map(entries)).toEqual(new Map([...model.entries].map(([key, { value }]) => [key, value])))
+    expect(await map.size()).toBe(model.entries.size)
+  })
+
+  await fc.assert(property, parameters)
 }

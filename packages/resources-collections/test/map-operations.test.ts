@@ -58,36 +58,36 @@ const operation: fc.Arbitrary<Operation<unknown>> = fc.oneof(
 
 describe('operations of a map', () => {
   it('can be read at any offset', () => {
-    fc.assert(
-      fc.property(operation, fc.nat(5), (written, shift) => {
-        const type = operationTypeOf(written)
-        const bytes = bytesOf(written)
-        const shifted = new Uint8Array(bytes.length + shift + 3).fill(0xff)
+    const property = fc.property(operation, fc.nat(5), (written, shift) => {
+      const type = operationTypeOf(written)
+      const bytes = bytesOf(written)
+      const shifted = new Uint8Array(bytes.length + shift + 3).fill(0xff)
 
-        shifted.set(bytes, shift)
-        const read = type.codec!.read(shifted, shift + 1 + type.operation.length, shift + bytes.length)
+      shifted.set(bytes, shift)
+      const read = type.codec!.read(shifted, shift + 1 + type.operation.length, shift + bytes.length)
 
-        expect(read).toEqual(written)
-        expect(read).toBeInstanceOf(written.constructor)
-      }),
-    )
+      expect(read).toEqual(written)
+      expect(read).toBeInstanceOf(written.constructor)
+    })
+
+    fc.assert(property)
   })
 
   it('have the same bytes for keys given as bytes and as text', () => {
-    fc.assert(
-      fc.property(text, text, (key, value) => {
-        const asBytes = new operations.CompareAndSet({
-          acceptsNone: false,
-          key: Buffer.from(key, 'latin1'),
-          expected: Buffer.from(value, 'latin1'),
-          value: Buffer.from(key, 'latin1'),
-          retention: permanent,
-        })
-        expect(bytesOf(asBytes)).toEqual(
-          bytesOf(new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention: permanent })),
-        )
-      }),
-    )
+    const property = fc.property(text, text, (key, value) => {
+      const asBytes = new operations.CompareAndSet({
+        acceptsNone: false,
+        key: Buffer.from(key, 'latin1'),
+        expected: Buffer.from(value, 'latin1'),
+        value: Buffer.from(key, 'latin1'),
+        retention: permanent,
+      })
+      expect(bytesOf(asBytes)).toEqual(
+        bytesOf(new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention: permanent })),
+      )
+    })
+
+    fc.assert(property)
   })
 
   it('refuse to collect more values than fit into an answer', () => {
@@ -102,27 +102,28 @@ describe('operations of a map', () => {
   })
 
   it('have the same result or error on every server, also for corrupt bytes', () => {
-    fc.assert(
-      fc.property(operation, fc.uint8Array({ maxLength: 20 }), fc.nat(300), (written, noise, at) => {
-        const type = operationTypeOf(written)
-        const bytes = bytesOf(written)
-        const fields = 1 + type.operation.length
+    const property = fc.property(operation, fc.uint8Array({ maxLength: 20 }), fc.nat(300), (written, noise, at) => {
+      const type = operationTypeOf(written)
+      const bytes = bytesOf(written)
+      const fields = 1 + type.operation.length
 
-        bytes.set(noise.subarray(0, Math.max(0, bytes.length - fields - at)), Math.min(bytes.length, fields + at))
-        const outcomes = [0, 1].map(() => {
-          const executor = new StateMachineExecutor(new MapStateMachine())
-          const run = written instanceof Query ? executor.query : executor.command
-          try {
-            return JSON.stringify(run.call(executor, bytes, 0, bytes.length - 1, { index: 1, time: 1 }, 1))
-          } catch (error) {
-            if (!CopycatError.is(error)) throw error
-            return error.message
-          }
-        })
+      bytes.set(noise.subarray(0, Math.max(0, bytes.length - fields - at)), Math.min(bytes.length, fields + at))
+      const outcomes = [0, 1].map(() => {
+        const executor = new StateMachineExecutor(new MapStateMachine())
+        const run = written instanceof Query ? executor.query : executor.command
+        try {
+          return JSON.stringify(run.call(executor, bytes, 0, bytes.length - 1, { index: 1, time: 1 }, 1))
+        } catch (error) {
+          if (!CopycatError.is(error)) throw error
+          return error.message
+        }
+      })
 
-        expect(outcomes[0]).toBe(outcomes[1])
-      }),
-      { examples: [[new operations.SetValue({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]] },
-    )
+      expect(outcomes[0]).toBe(outcomes[1])
+    })
+
+    fc.assert(property, {
+      examples: [[new operations.SetValue({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]],
+    })
   })
 })

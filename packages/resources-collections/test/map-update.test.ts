@@ -30,7 +30,7 @@ describe('DistributedMap, computed', () => {
       await expect(call).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',
         outcome: 'not-applied',
-        message: expect.stringMatching(/^(update|compute)\w* on \S+: the callback has not returned .* 100 ms/) as unknown,
+        message: expect.stringMatching(/^(update|compute)\w* on \S+: the callback has not returned .* 100 ms/),
       })
     await expect(aborted).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied', cause: new Error('enough') })
     expect(await map.update('there', async (value) => value! + 1, { timeout: 100 })).toBe(2)
@@ -42,11 +42,11 @@ describe('DistributedMap, computed', () => {
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
 
-    expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(undefined)
+    expect(await map.updateIfPresent('a', (value) => value + 1)).toBeUndefined()
     expect(await map.computeIfAbsent('a', () => 5)).toBe(5)
     expect(await map.computeIfAbsent('a', () => 6)).toBe(5)
     expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(6)
-    expect(await map.computeIfAbsent('b', () => undefined)).toBe(undefined)
+    expect(await map.computeIfAbsent('b', () => undefined)).toBeUndefined()
 
     await map.delete('a')
     expect(await map.isEmpty()).toBe(true)

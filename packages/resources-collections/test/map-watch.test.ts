@@ -14,10 +14,10 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    const heard: number[] = []
+    const received: number[] = []
     let gone = 0
 
-    await one!.resource.onChange(({ value }) => heard.push(value!), { onDelete: () => gone++ })
+    await one!.resource.onChange(({ value }) => received.push(value!), { onDelete: () => gone++ })
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
@@ -27,7 +27,7 @@ describe('DistributedMap, watched', () => {
     await other!.copycat.delete('/it')
     await settled()
 
-    expect(heard).toEqual([1, 2])
+    expect(received).toEqual([1, 2])
     expect(gone).toBe(1)
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
     expect(await watch.next()).toMatchObject({ value: { key: 'a', value: 2 } })
@@ -209,9 +209,9 @@ describe('DistributedMap, watched', () => {
     const writer = other!.resource
     const all = new Reader(map)
     const ofB = new Reader(map, { key: 'b' })
-    const heard: Change[] = []
+    const received: Change[] = []
 
-    await map.onChange((change) => heard.push(change))
+    await map.onChange((change) => received.push(change))
     await settled()
 
     await writer.set('a', 1)
@@ -228,7 +228,7 @@ describe('DistributedMap, watched', () => {
 
     expect(all.changes.map(({ ordinal }) => ordinal)).toEqual([1, 1, 2, 3, 4, 1, 2, 3])
     expect(ofB.changes.map(({ ordinal }) => ordinal)).toEqual([1, 2, 1])
-    expect(heard).toEqual(all.changes)
+    expect(received).toEqual(all.changes)
 
     for (const [{ changes }, options] of [
       [all, {}],

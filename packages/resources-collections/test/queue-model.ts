@@ -44,68 +44,67 @@ type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 export async function behavesAsAList(
   parameters: { readonly numRuns: number; readonly endOnFailure?: boolean } = { numRuns },
 ): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 35 }), async (steps) => {
-      const { parties } = await createFixture(HangingQueue, 4)
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 35 }), async (steps) => {
+    const { parties } = await createFixture(HangingQueue, 4)
 
-      // It never waits, and its session never ends.
-      const producer = parties[3]!.resource
-      const takers: Taker[] = []
+    // It never waits, and its session never ends.
+    const producer = parties[3]!.resource
+    const takers: Taker[] = []
 
-      /** The waiters in the order of their calls. A number is the party of one that hangs. */
-      let line: (Taker | number)[] = []
+    /** The waiters in the order of their calls. A number is the party of one that hangs. */
+    let line: (Taker | number)[] = []
 
-      /** The parties of hanging waiters that were notified. Each keeps one item from `take`. */
-      let notified: number[] = []
-      let items: number[] = []
-      let offered = 0
+    /** The parties of hanging waiters that were notified. Each keeps one item from `take`. */
+    let notified: number[] = []
+    let items: number[] = []
+    let offered = 0
 
-      const run = async ({ kind, party, which }: Step): Promise<void> => {
-        const { resource: queue, client } = parties[party]!
-        const waiting = takers.filter(({ expected }) => expected === 'waiting')
-        if (kind === 'add') {
-          items.push(++offered)
-          await producer.add(offered)
-        } else if (kind === 'take') {
-          takers.push(new Taker(party, queue))
-          line.push(takers.at(-1)!)
-        } else if (kind === 'hang') {
-          line.push(party)
-          await queue.hang()
-        } else if (kind === 'poll') {
-          expect(await queue.peek()).toBe(items[0])
-          expect(await queue.poll()).toBe(items.shift())
-        } else if (kind === 'abort' && waiting[which] !== undefined) {
-          waiting[which].controller.abort()
-          waiting[which].expected = 'failed'
-        } else if (kind === 'clear') {
-          await queue.clear()
-          items = []
-        } else if (kind === 'end') {
-          client.end('expired')
-          client.recover()
-          for (const taker of waiting) if (taker.party === party) taker.expected = 'failed'
-          line = line.filter((waiter) => waiter !== party)
-          notified = notified.filter((waiter) => waiter !== party)
-        }
+    const run = async ({ kind, party, which }: Step): Promise<void> => {
+      const { resource: queue, client } = parties[party]!
+      const waiting = takers.filter(({ expected }) => expected === 'waiting')
+      if (kind === 'add') {
+        items.push(++offered)
+        await producer.add(offered)
+      } else if (kind === 'take') {
+        takers.push(new Taker(party, queue))
+        line.push(takers.at(-1)!)
+      } else if (kind === 'hang') {
+        line.push(party)
+        await queue.hang()
+      } else if (kind === 'poll') {
+        expect(await queue.peek()).toBe(items[0])
+        expect(await queue.poll()).toBe(items.shift())
+      } else if (kind === 'abort' && waiting[which] !== undefined) {
+        waiting[which].controller.abort()
+        waiting[which].expected = 'failed'
+      } else if (kind === 'clear') {
+        await queue.clear()
+        items = []
+      } else if (kind === 'end') {
+        client.end('expired')
+        client.recover()
+        for (const taker of waiting) if (taker.party === party) taker.expected = 'failed'
+        line = line.filter((waiter) => waiter !== party)
+        notified = notified.filter((waiter) => waiter !== party)
+      }
+    }
+
+    for (const one of steps) {
+      await run(one)
+      line = line.filter((waiter) => typeof waiter === 'number' || waiter.expected === 'waiting')
+
+      while (line.length > 0 && items.length > notified.length) {
+        const next = line.shift()!
+        if (typeof next === 'number') notified.push(next)
+        else next.expected = items.shift()!
       }
 
-      for (const one of steps) {
-        await run(one)
-        line = line.filter((waiter) => typeof waiter === 'number' || waiter.expected === 'waiting')
+      await settled()
+      expect(takers.map(({ actual }) => actual)).toEqual(takers.map(({ expected }) => expected))
+      expect(await producer.size()).toBe(items.length)
+      expect(await producer.isEmpty()).toBe(items.length === 0)
+    }
+  })
 
-        while (line.length > 0 && items.length > notified.length) {
-          const next = line.shift()!
-          if (typeof next === 'number') notified.push(next)
-          else next.expected = items.shift()!
-        }
-
-        await settled()
-        expect(takers.map(({ actual }) => actual)).toEqual(takers.map(({ expected }) => expected))
-        expect(await producer.size()).toBe(items.length)
-        expect(await producer.isEmpty()).toBe(items.length === 0)
-      }
-    }),
-    parameters,
-  )
+  await fc.assert(property, parameters)
 }

@@ -44,8 +44,8 @@ describe('DistributedLeaderElection', () => {
   it('says who leads, with the data of the candidate, and emits each change', async () => {
     const { parties } = await createFixture(DistributedLeaderElection<{ readonly host: string }>, 3)
     const [one, other, third] = parties.map(({ resource }) => resource)
-    const told: unknown[] = []
-    const listener = await third!.onChange((leader) => told.push(leader))
+    const reported: unknown[] = []
+    const listener = await third!.onChange((leader) => reported.push(leader))
 
     const leadership = await one!.campaign({ data: { host: 'a' } })
     const first = { epoch: leadership.epoch, session: parties[0]!.client.session, data: { host: 'a' } }
@@ -61,11 +61,11 @@ describe('DistributedLeaderElection', () => {
 
     parties[1]!.client.end('expired')
     await settled()
-    expect(told).toEqual([first, second, undefined])
+    expect(reported).toEqual([first, second, undefined])
 
     await third!.campaign()
     await settled()
-    expect(told.at(-1)).toMatchObject({ session: parties[2]!.client.session, data: undefined })
+    expect(reported.at(-1)).toMatchObject({ session: parties[2]!.client.session, data: undefined })
 
     listener.close()
     expect(await third!.leader()).toMatchObject({ data: undefined })
@@ -73,14 +73,14 @@ describe('DistributedLeaderElection', () => {
 
   it('ends the listeners of a deleted election', async () => {
     const { parties } = await createFixture(DistributedLeaderElection, 2)
-    const told: string[] = []
+    const reported: string[] = []
 
-    await parties[0]!.resource.onChange(() => told.push('changed'), { onDelete: () => told.push('deleted') })
+    await parties[0]!.resource.onChange(() => reported.push('changed'), { onDelete: () => reported.push('deleted') })
     await parties[0]!.resource.campaign()
     await parties[1]!.copycat.delete('/it', { force: true })
     await settled()
 
-    expect(told).toEqual(['changed', 'deleted'])
+    expect(reported).toEqual(['changed', 'deleted'])
   })
 
   it('runs the job of the leader once at a time, and elects the candidate again only after the job has ended', async () => {
@@ -160,31 +160,31 @@ describe('DistributedLeaderElection', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
-    const told: string[] = []
-    one!.resource.onLoss((epoch) => told.push(`lost ${epoch > 0}`))
+    const reported: string[] = []
+    one!.resource.onLoss((epoch) => reported.push(`lost ${epoch > 0}`))
 
-    await one!.resource.onElection(() => told.push('one'))
+    await one!.resource.onElection(() => reported.push('one'))
     await settled()
-    await other!.resource.onElection(() => told.push('other'))
+    await other!.resource.onElection(() => reported.push('other'))
     one!.client.suspend()
-    expect(told).toEqual(['one', 'lost true'])
+    expect(reported).toEqual(['one', 'lost true'])
 
     await settled()
-    expect(told).toEqual(['one', 'lost true', 'other'])
+    expect(reported).toEqual(['one', 'lost true', 'other'])
 
     await other!.resource.resign()
     await settled()
-    expect(told).toEqual(['one', 'lost true', 'other', 'one'])
+    expect(reported).toEqual(['one', 'lost true', 'other', 'one'])
   })
 
   it('keeps its candidates in a new session, after all others', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
-    const told: string[] = []
+    const reported: string[] = []
 
-    await one!.resource.onElection(() => told.push('one'))
-    await other!.resource.onElection(() => told.push('other'))
+    await one!.resource.onElection(() => reported.push('one'))
+    await other!.resource.onElection(() => reported.push('other'))
     await settled()
     one!.client.end('expired')
     await settled()
@@ -193,7 +193,7 @@ describe('DistributedLeaderElection', () => {
     await settled()
     other!.client.end('closed')
     await settled()
-    expect(told).toEqual(['one', 'other', 'one'])
+    expect(reported).toEqual(['one', 'other', 'one'])
 
     const leader = await one!.resource.leader()
     expect(leader?.session).toBe(one!.client.session)
@@ -260,12 +260,12 @@ describe('DistributedLeaderElection', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)
-    const told: string[] = []
+    const reported: string[] = []
 
-    await one!.resource.onElection(() => told.push('one'))
+    await one!.resource.onElection(() => reported.push('one'))
     await settled()
 
-    await other!.resource.onElection(() => told.push('other'))
+    await other!.resource.onElection(() => reported.push('other'))
     one!.client.miss(true)
     one!.client.miss(false)
     other!.client.miss(true)
@@ -277,16 +277,16 @@ describe('DistributedLeaderElection', () => {
     await other!.resource.resign()
     await settled()
 
-    expect(told).toEqual(['one', 'other', 'one'])
+    expect(reported).toEqual(['one', 'other', 'one'])
   })
 
   it('calls onDelete of each candidate once, also if it missed the event, but not of a closed one', async () => {
     const {
       parties: [one, other, third],
     } = await createFixture(DistributedLeaderElection, 3)
-    const told: string[] = []
+    const reported: string[] = []
     const stand = (party: typeof one, name: string): Promise<Listener> =>
-      party!.resource.onElection(() => told.push(`${name} won`), { onDelete: () => told.push(`${name} ended`) })
+      party!.resource.onElection(() => reported.push(`${name} won`), { onDelete: () => reported.push(`${name} ended`) })
 
     await stand(one, 'leader')
     await stand(other, 'waiting')
@@ -299,16 +299,16 @@ describe('DistributedLeaderElection', () => {
     third!.client.miss(true)
     await other!.copycat.delete('/it', { force: true })
     await settled()
-    expect([...told].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
+    expect([...reported].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
 
     third!.client.miss(false)
     await settled()
 
     for (const { client } of [one!, other!, third!]) client.miss(false)
     await settled()
-    expect(told.slice(3)).toEqual(['missing ended'])
+    expect(reported.slice(3)).toEqual(['missing ended'])
     await expect(stand(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-    expect(told).toHaveLength(4)
+    expect(reported).toHaveLength(4)
   })
 
   it('does not register a candidate again while its client drains', async () => {
@@ -340,7 +340,7 @@ describe('DistributedLeaderElection', () => {
       await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     }
     await settled()
-    expect(await other!.resource.leader()).toBe(undefined)
+    expect(await other!.resource.leader()).toBeUndefined()
 
     const leadership = await other!.resource.campaign()
     other!.client.end('expired')
@@ -459,17 +459,17 @@ describe('DistributedLeaderElection', () => {
       parties: [one],
     } = await createFixture(DistributedLeaderElection)
     const other = await new ResourceClient(one!.client, new Serializer()).create('/other', DistributedLeaderElection)
-    const told: string[] = []
+    const reported: string[] = []
 
     await Promise.all([
       one!.resource.onElection(() => {
-        if (told.length === 0) one!.client.suspend()
-        told.push('one')
+        if (reported.length === 0) one!.client.suspend()
+        reported.push('one')
       }),
-      other.onElection(() => told.push('other')),
+      other.onElection(() => reported.push('other')),
     ])
     await settled()
 
-    expect(told).toContain('other')
+    expect(reported).toContain('other')
   })
 })

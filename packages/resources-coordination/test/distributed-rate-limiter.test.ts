@@ -131,7 +131,7 @@ describe('DistributedRateLimiter', () => {
     await pass(500)
 
     const second = one.take('bob')
-    expect(await Promise.race([second, settled()]), 'it lets the event loop turn').toBe(undefined)
+    expect(await Promise.race([second, settled()]), 'it lets the event loop turn').toBeUndefined()
 
     await pass(0)
     expect(await first).toEqual(unreachable)

@@ -12,54 +12,54 @@ describe('DistributedTopic', () => {
       party: fc.nat(2),
       which: fc.nat(3),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
-        const { parties } = await createFixture(DistributedTopic<number>, 3)
-        const subscribers: {
-          readonly party: number
-          readonly listener: Listener
-          readonly heard: number[]
-          readonly expected: number[]
-        }[] = []
-        const open = new Set<(typeof subscribers)[number]>()
 
-        for (const [message, { kind, party, which }] of steps.entries()) {
-          const { resource, client } = parties[party]!
-          if (kind === 'publish') {
-            await resource.publish(message)
-            for (const subscriber of open) subscriber.expected.push(message)
-          } else if (kind === 'listen') {
-            const heard: number[] = []
-            const subscriber = { party, listener: await resource.onMessage((each) => heard.push(each)), heard, expected: [] }
-            subscribers.push(subscriber)
-            open.add(subscriber)
-          } else if (kind === 'close') {
-            const subscriber = [...open][which]
-            subscriber?.listener.close()
-            if (subscriber !== undefined) open.delete(subscriber)
-          } else {
-            client.end('expired')
-            client.recover()
-          }
-          await settled()
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      const { parties } = await createFixture(DistributedTopic<number>, 3)
+      const subscribers: {
+        readonly party: number
+        readonly listener: Listener
+        readonly received: number[]
+        readonly expected: number[]
+      }[] = []
+      const open = new Set<(typeof subscribers)[number]>()
+
+      for (const [message, { kind, party, which }] of steps.entries()) {
+        const { resource, client } = parties[party]!
+        if (kind === 'publish') {
+          await resource.publish(message)
+          for (const subscriber of open) subscriber.expected.push(message)
+        } else if (kind === 'listen') {
+          const received: number[] = []
+          const subscriber = { party, listener: await resource.onMessage((each) => received.push(each)), received, expected: [] }
+          subscribers.push(subscriber)
+          open.add(subscriber)
+        } else if (kind === 'close') {
+          const subscriber = [...open][which]
+          subscriber?.listener.close()
+          if (subscriber !== undefined) open.delete(subscriber)
+        } else {
+          client.end('expired')
+          client.recover()
         }
+        await settled()
+      }
 
-        for (const { heard, expected } of subscribers) expect(heard).toEqual(expected)
-      }),
-      { numRuns },
-    )
+      for (const { received, expected } of subscribers) expect(received).toEqual(expected)
+    })
+
+    await fc.assert(property, { numRuns })
   })
 
   it('keeps the order of the messages of one session, which gets them too', async () => {
     const {
       parties: [one],
     } = await createFixture(DistributedTopic<{ n: number }>)
-    const heard: number[] = []
+    const received: number[] = []
 
-    await one!.resource.onMessage(({ n }) => heard.push(n))
+    await one!.resource.onMessage(({ n }) => received.push(n))
     await Promise.all(Array.from({ length: 100 }, (_, n) => one!.resource.publish({ n })))
 
-    expect(heard).toEqual(Array.from({ length: 100 }, (_, n) => n))
+    expect(received).toEqual(Array.from({ length: 100 }, (_, n) => n))
     await expect(one!.resource.publish((() => 0) as never)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })
 })

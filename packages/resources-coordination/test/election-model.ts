@@ -198,27 +198,26 @@ async function run(
 export async function electsAsAListDoes(
   parameters: { readonly numRuns: number; readonly endOnFailure?: boolean } = { numRuns },
 ): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-      const { parties } = await createFixture(DistributedLeaderElection, 3)
-      const model = new Model()
-      const real = new Real(parties)
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    const { parties } = await createFixture(DistributedLeaderElection, 3)
+    const model = new Model()
+    const real = new Real(parties)
 
-      for (const one of steps) {
-        await run(one, model, real, parties[one.party]!)
-        await settled()
-        expect(real.told).toEqual(model.told)
+    for (const one of steps) {
+      await run(one, model, real, parties[one.party]!)
+      await settled()
+      expect(real.told).toEqual(model.told)
 
-        const leader = await parties[0]!.resource.leader()
-        expect(leader?.session).toBe(model.leader === undefined ? undefined : parties[model.leader.party]!.client.session)
-        expect(leader?.data).toBe(model.leader?.party)
-        for (const [candidate, { signal }] of real.terms)
-          expect(signal.aborted, 'a term is over when it is not the first').toBe(candidate !== model.leader)
-        if (model.leader?.isTold === true) expect(await parties[1]!.resource.isLeader(real.epochs.at(-1)!)).toBe(true)
-      }
+      const leader = await parties[0]!.resource.leader()
+      expect(leader?.session).toBe(model.leader === undefined ? undefined : parties[model.leader.party]!.client.session)
+      expect(leader?.data).toBe(model.leader?.party)
+      for (const [candidate, { signal }] of real.terms)
+        expect(signal.aborted, 'a term is over when it is not the first').toBe(candidate !== model.leader)
+      if (model.leader?.isTold === true) expect(await parties[1]!.resource.isLeader(real.epochs.at(-1)!)).toBe(true)
+    }
 
-      expect(real.epochs).toEqual([...new Set(real.epochs)].sort((a, b) => a - b))
-    }),
-    parameters,
-  )
+    expect(real.epochs).toEqual([...new Set(real.epochs)].sort((a, b) => a - b))
+  })
+
+  await fc.assert(property, parameters)
 }

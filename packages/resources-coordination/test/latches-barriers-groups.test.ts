@@ -33,43 +33,43 @@ describe('DistributedCountDownLatch', () => {
       party: fc.nat(1),
       which: fc.nat(3),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-        const { parties } = await createFixture(DistributedCountDownLatch)
-        const waiters: Waiter[] = []
-        let count = 0
 
-        for (const { kind, party, which } of steps) {
-          const { resource, client } = parties[party]!
-          const waiting = waiters.filter(({ expected }) => expected === 'waiting')
-          if (kind === 'set') {
-            expect(await resource.trySetCount(which + 1)).toBe(count === 0)
-            if (count === 0) count = which + 1
-          } else if (kind === 'down') {
-            if (count === 1) for (const waiter of waiting) waiter.expected = 'through'
-            count = Math.max(0, count - 1)
-            expect(await resource.countDown()).toBe(count)
-          } else if (kind === 'await') {
-            const waiter = startWaiting(resource, party)
-            waiters.push(waiter)
-            if (count === 0) waiter.expected = 'through'
-          } else if (kind === 'abort') {
-            const waiter = waiting[which]
-            waiter?.controller.abort()
-            if (waiter !== undefined) waiter.expected = 'failed'
-          } else {
-            client.end('expired')
-            client.recover()
-            for (const waiter of waiting) if (waiter.party === party) waiter.expected = 'failed'
-          }
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const { parties } = await createFixture(DistributedCountDownLatch)
+      const waiters: Waiter[] = []
+      let count = 0
 
-          await settled()
-          expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
-          expect(await resource.getCount()).toBe(count)
+      for (const { kind, party, which } of steps) {
+        const { resource, client } = parties[party]!
+        const waiting = waiters.filter(({ expected }) => expected === 'waiting')
+        if (kind === 'set') {
+          expect(await resource.trySetCount(which + 1)).toBe(count === 0)
+          if (count === 0) count = which + 1
+        } else if (kind === 'down') {
+          if (count === 1) for (const waiter of waiting) waiter.expected = 'through'
+          count = Math.max(0, count - 1)
+          expect(await resource.countDown()).toBe(count)
+        } else if (kind === 'await') {
+          const waiter = startWaiting(resource, party)
+          waiters.push(waiter)
+          if (count === 0) waiter.expected = 'through'
+        } else if (kind === 'abort') {
+          const waiter = waiting[which]
+          waiter?.controller.abort()
+          if (waiter !== undefined) waiter.expected = 'failed'
+        } else {
+          client.end('expired')
+          client.recover()
+          for (const waiter of waiting) if (waiter.party === party) waiter.expected = 'failed'
         }
-      }),
-      { numRuns },
-    )
+
+        await settled()
+        expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
+        expect(await resource.getCount()).toBe(count)
+      }
+    })
+
+    await fc.assert(property, { numRuns })
   })
 
   it('resolves a wait that has missed the event', async () => {
@@ -132,39 +132,38 @@ describe('DistributedBarrier', () => {
       party: fc.nat(2),
       which: fc.nat(2),
     })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
-        const { parties } = await createFixture(DistributedBarrier, 3)
 
-        expect(await parties[0]!.resource.initialize(3)).toBe(3)
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      const { parties } = await createFixture(DistributedBarrier, 3)
 
-        const waiters: Waiter[] = []
-        for (const { kind, party, which } of steps) {
-          const { resource, client } = parties[party]!
-          const waiting = waiters.filter(({ expected }) => expected === 'waiting')
-          if (kind === 'arrive') {
-            const waiter = startWaiting(resource, party)
-            waiters.push(waiter)
-            if (waiting.length === 2) for (const each of [...waiting, waiter]) each.expected = 'through'
-          } else {
-            const leaving =
-              kind === 'abort' ? waiting.slice(which, which + 1) : waiting.filter((waiter) => waiter.party === party)
-            if (kind === 'end') {
-              client.end('expired')
-              client.recover()
-            }
+      expect(await parties[0]!.resource.initialize(3)).toBe(3)
 
-            for (const waiter of leaving) if (kind === 'abort') waiter.controller.abort()
-            if (leaving.length > 0) for (const waiter of waiting) waiter.expected = leaving.includes(waiter) ? 'failed' : 'broken'
+      const waiters: Waiter[] = []
+      for (const { kind, party, which } of steps) {
+        const { resource, client } = parties[party]!
+        const waiting = waiters.filter(({ expected }) => expected === 'waiting')
+        if (kind === 'arrive') {
+          const waiter = startWaiting(resource, party)
+          waiters.push(waiter)
+          if (waiting.length === 2) for (const each of [...waiting, waiter]) each.expected = 'through'
+        } else {
+          const leaving = kind === 'abort' ? waiting.slice(which, which + 1) : waiting.filter((waiter) => waiter.party === party)
+          if (kind === 'end') {
+            client.end('expired')
+            client.recover()
           }
 
-          await settled()
-          expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
-          expect(await resource.waiting()).toBe(waiters.filter(({ expected }) => expected === 'waiting').length)
+          for (const waiter of leaving) if (kind === 'abort') waiter.controller.abort()
+          if (leaving.length > 0) for (const waiter of waiting) waiter.expected = leaving.includes(waiter) ? 'failed' : 'broken'
         }
-      }),
-      { numRuns },
-    )
+
+        await settled()
+        expect(waiters.map(({ actual }) => actual)).toEqual(waiters.map(({ expected }) => expected))
+        expect(await resource.waiting()).toBe(waiters.filter(({ expected }) => expected === 'waiting').length)
+      }
+    })
+
+    await fc.assert(property, { numRuns })
   })
 
   it('keeps the first number of parties, and refuses arrivals before it is set', async () => {
@@ -201,61 +200,61 @@ describe('DistributedBarrier', () => {
 describe('DistributedGroup', () => {
   it('lists its members, the oldest first, and reports who joins and leaves', async () => {
     const step = fc.record({ kind: fc.constantFrom('join', 'join', 'leave', 'end'), party: fc.nat(1), which: fc.nat(3) })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
-        const { parties } = await createFixture(DistributedGroup<string>, 3)
-        const told: string[] = []
-        const watching = parties[2]!.resource
 
-        await watching.onJoin(({ metadata }) => told.push(`+${metadata}`))
-        await watching.onLeave(({ metadata }) => told.push(`-${metadata}`))
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      const { parties } = await createFixture(DistributedGroup<string>, 3)
+      const reported: string[] = []
+      const watching = parties[2]!.resource
 
-        let members: { readonly party: number; readonly name: string; readonly leave: () => Promise<void> }[] = []
-        const expected: string[] = []
-        for (const [at, { kind, party, which }] of steps.entries()) {
-          const { resource, client } = parties[party]!
-          if (kind === 'join') {
-            const membership = await resource.join(`${at}`)
-            members.push({ party, name: `${at}`, leave: () => membership.leave() })
-            expected.push(`+${at}`)
-          } else if (kind === 'leave') {
-            const member = members[which]
-            if (member === undefined) continue
+      await watching.onJoin(({ metadata }) => reported.push(`+${metadata}`))
+      await watching.onLeave(({ metadata }) => reported.push(`-${metadata}`))
 
-            await member.leave()
-            members = members.filter((one) => one !== member)
-            expected.push(`-${member.name}`)
-          } else {
-            client.end('expired')
-            client.recover()
-            await settled()
+      let members: { readonly party: number; readonly name: string; readonly leave: () => Promise<void> }[] = []
+      const expected: string[] = []
+      for (const [at, { kind, party, which }] of steps.entries()) {
+        const { resource, client } = parties[party]!
+        if (kind === 'join') {
+          const membership = await resource.join(`${at}`)
+          members.push({ party, name: `${at}`, leave: () => membership.leave() })
+          expected.push(`+${at}`)
+        } else if (kind === 'leave') {
+          const member = members[which]
+          if (member === undefined) continue
 
-            const own = members.filter((one) => one.party === party)
-            for (const { name } of own) expected.push(`-${name}`)
-            for (const { name } of own) expected.push(`+${name}`)
-            members = [...members.filter((one) => one.party !== party), ...own]
-          }
+          await member.leave()
+          members = members.filter((one) => one !== member)
+          expected.push(`-${member.name}`)
+        } else {
+          client.end('expired')
+          client.recover()
+          await settled()
 
-          const present = await watching.members()
-          expect(present.map(({ metadata }) => metadata)).toEqual(members.map(({ name }) => name))
-          expect(present.map(({ session }) => session)).toEqual(members.map((one) => parties[one.party]!.client.session))
-          expect((await watching.oldest())?.metadata).toBe(members[0]?.name)
+          const own = members.filter((one) => one.party === party)
+          for (const { name } of own) expected.push(`-${name}`)
+          for (const { name } of own) expected.push(`+${name}`)
+          members = [...members.filter((one) => one.party !== party), ...own]
         }
 
-        expect(told).toEqual(expected)
-      }),
-      { numRuns },
-    )
+        const present = await watching.members()
+        expect(present.map(({ metadata }) => metadata)).toEqual(members.map(({ name }) => name))
+        expect(present.map(({ session }) => session)).toEqual(members.map((one) => parties[one.party]!.client.session))
+        expect((await watching.oldest())?.metadata).toBe(members[0]?.name)
+      }
+
+      expect(reported).toEqual(expected)
+    })
+
+    await fc.assert(property, { numRuns })
   })
 
   it('keeps a member that has missed events, and only once', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedGroup<string>)
-    const told: string[] = []
+    const reported: string[] = []
     const membership = await one!.resource.join('here')
 
-    await one!.resource.onLeave(({ metadata }) => told.push(metadata), { onGap: () => told.push('gap') })
+    await one!.resource.onLeave(({ metadata }) => reported.push(metadata), { onGap: () => reported.push('gap') })
     one!.client.miss(true)
     one!.client.miss(false)
     await settled()
@@ -263,7 +262,7 @@ describe('DistributedGroup', () => {
 
     await membership.leave()
     await settled()
-    expect(told).toEqual(['gap', 'here'])
+    expect(reported).toEqual(['gap', 'here'])
   })
 
   it('removes a member whose join failed, and keeps one while the cluster is overloaded', async () => {
@@ -324,13 +323,13 @@ describe('DistributedGroup', () => {
     const {
       parties: [one, other, third],
     } = await createFixture(DistributedGroup<string>, 3)
-    const told: string[] = []
+    const reported: string[] = []
     const join = (party: typeof one, name: string): Promise<GroupMembership> =>
-      party!.resource.join(name, { onDelete: () => told.push(name) })
+      party!.resource.join(name, { onDelete: () => reported.push(name) })
 
     await join(one, 'one')
     await join(other, 'other')
-    await other!.resource.onJoin(() => undefined, { onDelete: () => told.push('listener') })
+    await other!.resource.onJoin(() => undefined, { onDelete: () => reported.push('listener') })
     await join(third, 'missing')
 
     const leaver = await join(one, 'left')
@@ -338,13 +337,13 @@ describe('DistributedGroup', () => {
     third!.client.miss(true)
     await other!.copycat.delete('/it')
     await settled()
-    expect([...told].sort()).toEqual(['listener', 'one', 'other'])
+    expect([...reported].sort()).toEqual(['listener', 'one', 'other'])
 
     for (const { client } of [one!, other!, third!]) client.miss(false)
     await settled()
-    expect(told.slice(3)).toEqual(['missing'])
+    expect(reported.slice(3)).toEqual(['missing'])
     await expect(join(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-    expect(told).toHaveLength(4)
+    expect(reported).toHaveLength(4)
   })
 
   it('is left at the end of a block', async () => {

@@ -215,30 +215,29 @@ export async function behavesAsAList<R extends PermitResource>(
   kind: Kind<R>,
   parameters: { readonly numRuns: number; readonly endOnFailure?: boolean } = { numRuns },
 ): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
-      const world = await createFixture(kind.type, 3)
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    const world = await createFixture(kind.type, 3)
 
-      await kind.begin?.(world.parties[0]!.resource)
-      const model = new Model(kind.permits)
-      const requests: Request[] = []
-      const tokens: number[] = []
+    await kind.begin?.(world.parties[0]!.resource)
+    const model = new Model(kind.permits)
+    const requests: Request[] = []
+    const tokens: number[] = []
 
-      for (const one of steps) {
-        await run(kind, one, model, requests, world)
-        await settled()
-        expect(requests.map(({ state }) => state)).toEqual(model.asked.map(({ state }) => state))
+    for (const one of steps) {
+      await run(kind, one, model, requests, world)
+      await settled()
+      expect(requests.map(({ state }) => state)).toEqual(model.asked.map(({ state }) => state))
 
-        for (const { state, handle } of requests) {
-          if (state === 'held' && !tokens.includes(handle!.token)) tokens.push(handle!.token)
-          if (state === 'over') expect(() => handle!.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
-        }
+      for (const { state, handle } of requests) {
+        if (state === 'held' && !tokens.includes(handle!.token)) tokens.push(handle!.token)
+        if (state === 'over') expect(() => handle!.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
       }
+    }
 
-      expect(tokens).toEqual([...tokens].sort((a, b) => a - b))
-    }),
-    parameters,
-  )
+    expect(tokens).toEqual([...tokens].sort((a, b) => a - b))
+  })
+
+  await fc.assert(property, parameters)
 }
 
 /** {@link behavesAsAList} for a lock. */

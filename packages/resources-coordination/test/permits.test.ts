@@ -38,7 +38,7 @@ describe('DistributedLock', () => {
       parties: [one],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
-    expect(await one!.resource.tryLock()).toBe(undefined)
+    expect(await one!.resource.tryLock()).toBeUndefined()
 
     const second = one!.resource.lock()
     await handle.release()
@@ -54,7 +54,7 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const { token } = handle
 
-    expect(await beside.tryLock()).toBe(undefined)
+    expect(await beside.tryLock()).toBeUndefined()
 
     const next = beside.lock()
     await settled()
@@ -241,7 +241,7 @@ describe('DistributedLock', () => {
     other!.client.miss(false)
     await settled()
     cluster.advance(100)
-    expect(await waiting).toBe(undefined)
+    expect(await waiting).toBeUndefined()
 
     arrive()
     await settled()

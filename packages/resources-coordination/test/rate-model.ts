@@ -31,8 +31,10 @@ const examples: [max: 100, steps: Step[]][] = [
  * @throws when a window sees more than max, or when tokens never come back.
  */
 export async function staysWithinLimit(): Promise<void> {
-  await fc.assert(
-    fc.asyncProperty(fc.constantFrom(7, 40, 100), fc.array(step, { minLength: 10, maxLength: 30 }), async (max, steps) => {
+  const property = fc.asyncProperty(
+    fc.constantFrom(7, 40, 100),
+    fc.array(step, { minLength: 10, maxLength: 30 }),
+    async (max, steps) => {
       const { cluster, parties } = await createFixture(DistributedRateLimiter, 3)
       const options = { max, duration, onUnreachable: 'deny' } as const
       const limits = parties.map(({ resource }) => resource.of('api', options))
@@ -74,7 +76,8 @@ export async function staysWithinLimit(): Promise<void> {
       cluster.advance(5 * duration)
       await settled()
       expect(await take(0, max)).toBe(true)
-    }),
-    { numRuns, examples },
+    },
   )
+
+  await fc.assert(property, { numRuns, examples })
 }

@@ -19,9 +19,9 @@ const failures: Readonly<Record<string, (client: StateMachineClient) => void>> =
 it.each(Object.entries(failures))('a subscription whose renewal %s reports the gap, backs off, and goes on', async (_, fail) => {
   const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
   const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
-  const heard: string[] = []
+  const received: string[] = []
 
-  await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push('gap') })
+  await topic.onMessage((message) => received.push(message), { onGap: () => received.push('gap') })
 
   const pass = async (seconds: number): Promise<void> => {
     for (let step = 0; step < 10 * seconds; step++) await nextTurn(client.cluster.advance(100))
@@ -37,12 +37,12 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
   client.miss(false)
   await pass(10)
   expect(renewals).toBeLessThan(12)
-  expect(heard).toEqual(['gap'])
+  expect(received).toEqual(['gap'])
 
   spy.mockRestore()
   await pass(6)
   await topic.publish('again')
-  expect(heard).toEqual(['gap', 'gap', 'again'])
+  expect(received).toEqual(['gap', 'gap', 'again'])
 })
 
 it('subscriptions that back off are not renewed all at once, so that their confirmations do not cause the next gap', async () => {

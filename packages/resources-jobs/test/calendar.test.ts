@@ -50,16 +50,17 @@ describe('the dates of a calendar', () => {
   it('are the same whether time goes through them or jumps', () => {
     const calendars = ['*/7 1-3 * * *', '30 2 * * 0', '0 */5 1,15 * 3'].map((cron) => calendarOf(cron, 'Europe/Berlin'))
     const from = fc.integer({ min: Date.UTC(2025, 2, 20), max: Date.UTC(2025, 10) })
-    fc.assert(
-      fc.property(fc.constantFrom(...calendars), from, fc.nat(1_000_000_000), (calendar, start, jump) => {
-        const first = firstOccurrence(calendar, start)
-        let last = first
 
-        while (firstOccurrence(calendar, last + 1) <= first + jump) last = firstOccurrence(calendar, last + 1)
+    const property = fc.property(fc.constantFrom(...calendars), from, fc.nat(1_000_000_000), (calendar, start, jump) => {
+      const first = firstOccurrence(calendar, start)
+      let last = first
 
-        expect(lastOccurrence(calendar, first, first + jump)).toBe(last)
-      }),
-    )
+      while (firstOccurrence(calendar, last + 1) <= first + jump) last = firstOccurrence(calendar, last + 1)
+
+      expect(lastOccurrence(calendar, first, first + jump)).toBe(last)
+    })
+
+    fc.assert(property)
   })
 })
 

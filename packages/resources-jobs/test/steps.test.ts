@@ -21,7 +21,10 @@ describe('steps', () => {
     const calls: string[] = []
 
     await queue.work(async ({ step, snooze }) => {
-      const charged = await step('charge', () => (calls.push('charge'), { at: new Date(5) }))
+      const charged = await step('charge', () => {
+        calls.push('charge')
+        return { at: new Date(5) }
+      })
       await step('nothing', () => void calls.push('nothing'))
       await step('ship', () => {
         if (calls.push('ship') === 3) snooze(1_000)
@@ -186,7 +189,11 @@ describe('the limits of steps', () => {
   it('allow 1,000 steps of 1 KB, each of which runs once', async () => {
     let runs = 0
     const { queue, id } = await withJob(async ({ step, attempt }) => {
-      for (let n = 0; n < 1_000; n++) await step(String(n), () => (runs++, 'x'.repeat(1_000)))
+      for (let n = 0; n < 1_000; n++)
+        await step(String(n), () => {
+          runs++
+          return 'x'.repeat(1_000)
+        })
       if (attempt < 3) throw new Error('the database is busy')
     })
 
@@ -203,7 +210,11 @@ describe('the limits of steps', () => {
   ])('fail the job at once for %s, even if the handler catches the error', async (_, count, value, expectedRuns, message) => {
     let runs = 0
     const { queue, id, warnings } = await withJob(async ({ step }) => {
-      for (let n = 0; n < count; n++) await step(String(n), () => (runs++, value)).catch(() => undefined)
+      for (let n = 0; n < count; n++)
+        await step(String(n), () => {
+          runs++
+          return value
+        }).catch(() => undefined)
     })
 
     await expect(queue.result(id)).rejects.toThrow(message)

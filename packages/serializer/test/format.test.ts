@@ -135,15 +135,15 @@ describe('the format', () => {
   it('of plain values is compatible with msgpackr, in both directions', () => {
     const serializer = new Serializer()
     const msgpackr = new Packr({ useRecords: false, variableMapSize: true })
-    fc.assert(
-      fc.property(plainValue, (value) => {
-        const bytes = serializer.encode(value)
 
-        expect(hex(bytes)).toBe(hex(msgpackr.pack(value)))
-        expect(serializer.readObject(msgpackr.pack(value))).toStrictEqual(value)
-        expect(serializer.readObject(new Packr({ useRecords: false }).pack(value))).toStrictEqual(value)
-      }),
-      { numRuns: runCount(1000) },
-    )
+    const property = fc.property(plainValue, (value) => {
+      const bytes = serializer.encode(value)
+
+      expect(hex(bytes)).toBe(hex(msgpackr.pack(value)))
+      expect(serializer.readObject(msgpackr.pack(value))).toStrictEqual(value)
+      expect(serializer.readObject(new Packr({ useRecords: false }).pack(value))).toStrictEqual(value)
+    })
+
+    fc.assert(property, { numRuns: runCount(1000) })
   })
 })

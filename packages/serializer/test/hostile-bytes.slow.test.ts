@@ -55,34 +55,33 @@ describe('reading hostile bytes', () => {
 
   it('returns a value or a SerializationError for values with changed, removed and inserted bytes', () => {
     const change = fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 }), fc.constantFrom('set', 'insert', 'delete'))
-    fc.assert(
-      fc.property(anyValue, fc.array(change, { minLength: 1, maxLength: 6 }), (value, changes) => {
-        const bytes = [...serializer.encode(value)]
-        for (const [at, byte, how] of changes) {
-          const place = at % (bytes.length + 1)
-          bytes.splice(place, how === 'insert' ? 0 : 1, ...(how === 'delete' ? [] : [byte]))
-        }
 
-        survives(Uint8Array.from(bytes))
-      }),
-      { numRuns: 6000 },
-    )
+    const property = fc.property(anyValue, fc.array(change, { minLength: 1, maxLength: 6 }), (value, changes) => {
+      const bytes = [...serializer.encode(value)]
+      for (const [at, byte, how] of changes) {
+        const place = at % (bytes.length + 1)
+        bytes.splice(place, how === 'insert' ? 0 : 1, ...(how === 'delete' ? [] : [byte]))
+      }
+
+      survives(Uint8Array.from(bytes))
+    })
+
+    fc.assert(property, { numRuns: 6000 })
   })
 
   it('refuses every value with missing or additional bytes', () => {
-    fc.assert(
-      fc.property(anyValue, (value) => {
-        const bytes = serializer.encode(value)
-        for (let end = 0; end < Math.min(bytes.length, 60); end++) {
-          if (!refuses(bytes.subarray(0, end))) throw new Error(`${end} of ${bytes.length} bytes were a value`)
-        }
+    const property = fc.property(anyValue, (value) => {
+      const bytes = serializer.encode(value)
+      for (let end = 0; end < Math.min(bytes.length, 60); end++) {
+        if (!refuses(bytes.subarray(0, end))) throw new Error(`${end} of ${bytes.length} bytes were a value`)
+      }
 
-        for (const extra of [0, 0x80, 0xc9]) {
-          if (!refuses(Uint8Array.from([...bytes, extra]))) throw new Error(`a value with ${extra} after it was one`)
-        }
-      }),
-      { numRuns: 300 },
-    )
+      for (const extra of [0, 0x80, 0xc9]) {
+        if (!refuses(Uint8Array.from([...bytes, extra]))) throw new Error(`a value with ${extra} after it was one`)
+      }
+    })
+
+    fc.assert(property, { numRuns: 300 })
   })
 
   it.each<[string, Uint8Array]>([

@@ -89,25 +89,24 @@ describe('nested values', () => {
     const leaf = fc.oneof(anyValue, fc.constantFrom('\ud800', 2n ** 70n, { '\ud800': 1 }))
     let written = 0
 
-    fc.assert(
-      fc.property(chain, leaf, fc.boolean(), (kinds, innermost, keepReferences) => {
-        const serializer = create(10, keepReferences)
-        const value = kinds.reduce((inner, contain) => contain(inner), innermost)
-        let bytes: Uint8Array
+    const property = fc.property(chain, leaf, fc.boolean(), (kinds, innermost, keepReferences) => {
+      const serializer = create(10, keepReferences)
+      const value = kinds.reduce((inner, contain) => contain(inner), innermost)
+      let bytes: Uint8Array
 
-        try {
-          bytes = serializer.encode(value)
-        } catch (error) {
-          expect(error).toBeInstanceOf(SerializationError)
-          return
-        }
+      try {
+        bytes = serializer.encode(value)
+      } catch (error) {
+        expect(error).toBeInstanceOf(SerializationError)
+        return
+      }
 
-        written++
+      written++
 
-        expect(isDeepStrictEqual(serializer.readObject(bytes), value)).toBe(true)
-      }),
-      { numRuns: 2000 },
-    )
+      expect(isDeepStrictEqual(serializer.readObject(bytes), value)).toBe(true)
+    })
+
+    fc.assert(property, { numRuns: 2000 })
 
     expect(written).toBeGreaterThan(200)
   })

@@ -128,17 +128,16 @@ describe('a serializer that keeps references', () => {
   })
 
   it('writes the usual bytes for a value without shared objects, and any serializer can read all its bytes', () => {
-    fc.assert(
-      fc.property(anyValue, (value) => {
-        const plain = new Serializer()
-        expect(isDeepStrictEqual(plain.readObject(create().encode(value)), value)).toBe(true)
+    const property = fc.property(anyValue, (value) => {
+      const plain = new Serializer()
+      expect(isDeepStrictEqual(plain.readObject(create().encode(value)), value)).toBe(true)
 
-        // A copy without references has no shared objects.
-        const copy = plain.copy(value)
-        expect(create().encode(copy)).toEqual(plain.encode(copy))
-      }),
-      { numRuns: runCount(500) },
-    )
+      // A copy without references has no shared objects.
+      const copy = plain.copy(value)
+      expect(create().encode(copy)).toEqual(plain.encode(copy))
+    })
+
+    fc.assert(property, { numRuns: runCount(500) })
   })
 
   it('writes an independent value if a class does not write it to its output', () => {

@@ -30,50 +30,50 @@ describe('Serializer', () => {
 
   it('always writes the same bytes for the same value, in any serializer', () => {
     const serializer = new Serializer()
-    fc.assert(
-      fc.property(anyValue, anyValue, (value, other) => {
-        const bytes = new Uint8Array(serializer.encode(value))
 
-        serializer.encode(other)
+    const property = fc.property(anyValue, anyValue, (value, other) => {
+      const bytes = new Uint8Array(serializer.encode(value))
 
-        expect(isDeepStrictEqual(new Uint8Array(serializer.encode(value)), bytes)).toBe(true)
-        expect(isDeepStrictEqual(new Uint8Array(new Serializer().encode(serializer.readObject(bytes))), bytes)).toBe(true)
-      }),
-      { numRuns: runCount(500) },
-    )
+      serializer.encode(other)
+
+      expect(isDeepStrictEqual(new Uint8Array(serializer.encode(value)), bytes)).toBe(true)
+      expect(isDeepStrictEqual(new Uint8Array(new Serializer().encode(serializer.readObject(bytes))), bytes)).toBe(true)
+    })
+
+    fc.assert(property, { numRuns: runCount(500) })
   })
 
   it('never changes returned bytes, also with writes to outputs in between', () => {
     const serializer = new Serializer()
     const output = HeapBuffer.allocate(1024, 1 << 24)
-    fc.assert(
-      fc.property(fc.array(fc.tuple(anyValue, fc.boolean()), { maxLength: 20 }), (values) => {
-        const given: Uint8Array[] = []
-        const expected: unknown[] = []
 
-        output.clear()
-        for (const [value, goesToOutput] of values) {
-          if (goesToOutput) {
-            serializer.writeObject(value, output)
-          } else {
-            given.push(serializer.encode(value))
-            expected.push(value)
-          }
+    const property = fc.property(fc.array(fc.tuple(anyValue, fc.boolean()), { maxLength: 20 }), (values) => {
+      const given: Uint8Array[] = []
+      const expected: unknown[] = []
+
+      output.clear()
+      for (const [value, goesToOutput] of values) {
+        if (goesToOutput) {
+          serializer.writeObject(value, output)
+        } else {
+          given.push(serializer.encode(value))
+          expected.push(value)
         }
+      }
 
-        expect(
-          isDeepStrictEqual(
-            given.map((bytes) => serializer.readObject(bytes)),
-            expected,
-          ),
-        ).toBe(true)
+      expect(
+        isDeepStrictEqual(
+          given.map((bytes) => serializer.readObject(bytes)),
+          expected,
+        ),
+      ).toBe(true)
 
-        output.flip()
-        for (const [value, wentToOutput] of values)
-          if (wentToOutput) expect(isDeepStrictEqual(serializer.readObject(output), value)).toBe(true)
-      }),
-      { numRuns: runCount(500) },
-    )
+      output.flip()
+      for (const [value, wentToOutput] of values)
+        if (wentToOutput) expect(isDeepStrictEqual(serializer.readObject(output), value)).toBe(true)
+    })
+
+    fc.assert(property, { numRuns: runCount(500) })
   })
 
   it('round-trips numbers, strings and bytes at the boundaries of every width', () => {
@@ -268,19 +268,18 @@ describe('Serializer', () => {
   it('reads a value within a larger buffer, and does not keep the buffer', () => {
     const serializer = new Serializer()
 
-    fc.assert(
-      fc.property(anyValue, fc.nat({ max: 20 }), (value, at) => {
-        const bytes = serializer.encode(value)
-        const block = new Uint8Array(at + bytes.length + 9).fill(0xc1)
+    const property = fc.property(anyValue, fc.nat({ max: 20 }), (value, at) => {
+      const bytes = serializer.encode(value)
+      const block = new Uint8Array(at + bytes.length + 9).fill(0xc1)
 
-        block.set(bytes, at)
-        const read = serializer.readObject(block, at, at + bytes.length)
-        block.fill(0)
+      block.set(bytes, at)
+      const read = serializer.readObject(block, at, at + bytes.length)
+      block.fill(0)
 
-        expect(isDeepStrictEqual(read, value)).toBe(true)
-      }),
-      { numRuns: 300 },
-    )
+      expect(isDeepStrictEqual(read, value)).toBe(true)
+    })
+
+    fc.assert(property, { numRuns: 300 })
 
     expect(() => serializer.readObject(new Uint8Array(3), 2, 1)).toThrow(SerializationError)
     expect(() => serializer.readObject(new Uint8Array(3), 0, 4)).toThrow(SerializationError)

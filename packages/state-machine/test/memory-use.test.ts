@@ -42,18 +42,19 @@ describe('memoryOf', () => {
 describe('the memory of a VersionedMap', () => {
   it('depends only on its entries, and not on their history', () => {
     const change = fc.tuple(fc.string({ maxLength: 1 }), fc.option(fc.oneof(fc.string(), fc.array(fc.string()))))
-    fc.assert(
-      fc.property(fc.array(change, { size: 'medium' }), (changes) => {
-        const changed = new VersionedMap<unknown>()
-        const installed = new VersionedMap<unknown>()
-        const empty = changed.memoryBytes()
 
-        for (const [key, value] of changes) void (value === null ? changed.delete(key) : changed.set(key, value))
-        installed.install(changed.snapshot())
+    const property = fc.property(fc.array(change, { size: 'medium' }), (changes) => {
+      const changed = new VersionedMap<unknown>()
+      const installed = new VersionedMap<unknown>()
+      const empty = changed.memoryBytes()
 
-        expect(changed.memoryBytes()).toBe(installed.memoryBytes())
-        expect(changed.memoryBytes() > empty).toBe(changed.size > 0)
-      }),
-    )
+      for (const [key, value] of changes) void (value === null ? changed.delete(key) : changed.set(key, value))
+      installed.install(changed.snapshot())
+
+      expect(changed.memoryBytes()).toBe(installed.memoryBytes())
+      expect(changed.memoryBytes() > empty).toBe(changed.size > 0)
+    })
+
+    fc.assert(property)
   })
 })

@@ -48,7 +48,7 @@ it.each(['EIO: i/o error', 'ENOSPC: no space left on device'])(
           code: 'COPYCAT_STORAGE_FAILED',
           outcome: 'not-applied',
           cause,
-          message: expect.stringMatching(new RegExp(`^data .*: ${message}$`)) as unknown,
+          message: expect.stringMatching(new RegExp(`^data .*: ${message}$`)),
         })
       }
     }

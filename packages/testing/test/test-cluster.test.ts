@@ -71,7 +71,7 @@ describe('TestCluster', () => {
     expect(await map.get('a')).toBe(1)
 
     await cluster.advance(1_250)
-    expect(await map.get('a')).toBe(undefined)
+    expect(await map.get('a')).toBeUndefined()
   })
 
   it('continues when its leader is killed, which restarts with all acknowledged writes', async () => {

@@ -81,14 +81,14 @@ describe('LocalNetwork', () => {
       (options) => new LocalTransport({ network, logger: silentLogger, ...options }),
     )
 
-    const heard: string[] = []
+    const received: string[] = []
     const { address } = await a!.listen({ host: 'a', port: 1 }, (connection) => {
       connection.handle(1, (body, respond) => respond?.([body]))
-      connection.onClose(({ error }) => heard.push(`server: ${error?.message}`))
+      connection.onClose(({ error }) => received.push(`server: ${error?.message}`))
     })
     const across = await b!.connect(address)
     const free = await elsewhere!.connect(address)
-    across.onClose(({ error }) => heard.push(`client: ${error?.message}`))
+    across.onClose(({ error }) => received.push(`client: ${error?.message}`))
 
     network.partition(['a'], ['b'])
     await expect(across.request(1, [], { timeout: 5 })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT' })
@@ -97,7 +97,7 @@ describe('LocalNetwork', () => {
       outcome: 'not-applied',
     })
     expect(across.isOpen).toBe(true)
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
 
     await free.request(1, [], { timeout: 1_000 })
     const given = new AbortController()
@@ -108,7 +108,7 @@ describe('LocalNetwork', () => {
     network.heal()
     const again = await b!.connect(address)
     await again.request(1, [], { timeout: 1_000 })
-    expect(heard.sort()).toEqual([
+    expect(received.sort()).toEqual([
       'client: the connection was lost in a partition',
       'server: the connection was lost in a partition',
     ])

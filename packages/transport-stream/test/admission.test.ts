@@ -84,7 +84,7 @@ describe('Admission', () => {
     connect('d', web).load.holds(200)
     expect(dismissed).toEqual(['b'])
     expect(lines).toEqual([expect.stringContaining("client 'web' is making this server hold 650 bytes")])
-    expect(admission.reachedLimits).toMatchObject([{ message: expect.stringContaining('maxBufferedBytes') as unknown }])
+    expect(admission.reachedLimits).toMatchObject([{ message: expect.stringContaining('maxBufferedBytes') }])
 
     for (const address of ['e', 'e', 'f']) connect(address).load.holds(240)
     expect(dismissed).toEqual(['b', 'e'])

@@ -14,27 +14,27 @@ describe('PendingRequests', () => {
   })
 
   it('finds requests that are added and removed in any order, and fails the rest oldest first', () => {
-    fc.assert(
-      fc.property(
-        fc.array(fc.oneof(fc.constant('add' as const), fc.nat(40)), { maxLength: 400 }),
-        fc.constantFrom(0, 0xffffff00),
-        (steps, first) => {
-          const pending = new PendingRequests()
-          Object.assign(pending, { last: first })
+    const property = fc.property(
+      fc.array(fc.oneof(fc.constant('add' as const), fc.nat(40)), { maxLength: 400 }),
+      fc.constantFrom(0, 0xffffff00),
+      (steps, first) => {
+        const pending = new PendingRequests()
+        Object.assign(pending, { last: first })
 
-          const open: { correlation: number; name: string }[] = []
-          const failed: string[] = []
-          for (const [at, step] of steps.entries()) {
-            if (step === 'add') open.push({ correlation: add(pending, { failed, name: String(at) }), name: String(at) })
-            else if (step < open.length) expect(pending.take(open.splice(step, 1)[0]!.correlation)).toBeDefined()
-          }
-          expect(pending.size).toBe(open.length)
+        const open: { correlation: number; name: string }[] = []
+        const failed: string[] = []
+        for (const [at, step] of steps.entries()) {
+          if (step === 'add') open.push({ correlation: add(pending, { failed, name: String(at) }), name: String(at) })
+          else if (step < open.length) expect(pending.take(open.splice(step, 1)[0]!.correlation)).toBeDefined()
+        }
+        expect(pending.size).toBe(open.length)
 
-          pending.failAll(Infinity, 'closed', undefined)
-          expect(failed.map((line) => line.split(' ')[0])).toEqual(open.map(({ name }) => name))
-        },
-      ),
+        pending.failAll(Infinity, 'closed', undefined)
+        expect(failed.map((line) => line.split(' ')[0])).toEqual(open.map(({ name }) => name))
+      },
     )
+
+    fc.assert(property)
   })
 
   it('accepts many more requests while one stays pending', () => {

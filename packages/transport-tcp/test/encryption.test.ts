@@ -302,7 +302,10 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
   const open = new Set<Socket>()
   onTestFinished(() => open.forEach((socket) => socket.destroy()))
 
-  const hold = (socket: Socket): Socket => (open.add(socket.on('close', () => open.delete(socket))), socket)
+  const hold = (socket: Socket): Socket => {
+    open.add(socket.on('close', () => open.delete(socket)))
+    return socket
+  }
   const attacks = [
     async () => hold(await rawSocket(address)),
     async () => hold(await rawSocket(address)).write(Buffer.from('16030100c8010000c40303', 'hex')),

@@ -56,12 +56,12 @@ describe('TcpTransport', () => {
   })
 
   it('half a frame, then the end: ends only that connection, with one line in the log (T7)', async () => {
-    const told = firstLine()
+    const reported = firstLine()
     const socket = await rawSocket(server.address)
 
     socket.end(Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)]))
     await ended(socket)
-    await told
+    await reported
 
     expect([...lines]).toEqual([expect.stringContaining('in the middle of a frame')])
     expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)

@@ -82,7 +82,10 @@ describe('TcpTransport with TLS', () => {
     // Node.js warns about the variable.
     const warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
-    onTestFinished(() => void (vi.unstubAllEnvs(), warning.mockRestore()))
+    onTestFinished(() => {
+      vi.unstubAllEnvs()
+      warning.mockRestore()
+    })
 
     const member = create({ tls: { ...clientCertificate, ca, requestCert: true, members: ['localhost'] } })
 

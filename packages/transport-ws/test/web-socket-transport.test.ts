@@ -140,7 +140,7 @@ describe('WebSocketTransport', () => {
     await expect(create({}).connect({ host: 'localhost', port: 1 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',
-      message: expect.stringMatching(/localhost:1: connect .*::1.*, connect ECONNREFUSED 127\.0\.0\.1:1$/) as unknown,
+      message: expect.stringMatching(/localhost:1: connect .*::1.*, connect ECONNREFUSED 127\.0\.0\.1:1$/),
     })
   })
 

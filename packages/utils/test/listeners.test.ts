@@ -95,13 +95,13 @@ describe('Listeners', () => {
 
   it('what a listener throws is published on a diagnostics channel too, where somebody listens there (X16)', () => {
     const logger = recordingLogger()
-    const told: unknown[] = []
+    const reported: unknown[] = []
     let hasSubscribers = false
     const channel = {
       get hasSubscribers() {
         return hasSubscribers
       },
-      publish: (message: unknown) => void told.push(message),
+      publish: (message: unknown) => void reported.push(message),
     }
 
     const listeners = new Listeners<number>(
@@ -115,11 +115,11 @@ describe('Listeners', () => {
       throw error
     })
     listeners.notify(1)
-    expect(told).toEqual([])
+    expect(reported).toEqual([])
 
     hasSubscribers = true
     listeners.notify(2)
-    expect(told).toEqual([{ message: 'a listener threw an error', error }])
+    expect(reported).toEqual([{ message: 'a listener threw an error', error }])
     expect(logger.lines).toEqual([
       ['error', 'a listener threw an error', error],
       ['error', 'a listener threw an error', error],

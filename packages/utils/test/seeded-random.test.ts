@@ -27,15 +27,16 @@ describe('SeededRandom', () => {
     // The first outputs for the state 1, 2, 3, 4. Other implementations are tested with the same numbers.
     expect(draws(new SeededRandom([1, 2, 3, 4]), 4)).toEqual([11_520, 0, 5_927_040, 70_819_200])
     const word = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff })
-    fc.assert(
-      fc.property(
-        fc.tuple(word, word, word, word).filter((words) => words.some((each) => each !== 0)),
-        (words) => {
-          const exact = words.map((each) => BigInt.asUintN(32, BigInt(each))) as [bigint, bigint, bigint, bigint]
-          expect(draws(new SeededRandom(words), 20)).toEqual(reference(exact, 20))
-        },
-      ),
+
+    const property = fc.property(
+      fc.tuple(word, word, word, word).filter((words) => words.some((each) => each !== 0)),
+      (words) => {
+        const exact = words.map((each) => BigInt.asUintN(32, BigInt(each))) as [bigint, bigint, bigint, bigint]
+        expect(draws(new SeededRandom(words), 20)).toEqual(reference(exact, 20))
+      },
     )
+
+    fc.assert(property)
   })
 
   it('never starts with zeros only', () => {

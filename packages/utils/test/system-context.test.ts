@@ -153,9 +153,9 @@ describe('SystemContext', () => {
   })
 
   it('publishes on the diagnostics channels of Node.js', () => {
-    const heard: unknown[] = []
+    const received: unknown[] = []
     const subscriber = (message: unknown): void => {
-      heard.push(message)
+      received.push(message)
     }
 
     channel('copycat:test').subscribe(subscriber)
@@ -164,7 +164,7 @@ describe('SystemContext', () => {
 
     ours.publish({ a: 1 })
     channel('copycat:test').unsubscribe(subscriber)
-    expect(heard).toEqual([{ a: 1 }])
+    expect(received).toEqual([{ a: 1 }])
     expect(ours.hasSubscribers).toBe(false)
   })
 

@@ -33,7 +33,9 @@ export async function startRedis(): Promise<Server | undefined> {
   const isInstalled = await new Promise<boolean>((resolve, reject) => {
     child.on('error', () => resolve(false))
     child.on('exit', () => reject(new Error(`redis-server has not started. Is the port ${port} in use?`)))
-    child.stdout.on('data', (text: Buffer) => void (text.includes('Ready to accept connections') && resolve(true)))
+    child.stdout.on('data', (text: Buffer) => {
+      if (text.includes('Ready to accept connections')) resolve(true)
+    })
   })
 
   const stop = (): Promise<unknown> => {

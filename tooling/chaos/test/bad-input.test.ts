@@ -68,7 +68,7 @@ describe("a directory that is not this member's", () => {
     const other = cluster.startMemberElsewhere({ ...cluster.members[0]!, port: 0 }, cluster.directoryOf(1))
     await expect(other).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_LOCKED',
-      message: expect.stringContaining(String(cluster.pidOf(1))) as unknown,
+      message: expect.stringContaining(String(cluster.pidOf(1))),
     })
   })
 
@@ -83,7 +83,7 @@ describe("a directory that is not this member's", () => {
       }),
     ).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_MISMATCH',
-      message: expect.stringContaining('belongs to member 3') as unknown,
+      message: expect.stringContaining('belongs to member 3'),
     })
     await cluster.startMember(3)
   })
@@ -96,7 +96,7 @@ describe("a directory that is not this member's", () => {
     await cluster.kill(3)
     await expect(cluster.startMember(3, { directory: foreign.directoryOf(3) })).rejects.toMatchObject({
       code: 'COPYCAT_IDENTITY',
-      message: expect.stringContaining('cluster') as unknown,
+      message: expect.stringContaining('cluster'),
     })
 
     await foreign.stop()

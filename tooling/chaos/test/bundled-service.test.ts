@@ -75,7 +75,7 @@ it.each([
   const { child, ended } = await start(unavailableReason)
   child.kill('SIGTERM')
 
-  expect(await ended).toEqual({ code: 0, errors: expect.stringMatching(line) as unknown })
+  expect(await ended).toEqual({ code: 0, errors: expect.stringMatching(line) })
 })
 
 it('with exit: false the process stays', async () => {
@@ -92,5 +92,5 @@ it.each([
   ['expiry', /failed and cannot recover.*the session has ended/s],
 ])('a replica that is of no use any more ends its process with exit code 1: %s', async (unavailableReason, line) => {
   const service = await start(unavailableReason)
-  expect(await service.ended).toEqual({ code: 1, errors: expect.stringMatching(line) as unknown })
+  expect(await service.ended).toEqual({ code: 1, errors: expect.stringMatching(line) })
 })

@@ -89,7 +89,12 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     await vi.waitFor(() => expect(logged).toMatch(line), patience)
 
     const servers = [...cluster.servers.values()]
-    await Promise.all(servers.map((server) => (server.kill('SIGKILL'), once(server, 'exit'))))
+    await Promise.all(
+      servers.map((server) => {
+        server.kill('SIGKILL')
+        return once(server, 'exit')
+      }),
+    )
     await startMembers()
 
     expect(copycat(`log ${path.join(cluster.directory, '3')} --limit 20`)).toMatch(/ ops +\d+ +delete \/carts /)

@@ -9,7 +9,7 @@ const never = (): number => {
 function experienced(): CostOracle {
   const oracle = new CostOracle()
 
-  for (let i = 0; i < 62; i++) expect(oracle.judge('a', 1000, 1, never)).toBe(undefined)
+  for (let i = 0; i < 62; i++) expect(oracle.judge('a', 1000, 1, never)).toBeUndefined()
   return oracle
 }
 
@@ -25,14 +25,14 @@ describe('CostOracle', () => {
 
   it('accepts an input whose fastest repetition is not too slow', () => {
     const times = [90, 50, 60, 70, 80]
-    expect(experienced().judge('a', 900, 100, () => times.pop()!)).toBe(undefined)
+    expect(experienced().judge('a', 900, 100, () => times.pop()!)).toBeUndefined()
   })
 
   it('does not repeat ordinary inputs, or compare inputs of other sizes or targets', () => {
     const oracle = experienced()
 
-    expect(oracle.judge('a', 1000, 50, never)).toBe(undefined)
-    expect(oracle.judge('a', 10_000, 1000, never)).toBe(undefined)
-    expect(oracle.judge('b', 1000, 1000, never)).toBe(undefined)
+    expect(oracle.judge('a', 1000, 50, never)).toBeUndefined()
+    expect(oracle.judge('a', 10_000, 1000, never)).toBeUndefined()
+    expect(oracle.judge('b', 1000, 1000, never)).toBeUndefined()
   })
 })

@@ -7,7 +7,7 @@ const inputs = 12_000
 describe.each(kindNames)('fuzzing %s', (kind) => {
   it('finds no violation in a short run, in which every decoder accepts and refuses inputs', () => {
     const run = new FuzzRun(kind, 1)
-    expect(run.runBatch(inputs)).toBe(undefined)
+    expect(run.runBatch(inputs)).toBeUndefined()
 
     const { counts } = run
     expect(counts.inputs).toBe(inputs)

@@ -61,7 +61,8 @@ const register: AtomicObject<RegisterInput, RegisterOutput, Scalar> = {
       if (input.type === 'read') return before
 
       if (input.type !== 'compareAndSet' || before === input.expected) value = input.value
-      return input.type === 'write' ? undefined : input.type === 'exchange' ? before : before === input.expected
+      if (input.type === 'write') return undefined
+      return input.type === 'exchange' ? before : before === input.expected
     }
   },
 }

@@ -27,22 +27,21 @@ describe('memo', () => {
 
     for (const object of atomicObjects) {
       for (const hashMask of [0, 1, 5]) {
-        fc.assert(
-          fc.property(mutatedHistories(object, 7), (history) => {
-            const expected = isLinearizable(history, object.model) ? 'linearizable' : 'illegal'
-            const memos = { quick: () => new HashMemo(hashMask), exact: () => new ExactMemo() }
-            expect(checkWith(history, object.model, {}, memos).verdict).toBe(expected)
+        const property = fc.property(mutatedHistories(object, 7), (history) => {
+          const expected = isLinearizable(history, object.model) ? 'linearizable' : 'illegal'
+          const memos = { quick: () => new HashMemo(hashMask), exact: () => new ExactMemo() }
+          expect(checkWith(history, object.model, {}, memos).verdict).toBe(expected)
 
-            const quick = partition(history, object.model).map(
-              (part) => new Search(object.model, part, new HashMemo(hashMask), Infinity).run().verdict,
-            )
-            if (expected === 'linearizable' && quick.includes('illegal')) misled++
+          const quick = partition(history, object.model).map(
+            (part) => new Search(object.model, part, new HashMemo(hashMask), Infinity).run().verdict,
+          )
+          if (expected === 'linearizable' && quick.includes('illegal')) misled++
 
-            // A search that succeeds has found a valid order, whatever its memo missed.
-            if (expected === 'illegal') expect(quick).toContain('illegal')
-          }),
-          { numRuns: 200 },
-        )
+          // A search that succeeds has found a valid order, whatever its memo missed.
+          if (expected === 'illegal') expect(quick).toContain('illegal')
+        })
+
+        fc.assert(property, { numRuns: 200 })
       }
     }
 
@@ -98,17 +97,17 @@ describe('versions that no output shows', () => {
 
     const object = atomicObjects.find(({ model }) => model.name === 'versioned register')!
     const seen = { linearizable: 0, illegal: 0, unknown: 0 }
-    fc.assert(
-      fc.property(mutatedHistories(object, 6), (history) => {
-        const { verdict } = check(history, object.model)
 
-        seen[verdict]++
-        const isLegal = hasOrder<Concrete, unknown, unknown>(history, { value: null, version: 0 }, steps as never)
+    const property = fc.property(mutatedHistories(object, 6), (history) => {
+      const { verdict } = check(history, object.model)
 
-        expect(verdict, JSON.stringify(history)).toBe(isLegal ? 'linearizable' : 'illegal')
-      }),
-      { numRuns: 500 },
-    )
+      seen[verdict]++
+      const isLegal = hasOrder<Concrete, unknown, unknown>(history, { value: null, version: 0 }, steps as never)
+
+      expect(verdict, JSON.stringify(history)).toBe(isLegal ? 'linearizable' : 'illegal')
+    })
+
+    fc.assert(property, { numRuns: 500 })
 
     expect(Math.min(seen.linearizable, seen.illegal)).toBeGreaterThan(50)
   })

@@ -67,17 +67,16 @@ describe('a counter that never decreases', () => {
   it('gets the same verdict as by trying every order', () => {
     const seen = { linearizable: 0, illegal: 0, unknown: 0 }
 
-    fc.assert(
-      fc.property(mutatedHistories(growing as AtomicObject, 7), (history) => {
-        const result = check(history, growing.model as AtomicObject['model'])
-        seen[result.verdict]++
+    const property = fc.property(mutatedHistories(growing as AtomicObject, 7), (history) => {
+      const result = check(history, growing.model as AtomicObject['model'])
+      seen[result.verdict]++
 
-        expect(result.verdict, report(result)).toBe(
-          isLinearizable(history, growing.model as AtomicObject['model']) ? 'linearizable' : 'illegal',
-        )
-      }),
-      { numRuns: 1_000 },
-    )
+      expect(result.verdict, report(result)).toBe(
+        isLinearizable(history, growing.model as AtomicObject['model']) ? 'linearizable' : 'illegal',
+      )
+    })
+
+    fc.assert(property, { numRuns: 1_000 })
 
     expect(seen.linearizable).toBeGreaterThan(100)
     expect(seen.illegal).toBeGreaterThan(100)

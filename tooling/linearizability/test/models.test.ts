@@ -41,44 +41,41 @@ describe('each model satisfies the rules of Model', () => {
     })
 
     it(`${model.name}: a read makes no impossible operation possible`, () => {
-      fc.assert(
-        fc.property(world, ([state, read, other]) => {
-          if (!model.isRead(read.input, read.output)) return
-          const after = step(state, read)
+      const property = fc.property(world, ([state, read, other]) => {
+        if (!model.isRead(read.input, read.output)) return
+        const after = step(state, read)
 
-          if (step(after, other) !== undefined) expect(step(state, other)).toBeDefined()
-        }),
-        { numRuns: runCount(2000) },
-      )
+        if (step(after, other) !== undefined) expect(step(state, other)).toBeDefined()
+      })
+
+      fc.assert(property, { numRuns: runCount(2000) })
     })
 
     it(`${model.name}: stateAfter returns the state after the step`, () => {
-      fc.assert(
-        fc.property(world, ([state, one]) => {
-          const told = model.stateAfter?.(one.input, one.output)
-          const next = step(state, one)
+      const property = fc.property(world, ([state, one]) => {
+        const reported = model.stateAfter?.(one.input, one.output)
+        const next = step(state, one)
 
-          if (told !== undefined && next !== undefined) expect(model.key(next)).toBe(model.key(told))
-        }),
-        { numRuns: runCount(2000) },
-      )
+        if (reported !== undefined && next !== undefined) expect(model.key(next)).toBe(model.key(reported))
+      })
+
+      fc.assert(property, { numRuns: runCount(2000) })
     })
 
     it(`${model.name}: an operation that overwrites is possible without the operation before it`, () => {
-      fc.assert(
-        fc.property(fc.tuple(world, steps), ([[state, other, one], probe]) => {
-          if (model.overwrites?.(one.input, one.output) !== true) return
+      const property = fc.property(fc.tuple(world, steps), ([[state, other, one], probe]) => {
+        if (model.overwrites?.(one.input, one.output) !== true) return
 
-          const both = step(step(state, other), one)
-          if (both === undefined) return
+        const both = step(step(state, other), one)
+        if (both === undefined) return
 
-          const alone = step(state, one)
+        const alone = step(state, one)
 
-          expect(alone).toBeDefined()
-          if (step(both, probe) !== undefined) expect(step(alone, probe)).toBeDefined()
-        }),
-        { numRuns: runCount(2000) },
-      )
+        expect(alone).toBeDefined()
+        if (step(both, probe) !== undefined) expect(step(alone, probe)).toBeDefined()
+      })
+
+      fc.assert(property, { numRuns: runCount(2000) })
     })
   }
 })

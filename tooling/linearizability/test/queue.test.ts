@@ -60,17 +60,16 @@ describe('a queue in which each item is enqueued once', () => {
       { minLength: 1, maxLength: 4 },
     )
 
-    fc.assert(
-      fc.property(queueHistories(8, 20, 20), changes, ({ operations }, changed) => {
-        const history = new History(changed.reduce(withChange, operations))
-        const result = check(history, queueModel())
+    const property = fc.property(queueHistories(8, 20, 20), changes, ({ operations }, changed) => {
+      const history = new History(changed.reduce(withChange, operations))
+      const result = check(history, queueModel())
 
-        seen[result.verdict]++
+      seen[result.verdict]++
 
-        expect(result.verdict, report(result)).toBe(isLinearizable(history, queueModel()) ? 'linearizable' : 'illegal')
-      }),
-      { numRuns: 1_000 },
-    )
+      expect(result.verdict, report(result)).toBe(isLinearizable(history, queueModel()) ? 'linearizable' : 'illegal')
+    })
+
+    fc.assert(property, { numRuns: 1_000 })
 
     expect(seen.linearizable).toBeGreaterThan(100)
     expect(seen.illegal).toBeGreaterThan(100)

@@ -22,15 +22,14 @@ describe('random histories', () => {
     it(`of a ${object.model.name} with random changes get the same verdict as by trying every order`, () => {
       const seen = { linearizable: 0, illegal: 0, unknown: 0 }
 
-      fc.assert(
-        fc.property(mutatedHistories(object, 7), (history) => {
-          const result = check(history, object.model)
-          seen[result.verdict]++
+      const property = fc.property(mutatedHistories(object, 7), (history) => {
+        const result = check(history, object.model)
+        seen[result.verdict]++
 
-          expect(result.verdict, report(result)).toBe(isLinearizable(history, object.model) ? 'linearizable' : 'illegal')
-        }),
-        { numRuns: 1000 },
-      )
+        expect(result.verdict, report(result)).toBe(isLinearizable(history, object.model) ? 'linearizable' : 'illegal')
+      })
+
+      fc.assert(property, { numRuns: 1000 })
 
       // A test that saw only one of the verdicts would prove little.
       expect(seen.linearizable).toBeGreaterThan(50)

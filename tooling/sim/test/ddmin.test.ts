@@ -16,17 +16,18 @@ describe('ddmin', () => {
 
   it('returns a part that fails, and from which no single item can be left out', async () => {
     // Any part has a verdict of its own, and the whole fails: as in a simulation, where less may do more.
-    await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 16 }), async (salt, length) => {
-        const whole = items.slice(0, length)
-        const fails = async (part: readonly number[]): Promise<boolean> => part.length === length || verdict(salt, part)
-        const found = await ddmin(whole, fails)
 
-        expect(await fails(found)).toBe(true)
-        for (const item of found) if (found.length > 1) expect(await fails(found.filter((kept) => kept !== item))).toBe(false)
-        expect(found).toEqual(whole.filter((item) => found.includes(item)))
-      }),
-    )
+    const property = fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 16 }), async (salt, length) => {
+      const whole = items.slice(0, length)
+      const fails = async (part: readonly number[]): Promise<boolean> => part.length === length || verdict(salt, part)
+      const found = await ddmin(whole, fails)
+
+      expect(await fails(found)).toBe(true)
+      for (const item of found) if (found.length > 1) expect(await fails(found.filter((kept) => kept !== item))).toBe(false)
+      expect(found).toEqual(whole.filter((item) => found.includes(item)))
+    })
+
+    await fc.assert(property)
   })
 
   it('needs few runs to find one item among many', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { EventJournal } from '../src/store/event-journal.ts'
 
 /** A journal with one client. Its session 5 was sent one event at each of these indexes. */
-class Bench {
+class Fixture {
   readonly broken: string[] = []
   readonly journal: EventJournal
   readonly session: { id: number } = { id: 5 }
@@ -38,51 +38,51 @@ class Bench {
 
 describe('EventJournal', () => {
   it('accepts events that arrive once and in order, or after an allowed gap', () => {
-    expect(new Bench(false, 10, 20, 30).hears(1, 2, 3).broken).toEqual([])
-    expect(new Bench(true, 10, 20, 30).hears(1, 0, 3).broken).toEqual([])
+    expect(new Fixture(false, 10, 20, 30).hears(1, 2, 3).broken).toEqual([])
+    expect(new Fixture(true, 10, 20, 30).hears(1, 0, 3).broken).toEqual([])
   })
 
   it('accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers (I37)', () => {
-    const bench = new Bench(false, 10, 20).hears(1, 2)
+    const fixture = new Fixture(false, 10, 20).hears(1, 2)
 
-    for (const [number, index] of [10, 20].entries()) bench.journal.told(9, number + 1, index)
-    bench.session.id = 9
+    for (const [number, index] of [10, 20].entries()) fixture.journal.told(9, number + 1, index)
+    fixture.session.id = 9
 
-    expect(bench.hears(0, 1, 2).broken).toEqual([])
-    expect(bench.hears(0).broken).toEqual(['I37'])
+    expect(fixture.hears(0, 1, 2).broken).toEqual([])
+    expect(fixture.hears(0).broken).toEqual(['I37'])
   })
 
   it('reports a replacing session without a reported gap, or without its first event (I37)', () => {
-    const silent = new Bench(false, 10, 20).hears(1)
+    const silent = new Fixture(false, 10, 20).hears(1)
     silent.session.id = 9
     expect(silent.hears(1).broken).toEqual(['I36'])
 
-    const bench = new Bench(false, 10, 20).hears(1)
-    bench.journal.told(9, 1, 10)
-    bench.journal.told(9, 2, 20)
-    bench.session.id = 9
-    expect(bench.hears(0, 2).broken).toEqual(['I37'])
+    const fixture = new Fixture(false, 10, 20).hears(1)
+    fixture.journal.told(9, 1, 10)
+    fixture.journal.told(9, 2, 20)
+    fixture.session.id = 9
+    expect(fixture.hears(0, 2).broken).toEqual(['I37'])
   })
 
   it('reports an event that arrives twice, out of order, or was never published (I36)', () => {
-    expect(new Bench(false, 10, 20).hears(1, 1).broken).toEqual(['I36'])
-    expect(new Bench(true, 10, 20).hears(0, 2, 1).broken).toEqual(['I36'])
-    expect(new Bench(false, 11, 20).hears(1).broken).toEqual(['I36'])
+    expect(new Fixture(false, 10, 20).hears(1, 1).broken).toEqual(['I36'])
+    expect(new Fixture(true, 10, 20).hears(0, 2, 1).broken).toEqual(['I36'])
+    expect(new Fixture(false, 11, 20).hears(1).broken).toEqual(['I36'])
   })
 
   it('reports a missing event without a gap, and a gap although nothing was lost (I37)', () => {
-    expect(new Bench(false, 10, 20).hears(2).broken).toEqual(['I37'])
-    expect(new Bench(false, 10, 20).hears(1, 0).broken).toEqual(['I37'])
+    expect(new Fixture(false, 10, 20).hears(2).broken).toEqual(['I37'])
+    expect(new Fixture(false, 10, 20).hears(1, 0).broken).toEqual(['I37'])
   })
 
   it('reports a result that arrives before an event on which it depends (I38)', () => {
-    const bench = new Bench(false, 10, 20, 30).hears(1)
-    bench.journal.answered(5, 15, 'get')
-    bench.journal.counted(5, 1)
-    expect(bench.broken).toEqual([])
+    const fixture = new Fixture(false, 10, 20, 30).hears(1)
+    fixture.journal.answered(5, 15, 'get')
+    fixture.journal.counted(5, 1)
+    expect(fixture.broken).toEqual([])
 
-    bench.journal.answered(5, 20, 'get')
-    bench.journal.counted(5, 2)
-    expect(bench.broken).toEqual(['I38', 'I38'])
+    fixture.journal.answered(5, 20, 'get')
+    fixture.journal.counted(5, 2)
+    expect(fixture.broken).toEqual(['I38', 'I38'])
   })
 })

@@ -15,7 +15,7 @@ import { fake } from '../fake.ts'
 import { callerOf, SchedulerBench } from '../scheduler-bench.ts'
 
 /** A leader that applies what it has logged when the test says so. */
-class Bench extends SchedulerBench {
+class Fixture extends SchedulerBench {
   caller = callerOf(true)
   hasMemory = true
   /** How many commands were logged each time. */
@@ -81,7 +81,7 @@ class Bench extends SchedulerBench {
 
 describe('CommandThrottle', () => {
   it('answers a frame that is logged in parts once, and lets no query overtake it', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     bench.maxCount = 400
 
     bench.send(1_000)
@@ -93,7 +93,7 @@ describe('CommandThrottle', () => {
   })
 
   it.each([true, false])('holds commands back until there is memory, and queries after them (named: %s)', (isNamed) => {
-    const bench = new Bench()
+    const bench = new Fixture()
     bench.caller = callerOf(isNamed)
     bench.hasMemory = false
 
@@ -112,15 +112,15 @@ describe('CommandThrottle', () => {
   })
 
   it("logs a named client's frame at once", () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     bench.send(1_000)
 
     expect(bench.logged).toEqual([1_000])
   })
 
   it('says that a refused frame was not applied only if none of its commands was logged', () => {
-    const whole = new Bench()
-    const split = new Bench()
+    const whole = new Fixture()
+    const split = new Fixture()
     split.maxCount = 10
 
     split.send(200)

@@ -7,7 +7,7 @@ const sessionOf = (id: number): Session =>
   new Session(id, 'key', 1_000, { account: String(Math.min(id, 100)), name: '', address: '', startedAt: 0 })
 
 /** Admission at a time that the test sets. */
-class Bench {
+class Fixture {
   now = 0
   readonly lines: string[] = []
   readonly admission: Admission
@@ -37,63 +37,63 @@ class Bench {
 
 describe('Admission', () => {
   it('admits commands up to the limit, and more as soon as some are applied', () => {
-    const bench = new Bench(40, 1_000)
-    for (let session = 1; session <= 4; session++) expect(bench.offer(session, 10, 1)).toBe(true)
-    expect(bench.offer(5, 1, 1)).toBe(false)
+    const fixture = new Fixture(40, 1_000)
+    for (let session = 1; session <= 4; session++) expect(fixture.offer(session, 10, 1)).toBe(true)
+    expect(fixture.offer(5, 1, 1)).toBe(false)
 
-    bench.admission.release(sessionOf(1), 10, 1)
-    expect(bench.offer(5, 10, 1)).toBe(true)
-    expect(bench.offer(1, 1, 1)).toBe(false)
+    fixture.admission.release(sessionOf(1), 10, 1)
+    expect(fixture.offer(5, 10, 1)).toBe(true)
+    expect(fixture.offer(1, 1, 1)).toBe(false)
   })
 
   it('admits bytes up to the limit', () => {
-    const bench = new Bench(1_000, 40)
-    for (let session = 1; session <= 4; session++) expect(bench.offer(session, 1, 10)).toBe(true)
-    expect(bench.offer(5, 1, 1)).toBe(false)
+    const fixture = new Fixture(1_000, 40)
+    for (let session = 1; session <= 4; session++) expect(fixture.offer(session, 1, 10)).toBe(true)
+    expect(fixture.offer(5, 1, 1)).toBe(false)
 
-    bench.admission.release(sessionOf(3), 1, 10)
-    expect(bench.offer(5, 1, 10)).toBe(true)
+    fixture.admission.release(sessionOf(3), 1, 10)
+    expect(fixture.offer(5, 1, 10)).toBe(true)
   })
 
   it('lets one session take up a quarter, however large its first frame is', () => {
-    const bench = new Bench(40, 1_000)
-    expect(bench.offer(1, 10, 1)).toBe(true)
-    expect(bench.offer(1, 1, 1)).toBe(false)
+    const fixture = new Fixture(40, 1_000)
+    expect(fixture.offer(1, 10, 1)).toBe(true)
+    expect(fixture.offer(1, 1, 1)).toBe(false)
 
-    bench.admission.release(sessionOf(1), 10, 1)
-    expect(bench.offer(1, 500, 9_000)).toBe(true)
-    expect(bench.offer(2, 1, 1)).toBe(false)
+    fixture.admission.release(sessionOf(1), 10, 1)
+    expect(fixture.offer(1, 500, 9_000)).toBe(true)
+    expect(fixture.offer(2, 1, 1)).toBe(false)
   })
 
   it('lets one client take up half, however many sessions it has', () => {
-    const bench = new Bench(40, 1_000)
-    expect([100, 101, 102, 1].map((session) => bench.offer(session, 10, 1))).toEqual([true, true, false, true])
+    const fixture = new Fixture(40, 1_000)
+    expect([100, 101, 102, 1].map((session) => fixture.offer(session, 10, 1))).toEqual([true, true, false, true])
   })
 
   it('reports an overload until a second after the last rejection, and logs at most every ten seconds', () => {
-    const bench = new Bench(1, 1_000)
-    expect(bench.admission.refusingSince).toBe(undefined)
+    const fixture = new Fixture(1, 1_000)
+    expect(fixture.admission.refusingSince).toBeUndefined()
 
-    bench.offer(1, 1, 1)
-    for (bench.now = 100; bench.now < 5_000; bench.now += 500) expect(bench.offer(2, 1, 1)).toBe(false)
-    expect(bench.admission.refusingSince).toBe(100)
-    expect(bench.lines).toHaveLength(1)
+    fixture.offer(1, 1, 1)
+    for (fixture.now = 100; fixture.now < 5_000; fixture.now += 500) expect(fixture.offer(2, 1, 1)).toBe(false)
+    expect(fixture.admission.refusingSince).toBe(100)
+    expect(fixture.lines).toHaveLength(1)
 
-    bench.now = 6_000
-    expect(bench.admission.refusingSince).toBe(undefined)
+    fixture.now = 6_000
+    expect(fixture.admission.refusingSince).toBeUndefined()
 
-    bench.now = 20_000
-    bench.offer(2, 1, 1)
-    expect(bench.admission.refusingSince).toBe(20_000)
-    expect(bench.lines).toHaveLength(2)
+    fixture.now = 20_000
+    fixture.offer(2, 1, 1)
+    expect(fixture.admission.refusingSince).toBe(20_000)
+    expect(fixture.lines).toHaveLength(2)
   })
 
   it('resets its counts when a term begins', () => {
-    const bench = new Bench(1, 1_000)
+    const fixture = new Fixture(1, 1_000)
 
-    bench.offer(1, 1, 1)
-    bench.admission.clear()
+    fixture.offer(1, 1, 1)
+    fixture.admission.clear()
 
-    expect(bench.offer(2, 1, 1)).toBe(true)
+    expect(fixture.offer(2, 1, 1)).toBe(true)
   })
 })

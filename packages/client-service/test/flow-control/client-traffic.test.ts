@@ -7,7 +7,7 @@ import { ClientTraffic, type ConnectionTraffic } from '../../src/flow-control/cl
 const mebibyte = 2 ** 20
 
 /** The client `slow` may send 100 operations a second. */
-class Bench {
+class Fixture {
   now = 0
   readonly lines: string[] = []
   /** What waits for the next turn. */
@@ -39,8 +39,8 @@ const overload = expect.objectContaining({ code: 'COPYCAT_OVERLOADED', outcome: 
 
 describe('ClientTraffic', () => {
   it('bounds the requests that wait, of a connection and of its client, and lets those that renew a session wait longer', () => {
-    const bench = new Bench()
-    const { traffic } = bench
+    const fixture = new Fixture()
+    const { traffic } = fixture
     const first = traffic.connect('a')
     const second = traffic.connect('a')
     const answer = ask(first)
@@ -51,7 +51,7 @@ describe('ClientTraffic', () => {
     for (let count = 0; count < 24_576; count++) ask(second)
     expect(() => ask(traffic.connect('a'))).toThrow(overload)
     expect(traffic.alarms).toHaveLength(1)
-    expect(bench.lines).toHaveLength(1)
+    expect(fixture.lines).toHaveLength(1)
 
     ask(first, 'keepAlive')([])
     answer([])
@@ -60,13 +60,13 @@ describe('ClientTraffic', () => {
     expect(() => ask(first)).toThrow(overload)
 
     ask(traffic.connect('b'))
-    bench.now = 11_000
+    fixture.now = 11_000
     expect(traffic.alarms).toEqual([])
   })
 
   it('lets a client with a name open few sessions at a time, and renews its open ones meanwhile', () => {
-    const bench = new Bench()
-    const share = bench.traffic.connect('a', true)
+    const fixture = new Fixture()
+    const share = fixture.traffic.connect('a', true)
     const served: Respond[] = []
 
     for (let count = 0; count < 100; count++)
@@ -80,12 +80,12 @@ describe('ClientTraffic', () => {
     expect(ask(share, 'keepAlive')).toBeDefined()
 
     served[0]!([])
-    bench.turns.shift()!()
+    fixture.turns.shift()!()
     expect(served).toHaveLength(33)
   })
 
   it('bounds their bytes, and accepts one of any size if nothing else waits', () => {
-    const share = new Bench().traffic.connect('a')
+    const share = new Fixture().traffic.connect('a')
     const answer = ask(share, 'commands', 50 * mebibyte)
     expect(() => ask(share)).toThrow(overload)
 
@@ -95,11 +95,11 @@ describe('ClientTraffic', () => {
   })
 
   it('holds a client to its rate, also if it connects anew for each frame, and keeps its sessions alive', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     const frame = encodeCommandFrameHeader({ session: 1, firstSequence: 1, count: 10 })
 
-    for (; bench.now < 20_000; bench.now += 50) {
-      const share = bench.traffic.connect('slow')
+    for (; fixture.now < 20_000; fixture.now += 50) {
+      const share = fixture.traffic.connect('slow')
       try {
         share.serve(
           'commands',
@@ -115,11 +115,11 @@ describe('ClientTraffic', () => {
       share.close()
     }
 
-    expect(bench.traffic.byAccount.get('slow')!.rate.perSecond).toBeCloseTo(100, -1)
+    expect(fixture.traffic.byAccount.get('slow')!.rate.perSecond).toBeCloseTo(100, -1)
   })
 
   it('serves 512 requests about sessions of a client at a time, and forgets those of closed connections', () => {
-    const { traffic, turns } = new Bench()
+    const { traffic, turns } = new Fixture()
     const flooding = traffic.connect('a')
     const honest = traffic.connect('a')
     const other = traffic.connect('b')
@@ -155,7 +155,7 @@ describe('ClientTraffic', () => {
   })
 
   it('forgets a client that has no connection', () => {
-    const { traffic } = new Bench()
+    const { traffic } = new Fixture()
     traffic.connect('a').close()
 
     expect(traffic.byAccount.size).toBe(0)

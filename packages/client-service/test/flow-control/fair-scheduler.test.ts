@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Caller } from '../../src/auth/permissions.ts'
 import { callerOf, SchedulerBench } from '../scheduler-bench.ts'
 
-class Bench extends SchedulerBench {
+class Fixture extends SchedulerBench {
   /** The sessions of the tasks that ran, and the codes of those that failed. */
   readonly done: (number | string)[] = []
 
@@ -18,7 +18,7 @@ class Bench extends SchedulerBench {
 
 describe('FairScheduler', () => {
   it('runs one slice in a turn, and lets sessions without a name take turns', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     const caller = callerOf(false)
 
     bench.add(caller, 1, 4, 100)
@@ -30,7 +30,7 @@ describe('FairScheduler', () => {
   })
 
   it('gives a named client one turn, however many sessions it has', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     const greedy = callerOf(true)
     for (let session = 1; session <= 100; session++) bench.add(greedy, session, 5)
     bench.add(callerOf(true), 0, 0)
@@ -40,7 +40,7 @@ describe('FairScheduler', () => {
   })
 
   it('gives a named client all the time that its neighbor does not need', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     const neighbor = callerOf(true)
     bench.add(callerOf(true), 1, 5, 200)
 
@@ -52,7 +52,7 @@ describe('FairScheduler', () => {
   })
 
   it('refuses tasks that hold too much or have waited too long', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
     bench.add(callerOf(false), 1, 10, 4, 40e6)
     expect(bench.done.splice(0)).toEqual([1, 'COPYCAT_OVERLOADED'])
 
@@ -62,7 +62,7 @@ describe('FairScheduler', () => {
   })
 
   it('runs nothing that waited when the role of the server changed', () => {
-    const bench = new Bench()
+    const bench = new Fixture()
 
     bench.add(callerOf(false), 1, 10, 2)
     bench.scheduler.failAll()

@@ -8,7 +8,7 @@ import { decodeReadIndexRequest, encodeReadIndex } from '../../src/queries/read-
 import { fake } from '../fake.ts'
 
 /** Reads of a follower whose leader answers when the test says so. */
-class Bench {
+class Fixture {
   readonly state = { lastApplied: 10 }
   readonly seen = { index: 0 }
   readonly core = { currentTerm: 1 }
@@ -63,73 +63,73 @@ class Bench {
 
 describe('FollowerReads', () => {
   it('requests one read index for all queries of a turn, after they have arrived', async () => {
-    const bench = new Bench()
-    for (const name of ['a', 'b', 'c']) expect(bench.ask(name)).toBe(true)
-    expect(bench.asked).toHaveLength(0)
+    const fixture = new Fixture()
+    for (const name of ['a', 'b', 'c']) expect(fixture.ask(name)).toBe(true)
+    expect(fixture.asked).toHaveLength(0)
 
-    bench.turn()
-    expect(bench.asked).toHaveLength(1)
+    fixture.turn()
+    expect(fixture.asked).toHaveLength(1)
 
-    await bench.confirm(10)
-    expect(bench.answers).toEqual(['a at 10', 'b at 10', 'c at 10'])
+    await fixture.confirm(10)
+    expect(fixture.answers).toEqual(['a at 10', 'b at 10', 'c at 10'])
   })
 
   it('makes a query that arrives after the request wait for the next read index (L12)', async () => {
-    const bench = new Bench()
-    bench.ask('a')
-    bench.turn()
+    const fixture = new Fixture()
+    fixture.ask('a')
+    fixture.turn()
 
-    bench.ask('b')
-    await bench.confirm(10)
-    expect(bench.answers).toEqual(['a at 10'])
+    fixture.ask('b')
+    await fixture.confirm(10)
+    expect(fixture.answers).toEqual(['a at 10'])
 
-    bench.turn()
-    await bench.confirm(10)
-    expect(bench.answers).toEqual(['a at 10', 'b at 10'])
+    fixture.turn()
+    await fixture.confirm(10)
+    expect(fixture.answers).toEqual(['a at 10', 'b at 10'])
   })
 
   it('sends its term as of after the queries, because the leader takes that as a confirmation', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
     for (const term of [2, 3]) {
-      bench.ask('a')
-      bench.core.currentTerm = term
-      bench.turn()
+      fixture.ask('a')
+      fixture.core.currentTerm = term
+      fixture.turn()
     }
 
-    expect(bench.terms).toEqual([2, 3])
+    expect(fixture.terms).toEqual([2, 3])
   })
 
   it('answers once it has applied the read index', async () => {
-    const bench = new Bench()
-    bench.ask('a')
-    bench.turn()
+    const fixture = new Fixture()
+    fixture.ask('a')
+    fixture.turn()
 
-    await bench.confirm(12)
-    bench.state.lastApplied = 11
-    bench.reads.applied(11)
-    expect(bench.answers).toEqual([])
+    await fixture.confirm(12)
+    fixture.state.lastApplied = 11
+    fixture.reads.applied(11)
+    expect(fixture.answers).toEqual([])
 
-    bench.state.lastApplied = 12
-    bench.reads.applied(12)
-    expect(bench.answers).toEqual(['a at 12'])
+    fixture.state.lastApplied = 12
+    fixture.reads.applied(12)
+    expect(fixture.answers).toEqual(['a at 12'])
   })
 
   it('forwards a query if the leader has given the same client a newer answer', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.ask('a')
-    bench.turn()
-    bench.seen.index = 11
-    await bench.confirm(10)
+    fixture.ask('a')
+    fixture.turn()
+    fixture.seen.index = 11
+    await fixture.confirm(10)
 
-    expect(bench.answers).toEqual(['a is handed on'])
-    expect(bench.ask('b')).toBe(false)
-    expect(bench.ask('c', 'SERIALIZABLE')).toBe(false)
+    expect(fixture.answers).toEqual(['a is handed on'])
+    expect(fixture.ask('b')).toBe(false)
+    expect(fixture.ask('c', 'SERIALIZABLE')).toBe(false)
   })
 
   it('passes on the answer of the leader, unless the client has a newer one from here', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     const header = encodeQueryFrameHeader({
       session: 5,
       index: 0,
@@ -144,14 +144,15 @@ describe('FollowerReads', () => {
       const writer = new ResultsWriter(64)
       writer.add(undefined)
       const answer = writer.finish(index, 0)
-      const [seen] = bench.reads.answered(frame, answer, { seen: bench.seen, caller: memberCaller })
-      return seen === answer ? 'passed on' : seen![0] === 0 ? `answered at ${seen![1]}` : 'failed'
+      const [seen] = fixture.reads.answered(frame, answer, { seen: fixture.seen, caller: memberCaller })
+      if (seen === answer) return 'passed on'
+      return seen![0] === 0 ? `answered at ${seen![1]}` : 'failed'
     }
 
     expect(passOn(7)).toBe('passed on')
-    expect(bench.seen.index).toBe(7)
+    expect(fixture.seen.index).toBe(7)
     expect(passOn(6)).toBe('answered at 10')
-    expect(bench.seen.index).toBe(10)
+    expect(fixture.seen.index).toBe(10)
 
     // Of a newer leader, which is ahead of this server.
     expect(passOn(12)).toBe('passed on')
@@ -159,42 +160,42 @@ describe('FollowerReads', () => {
   })
 
   it('forwards lease reads, and all reads while it lags behind', () => {
-    const bench = new Bench()
-    expect(bench.ask('a', 'LINEARIZABLE_LEASE')).toBe(false)
-    expect(bench.ask('b', 'SERIALIZABLE')).toBe(false)
+    const fixture = new Fixture()
+    expect(fixture.ask('a', 'LINEARIZABLE_LEASE')).toBe(false)
+    expect(fixture.ask('b', 'SERIALIZABLE')).toBe(false)
 
-    bench.isInStep = false
-    expect(bench.ask('c')).toBe(false)
-    expect(bench.turns).toEqual([])
+    fixture.isInStep = false
+    expect(fixture.ask('c')).toBe(false)
+    expect(fixture.turns).toEqual([])
   })
 
   it('forwards the queries that exceed its limit', () => {
-    const bench = new Bench()
-    for (let at = 0; at < 4_096; at++) bench.ask('kept')
-    expect(bench.ask('more')).toBe(false)
+    const fixture = new Fixture()
+    for (let at = 0; at < 4_096; at++) fixture.ask('kept')
+    expect(fixture.ask('more')).toBe(false)
 
-    bench.reads.failAll()
-    expect(bench.ask('again')).toBe(true)
+    fixture.reads.failAll()
+    expect(fixture.ask('again')).toBe(true)
   })
 
   it('notifies waiting queries once when the leader changes or does not answer (E16)', async () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    bench.ask('a')
-    bench.turn()
+    fixture.ask('a')
+    fixture.turn()
 
-    bench.asked.shift()!.reject(new Error('gone'))
+    fixture.asked.shift()!.reject(new Error('gone'))
     await Promise.resolve()
     await Promise.resolve()
-    bench.ask('b')
-    bench.turn()
+    fixture.ask('b')
+    fixture.turn()
 
-    bench.ask('c')
-    bench.reads.failAll()
-    await bench.confirm(1)
-    bench.turn()
+    fixture.ask('c')
+    fixture.reads.failAll()
+    await fixture.confirm(1)
+    fixture.turn()
 
-    expect(bench.answers).toEqual(['a failed', 'b failed', 'c failed'])
-    expect(bench.asked).toEqual([])
+    expect(fixture.answers).toEqual(['a failed', 'b failed', 'c failed'])
+    expect(fixture.asked).toEqual([])
   })
 })

@@ -7,14 +7,14 @@ import { memberCaller } from '../../src/auth/permissions.ts'
 import { fake } from '../fake.ts'
 
 /** A runner over a state that the test sets, with the frames that it is asked. */
-class Bench {
+class Fixture {
   now = 1_000
   /** Milliseconds that a query takes. */
   cost = 0
   readonly core = { id: 1, leaseUntil: -Infinity, freshAt: -Infinity, commitIndex: 10 }
   readonly state = { lastApplied: 10 }
   readonly sessions = new Set([5])
-  readonly told: unknown[] = []
+  readonly reported: unknown[] = []
   ran = 0
   /** At the clock. */
   looks = 0
@@ -39,7 +39,7 @@ class Bench {
 
     const context = {
       monotonic,
-      channel: () => ({ hasSubscribers: true, publish: (event: unknown) => void this.told.push(event) }),
+      channel: () => ({ hasSubscribers: true, publish: (event: unknown) => void this.reported.push(event) }),
     }
     this.runner = new QueryRunner(
       this.core,
@@ -77,17 +77,17 @@ function frameOf(header: QueryFrame): { bytes: Uint8Array; frame: QueryFrame } {
 
 describe('QueryRunner', () => {
   it('never answers a linearizable query at once, even with a lease', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    Object.assign(bench.core, { leaseUntil: 9_999, freshAt: 1_000 })
+    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: 1_000 })
 
-    expect(bench.ask('LINEARIZABLE')).toBeUndefined()
-    expect(bench.ran).toBe(0)
+    expect(fixture.ask('LINEARIZABLE')).toBeUndefined()
+    expect(fixture.ran).toBe(0)
   })
 
   it('answers as many queries of a frame as fit in a turn, and at least one', () => {
-    const bench = new Bench()
-    bench.cost = 9
+    const fixture = new Fixture()
+    fixture.cost = 9
 
     const counts = [5, 1].map((count) => {
       const { bytes, frame } = frameOf({
@@ -98,16 +98,16 @@ describe('QueryRunner', () => {
         maxStaleness: undefined,
         count,
       })
-      return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
+      return new DataView(fixture.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     })
 
     expect(counts).toEqual([3, 1])
   })
 
   it('looks at the clock seldom while queries are quick, and after each as soon as they are slow', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     const answered = (cost: number): number => {
-      bench.cost = cost
+      fixture.cost = cost
       const { bytes, frame } = frameOf({
         session: 5,
         index: 10,
@@ -117,44 +117,44 @@ describe('QueryRunner', () => {
         count: 500,
       })
 
-      bench.looks = 0
-      return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
+      fixture.looks = 0
+      return new DataView(fixture.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     }
 
     expect(answered(0)).toBe(500)
     expect(answered(0)).toBe(500)
-    expect(bench.looks).toBeLessThan(20)
+    expect(fixture.looks).toBeLessThan(20)
     expect(answered(9)).toBe(32)
     expect(answered(9)).toBe(3)
   })
 
   it('answers lease reads while the lease is valid', () => {
-    const bench = new Bench()
-    bench.core.leaseUntil = 1_001
+    const fixture = new Fixture()
+    fixture.core.leaseUntil = 1_001
 
-    expect(bench.ask('LINEARIZABLE_LEASE')).toBeDefined()
-    expect(bench.told).toEqual([
+    expect(fixture.ask('LINEARIZABLE_LEASE')).toBeDefined()
+    expect(fixture.reported).toEqual([
       { type: 'answered', member: 1, consistency: 'LINEARIZABLE_LEASE', through: 10, maxStaleness: 500 },
     ])
 
-    bench.now = 1_001
-    expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
+    fixture.now = 1_001
+    expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
   it('gives no answer by a lease that has run out while the query ran (L4)', () => {
-    const bench = new Bench()
-    bench.core.leaseUntil = 1_400
-    bench.cost = 10_000
+    const fixture = new Fixture()
+    fixture.core.leaseUntil = 1_400
+    fixture.cost = 10_000
 
-    expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
-    expect(bench.ran).toBe(1)
+    expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
+    expect(fixture.ran).toBe(1)
   })
 
   it('gives no answer by the lease while something that is committed is not applied: a follower may have shown it', () => {
-    const bench = new Bench()
-    Object.assign(bench.core, { leaseUntil: 2_000, commitIndex: 11 })
+    const fixture = new Fixture()
+    Object.assign(fixture.core, { leaseUntil: 2_000, commitIndex: 11 })
 
-    expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
+    expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
   it.each([
@@ -166,35 +166,35 @@ describe('QueryRunner', () => {
     ['heard before a narrower bound', 899, 100, false],
     ['never heard, where that does not matter', -Infinity, Infinity, true],
   ])('checks the staleness of a serializable query when the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
-    const bench = new Bench()
-    bench.core.freshAt = freshAt
+    const fixture = new Fixture()
+    fixture.core.freshAt = freshAt
 
-    expect(bench.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)
+    expect(fixture.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)
   })
 
   it('gives no serializable answer that is older than what the client has seen, or than its session (L10)', () => {
-    const bench = new Bench()
-    bench.core.freshAt = 1_000
-    expect(bench.ask('SERIALIZABLE', { index: 11 })).toBeUndefined()
+    const fixture = new Fixture()
+    fixture.core.freshAt = 1_000
+    expect(fixture.ask('SERIALIZABLE', { index: 11 })).toBeUndefined()
 
-    bench.sessions.add(11)
-    expect(bench.ask('SERIALIZABLE', { session: 11, index: 0 })).toBeUndefined()
+    fixture.sessions.add(11)
+    expect(fixture.ask('SERIALIZABLE', { session: 11, index: 0 })).toBeUndefined()
 
-    bench.state.lastApplied = 11
-    expect(bench.ask('SERIALIZABLE', { session: 11, index: 11 })).toBeDefined()
+    fixture.state.lastApplied = 11
+    expect(fixture.ask('SERIALIZABLE', { session: 11, index: 11 })).toBeDefined()
   })
 
   it.each(['LINEARIZABLE_LEASE', 'SERIALIZABLE'] as const)('gives no %s answer without the commands before it', (consistency) => {
-    const bench = new Bench()
+    const fixture = new Fixture()
 
-    Object.assign(bench.core, { leaseUntil: 9_999, freshAt: 1_000 })
+    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: 1_000 })
 
-    expect(bench.ask(consistency, { sequence: 3 })).toBeDefined()
-    expect(bench.ask(consistency, { sequence: 4 })).toBeUndefined()
+    expect(fixture.ask(consistency, { sequence: 3 })).toBeDefined()
+    expect(fixture.ask(consistency, { sequence: 4 })).toBeUndefined()
   })
 
   it('returns the applied index, and refuses a session that has ended', () => {
-    const bench = new Bench()
+    const fixture = new Fixture()
     const { bytes, frame } = frameOf({
       session: 5,
       index: 0,
@@ -205,7 +205,7 @@ describe('QueryRunner', () => {
     })
 
     const values: string[] = []
-    const header = decodeResults(new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!)), 1, {
+    const header = decodeResults(new Uint8Array(Buffer.concat(fixture.runner.answer(bytes, frame, memberCaller)!)), 1, {
       value: (_, value) => values.push(Buffer.from(value!).toString()),
       error: (_, error) => values.push(error.code),
     })
@@ -213,8 +213,8 @@ describe('QueryRunner', () => {
     expect(header.appliedIndex).toBe(10)
     expect(values).toEqual(['value'])
 
-    bench.sessions.clear()
-    const refusal = new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!))
+    fixture.sessions.clear()
+    const refusal = new Uint8Array(Buffer.concat(fixture.runner.answer(bytes, frame, memberCaller)!))
     expect(() => decodeResults(refusal, 1, { value: () => {}, error: () => {} })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_SESSION_EXPIRED' }) as CopycatError,
     )

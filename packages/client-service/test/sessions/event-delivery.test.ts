@@ -50,7 +50,7 @@ function textOf(bytes: Uint8Array): string {
 }
 
 /** Sessions 1 to `count` with a delivery. */
-class Bench {
+class Fixture {
   readonly sessions = new Map<number, Session>()
   readonly turns: (() => void)[] = []
   readonly delivery: EventDelivery
@@ -72,93 +72,93 @@ class Bench {
 
 describe('EventDelivery', () => {
   it('sends the events that a client has missed, then new ones', () => {
-    const bench = new Bench(1)
+    const fixture = new Fixture(1)
     const wire = new Wire('a')
 
-    for (const index of [3, 3, 5, 9]) bench.publish(1, index)
-    bench.delivery.bind(1, 2, 3, wire.connection)
-    bench.publish(1, 12)
-    bench.delivery.deliver()
-    bench.delivery.deliver()
+    for (const index of [3, 3, 5, 9]) fixture.publish(1, index)
+    fixture.delivery.bind(1, 2, 3, wire.connection)
+    fixture.publish(1, 12)
+    fixture.delivery.deliver()
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['1/2: 3<5x1 5<9x1', '1/2: 9<12x1'])
   })
 
   it('repeats no event that the client has, even if this server is behind (X11)', () => {
-    const bench = new Bench(1)
+    const fixture = new Fixture(1)
     const wire = new Wire('a')
 
-    bench.publish(1, 3)
-    bench.delivery.bind(1, 2, 9, wire.connection)
-    bench.publish(1, 9)
-    bench.publish(1, 11)
-    bench.delivery.deliver()
+    fixture.publish(1, 3)
+    fixture.delivery.bind(1, 2, 9, wire.connection)
+    fixture.publish(1, 9)
+    fixture.publish(1, 11)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['1/2: 9<11x1'])
   })
 
   it('goes on from a snapshot: it sends new events, and notifies sessions that ended before', () => {
-    const bench = new Bench(2)
+    const fixture = new Fixture(2)
     const wire = new Wire('a')
 
-    for (const session of [1, 2, 50]) bench.delivery.bind(session, 1, 0, wire.connection)
-    bench.sessions.delete(1)
-    bench.sessions.get(2)!.publish(30, new Uint8Array(1), limits)
-    bench.delivery.stateReplaced(40)
+    for (const session of [1, 2, 50]) fixture.delivery.bind(session, 1, 0, wire.connection)
+    fixture.sessions.delete(1)
+    fixture.sessions.get(2)!.publish(30, new Uint8Array(1), limits)
+    fixture.delivery.stateReplaced(40)
 
     // Session 50 is registered by an entry that is not applied here yet.
     expect(wire.sent).toEqual(['1 ended', '2/1: 0<30x1'])
   })
 
   it('waits for a session that is not applied here yet', () => {
-    const bench = new Bench(0)
+    const fixture = new Fixture(0)
     const wire = new Wire('a')
 
-    bench.delivery.bind(7, 1, 0, wire.connection)
-    bench.sessions.set(7, new Session(7, 'g', 1_000))
-    bench.publish(7, 8)
-    bench.delivery.deliver()
+    fixture.delivery.bind(7, 1, 0, wire.connection)
+    fixture.sessions.set(7, new Session(7, 'g', 1_000))
+    fixture.publish(7, 8)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['7/1: 0<8x1'])
   })
 
   it('uses the latest binding of a session, and ignores an older one that arrives late (X9)', () => {
-    const bench = new Bench(1)
+    const fixture = new Fixture(1)
     const old = new Wire('old')
     const present = new Wire('present')
 
-    bench.delivery.bind(1, 2, 0, old.connection)
-    bench.delivery.bind(1, 3, 0, present.connection)
-    bench.delivery.bind(1, 2, 0, old.connection)
-    bench.delivery.closed(old.connection)
+    fixture.delivery.bind(1, 2, 0, old.connection)
+    fixture.delivery.bind(1, 3, 0, present.connection)
+    fixture.delivery.bind(1, 2, 0, old.connection)
+    fixture.delivery.closed(old.connection)
 
-    bench.publish(1, 3)
-    bench.delivery.deliver()
+    fixture.publish(1, 3)
+    fixture.delivery.deliver()
     expect(old.sent).toEqual([])
     expect(present.sent).toEqual(['1/3: 0<3x1'])
-    expect(bench.delivery.addressOf(1)).toBe('present')
+    expect(fixture.delivery.addressOf(1)).toBe('present')
 
-    bench.delivery.closed(present.connection)
-    expect(bench.delivery.addressOf(1)).toBeUndefined()
+    fixture.delivery.closed(present.connection)
+    expect(fixture.delivery.addressOf(1)).toBeUndefined()
 
-    bench.publish(1, 4)
-    bench.delivery.deliver()
+    fixture.publish(1, 4)
+    fixture.delivery.deliver()
     expect(present.sent).toHaveLength(1)
   })
 
   it('delays only the sessions of a congested connection, and resumes where it stopped', () => {
-    const bench = new Bench(3)
+    const fixture = new Fixture(3)
     const slow = new Wire('slow')
     const quick = new Wire('quick')
 
-    bench.delivery.bind(1, 1, 0, slow.connection)
-    bench.delivery.bind(2, 1, 0, slow.connection)
-    bench.delivery.bind(3, 1, 0, quick.connection)
+    fixture.delivery.bind(1, 1, 0, slow.connection)
+    fixture.delivery.bind(2, 1, 0, slow.connection)
+    fixture.delivery.bind(3, 1, 0, quick.connection)
     slow.room = 1
 
     for (let index = 4; index < 7; index++) {
-      for (const session of [1, 2, 3]) bench.publish(session, index)
-      bench.delivery.deliver()
+      for (const session of [1, 2, 3]) fixture.publish(session, index)
+      fixture.delivery.deliver()
     }
     expect(slow.sent).toEqual(['1/1: 0<4x1'])
     expect(quick.sent).toEqual(['3/1: 0<4x1', '3/1: 4<5x1', '3/1: 5<6x1'])
@@ -168,26 +168,26 @@ describe('EventDelivery', () => {
   })
 
   it('a client that was too slow is notified of the gap, then goes on after it (K5)', () => {
-    const bench = new Bench(1)
+    const fixture = new Fixture(1)
     const wire = new Wire('a')
 
-    bench.delivery.bind(1, 1, 0, wire.connection)
+    fixture.delivery.bind(1, 1, 0, wire.connection)
     for (let index = 2; index < 8; index++)
-      bench.sessions.get(1)!.publish(index, Uint8Array.of(1), { maxEventsPerSession: 2, maxEventBytes: 1_000 })
-    bench.delivery.published(1)
-    bench.delivery.deliver()
+      fixture.sessions.get(1)!.publish(index, Uint8Array.of(1), { maxEventsPerSession: 2, maxEventBytes: 1_000 })
+    fixture.delivery.published(1)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['1/1: 0<5x0 5<6x1 6<7x1'])
   })
 
   it('serves the sessions of one connection in turn, with messages of limited size', () => {
-    const bench = new Bench(2)
+    const fixture = new Fixture(2)
     const wire = new Wire('a')
 
-    bench.delivery.bind(1, 1, 0, wire.connection)
-    bench.delivery.bind(2, 1, 0, wire.connection)
-    for (const index of [3, 4, 5]) for (const session of [1, 2]) bench.publish(session, index, 40_000)
-    bench.delivery.deliver()
+    fixture.delivery.bind(1, 1, 0, wire.connection)
+    fixture.delivery.bind(2, 1, 0, wire.connection)
+    for (const index of [3, 4, 5]) for (const session of [1, 2]) fixture.publish(session, index, 40_000)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(
       [3, 4, 5].flatMap((index) => [1, 2].map((session) => `${session}/1: ${index === 3 ? 0 : index - 1}<${index}x1`)),
@@ -195,61 +195,61 @@ describe('EventDelivery', () => {
   })
 
   it('sends to ten thousand sessions in several turns', () => {
-    const bench = new Bench(10_000)
+    const fixture = new Fixture(10_000)
     const wires = Array.from({ length: 100 }, (_, at) => new Wire(String(at)))
 
-    for (const id of bench.sessions.keys()) bench.delivery.bind(id, 1, 0, wires[id % 100]!.connection)
-    for (const id of bench.sessions.keys()) bench.publish(id, 20_000)
-    bench.delivery.deliver()
+    for (const id of fixture.sessions.keys()) fixture.delivery.bind(id, 1, 0, wires[id % 100]!.connection)
+    for (const id of fixture.sessions.keys()) fixture.publish(id, 20_000)
+    fixture.delivery.deliver()
     let turns = 1
-    for (let turn = bench.turns.shift(); turn !== undefined; turn = bench.turns.shift(), turns++) turn()
+    for (let turn = fixture.turns.shift(); turn !== undefined; turn = fixture.turns.shift(), turns++) turn()
 
     expect(turns).toBeGreaterThan(10)
     expect(wires.every(({ sent }) => sent.length === 100)).toBe(true)
   })
 
   it('notifies a client whose session the cluster has ended, and sends it no more', () => {
-    const bench = new Bench(2)
+    const fixture = new Fixture(2)
     const wire = new Wire('a')
 
-    bench.delivery.bind(1, 1, 0, wire.connection)
-    bench.delivery.bind(2, 1, 0, wire.connection)
-    bench.publish(1, 3)
-    bench.delivery.ended(1, new SessionExpiredError('over'))
-    bench.delivery.ended(2, undefined)
-    bench.delivery.deliver()
+    fixture.delivery.bind(1, 1, 0, wire.connection)
+    fixture.delivery.bind(2, 1, 0, wire.connection)
+    fixture.publish(1, 3)
+    fixture.delivery.ended(1, new SessionExpiredError('over'))
+    fixture.delivery.ended(2, undefined)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['1 ended'])
   })
 
   it('drops the bindings of unknown sessions to make room for existing ones', () => {
-    const bench = new Bench(1, 2)
+    const fixture = new Fixture(1, 2)
     const wire = new Wire('a')
 
-    for (const unknown of [50, 51]) bench.delivery.bind(unknown, 2, 0, wire.connection)
-    bench.delivery.bind(1, 1, 0, wire.connection)
-    bench.publish(1, 3)
-    bench.delivery.deliver()
+    for (const unknown of [50, 51]) fixture.delivery.bind(unknown, 2, 0, wire.connection)
+    fixture.delivery.bind(1, 1, 0, wire.connection)
+    fixture.publish(1, 3)
+    fixture.delivery.deliver()
 
     expect(wire.sent).toHaveLength(1)
   })
 
   it('still applies the end of a session if the notice is too large for its connection', () => {
-    const bench = new Bench(1)
+    const fixture = new Fixture(1)
     const wire = new Wire('a', 10)
 
-    bench.delivery.bind(1, 1, 0, wire.connection)
-    bench.delivery.ended(1, new SessionExpiredError('over'))
+    fixture.delivery.bind(1, 1, 0, wire.connection)
+    fixture.delivery.ended(1, new SessionExpiredError('over'))
 
     expect(wire.sent).toEqual([])
   })
 
   it('binds no more sessions than it may', () => {
-    const bench = new Bench(3, 2)
+    const fixture = new Fixture(3, 2)
     const wire = new Wire('a')
 
-    for (const id of [1, 2, 3]) bench.delivery.bind(id, 1, 0, wire.connection)
+    for (const id of [1, 2, 3]) fixture.delivery.bind(id, 1, 0, wire.connection)
 
-    expect([1, 2, 3].map((id) => bench.delivery.addressOf(id))).toEqual(['a', 'a', undefined])
+    expect([1, 2, 3].map((id) => fixture.delivery.addressOf(id))).toEqual(['a', 'a', undefined])
   })
 })

@@ -13,7 +13,7 @@ interface Entries {
 }
 
 /** The expiry of one session with a time-out of a second; turns and timers come when the test says so. */
-class Bench {
+class Fixture {
   now = 0
   readonly blocks: Entries[] = []
   readonly applied: (() => void)[] = []
@@ -89,61 +89,61 @@ class Bench {
 
 describe('SessionExpiry', () => {
   it('ends a session in the turn in which a majority confirms the leader, before anything can come between', () => {
-    const bench = new Bench()
-    bench.now = 1_300
+    const fixture = new Fixture()
+    fixture.now = 1_300
 
-    bench.look()
-    expect(bench.blocks).toEqual([])
+    fixture.look()
+    expect(fixture.blocks).toEqual([])
 
-    bench.confirm()
-    expect(bench.blocks.map(({ kind, count }) => ({ kind, count }))).toEqual([{ kind: 'session', count: 1 }])
+    fixture.confirm()
+    expect(fixture.blocks.map(({ kind, count }) => ({ kind, count }))).toEqual([{ kind: 'session', count: 1 }])
 
-    bench.endTurn()
-    expect(bench.blocks).toHaveLength(1)
+    fixture.endTurn()
+    expect(fixture.blocks).toHaveLength(1)
   })
 
   it('leaves a session alone that was renewed before the majority answered', () => {
-    const bench = new Bench()
-    bench.now = 1_300
+    const fixture = new Fixture()
+    fixture.now = 1_300
 
-    bench.look()
-    bench.leases.renew(7)
-    bench.confirm()
+    fixture.look()
+    fixture.leases.renew(7)
+    fixture.confirm()
 
-    expect(bench.blocks).toEqual([])
+    expect(fixture.blocks).toEqual([])
   })
 
   it('makes renewals wait for the decision', () => {
-    const bench = new Bench()
-    const told: string[] = []
-    expect(bench.expiry.afterPendingExpiry(7, () => void told.push('too early'))).toBe(false)
+    const fixture = new Fixture()
+    const reported: string[] = []
+    expect(fixture.expiry.afterPendingExpiry(7, () => void reported.push('too early'))).toBe(false)
 
-    bench.now = 1_300
-    bench.look()
-    bench.confirm()
-    expect(bench.expiry.afterPendingExpiry(7, () => void told.push('judged'))).toBe(true)
+    fixture.now = 1_300
+    fixture.look()
+    fixture.confirm()
+    expect(fixture.expiry.afterPendingExpiry(7, () => void reported.push('judged'))).toBe(true)
 
-    bench.blocks[0]!.placed(9)
-    expect(told).toEqual([])
+    fixture.blocks[0]!.placed(9)
+    expect(reported).toEqual([])
 
-    bench.applied[0]!()
-    expect(told).toEqual(['judged'])
-    expect(bench.expiry.afterPendingExpiry(7, () => {})).toBe(false)
+    fixture.applied[0]!()
+    expect(reported).toEqual(['judged'])
+    expect(fixture.expiry.afterPendingExpiry(7, () => {})).toBe(false)
   })
 
   it('answers waiting requests as undecided if the leader steps down before the expiry is logged', () => {
-    const bench = new Bench()
-    const told: string[] = []
-    bench.now = 1_300
+    const fixture = new Fixture()
+    const reported: string[] = []
+    fixture.now = 1_300
 
-    bench.look()
-    bench.confirm()
-    bench.expiry.afterPendingExpiry(7, () => void told.push('goes on'))
-    bench.leases.clear()
-    bench.expiry.stop()
-    expect(told).toEqual(['goes on'])
+    fixture.look()
+    fixture.confirm()
+    fixture.expiry.afterPendingExpiry(7, () => void reported.push('goes on'))
+    fixture.leases.clear()
+    fixture.expiry.stop()
+    expect(reported).toEqual(['goes on'])
 
-    bench.blocks[0]!.placed(undefined)
-    expect(told).toEqual(['goes on'])
+    fixture.blocks[0]!.placed(undefined)
+    expect(reported).toEqual(['goes on'])
   })
 })

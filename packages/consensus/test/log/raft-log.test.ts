@@ -13,52 +13,52 @@ describe('TermRuns', () => {
       count: fc.integer({ min: 1, max: 4 }),
       rise: fc.nat(2),
     })
-    fc.assert(
-      fc.property(
-        fc.array(action, { maxLength: 30 }),
-        fc.nat(60),
-        fc.nat(30),
-        fc.integer({ min: 1, max: 20 }),
-        (actions, index, term, span) => {
-          const runs = new TermRuns()
-          const terms: number[] = []
-          let start = 0
 
-          for (const { kind, count, rise } of actions) {
-            if (kind === 'truncate' && terms.length > start) {
-              const from = Math.max(start + 1, terms.length - count)
-              runs.truncateFrom(from)
-              terms.length = from - 1
-            } else if (kind === 'compact') {
-              start = Math.min(start + count, terms.length)
-              runs.startAfter(start)
-            } else {
-              const next = Math.max(1, (terms.at(-1) ?? 0) + rise)
-              runs.append(count, next)
-              for (let added = 0; added < count; added++) terms.push(next)
-            }
+    const property = fc.property(
+      fc.array(action, { maxLength: 30 }),
+      fc.nat(60),
+      fc.nat(30),
+      fc.integer({ min: 1, max: 20 }),
+      (actions, index, term, span) => {
+        const runs = new TermRuns()
+        const terms: number[] = []
+        let start = 0
+
+        for (const { kind, count, rise } of actions) {
+          if (kind === 'truncate' && terms.length > start) {
+            const from = Math.max(start + 1, terms.length - count)
+            runs.truncateFrom(from)
+            terms.length = from - 1
+          } else if (kind === 'compact') {
+            start = Math.min(start + count, terms.length)
+            runs.startAfter(start)
+          } else {
+            const next = Math.max(1, (terms.at(-1) ?? 0) + rise)
+            runs.append(count, next)
+            for (let added = 0; added < count; added++) terms.push(next)
           }
+        }
 
-          expect(runs.startIndex).toEqual(start)
-          expect(runs.lastIndex).toBe(terms.length)
-          expect(runs.lastTerm).toEqual(terms.at(-1) ?? 0)
-          for (let at = Math.max(start, 1); at <= terms.length; at++) expect(runs.term(at)).toBe(terms[at - 1])
+        expect(runs.startIndex).toEqual(start)
+        expect(runs.lastIndex).toBe(terms.length)
+        expect(runs.lastTerm).toEqual(terms.at(-1) ?? 0)
+        for (let at = Math.max(start, 1); at <= terms.length; at++) expect(runs.term(at)).toBe(terms[at - 1])
 
-          const notAbove = terms.slice(0, index).findLastIndex((each) => each <= term) + 1
+        const notAbove = terms.slice(0, index).findLastIndex((each) => each <= term) + 1
 
-          // Nothing is known below the start. That an entry of a lower term lies there is known if the start has a higher one.
-          const last = Math.min(index, terms.length)
-          const withinLog = notAbove < start ? 0 : notAbove
-          expect(runs.lastIndexNotAbove(index, term)).toBe(last < start ? last : withinLog)
+        // Nothing is known below the start. That an entry of a lower term lies there is known if the start has a higher one.
+        const last = Math.min(index, terms.length)
+        const withinLog = notAbove < start ? 0 : notAbove
+        expect(runs.lastIndexNotAbove(index, term)).toBe(last < start ? last : withinLog)
 
-          const first = index + 1
-          let difference = first
-          while (difference < first + span && (difference < start || terms[difference - 1] === term)) difference++
-          expect(runs.firstDifference(first, first + span - 1, term)).toBe(difference)
-        },
-      ),
-      { numRuns: runCount(4_000) },
+        const first = index + 1
+        let difference = first
+        while (difference < first + span && (difference < start || terms[difference - 1] === term)) difference++
+        expect(runs.firstDifference(first, first + span - 1, term)).toBe(difference)
+      },
     )
+
+    fc.assert(property, { numRuns: runCount(4_000) })
   })
 
   it('takes indexes and terms to the largest safe integer and no further (R17)', () => {
@@ -72,24 +72,16 @@ describe('TermRuns', () => {
     const full = new TermRuns()
     full.append(Number.MAX_SAFE_INTEGER, 1)
 
-    expect(() => {
-      full.append(1, 1)
-    }).toThrow('indexes are safe integers')
+    expect(() => full.append(1, 1)).toThrow('indexes are safe integers')
   })
 
   it('refuses a falling term, an empty append and a truncation of nothing', () => {
     const runs = new TermRuns()
     runs.append(2, 3)
 
-    expect(() => {
-      runs.append(1, 2)
-    }).toThrow('terms never fall along a log')
-    expect(() => {
-      runs.append(0, 3)
-    }).toThrow('indexes are safe integers')
-    expect(() => {
-      runs.truncateFrom(3)
-    }).toThrow('truncation removes at least one entry, and none that is gone')
+    expect(() => runs.append(1, 2)).toThrow('terms never fall along a log')
+    expect(() => runs.append(0, 3)).toThrow('indexes are safe integers')
+    expect(() => runs.truncateFrom(3)).toThrow('truncation removes at least one entry, and none that is gone')
     expect(() => runs.term(3)).toThrow('a term is asked of an entry that the log has')
   })
 
@@ -101,9 +93,7 @@ describe('TermRuns', () => {
 
     expect(runs.term(2)).toBe(3)
     expect(() => runs.term(1)).toThrow('a term is asked of an entry that the log has')
-    expect(() => {
-      runs.truncateFrom(2)
-    }).toThrow('truncation removes at least one entry, and none that is gone')
+    expect(() => runs.truncateFrom(2)).toThrow('truncation removes at least one entry, and none that is gone')
   })
 })
 
@@ -156,12 +146,8 @@ describe('RaftLog', () => {
   it('refuses a block that leaves a gap or overlaps', () => {
     const log = new RaftLog(logStart, twoTerms, 5)
 
-    expect(() => {
-      log.append({ kind: 'commands', firstIndex: 7, count: 1, term: 3 })
-    }).toThrow('blocks are contiguous')
-    expect(() => {
-      log.append({ kind: 'commands', firstIndex: 5, count: 1, term: 3 })
-    }).toThrow('blocks are contiguous')
+    expect(() => log.append({ kind: 'commands', firstIndex: 7, count: 1, term: 3 })).toThrow('blocks are contiguous')
+    expect(() => log.append({ kind: 'commands', firstIndex: 5, count: 1, term: 3 })).toThrow('blocks are contiguous')
   })
 
   it.each([

@@ -35,28 +35,27 @@ describe('Freshness', () => {
   })
 
   it('never claims more than what was heard and is applied (L11)', () => {
-    fc.assert(
-      fc.property(fc.array(fc.record({ commit: fc.nat(3), apply: fc.nat(3) }), { maxLength: 60 }), (steps) => {
-        const freshness = new Freshness()
-        const heard: { at: number; commit: number }[] = []
-        let commit = 0
-        let applied = 0
+    const property = fc.property(fc.array(fc.record({ commit: fc.nat(3), apply: fc.nat(3) }), { maxLength: 60 }), (steps) => {
+      const freshness = new Freshness()
+      const received: { at: number; commit: number }[] = []
+      let commit = 0
+      let applied = 0
 
-        steps.forEach((step, now) => {
-          commit += step.commit
-          freshness.handleLeaderCommit(now, commit, applied)
-          heard.push({ at: now, commit })
-          applied = Math.min(commit, applied + step.apply)
-          freshness.handleApplied(applied)
-          const exact = heard.findLast((each) => each.commit <= applied)?.at ?? -Infinity
+      steps.forEach((step, now) => {
+        commit += step.commit
+        freshness.handleLeaderCommit(now, commit, applied)
+        received.push({ at: now, commit })
+        applied = Math.min(commit, applied + step.apply)
+        freshness.handleApplied(applied)
+        const exact = received.findLast((each) => each.commit <= applied)?.at ?? -Infinity
 
-          expect(freshness.time).toBeLessThanOrEqual(exact)
-          // The last two promises are kept in mind: one that is applied by now and was heard after the one before that is not
-          // lost.
-          if (applied === commit) expect(freshness.time).toBe(now)
-        })
-      }),
-      { numRuns: runCount(1_000) },
-    )
+        expect(freshness.time).toBeLessThanOrEqual(exact)
+        // The last two promises are kept in mind: one that is applied by now and was heard after the one before that is not
+        // lost.
+        if (applied === commit) expect(freshness.time).toBe(now)
+      })
+    })
+
+    fc.assert(property, { numRuns: runCount(1_000) })
   })
 })

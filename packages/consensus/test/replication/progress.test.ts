@@ -161,40 +161,40 @@ describe('Progress', () => {
       index: fc.nat(30),
       hint: fc.nat(30),
     })
-    fc.assert(
-      fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
-        const lastIndex = 30
-        const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 3, maxInFlightBytes: 100 })
-        progress.startTerm(20, 0)
 
-        let match = 0
-        let start = 0
-        for (const { kind, index, hint } of actions) {
-          if (kind === 'ask' && progress.canSendSnapshot) progress.askSnapshot(0)
-          else if (kind === 'ask' && progress.canSend(lastIndex)) progress.ask(0)
-          else if (kind === 'sent' && progress.fill !== 'none' && progress.state !== 'snapshot')
-            progress.handleSent(Math.max(progress.fillFrom - 1, index), 1)
-          else if (kind === 'snapshot' && progress.fill !== 'none' && progress.state === 'snapshot')
-            progress.handleSnapshotSent({ index: Math.max(start, index), term: 1, size: 3 })
-          else if (kind === 'answer' && progress.snapshot?.handleAnswer(index, hint % 4) === true) progress.succeed(index)
-          else if (kind === 'compact') start = Math.max(start, Math.min(index, start + 3))
-          else if (kind === 'success') progress.succeed(index)
-          else if (kind === 'refusal' && progress.isRefusalCurrent(index)) progress.refuse(index, hint)
-          else if (kind === 'stream') progress.loseStream()
+    const property = fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
+      const lastIndex = 30
+      const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 3, maxInFlightBytes: 100 })
+      progress.startTerm(20, 0)
 
-          progress.settle(start, lastIndex)
-          expect(progress.state === 'snapshot').toBe(progress.nextIndex <= start)
-          expect(progress.snapshot !== undefined).toBe(progress.state === 'snapshot')
-          expect(progress.matchIndex).toBeLessThan(progress.nextIndex)
-          expect(progress.nextIndex).toBeGreaterThanOrEqual(1)
-          expect(progress.nextIndex).toBeLessThanOrEqual(lastIndex + 1)
-          expect(progress.matchIndex).toBeGreaterThanOrEqual(match)
+      let match = 0
+      let start = 0
+      for (const { kind, index, hint } of actions) {
+        if (kind === 'ask' && progress.canSendSnapshot) progress.askSnapshot(0)
+        else if (kind === 'ask' && progress.canSend(lastIndex)) progress.ask(0)
+        else if (kind === 'sent' && progress.fill !== 'none' && progress.state !== 'snapshot')
+          progress.handleSent(Math.max(progress.fillFrom - 1, index), 1)
+        else if (kind === 'snapshot' && progress.fill !== 'none' && progress.state === 'snapshot')
+          progress.handleSnapshotSent({ index: Math.max(start, index), term: 1, size: 3 })
+        else if (kind === 'answer' && progress.snapshot?.handleAnswer(index, hint % 4) === true) progress.succeed(index)
+        else if (kind === 'compact') start = Math.max(start, Math.min(index, start + 3))
+        else if (kind === 'success') progress.succeed(index)
+        else if (kind === 'refusal' && progress.isRefusalCurrent(index)) progress.refuse(index, hint)
+        else if (kind === 'stream') progress.loseStream()
 
-          match = progress.matchIndex
-        }
-      }),
-      { numRuns: runCount(1_000) },
-    )
+        progress.settle(start, lastIndex)
+        expect(progress.state === 'snapshot').toBe(progress.nextIndex <= start)
+        expect(progress.snapshot !== undefined).toBe(progress.state === 'snapshot')
+        expect(progress.matchIndex).toBeLessThan(progress.nextIndex)
+        expect(progress.nextIndex).toBeGreaterThanOrEqual(1)
+        expect(progress.nextIndex).toBeLessThanOrEqual(lastIndex + 1)
+        expect(progress.matchIndex).toBeGreaterThanOrEqual(match)
+
+        match = progress.matchIndex
+      }
+    })
+
+    fc.assert(property, { numRuns: runCount(1_000) })
   })
 })
 
@@ -215,8 +215,6 @@ describe('InFlightWindow', () => {
     const window = new InFlightWindow({ maxInFlight: 1, maxInFlightBytes: 100 })
     window.add(1, 1)
 
-    expect(() => {
-      window.add(2, 1)
-    }).toThrow('no more messages are in flight than the window holds')
+    expect(() => window.add(2, 1)).toThrow('no more messages are in flight than the window holds')
   })
 })

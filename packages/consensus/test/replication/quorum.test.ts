@@ -22,15 +22,14 @@ describe('majority', () => {
 
 describe('quorumMatchIndex', () => {
   it('agrees with brute force for 1 to 9 voters in any order (R4)', () => {
-    fc.assert(
-      fc.property(fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 9 }), (values) => {
-        const before = [...values]
+    const property = fc.property(fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 9 }), (values) => {
+      const before = [...values]
 
-        expect(quorumMatchIndex(values)).toBe(bruteForce(values))
-        expect(values).toEqual(before)
-      }),
-      { numRuns: runCount(2_000) },
-    )
+      expect(quorumMatchIndex(values)).toBe(bruteForce(values))
+      expect(values).toEqual(before)
+    })
+
+    fc.assert(property, { numRuns: runCount(2_000) })
   })
 
   it('compares numbers, not their text, up to the largest safe integer (R4)', () => {
@@ -57,16 +56,15 @@ describe('quorumMatchIndex', () => {
 
 describe('hasVoteQuorum', () => {
   it('counts voters only, each once, for 1 to 9 voters (R4)', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: 9 }), fc.array(fc.integer({ min: 1, max: 14 })), (count, grants) => {
-        const voters = Array.from({ length: count }, (_, position) => `s${position + 1}`)
-        const granted = new Set(grants.map((grant) => `s${grant}`))
-        const granting = voters.filter((voter) => granted.has(voter)).length
+    const property = fc.property(fc.integer({ min: 1, max: 9 }), fc.array(fc.integer({ min: 1, max: 14 })), (count, grants) => {
+      const voters = Array.from({ length: count }, (_, position) => `s${position + 1}`)
+      const granted = new Set(grants.map((grant) => `s${grant}`))
+      const granting = voters.filter((voter) => granted.has(voter)).length
 
-        expect(hasVoteQuorum(voters, granted)).toBe(granting * 2 > count)
-      }),
-      { numRuns: runCount(2_000) },
-    )
+      expect(hasVoteQuorum(voters, granted)).toBe(granting * 2 > count)
+    })
+
+    fc.assert(property, { numRuns: runCount(2_000) })
   })
 })
 
@@ -96,31 +94,30 @@ describe('the quorum of a state', () => {
   }
 
   it('leaves learners out of commits, rounds and contact alike, and a leader that is no voter as well (R4, L9)', () => {
-    fc.assert(
-      fc.property(
-        fc.boolean(),
-        fc.integer({ min: 1, max: 9 }),
-        fc.integer({ min: 0, max: 3 }),
-        fc.array(fc.nat(20), { minLength: 13, maxLength: 13 }),
-        (isVoter, count, learnerCount, values) => {
-          const voters = Array.from({ length: count }, (_, position) => position + (isVoter ? 1 : 2))
-          const learners = Array.from({ length: learnerCount }, (_, position) => count + 5 + position)
-          const state = stateOf(voters, learners)
+    const property = fc.property(
+      fc.boolean(),
+      fc.integer({ min: 1, max: 9 }),
+      fc.integer({ min: 0, max: 3 }),
+      fc.array(fc.nat(20), { minLength: 13, maxLength: 13 }),
+      (isVoter, count, learnerCount, values) => {
+        const voters = Array.from({ length: count }, (_, position) => position + (isVoter ? 1 : 2))
+        const learners = Array.from({ length: learnerCount }, (_, position) => count + 5 + position)
+        const state = stateOf(voters, learners)
 
-          for (const follower of state.followers)
-            follower.matchIndex = follower.confirmedRound = follower.heardAt = values[follower.id - 1] ?? 99
-          const others = voters.filter((voter) => voter !== 1).map((voter) => values[voter - 1]!)
-          const counted = isVoter ? [values[0]!, ...others] : others
-          expect(state.voters.reached(values[0]!, ({ matchIndex }) => matchIndex)).toBe(bruteForce(counted))
+        for (const follower of state.followers)
+          follower.matchIndex = follower.confirmedRound = follower.heardAt = values[follower.id - 1] ?? 99
+        const others = voters.filter((voter) => voter !== 1).map((voter) => values[voter - 1]!)
+        const counted = isVoter ? [values[0]!, ...others] : others
+        expect(state.voters.reached(values[0]!, ({ matchIndex }) => matchIndex)).toBe(bruteForce(counted))
 
-          state.now = values[0]!
-          expect(quorumContactAt(state)).toBe(bruteForce(counted))
+        state.now = values[0]!
+        expect(quorumContactAt(state)).toBe(bruteForce(counted))
 
-          state.reads.round = values[0]!
-          expect(quorumRound(state)).toBe(bruteForce(counted))
-        },
-      ),
-      { numRuns: runCount(1_000) },
+        state.reads.round = values[0]!
+        expect(quorumRound(state)).toBe(bruteForce(counted))
+      },
     )
+
+    fc.assert(property, { numRuns: runCount(1_000) })
   })
 })

@@ -310,14 +310,14 @@ describe('snapshots: what the log must keep', () => {
     const { fixture } = leaderWithLaggard()
 
     sent(fixture)
-    const heard = fixture.now
-    while (fixture.now < heard + 29_900) {
+    const received = fixture.now
+    while (fixture.now < received + 29_900) {
       expect(fixture.core.neededFrom).toBe(10)
       fixture.tick()
       fixture.receive(2, fixture.success(10))
     }
 
-    fixture.now = heard + 30_000
+    fixture.now = received + 30_000
     fixture.step({ type: 'tick' })
 
     expect(fixture.core.neededFrom).toBe(Infinity)

@@ -93,44 +93,45 @@ describe('TimerQueue', () => {
       fc.record({ kind: fc.constant('cancel' as const), which: fc.nat(40) }),
       fc.record({ kind: fc.constant('fire' as const), delay: fc.nat(10) }),
     )
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
-        const queue = new TimerQueue()
-        const timers: QueuedTimer[] = []
-        let model: { name: number; due: number; interval: number }[] = []
-        const fired: [number, number][] = []
-        const expected: [number, number][] = []
-        let now = 0
 
-        for (const each of steps) {
-          if (each.kind === 'add') {
-            const name = timers.length
-            timers.push(queue.add(now + each.delay, each.interval, (due) => fired.push([name, due])))
-            model.push({ name, due: now + each.delay, interval: each.interval })
-          } else if (each.kind === 'cancel') {
-            if (each.which < timers.length) queue.cancel(timers[each.which]!)
-            model = model.filter(({ name }) => name !== each.which)
-          } else {
-            now += each.delay
-            queue.fireDue(now, 1, throwIt)
+    const property = fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
+      const queue = new TimerQueue()
+      const timers: QueuedTimer[] = []
+      let model: { name: number; due: number; interval: number }[] = []
+      const fired: [number, number][] = []
+      const expected: [number, number][] = []
+      let now = 0
 
-            for (;;) {
-              const next = model
-                .filter(({ due }) => due <= now)
-                .sort((a, b) => (a.due === b.due ? a.name - b.name : a.due - b.due))[0]
-              if (next === undefined) break
+      for (const each of steps) {
+        if (each.kind === 'add') {
+          const name = timers.length
+          timers.push(queue.add(now + each.delay, each.interval, (due) => fired.push([name, due])))
+          model.push({ name, due: now + each.delay, interval: each.interval })
+        } else if (each.kind === 'cancel') {
+          if (each.which < timers.length) queue.cancel(timers[each.which]!)
+          model = model.filter(({ name }) => name !== each.which)
+        } else {
+          now += each.delay
+          queue.fireDue(now, 1, throwIt)
 
-              expected.push([next.name, next.due])
-              if (next.interval > 0) next.due += next.interval
-              else model = model.filter((other) => other !== next)
-            }
+          for (;;) {
+            const next = model
+              .filter(({ due }) => due <= now)
+              .sort((a, b) => (a.due === b.due ? a.name - b.name : a.due - b.due))[0]
+            if (next === undefined) break
+
+            expected.push([next.name, next.due])
+            if (next.interval > 0) next.due += next.interval
+            else model = model.filter((other) => other !== next)
           }
-          expect(queue.size).toBe(model.length)
-          expect(queue.nextDue).toBe(Math.min(Infinity, ...model.map(({ due }) => due)))
         }
+        expect(queue.size).toBe(model.length)
+        expect(queue.nextDue).toBe(Math.min(Infinity, ...model.map(({ due }) => due)))
+      }
 
-        expect(fired).toEqual(expected)
-      }),
-    )
+      expect(fired).toEqual(expected)
+    })
+
+    fc.assert(property)
   })
 })

@@ -148,7 +148,7 @@ describe('ServerHealth', () => {
     expect(healthOf({ role: undefined, waitingFor })).toMatchObject({
       isLive: true,
       isReady: false,
-      problems: [{ code: 'COPYCAT_STARTING', message: expect.stringContaining(waitingFor) as unknown, since: 1_000_000 }],
+      problems: [{ code: 'COPYCAT_STARTING', message: expect.stringContaining(waitingFor), since: 1_000_000 }],
     })
     expect(healthOf({ waitingFor }).problems).toMatchObject([{ code: 'COPYCAT_NO_LEADER', since: 1_000_000 }])
   })

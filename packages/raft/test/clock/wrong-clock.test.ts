@@ -15,7 +15,12 @@ function createMachine() {
 
   const warnings: string[] = []
   const context = Object.assign(Object.create(real) as Context, { wall: () => real.wall() + clock.error })
-  const logger = { ...silentLogger, warn: (line: string) => void (line.includes('clock') && warnings.push(line)) }
+  const logger = {
+    ...silentLogger,
+    warn: (line: string) => {
+      if (line.includes('clock')) warnings.push(line)
+    },
+  }
   const open = (options?: Partial<RaftServerOptions>) => cluster.open(1, { context, logger, ...options })
   return { cluster, clock, warnings, open }
 }

@@ -48,7 +48,12 @@ async function restart(ids: readonly number[], options?: () => Options): Promise
 async function open(size: number = 3, options: Options = {}): Promise<Bookings> {
   warnings = []
   disks = memoryDisks(size)
-  const logger = { ...silentLogger, warn: (line: string) => void (/hash/.test(line) && warnings.push(line)) }
+  const logger = {
+    ...silentLogger,
+    warn: (line: string) => {
+      if (/hash/.test(line)) warnings.push(line)
+    },
+  }
   cluster = new Cluster(disks, () => new Bookings(), { logger, ...options })
 
   const first = new Bookings()

@@ -158,7 +158,7 @@ it('rejects a connection whose message limit is smaller than a block, and says w
   expect(fixture.failures).toEqual([
     expect.objectContaining({
       code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
-      message: expect.stringContaining('maxFrameBytes') as unknown,
+      message: expect.stringContaining('maxFrameBytes'),
     }),
   ])
 })

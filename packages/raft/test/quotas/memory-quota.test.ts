@@ -59,7 +59,7 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     const client = await cluster.client()
     expect(await fill(client)).toMatchObject({
       ...refused,
-      message: expect.stringContaining('member 2 has no memory') as unknown,
+      message: expect.stringContaining('member 2 has no memory'),
     })
     expect(await client.submit(new Size())).toBeGreaterThan(30)
     for (const server of cluster.servers.values()) {

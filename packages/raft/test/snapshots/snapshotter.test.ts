@@ -277,9 +277,9 @@ describe('Snapshotter', () => {
 
     await fixture.apply(20)
     const slices = [fixture.written]
-    for (const goOn of fixture.timers) {
+    for (const resume of fixture.timers) {
       const before = fixture.written
-      goOn()
+      resume()
       await fixture.settle()
       slices.push(fixture.written - before)
     }

@@ -30,17 +30,17 @@ function greedy(accounts: ClientAccounts, client: string): Session {
 
 describe('ClientAccounts', () => {
   it('keep the guaranteed share of a client, and the total, whatever the sessions of seven others do', () => {
-    fc.assert(
-      fc.property(fc.array(fc.nat(6), { maxLength: 200, size: 'max' }), (clients) => {
-        const accounts = new ClientAccounts(limits)
+    const property = fc.property(fc.array(fc.nat(6), { maxLength: 200, size: 'max' }), (clients) => {
+      const accounts = new ClientAccounts(limits)
 
-        for (const client of clients) greedy(accounts, String(client))
-        const { account } = greedy(accounts, 'honest')
+      for (const client of clients) greedy(accounts, String(client))
+      const { account } = greedy(accounts, 'honest')
 
-        expect(Math.min(account.results, account.events)).toBeGreaterThanOrEqual(half / 64)
-        expect(Math.max(accounts.total.results, accounts.total.events)).toBeLessThanOrEqual(half)
-      }),
-    )
+      expect(Math.min(account.results, account.events)).toBeGreaterThanOrEqual(half / 64)
+      expect(Math.max(accounts.total.results, accounts.total.events)).toBeLessThanOrEqual(half)
+    })
+
+    fc.assert(property)
   })
 
   it('give one session a quarter, and one client half, however many sessions it has', () => {

@@ -75,8 +75,11 @@ describe('SessionEvents', () => {
       fc.record({ kind: fc.constant('publish' as const), by: fc.nat({ max: 2 }) }),
       fc.record({ kind: fc.constant('acknowledge' as const), by: fc.nat({ max: 60 }) }),
     )
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 200 }), fc.integer({ min: 1, max: 30 }), (steps, maxEventsPerSession) => {
+
+    const property = fc.property(
+      fc.array(step, { maxLength: 200 }),
+      fc.integer({ min: 1, max: 30 }),
+      (steps, maxEventsPerSession) => {
         const events = new SessionEvents()
         const all: number[] = []
         let index = 1
@@ -96,7 +99,9 @@ describe('SessionEvents', () => {
           expect(events.count).toBe(kept.length)
           expect(events.count).toBeLessThanOrEqual(maxEventsPerSession)
         }
-      }),
+      },
     )
+
+    fc.assert(property)
   })
 })

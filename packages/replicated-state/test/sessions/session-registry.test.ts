@@ -18,13 +18,13 @@ const register = {
 } as const
 
 /** A registry, and what its state machine hears. */
-function start(): { apply: (record: SessionRecord, index: number) => number | undefined; told: string[] } {
-  const told: string[] = []
+function start(): { apply: (record: SessionRecord, index: number) => number | undefined; reported: string[] } {
+  const reported: string[] = []
   const registry = new SessionRegistry(
     new ClientAccounts(defaultLimits),
     fake({
-      sessionRegistered: (id) => told.push(`${id} registered`),
-      sessionEnded: (id, end) => told.push(`${id} ${end}`),
+      sessionRegistered: (id) => reported.push(`${id} registered`),
+      sessionEnded: (id, end) => reported.push(`${id} ${end}`),
     }),
   )
 
@@ -35,7 +35,7 @@ function start(): { apply: (record: SessionRecord, index: number) => number | un
     return last?.type === 'recorded' && last.index === index ? last.result.session : undefined
   }
 
-  return { apply, told }
+  return { apply, reported }
 }
 
 describe('Session', () => {
@@ -84,22 +84,22 @@ describe('Session', () => {
 
 describe('SessionRegistry', () => {
   it('finds the session again when its registration is repeated (X2)', () => {
-    const { apply, told } = start()
+    const { apply, reported } = start()
 
     expect(apply(register, 5)).toBe(5)
     expect(apply(register, 8)).toBe(5)
-    expect(told).toEqual(['5 registered'])
+    expect(reported).toEqual(['5 registered'])
   })
 
   it('takes a repeated registration for a sign of life, as its client does (X6)', () => {
-    const { apply, told } = start()
+    const { apply, reported } = start()
     apply(register, 5)
     apply(register, 8)
     apply({ kind: 'expire', session: 5, lastRenewal: 5 }, 9)
-    expect(told).toEqual(['5 registered'])
+    expect(reported).toEqual(['5 registered'])
 
     apply({ kind: 'expire', session: 5, lastRenewal: 8 }, 10)
-    expect(told).toEqual(['5 registered', '5 expired'])
+    expect(reported).toEqual(['5 registered', '5 expired'])
   })
 
   it('registers anew when the session has ended meanwhile', () => {

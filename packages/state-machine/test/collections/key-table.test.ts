@@ -9,34 +9,34 @@ describe('KeyTable', () => {
       fc.string({ maxLength: 12 }),
       fc.nat(9_999).map((number) => `key ${number}`),
     )
-    fc.assert(
-      fc.property(
-        fc.nat(6_000),
-        fc.array(fc.tuple(key, fc.option(fc.integer(), { nil: undefined })), { maxLength: 60 }),
-        (filled, changes) => {
-          const table = new KeyTable<number | undefined>()
-          const model = new Map<string, number | undefined>()
-          const both = [table, model]
 
-          for (let number = 0; number < filled; number++) for (const map of both) map.set(`key ${number}`, number)
-          for (const [at, [changed, value]] of changes.entries()) {
-            if (at % 3 === 0) expect(table.delete(changed)).toBe(model.delete(changed))
-            else for (const map of both) map.set(changed, value)
-            expect(table.size).toEqual(model.size)
-            expect(table.has(changed)).toEqual(model.has(changed))
-            expect(table.get(changed)).toEqual(model.get(changed))
-          }
+    const property = fc.property(
+      fc.nat(6_000),
+      fc.array(fc.tuple(key, fc.option(fc.integer(), { nil: undefined })), { maxLength: 60 }),
+      (filled, changes) => {
+        const table = new KeyTable<number | undefined>()
+        const model = new Map<string, number | undefined>()
+        const both = [table, model]
 
-          for (const [known, value] of model)
-            if (table.get(known) !== value) expect.fail(`${known} is ${table.get(known)}, not ${value}`)
+        for (let number = 0; number < filled; number++) for (const map of both) map.set(`key ${number}`, number)
+        for (const [at, [changed, value]] of changes.entries()) {
+          if (at % 3 === 0) expect(table.delete(changed)).toBe(model.delete(changed))
+          else for (const map of both) map.set(changed, value)
+          expect(table.size).toEqual(model.size)
+          expect(table.has(changed)).toEqual(model.has(changed))
+          expect(table.get(changed)).toEqual(model.get(changed))
+        }
 
-          const seen: unknown[] = []
-          expect(table.some((value) => seen.push(value) === model.size)).toBe(model.size > 0)
-          expect(new Set(seen)).toEqual(new Set(model.values()))
-        },
-      ),
-      { numRuns: runCount(40) },
+        for (const [known, value] of model)
+          if (table.get(known) !== value) expect.fail(`${known} is ${table.get(known)}, not ${value}`)
+
+        const seen: unknown[] = []
+        expect(table.some((value) => seen.push(value) === model.size)).toBe(model.size > 0)
+        expect(new Set(seen)).toEqual(new Set(model.values()))
+      },
     )
+
+    fc.assert(property, { numRuns: runCount(40) })
   })
 
   it('has parts of different sizes, so that they do not all grow at the same moment', () => {

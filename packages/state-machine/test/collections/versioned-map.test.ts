@@ -33,72 +33,72 @@ const sorted = (model: Map<string, number>): [string, number][] => [...model].so
 
 describe('VersionedMap', () => {
   it('is a map in the order of its keys, and its captures stay as they were', () => {
-    fc.assert(
-      fc.property(fc.array(change, { maxLength: 120 }), (changes) => {
-        const map = new VersionedMap<number>()
-        const model = new Map<string, number>()
-        const captures: [MapCapture<number>, [string, number][]][] = []
+    const property = fc.property(fc.array(change, { maxLength: 120 }), (changes) => {
+      const map = new VersionedMap<number>()
+      const model = new Map<string, number>()
+      const captures: [MapCapture<number>, [string, number][]][] = []
 
-        for (const each of changes) {
-          run(map, model, each)
-          if (each[0] === 'capture') captures.push([map.capture(), sorted(model)])
-          if (each[0] === 'release') captures.shift()?.[0].release()
+      for (const each of changes) {
+        run(map, model, each)
+        if (each[0] === 'capture') captures.push([map.capture(), sorted(model)])
+        if (each[0] === 'release') captures.shift()?.[0].release()
+      }
+
+      expect([...map]).toEqual(sorted(model))
+      expect(map.size).toBe(model.size)
+
+      for (const [capture, entries] of captures) {
+        expect([...capture]).toEqual(entries)
+        expect(capture.size).toBe(entries.length)
+        for (const [name, value] of entries) {
+          expect(capture.has(name)).toBe(true)
+          expect(capture.get(name)).toEqual(value)
         }
+        for (const name of model.keys()) expect(capture.has(name)).toBe(entries.some(([other]) => other === name))
+      }
+    })
 
-        expect([...map]).toEqual(sorted(model))
-        expect(map.size).toBe(model.size)
-
-        for (const [capture, entries] of captures) {
-          expect([...capture]).toEqual(entries)
-          expect(capture.size).toBe(entries.length)
-          for (const [name, value] of entries) {
-            expect(capture.has(name)).toBe(true)
-            expect(capture.get(name)).toEqual(value)
-          }
-          for (const name of model.keys()) expect(capture.has(name)).toBe(entries.some(([other]) => other === name))
-        }
-      }),
-    )
+    fc.assert(property)
   })
 
   it('may change while a capture is iterated', () => {
-    fc.assert(
-      fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
-        const map = new VersionedMap<number>()
-        const model = new Map<string, number>()
+    const property = fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
+      const map = new VersionedMap<number>()
+      const model = new Map<string, number>()
 
-        for (const each of before) run(map, model, each)
-        const expected = sorted(model)
-        const seen: [string, number][] = []
-        for (const entry of map.capture()) {
-          seen.push(entry)
-          const next = during.shift()
-          if (next !== undefined) run(map, model, next)
-        }
+      for (const each of before) run(map, model, each)
+      const expected = sorted(model)
+      const seen: [string, number][] = []
+      for (const entry of map.capture()) {
+        seen.push(entry)
+        const next = during.shift()
+        if (next !== undefined) run(map, model, next)
+      }
 
-        expect(seen).toEqual(expected)
-      }),
-    )
+      expect(seen).toEqual(expected)
+    })
+
+    fc.assert(property)
   })
 
   it('installs a snapshot that was taken while the map changed', () => {
-    fc.assert(
-      fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
-        const map = new VersionedMap<number>()
-        const model = new Map<string, number>()
+    const property = fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
+      const map = new VersionedMap<number>()
+      const model = new Map<string, number>()
 
-        for (const each of before) run(map, model, each)
-        const chunks = map.snapshot()
-        const expected = sorted(model)
-        for (const each of during) run(map, model, each)
+      for (const each of before) run(map, model, each)
+      const chunks = map.snapshot()
+      const expected = sorted(model)
+      for (const each of during) run(map, model, each)
 
-        const restored = new VersionedMap<number>()
-        restored.set('gone', 1)
-        restored.install(chunks)
+      const restored = new VersionedMap<number>()
+      restored.set('gone', 1)
+      restored.install(chunks)
 
-        expect([...restored]).toEqual(expected)
-      }),
-    )
+      expect([...restored]).toEqual(expected)
+    })
+
+    fc.assert(property)
   })
 
   it('keeps tens of thousands of keys in order, whatever the order of changes', () => {
@@ -212,25 +212,26 @@ describe('VersionedMap', () => {
     )
 
     const entry = fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.option(value))
-    fc.assert(
-      fc.property(fc.array(entry, { maxLength: 20 }), (changes) => {
-        const map = new VersionedMap<unknown>()
 
-        for (const [name, next] of changes) {
-          if (next === null) map.delete(name)
-          else map.set(name, next)
-        }
+    const property = fc.property(fc.array(entry, { maxLength: 20 }), (changes) => {
+      const map = new VersionedMap<unknown>()
 
-        const direct = new VersionedMap<unknown>()
-        const installed = new VersionedMap<unknown>()
-        for (const [name, kept] of [...map].reverse()) direct.set(name, kept)
-        installed.install([...map.snapshot()])
+      for (const [name, next] of changes) {
+        if (next === null) map.delete(name)
+        else map.set(name, next)
+      }
 
-        expect(hashOf(direct)).toEqual(hashOf(map))
-        expect(hashOf(installed)).toEqual(hashOf(map))
-        if (map.size > 0) expect(hashOf(map)).not.toBe(hashOf(new VersionedMap()))
-      }),
-    )
+      const direct = new VersionedMap<unknown>()
+      const installed = new VersionedMap<unknown>()
+      for (const [name, kept] of [...map].reverse()) direct.set(name, kept)
+      installed.install([...map.snapshot()])
+
+      expect(hashOf(direct)).toEqual(hashOf(map))
+      expect(hashOf(installed)).toEqual(hashOf(map))
+      if (map.size > 0) expect(hashOf(map)).not.toBe(hashOf(new VersionedMap()))
+    })
+
+    fc.assert(property)
   })
 
   it('does not let its values change in place, and takes none that a snapshot could not hold', () => {
@@ -278,16 +279,16 @@ it('counts the memory of values as their codec says, also after a snapshot', () 
 })
 
 it('a VersionedMap finds the entries whose keys have a prefix', () => {
-  fc.assert(
-    fc.property(fc.array(change), key, key, (changes, prefix, from) => {
-      const map = new VersionedMap<number>()
-      const model = new Map<string, number>()
+  const property = fc.property(fc.array(change), key, key, (changes, prefix, from) => {
+    const map = new VersionedMap<number>()
+    const model = new Map<string, number>()
 
-      for (const one of changes) run(map, model, one)
-      const matching = sorted(model).filter(([name]) => name.startsWith(prefix))
+    for (const one of changes) run(map, model, one)
+    const matching = sorted(model).filter(([name]) => name.startsWith(prefix))
 
-      expect(map.first(prefix)).toEqual(matching[0])
-      expect([...map.entriesWithPrefix(prefix, from)]).toEqual(matching.filter(([name]) => name >= prefix + from))
-    }),
-  )
+    expect(map.first(prefix)).toEqual(matching[0])
+    expect([...map.entriesWithPrefix(prefix, from)]).toEqual(matching.filter(([name]) => name >= prefix + from))
+  })
+
+  fc.assert(property)
 })

@@ -259,7 +259,7 @@ describe('recovery', () => {
     await expect(log.read(1, 1)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_FAILED',
       cause,
-      message: expect.stringMatching(/^data\/log\/.*seg cannot be read: EIO/) as unknown,
+      message: expect.stringMatching(/^data\/log\/.*seg cannot be read: EIO/),
     })
 
     delete faults.before

@@ -156,7 +156,7 @@ describe('term and vote', () => {
       code: 'COPYCAT_STORAGE_CORRUPTION',
       file: path,
       offset: 0,
-      message: expect.stringMatching('4096') as unknown,
+      message: expect.stringMatching('4096'),
     }
 
     for (const slot of slots) damage(fileSystem, slot + 24)

@@ -295,7 +295,7 @@ describe('receive', () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const receiver = await member.snapshots.receive(position, file.length)
-    const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 5)') as unknown }
+    const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 5)') }
 
     expect(() => receiver.append(0, file)).toThrow(expect.objectContaining(refusal))
     expect(receiver.received).toBe(0)

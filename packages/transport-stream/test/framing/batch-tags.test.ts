@@ -18,22 +18,23 @@ function ends(): { outgoing: OutgoingFrames; decoder: FrameDecoder; received: (n
 
 it('frames with tags arrive however they are cut, and however many pings overtake them', () => {
   const step = fc.tuple(fc.constantFrom('send', 'ping', 'take'), fc.oneof(fc.nat(40), fc.nat(9_000)))
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
-      const { outgoing, decoder, received } = ends()
 
-      for (const [action, size] of [...steps, ['take', Infinity] as const]) {
-        if (action === 'send') outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(size), Uint8Array.of(1)], size + 1)
-        else if (action === 'ping') outgoing.addUrgent(FrameKind.ping)
-        else for (const piece of outgoing.take(size + 1)) decoder.decode(piece)
-      }
+  const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
+    const { outgoing, decoder, received } = ends()
 
-      expect(received.filter((each) => each !== 'ping')).toEqual(
-        steps.flatMap(([action, size]) => (action === 'send' ? [size + 1] : [])),
-      )
-      expect(received).toHaveLength(steps.filter(([action]) => action !== 'take').length)
-    }),
-  )
+    for (const [action, size] of [...steps, ['take', Infinity] as const]) {
+      if (action === 'send') outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(size), Uint8Array.of(1)], size + 1)
+      else if (action === 'ping') outgoing.addUrgent(FrameKind.ping)
+      else for (const piece of outgoing.take(size + 1)) decoder.decode(piece)
+    }
+
+    expect(received.filter((each) => each !== 'ping')).toEqual(
+      steps.flatMap(([action, size]) => (action === 'send' ? [size + 1] : [])),
+    )
+    expect(received).toHaveLength(steps.filter(([action]) => action !== 'take').length)
+  })
+
+  fc.assert(property)
 })
 
 it('no frame is delivered from a batch with any changed bit', () => {

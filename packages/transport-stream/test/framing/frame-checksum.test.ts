@@ -5,21 +5,21 @@ import { frameChecksum } from '../../src/framing/frame-checksum.ts'
 
 describe('frameChecksum', () => {
   it('equals CRC-32 for any position, length and seed', () => {
-    fc.assert(
-      fc.property(
-        fc.uint8Array({ maxLength: 600 }),
-        fc.nat(20),
-        fc.nat(600),
-        fc.integer({ min: 0, max: 0xffffffff }),
-        (bytes, start, length, seed) => {
-          const from = Math.min(start, bytes.length)
-          const to = Math.min(from + length, bytes.length)
+    const property = fc.property(
+      fc.uint8Array({ maxLength: 600 }),
+      fc.nat(20),
+      fc.nat(600),
+      fc.integer({ min: 0, max: 0xffffffff }),
+      (bytes, start, length, seed) => {
+        const from = Math.min(start, bytes.length)
+        const to = Math.min(from + length, bytes.length)
 
-          // For an empty range, zlib ignores the seed.
-          expect(frameChecksum(crc32, bytes, from, to, seed)).toBe(from === to ? seed : crc32(bytes.subarray(from, to), seed))
-        },
-      ),
+        // For an empty range, zlib ignores the seed.
+        expect(frameChecksum(crc32, bytes, from, to, seed)).toBe(from === to ? seed : crc32(bytes.subarray(from, to), seed))
+      },
     )
+
+    fc.assert(property)
   })
 
   it('calls the checksum of the context only for many bytes', () => {

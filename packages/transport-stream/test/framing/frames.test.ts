@@ -56,35 +56,34 @@ describe('frames', () => {
   })
 
   it('are decoded correctly for any parts, portions and chunks (T10)', () => {
-    fc.assert(
-      fc.property(
-        frames,
-        cuts,
-        fc.integer({ min: 1, max: 50_000 }),
-        fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1 }),
-        (sent, partCuts, portion, chunkSizes) => {
-          const wire = encode(sent, partCuts, portion)
+    const property = fc.property(
+      frames,
+      cuts,
+      fc.integer({ min: 1, max: 50_000 }),
+      fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1 }),
+      (sent, partCuts, portion, chunkSizes) => {
+        const wire = encode(sent, partCuts, portion)
 
-          const frameBytes = sent.reduce((sum, { body }) => sum + frameHeaderBytes + body.length, 0)
+        const frameBytes = sent.reduce((sum, { body }) => sum + frameHeaderBytes + body.length, 0)
 
-          expect(wire.length).toBeGreaterThanOrEqual(frameBytes + batchHeaderBytes)
-          expect(wire.length).toBeLessThanOrEqual(frameBytes + batchHeaderBytes * sent.length)
-          expect(told(decode(wire, chunkSizes))).toEqual(told(sent))
-        },
-      ),
+        expect(wire.length).toBeGreaterThanOrEqual(frameBytes + batchHeaderBytes)
+        expect(wire.length).toBeLessThanOrEqual(frameBytes + batchHeaderBytes * sent.length)
+        expect(told(decode(wire, chunkSizes))).toEqual(told(sent))
+      },
     )
+
+    fc.assert(property)
   })
 
   it('are decoded correctly byte by byte, and in one chunk (T10)', () => {
-    fc.assert(
-      fc.property(frames, (sent) => {
-        const wire = encode(sent, [7], Infinity)
+    const property = fc.property(frames, (sent) => {
+      const wire = encode(sent, [7], Infinity)
 
-        expect(told(decode(wire, [1]))).toEqual(told(sent))
-        expect(told(decode(wire, [wire.length]))).toEqual(told(sent))
-      }),
-      { numRuns: runCount(20) },
-    )
+      expect(told(decode(wire, [1]))).toEqual(told(sent))
+      expect(told(decode(wire, [wire.length]))).toEqual(told(sent))
+    })
+
+    fc.assert(property, { numRuns: runCount(20) })
   })
 
   it('are views of a chunk if they lie in one', () => {
@@ -120,26 +119,26 @@ describe('frames', () => {
   })
 
   it('are delivered before garbage, which causes one error or waits for more bytes (T7)', () => {
-    fc.assert(
-      fc.property(
-        frames,
-        fc.uint8Array({ minLength: batchHeaderBytes, maxLength: 200 }),
-        fc.integer({ min: 1, max: 300 }),
-        (sent, garbage, size) => {
-          const wire = joined([encode(sent, [], Infinity), garbage])
-          const seen: Frame[] = []
-          const decoder = collect(seen)
+    const property = fc.property(
+      frames,
+      fc.uint8Array({ minLength: batchHeaderBytes, maxLength: 200 }),
+      fc.integer({ min: 1, max: 300 }),
+      (sent, garbage, size) => {
+        const wire = joined([encode(sent, [], Infinity), garbage])
+        const seen: Frame[] = []
+        const decoder = collect(seen)
 
-          try {
-            for (let at = 0; at < wire.length; at += size) decoder.decode(wire.subarray(at, at + size))
-          } catch (error) {
-            expect((error as { code: string }).code).toMatch(/^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/)
-          }
+        try {
+          for (let at = 0; at < wire.length; at += size) decoder.decode(wire.subarray(at, at + size))
+        } catch (error) {
+          expect((error as { code: string }).code).toMatch(/^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/)
+        }
 
-          expect(told(seen)).toEqual(told(sent))
-        },
-      ),
+        expect(told(seen)).toEqual(told(sent))
+      },
     )
+
+    fc.assert(property)
   })
 
   it('are refused at the header if they announce 4 GiB, before memory is allocated (T6)', () => {
@@ -215,24 +214,24 @@ describe('frames', () => {
   })
 
   it('are delivered one at a time if each pauses the decoder, in the same order and for any chunks', () => {
-    fc.assert(
-      fc.property(frames, fc.integer({ min: 1, max: 50_000 }), (sent, size) => {
-        const wire = encode(sent, [], Infinity)
-        const seen: Frame[] = []
-        const decoder: FrameDecoder = new FrameDecoder(checksumTable, maxFrameBytes, (kind, type, correlation, body) => {
-          expect(decoder.isPaused).toBe(false)
-          seen.push({ kind, type, correlation, body })
-          decoder.pause()
-        })
+    const property = fc.property(frames, fc.integer({ min: 1, max: 50_000 }), (sent, size) => {
+      const wire = encode(sent, [], Infinity)
+      const seen: Frame[] = []
+      const decoder: FrameDecoder = new FrameDecoder(checksumTable, maxFrameBytes, (kind, type, correlation, body) => {
+        expect(decoder.isPaused).toBe(false)
+        seen.push({ kind, type, correlation, body })
+        decoder.pause()
+      })
 
-        for (let at = 0; at < wire.length; at += size) {
-          decoder.decode(wire.subarray(at, at + size))
-          while (decoder.isPaused) decoder.resume()
-        }
+      for (let at = 0; at < wire.length; at += size) {
+        decoder.decode(wire.subarray(at, at + size))
+        while (decoder.isPaused) decoder.resume()
+      }
 
-        expect(told(seen)).toEqual(told(sent))
-      }),
-    )
+      expect(told(seen)).toEqual(told(sent))
+    })
+
+    fc.assert(property)
   })
 
   it('are dropped after stop, also within a chunk', () => {
@@ -315,8 +314,11 @@ describe('OutgoingFrames', () => {
   })
 
   it('puts a ping before frames that are still queued, and never into one that is partly sent (T11)', () => {
-    fc.assert(
-      fc.property(frames, cuts, fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 6 }), (sent, partCuts, portions) => {
+    const property = fc.property(
+      frames,
+      cuts,
+      fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 6 }),
+      (sent, partCuts, portions) => {
         const outgoing = new OutgoingFrames(checksumTable)
         const bodies = sent.filter(({ kind }) => kind !== FrameKind.ping)
 
@@ -333,8 +335,10 @@ describe('OutgoingFrames', () => {
         expect(told(seen.filter(({ kind }) => kind !== FrameKind.ping))).toEqual(told(bodies))
         expect(seen).toHaveLength(bodies.length + portions.length)
         if (portions.length > 0) expect(seen[0]!.kind).toBe(FrameKind.ping)
-      }),
+      },
     )
+
+    fc.assert(property)
   })
 
   it('never writes to bytes that it has returned', () => {

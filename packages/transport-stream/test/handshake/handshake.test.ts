@@ -135,8 +135,11 @@ describe('Handshake', () => {
 
   it.each(['dialing', 'accepting'] as const)('notices any changed bit from the %s side', (by) => {
     const lengths = { dialing: [72, 32], accepting: [72, 32] }[by]
-    fc.assert(
-      fc.property(fc.integer({ min: 0, max: lengths[0]! * 8 - 1 }), fc.integer({ min: 0, max: 1 }), (bit, part) => {
+
+    const property = fc.property(
+      fc.integer({ min: 0, max: lengths[0]! * 8 - 1 }),
+      fc.integer({ min: 0, max: 1 }),
+      (bit, part) => {
         const damage = (speaker: ConnectionRole, turn: number, bytes: Uint8Array): Uint8Array =>
           speaker === by && turn === part
             ? bytes.with((bit >> 3) % bytes.length, bytes[(bit >> 3) % bytes.length]! ^ (1 << (bit & 7)))
@@ -144,9 +147,10 @@ describe('Handshake', () => {
         expect(run([secret], [secret], { damage }).error).toMatchObject({
           code: expect.stringMatching(/_HANDSHAKE|_AUTHENTICATION/),
         })
-      }),
-      { numRuns: runCount(200) },
+      },
     )
+
+    fc.assert(property, { numRuns: runCount(200) })
   })
 
   it('accepts the old and the new secret during a change', () => {

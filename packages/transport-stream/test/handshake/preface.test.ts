@@ -48,19 +48,19 @@ describe('preface', () => {
   })
 
   it('refuses every flipped bit (T8)', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 0, max: prefaceBytes * 8 - 1 }), (bit) => {
-        const bytes = encoded.slice()
+    const property = fc.property(fc.integer({ min: 0, max: prefaceBytes * 8 - 1 }), (bit) => {
+      const bytes = encoded.slice()
 
-        bytes[bit >> 3]! ^= 1 << (bit & 7)
-        const reader = new PrefaceReader(checksumTable)
+      bytes[bit >> 3]! ^= 1 << (bit & 7)
+      const reader = new PrefaceReader(checksumTable)
 
-        expect(() => {
-          reader.push(bytes)
-          reader.preface()
-        }).toThrow(expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' }))
-      }),
-    )
+      expect(() => {
+        reader.push(bytes)
+        reader.preface()
+      }).toThrow(expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' }))
+    })
+
+    fc.assert(property)
   })
 
   it('refuses a transport name that does not fit', () => {

@@ -16,7 +16,10 @@ describe('TokenBucket', () => {
     const bucket = open()
     bucket.tokens = -4
 
-    const tokensAt = (now: number): number => (bucket.refill(now), bucket.tokens)
+    const tokensAt = (now: number): number => {
+      bucket.refill(now)
+      return bucket.tokens
+    }
 
     expect([6_000, 7_500, 60_000].map(tokensAt)).toEqual([-2, 1, 10])
   })

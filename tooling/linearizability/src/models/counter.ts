@@ -87,7 +87,8 @@ function firstFrom(values: Float64Array, least: number, isAbove = false): number
 }
 
 function amountOf(input: CounterInput): number {
-  return input.type === 'get' ? 0 : input.type === 'add' ? input.delta : 1
+  if (input.type === 'get') return 0
+  return input.type === 'add' ? input.delta : 1
 }
 
 function stepCounter(state: number, input: CounterInput, output: CounterOutput | UnknownOutput): number | undefined {

@@ -52,7 +52,8 @@ function stepRegister(state: Scalar, input: RegisterInput, output: RegisterOutpu
       if (isKnown && output !== isSet) return undefined
 
       // The search leaves out operations of unknown outcome that have no effect.
-      return isSet ? input.value : isKnown ? state : undefined
+      if (isSet) return input.value
+      return isKnown ? state : undefined
     }
   }
 }

@@ -26,7 +26,10 @@ export function setMemberModel(isMember: boolean = false): Model<boolean, SetMem
     key: (state) => state,
     isRead: (input) => input.type === 'has',
     describe: ({ type }, output) => describeCall(type, output, (value) => (value === undefined ? okText() : String(value))),
-    stateAfter: ({ type }, output) => (type !== 'has' ? type === 'add' : output === unknownOutput ? undefined : output),
+    stateAfter: ({ type }, output) => {
+      if (type !== 'has') return type === 'add'
+      return output === unknownOutput ? undefined : output
+    },
     overwrites: (input, output) => input.type !== 'has' && (output === unknownOutput || output === undefined),
   }
 }

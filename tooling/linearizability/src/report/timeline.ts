@@ -106,5 +106,6 @@ function labelOf({ order, text }: DescribedOperation): string {
 function compareClients(a: ClientId, b: ClientId): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b
   if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1
-  return a < b ? -1 : a > b ? 1 : 0
+  if (a < b) return -1
+  return a > b ? 1 : 0
 }

@@ -83,7 +83,9 @@ export class JobHandlers {
 
     // If the transaction has ended the job, nothing of what follows counts.
     if (dice === 0 && run.attempt.end === 'completed') await world.sleep(3 * lockDuration)
-    return dice < 10 ? 'failed' : dice < 12 ? 'snoozed' : dice < 13 ? 'unrecoverable' : 'completed'
+    if (dice < 10) return 'failed'
+    if (dice < 12) return 'snoozed'
+    return dice < 13 ? 'unrecoverable' : 'completed'
   }
 
   private isHealed({ world }: JobClient): boolean {

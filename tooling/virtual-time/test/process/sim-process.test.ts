@@ -11,41 +11,41 @@ interface Host {
   readonly process: SimProcess
   readonly context: SimContext
   /** The events that were reported. */
-  readonly told: string[]
+  readonly reported: string[]
 }
 
 function host(): Host {
   const scheduler = new Scheduler()
-  const told: string[] = []
+  const reported: string[] = []
   const process: SimProcess = new SimProcess(scheduler, 1, 'host', 7, {
-    uncaught: (_, error) => told.push(`uncaught ${(error as Error).message}`),
-    ended: () => told.push('ended'),
-    published: (_, channel, message) => told.push(`${channel} ${String(message)}`),
+    uncaught: (_, error) => reported.push(`uncaught ${(error as Error).message}`),
+    ended: () => reported.push('ended'),
+    published: (_, channel, message) => reported.push(`${channel} ${String(message)}`),
     hasSubscribers: (channel) => channel === 'heard',
   })
-  return { scheduler, process, context: SimContext.start(process, silentLogger), told }
+  return { scheduler, process, context: SimContext.start(process, silentLogger), reported }
 }
 
 describe('SimProcess', () => {
   it('runs no callback of a life that has ended', async () => {
-    const { scheduler, process, context, told } = host()
+    const { scheduler, process, context, reported } = host()
 
-    context.timer(context.monotonic() + 1, () => told.push('timer'))
-    context.nextTurn(() => told.push('turn'))
-    context.execute(() => told.push('executed'))
+    context.timer(context.monotonic() + 1, () => reported.push('timer'))
+    context.nextTurn(() => reported.push('turn'))
+    context.execute(() => reported.push('executed'))
 
     process.kill()
     process.kill()
     process.start()
     await scheduler.run(10_000)
 
-    expect(told).toEqual(['ended'])
+    expect(reported).toEqual(['ended'])
   })
 
   it('does nothing else while it works, and its clock goes on', async () => {
-    const { scheduler, process, context, told } = host()
+    const { scheduler, process, context, reported } = host()
     const start = context.monotonic()
-    const tell = (what: string): void => void told.push(`${what} at ${(context.monotonic() - start).toFixed(2)}`)
+    const tell = (what: string): void => void reported.push(`${what} at ${(context.monotonic() - start).toFixed(2)}`)
 
     context.timer(start + 2, () => tell('timer'))
     context.nextTurn(() => {
@@ -56,7 +56,7 @@ describe('SimProcess', () => {
     })
     await scheduler.run(20_000)
 
-    expect(told).toEqual(['worked at 3.02', 'timer at 4.02', 'later timer at 10.00'])
+    expect(reported).toEqual(['worked at 3.02', 'timer at 4.02', 'later timer at 10.00'])
   })
 
   it('fails every call of a life that has ended', () => {
@@ -71,65 +71,65 @@ describe('SimProcess', () => {
   })
 
   it('can be ended within its n-th checked call', async () => {
-    const { scheduler, process, context, told } = host()
+    const { scheduler, process, context, reported } = host()
 
     context.nextTurn(() => {
       process.killAfterCalls(3)
       for (const name of ['a', 'b', 'c', 'd']) {
-        context.execute(() => told.push(name))
-        told.push(`after ${name}`)
+        context.execute(() => reported.push(name))
+        reported.push(`after ${name}`)
       }
     })
     await scheduler.run(10_000)
 
-    expect(told).toEqual(['after a', 'after b', 'ended'])
+    expect(reported).toEqual(['after a', 'after b', 'ended'])
     expect(process.isUp).toBe(false)
   })
 
   it('reports an error that a callback throws, and continues', async () => {
-    const { scheduler, context, told } = host()
+    const { scheduler, context, reported } = host()
 
     context.nextTurn(() => {
       throw new Error('lost')
     })
-    context.nextTurn(() => told.push('next'))
+    context.nextTurn(() => reported.push('next'))
     await scheduler.run(10_000)
 
-    expect(told).toEqual(['uncaught lost', 'next'])
+    expect(reported).toEqual(['uncaught lost', 'next'])
   })
 
   it('runs the delayed events after a pause, timers first, without cancelled ones', async () => {
-    const { scheduler, process, context, told } = host()
+    const { scheduler, process, context, reported } = host()
     process.pauseFor(5_000)
-    process.after(1_000, 'io', () => told.push('io'))
-    process.after(1_500, 'turn', () => told.push('turn'))
-    context.timer(context.monotonic() + 2, () => told.push('timer'))
+    process.after(1_000, 'io', () => reported.push('io'))
+    process.after(1_500, 'turn', () => reported.push('turn'))
+    context.timer(context.monotonic() + 2, () => reported.push('timer'))
 
-    const cancelled = context.timer(context.monotonic() + 2, () => told.push('cancelled'))
+    const cancelled = context.timer(context.monotonic() + 2, () => reported.push('cancelled'))
     scheduler.at(3_000, 'io', undefined, () => cancelled.cancel())
-    process.after(5_000, 'io', () => told.push('due at that moment'))
-    process.after(6_000, 'io', () => told.push('later'))
+    process.after(5_000, 'io', () => reported.push('due at that moment'))
+    process.after(6_000, 'io', () => reported.push('later'))
     await scheduler.run(4_999)
-    expect(told).toEqual([])
+    expect(reported).toEqual([])
 
     await scheduler.run(10_000)
-    expect(told).toEqual(['timer', 'io', 'turn', 'due at that moment', 'later'])
+    expect(reported).toEqual(['timer', 'io', 'turn', 'due at that moment', 'later'])
     expect(process.resumedAt).toBe(1_005)
   })
 
   it('ignores the end of a pause after another pause or another life has begun', async () => {
-    const { scheduler, process, told } = host()
+    const { scheduler, process, reported } = host()
     process.pauseFor(1_000)
     process.pauseFor(5_000)
-    process.after(500, 'io', () => told.push('io'))
+    process.after(500, 'io', () => reported.push('io'))
     await scheduler.run(2_000)
-    expect(told).toEqual([])
+    expect(reported).toEqual([])
 
     process.kill()
     process.start()
-    process.after(500, 'io', () => told.push('of the second life'))
+    process.after(500, 'io', () => reported.push('of the second life'))
     await scheduler.run(10_000)
-    expect(told).toEqual(['ended', 'of the second life'])
+    expect(reported).toEqual(['ended', 'of the second life'])
   })
 
   it('has different random numbers in every life', () => {
@@ -145,19 +145,19 @@ describe('SimProcess', () => {
   })
 
   it('publishes to channels with a subscriber', () => {
-    const { context, told } = host()
+    const { context, reported } = host()
     expect(context.channel('heard').hasSubscribers).toBe(true)
     expect(context.channel('other').hasSubscribers).toBe(false)
 
     context.channel('heard').publish('message')
-    expect(told).toEqual(['heard message'])
+    expect(reported).toEqual(['heard message'])
     expect(context.checksum(new TextEncoder().encode('123456789'))).toBe(0xcbf4_3926)
   })
 })
 
 describe('SimClock', () => {
   it('publishes nothing through the context of a life that has ended', () => {
-    const { process, context, told } = host()
+    const { process, context, reported } = host()
     const channel = context.channel('heard')
 
     process.kill()
@@ -165,7 +165,7 @@ describe('SimClock', () => {
     channel.publish('from the grave')
 
     expect(channel.hasSubscribers).toBe(false)
-    expect(told).toEqual(['ended'])
+    expect(reported).toEqual(['ended'])
   })
 
   it('drifts at its rate, and does not jump when the rate changes; only the wall clock may jump', () => {

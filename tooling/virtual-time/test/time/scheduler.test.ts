@@ -5,8 +5,9 @@ import { TraceHash } from '../../src/time/trace-hash.ts'
 
 describe('Scheduler', () => {
   it('runs events by time, then tie, then the order in which they were added', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(fc.nat(5), fc.integer({ min: -2, max: 1 })), { maxLength: 60 }), async (keys) => {
+    const property = fc.asyncProperty(
+      fc.array(fc.tuple(fc.nat(5), fc.integer({ min: -2, max: 1 })), { maxLength: 60 }),
+      async (keys) => {
         const scheduler = new Scheduler()
         const events = keys.map(([time, tie], at) => ({ time, tie, at }))
         const seen: unknown[] = []
@@ -15,8 +16,10 @@ describe('Scheduler', () => {
         await scheduler.run(5)
 
         expect(seen).toEqual(events.toSorted((a, b) => (a.time === b.time ? a.tie - b.tie : a.time - b.time)))
-      }),
+      },
     )
+
+    await fc.assert(property)
   })
 
   it('runs events in order and at their times, and stops the clock at the end', async () => {

@@ -49,7 +49,10 @@ const loops = [place(), place(), place()]
 const commands = {
   leader: () => copycat.server.leader,
   lead: (id) => copycat.server.cluster.transferLeadership(id),
-  stop: () => ((isPlacing = false), Promise.all(loops)),
+  stop: () => {
+    isPlacing = false
+    return Promise.all(loops)
+  },
   total: () => orders.total(),
   page: (after) => orders.page(after),
 }

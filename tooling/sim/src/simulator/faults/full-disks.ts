@@ -28,9 +28,10 @@ export class FullDisks {
   /** Leaves only a little space on the disks of all servers, of all followers, or of the leader, until the fault ends. */
   fill({ strength, duration }: PlannedFault): void {
     const leader = this.leader()
-    const servers = this.world.servers.filter((server) =>
-      strength % 3 === 0 ? true : strength % 3 === 1 ? server !== leader : server === leader,
-    )
+    const servers = this.world.servers.filter((server) => {
+      if (strength % 3 === 0) return true
+      return strength % 3 === 1 ? server !== leader : server === leader
+    })
     if (servers.length === 0) return
 
     this.windows.count('fullDisks')

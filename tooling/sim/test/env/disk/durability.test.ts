@@ -21,7 +21,8 @@ describe('SimDisk: bytes', () => {
       machine.powerCycle()
 
       const values = new Set(await machine.read('data/file'))
-      return values.size > 1 ? 'torn' : values.has(1) ? 'old' : 'new'
+      if (values.size > 1) return 'torn'
+      return values.has(1) ? 'old' : 'new'
     })
     expect(Object.keys(counts).sort()).toEqual(['new', 'old', 'torn'])
   })
@@ -82,7 +83,8 @@ describe('SimDisk: bytes', () => {
       return [0, 512]
         .map((start) => {
           const values = new Set(bytes.subarray(start, start + 512))
-          return values.size > 1 ? 'torn' : values.has(1) ? 'old' : 'new'
+          if (values.size > 1) return 'torn'
+          return values.has(1) ? 'old' : 'new'
         })
         .join(' ')
     })

@@ -2,29 +2,29 @@ import { describe, expect, it } from 'vitest'
 import { filled, Machine } from './machine.ts'
 
 /** A disk whose hooks record their calls. */
-async function recorded(): Promise<{ machine: Machine; heard: string[] }> {
+async function recorded(): Promise<{ machine: Machine; received: string[] }> {
   const machine = new Machine(1)
   await machine.durableFile('data/file', filled(4, 1))
 
-  const heard: string[] = []
+  const received: string[] = []
   Object.assign(machine.disk.hooks, {
     onWritten: (path: string, position: number, bytes: Uint8Array, ticket: number) =>
-      heard.push(`written ${path} ${position}+${bytes.length} ${ticket}`),
-    onDurable: (path: string, ticket: number) => heard.push(`durable ${path} ${ticket}`),
-    onSyncFailed: (path: string, after: number, through: number) => heard.push(`failed ${path} ${after} ${through}`),
-    onCreated: (path: string) => heard.push(`created ${path}`),
-    onRenamed: (from: string, to: string) => heard.push(`renamed ${from} ${to}`),
-    onRemoved: (path: string) => heard.push(`removed ${path}`),
-    onCorrupted: (path: string, offset: number, length: number) => heard.push(`corrupted ${path} ${offset}+${length}`),
-    onReset: () => heard.push('reset'),
+      received.push(`written ${path} ${position}+${bytes.length} ${ticket}`),
+    onDurable: (path: string, ticket: number) => received.push(`durable ${path} ${ticket}`),
+    onSyncFailed: (path: string, after: number, through: number) => received.push(`failed ${path} ${after} ${through}`),
+    onCreated: (path: string) => received.push(`created ${path}`),
+    onRenamed: (from: string, to: string) => received.push(`renamed ${from} ${to}`),
+    onRemoved: (path: string) => received.push(`removed ${path}`),
+    onCorrupted: (path: string, offset: number, length: number) => received.push(`corrupted ${path} ${offset}+${length}`),
+    onReset: () => received.push('reset'),
   })
 
-  return { machine, heard }
+  return { machine, received }
 }
 
 describe('SimDisk: hooks', () => {
   it('report writes, and when they become durable', async () => {
-    const { machine, heard } = await recorded()
+    const { machine, received } = await recorded()
     const file = await machine.done(machine.fileSystem.open('data/file'))
 
     file.write(filled(3, 2), 4)
@@ -33,42 +33,42 @@ describe('SimDisk: hooks', () => {
     await machine.done(synced)
     await machine.done(file.sync())
 
-    expect(heard).toEqual(['written data/file 4+3 2', 'written data/file 7+2 3', 'durable data/file 2', 'durable data/file 3'])
+    expect(received).toEqual(['written data/file 4+3 2', 'written data/file 7+2 3', 'durable data/file 2', 'durable data/file 3'])
   })
 
   it('report which writes a failed sync leaves undecided', async () => {
-    const { machine, heard } = await recorded()
+    const { machine, received } = await recorded()
     const file = await machine.done(machine.fileSystem.open('data/file'))
 
     file.write(filled(3, 2), 4)
     machine.disk.change({ syncError: 1_000_000 })
 
     await expect(machine.done(file.sync())).rejects.toMatchObject({ code: 'EIO' })
-    expect(heard).toEqual(['written data/file 4+3 2', 'failed data/file 1 2'])
+    expect(received).toEqual(['written data/file 4+3 2', 'failed data/file 1 2'])
   })
 
   it('report names when they become durable', async () => {
-    const { machine, heard } = await recorded()
+    const { machine, received } = await recorded()
     const { fileSystem } = machine
 
     await machine.done(fileSystem.open('data/new', { create: true }))
     await machine.done(fileSystem.rename('data/file', 'data/moved'))
     await machine.done(fileSystem.unlink('data/new'))
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
 
     await machine.done(fileSystem.syncDirectory('data'))
-    expect(heard).toEqual(['created data/new', 'renamed data/file data/moved', 'removed data/new'])
+    expect(received).toEqual(['created data/new', 'renamed data/file data/moved', 'removed data/new'])
   })
 
   it('report corruption, and when everything must be read again', async () => {
-    const { machine, heard } = await recorded()
+    const { machine, received } = await recorded()
 
     machine.disk.rot('data/file', 1, 2)
     machine.disk.powerLoss()
     machine.disk.restore(machine.disk.snapshot())
     machine.disk.wipe()
 
-    expect(heard).toEqual(['corrupted data/file 1+2', 'reset', 'reset', 'reset'])
+    expect(received).toEqual(['corrupted data/file 1+2', 'reset', 'reset', 'reset'])
   })
 })
 

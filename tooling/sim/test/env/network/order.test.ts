@@ -32,34 +32,33 @@ describe.each([
   ['stream', 30],
 ] as const)('order at %s depth', (depth, runs) => {
   it('is kept for requests and one-way messages, under any faults of links and chunks, and each is delivered once', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.array(step, { minLength: 1, maxLength: 30 }), async (seed, steps) => {
-        const world = new World(seed, {
-          latency: { leastMicros: 1, spreadMicros: 5000, tailPerMille: 200, maxTailMicros: 50_000 },
-        })
-        const { near, far } = await world.pair(depth)
-        const seen = arrivals(far)
-        const answers: Promise<number>[] = []
-        let next = 0
+    const property = fc.asyncProperty(fc.integer(), fc.array(step, { minLength: 1, maxLength: 30 }), async (seed, steps) => {
+      const world = new World(seed, {
+        latency: { leastMicros: 1, spreadMicros: 5000, tailPerMille: 200, maxTailMicros: 50_000 },
+      })
+      const { near, far } = await world.pair(depth)
+      const seen = arrivals(far)
+      const answers: Promise<number>[] = []
+      let next = 0
 
-        for (const { send, request, fault, millis } of steps) {
-          happen(world, fault)
-          for (let count = 0; count < send; count++) near.send(1, [body(next++)])
-          for (let count = 0; count < request; count++)
-            answers.push(near.request(1, [body(next++, 3000)], { timeout: 60_000 }).then(numberIn))
-          await world.run(millis)
-        }
+      for (const { send, request, fault, millis } of steps) {
+        happen(world, fault)
+        for (let count = 0; count < send; count++) near.send(1, [body(next++)])
+        for (let count = 0; count < request; count++)
+          answers.push(near.request(1, [body(next++, 3000)], { timeout: 60_000 }).then(numberIn))
+        await world.run(millis)
+      }
 
-        world.network.healAll()
-        const answered = await world.until(Promise.all(answers))
-        await world.run(3000)
+      world.network.healAll()
+      const answered = await world.until(Promise.all(answers))
+      await world.run(3000)
 
-        expect(seen).toEqual(Array.from({ length: next }, (_, number) => number))
-        expect(answered).toEqual(answered.toSorted((a, b) => a - b))
-        expect(new Set(answered).size).toBe(answers.length)
-        expect(world.errors).toEqual([])
-      }),
-      { numRuns: runCount(runs) },
-    )
+      expect(seen).toEqual(Array.from({ length: next }, (_, number) => number))
+      expect(answered).toEqual(answered.toSorted((a, b) => a - b))
+      expect(new Set(answered).size).toBe(answers.length)
+      expect(world.errors).toEqual([])
+    })
+
+    await fc.assert(property, { numRuns: runCount(runs) })
   })
 })

@@ -45,38 +45,38 @@ describe('partitions', () => {
   })
 
   it('majoritiesRing: connects every server to a different majority, and none to all', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 4, max: 9 }), fc.integer(), (count, seed) => {
-        const hosts = named(count)
-        const cuts = new Set(partitions.majoritiesRing(hosts, SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`))
+    const property = fc.property(fc.integer({ min: 4, max: 9 }), fc.integer(), (count, seed) => {
+      const hosts = named(count)
+      const cuts = new Set(partitions.majoritiesRing(hosts, SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`))
 
-        const seen = hosts.map((host) => hosts.filter((other) => !cuts.has(`${host}>${other}`)).join())
+      const seen = hosts.map((host) => hosts.filter((other) => !cuts.has(`${host}>${other}`)).join())
 
-        expect(new Set(seen).size).toBe(count)
-        for (const size of neighbours(hosts, partitions.majoritiesRing, seed)) {
-          expect(size).toBeGreaterThan(count / 2)
-          expect(size).toBeLessThan(count)
-        }
-      }),
-    )
+      expect(new Set(seen).size).toBe(count)
+      for (const size of neighbours(hosts, partitions.majoritiesRing, seed)) {
+        expect(size).toBeGreaterThan(count / 2)
+        expect(size).toBeLessThan(count)
+      }
+    })
+
+    fc.assert(property)
   })
 
   it('every partition cuts links between different hosts of the list, each once', () => {
-    fc.assert(
-      fc.property(
-        fc.constantFrom(...Object.values(partitions)),
-        fc.integer({ min: 0, max: 9 }),
-        fc.integer(),
-        (partition, count, seed) => {
-          const possible = everyLink(named(count)).map(({ from, to }) => `${from}>${to}`)
+    const property = fc.property(
+      fc.constantFrom(...Object.values(partitions)),
+      fc.integer({ min: 0, max: 9 }),
+      fc.integer(),
+      (partition, count, seed) => {
+        const possible = everyLink(named(count)).map(({ from, to }) => `${from}>${to}`)
 
-          const cuts = partition(named(count), SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`)
+        const cuts = partition(named(count), SeededRandom.of(seed)).map(({ from, to }) => `${from}>${to}`)
 
-          expect(new Set(cuts).size).toBe(cuts.length)
-          expect(cuts.every((link) => possible.includes(link))).toBe(true)
-        },
-      ),
+        expect(new Set(cuts).size).toBe(cuts.length)
+        expect(cuts.every((link) => possible.includes(link))).toBe(true)
+      },
     )
+
+    fc.assert(property)
   })
 })
 
