@@ -35,7 +35,7 @@ describe('CopycatClient', () => {
     const { cluster, client, run } = setUp()
 
     await run(client.open())
-    cluster.mood = 'silent'
+    cluster.behavior = 'silent'
     const health = await run(client.health())
 
     expect(health).toMatchObject({ isLive: true, isReady: false, canWrite: false })
@@ -51,7 +51,7 @@ describe('CopycatClient', () => {
     client.onFailure((failure) => failures.push(failure))
 
     await run(client.open())
-    cluster.mood = 'expired'
+    cluster.behavior = 'expired'
     await cluster.context.advance(2_000)
 
     expect(failures).toHaveLength(count)
@@ -60,7 +60,7 @@ describe('CopycatClient', () => {
 
   it('stops opening when it is closed', async () => {
     const { cluster, client, run } = setUp()
-    cluster.mood = 'undialled'
+    cluster.behavior = 'undialled'
     const opening = watch(client.open())
 
     await run(client.close())
