@@ -60,7 +60,7 @@ describe('CopycatClient', () => {
 
   it('stops opening when it is closed', async () => {
     const { cluster, client, run } = setUp()
-    cluster.behavior = 'undialled'
+    cluster.behavior = 'unreachable'
     const opening = watch(client.open())
 
     await run(client.close())
