@@ -5,6 +5,7 @@ import { ConfigurationError, type LogIndex } from '@copycat/utils'
 export type ResourceId = LogIndex
 
 /** Longest path of a resource in UTF-16 code units, as `length` counts them. */
+// Decides replicated state.
 export const maxPathLength = 1024
 
 /** Whether `path` is a valid path: 1 to 1024 characters that start with `/`, without half a surrogate pair. */

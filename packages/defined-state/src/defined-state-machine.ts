@@ -39,6 +39,7 @@ import { decodeTimer, encodeTimer, FireTimer, type TimerSetting, TimerTable } fr
 
 const storedValues: ValueCodec<string> = { encode: opaqueBytes, decode: (bytes) => latin1FromBytes(bytes), hash: hashText }
 
+// Decides replicated state.
 const atOnce: TimerSetting = { isByDate: false, millis: 1, owner: 0, attempts: 0, failedSince: 0 }
 
 /** Continues firing the timers of a session that has ended. */

@@ -39,33 +39,41 @@ export function decodeState(stored: string): unknown {
 }
 
 /** The key of the version of the definition that the state has. A resource lacks it while it is being restored. */
+// Decides replicated state.
 export const versionKey = '\x03'
 
 /** The key that exists while the migration to the stored version is unfinished. It holds the key of the next row. */
+// Decides replicated state.
 export const cursorKey = '\x03cursor'
 
 /** All keys from this one on belong to fields and tables. */
+// Decides replicated state.
 export const firstFieldKey = '\x04'
 
 /** The key under which a row of a table is stored. */
+// Decides replicated state.
 export function rowKey(table: string, key: string): string {
   return `${table}\0${key}`
 }
 
 /** The key of a table's number of rows. It comes directly after the rows. */
+// Decides replicated state.
 export function rowCountKey(table: string): string {
   return `${table}\x01`
 }
 
 /** The key that exists while a timer is set. `onSessionEnd` is the timer with the name `''`, and the session as its key. */
+// Decides replicated state.
 export function timerKey(name: string, key: string): string {
   return `\x01${name}\0${key}`
 }
 
 /** The timer that runs the next slice of a migration. Calls and other timers wait for it. */
+// Decides replicated state.
 export const nextSliceKey: string = /* @__PURE__ */ timerKey('.migration', 'next')
 
 /** The timer that retries a slice which has thrown. Calls try the slice too, so that they get its error or find it fixed. */
+// Decides replicated state.
 export const failedSliceKey: string = /* @__PURE__ */ timerKey('.migration', 'failed')
 
 /** At most one of these timers is set. */
@@ -83,6 +91,7 @@ export function timerOf(key: string): { readonly name: string; readonly key: str
 }
 
 /** The prefix of {@link sessionKey}. */
+// Decides replicated state.
 export const sessionPrefix = '\x02'
 
 /** The key that exists if `onSessionEnd` must run for a session. */

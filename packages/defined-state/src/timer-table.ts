@@ -8,6 +8,7 @@ const emptyBytes = 1_000
 const timerBytes = 150
 
 /** Delays and dates of timers must be below this many milliseconds. */
+// Decides replicated state.
 export const maxTimerMillis: number = 2 ** 50
 
 /** What is known of a timer besides its key and its time. */

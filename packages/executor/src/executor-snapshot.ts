@@ -9,6 +9,7 @@ import type { CapturedTimer } from './timers/machine-timers.ts'
 const version = 1
 
 /** Marker value of the interval for a timer that waits for a date. Such a timer never repeats. */
+// Decides replicated state.
 const byDate = -1
 
 /** Upper bound on the encoded bytes of a timer, without its operation. */

@@ -7,6 +7,7 @@ import type { LogIndex, SessionId } from '@copycat/utils'
 const chunkBytes = 64 * 1024
 
 /** What an entry is, as its first byte in a snapshot. */
+// Decides replicated state.
 const kinds = { command: 0, registration: 1, closed: 2, expired: 3, clock: 4, upgrade: 5 } as const
 
 const noBytes = new Uint8Array(0)

@@ -97,6 +97,7 @@ export class SessionTable {
 }
 
 /** The placeholder for `commit.session` when a timer fires, because a timer has no client. */
+// Decides replicated state.
 export const timerSession: ClientSession = Object.freeze({ id: 0, isOpen: false, publish: () => false })
 
 class TableSession implements ClientSession {

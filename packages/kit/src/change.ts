@@ -53,6 +53,7 @@ export function writtenChange(version: LogIndex, key: string, value: string, pre
  * the previous value: together they could exceed what servers buffer for a client, and the change would be lost. The limit is
  * the same on all members, because they keep the same events.
  */
+// Decides replicated state.
 const maxChangeBytes = 4 * 1024 * 1024
 
 /**

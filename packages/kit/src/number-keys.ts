@@ -2,6 +2,7 @@
  * Length of the strings that {@link numberKey} returns.
  * @experimental
  */
+// Decides replicated state.
 export const numberKeyLength = 8
 
 /**

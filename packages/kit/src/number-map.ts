@@ -19,6 +19,7 @@ const maxLeafLength = 128
 const mergeLength = 64
 
 /** A chunk of a snapshot ends with the first entry that reaches this size, in bytes. */
+// Decides the state hash.
 const chunkBytes = 64 * 1024
 
 /** Estimated bytes of memory of an empty map, and of each entry (without its value, with its share of a leaf). */

@@ -21,6 +21,7 @@ export interface Retention {
  * The value stays until it is removed.
  * @experimental
  */
+// Decides replicated state.
 export const permanent: Retention = Object.freeze({ ttl: 0, isEphemeral: false })
 
 /**

@@ -29,7 +29,9 @@ interface Subscription extends SessionRequest {
  * Limit on the size of one session's subscriptions in one resource: the characters of the topics, plus a fixed overhead for each.
  * Otherwise a read-only client could use up the cluster's memory quota.
  */
+// Decides replicated state.
 const maxSize = 8_000_000
+// Decides replicated state.
 const sizeOfEach = 100
 
 /**

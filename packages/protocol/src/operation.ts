@@ -132,6 +132,7 @@ export interface OperationType<O extends Operation<unknown>> {
   singleKey?(operation: never): string | Uint8Array
 }
 
+// Decides replicated state.
 const namePattern = /^[A-Za-z0-9._-]{1,64}$/
 
 /** Whether `name` can be the name of an operation or of a type of resources. */

@@ -22,16 +22,20 @@ import {
 const outcomes: readonly Outcome[] = ['not-applied', 'applied', 'unknown']
 
 /** The maximum lengths of an error's code and message on the wire, in characters. Longer ones are truncated. */
+// Decides replicated state.
 const maxCodeLength = 64
+// Decides replicated state.
 const maxMessageLength = 1024
 
 /** The maximum size of an encoded error, in bytes. Each character of its code and message takes up to three. */
+// Decides replicated state.
 export const maxErrorBytes = 4_096
 
 /**
  * Largest `data` of an `ApplicationError` that reaches the caller, in bytes when it is serialized.
  * @experimental
  */
+// Decides replicated state.
 export const maxErrorDataBytes = 2_048
 
 const dataSerializer = /* @__PURE__ */ new Serializer()

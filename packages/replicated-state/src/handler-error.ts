@@ -3,6 +3,7 @@ import { stopsServer } from '@copycat/state-machine/runtime'
 import { CopycatError, type Outcome } from '@copycat/utils'
 
 /** An error can be sent to a client only if its code has at most this many characters, and its outcome is one of these. */
+// Decides replicated state.
 const maxCodeLength = 64
 const outcomes: ReadonlySet<Outcome> = new Set(['not-applied', 'applied', 'unknown'])
 

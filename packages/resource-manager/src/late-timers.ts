@@ -7,12 +7,15 @@ import type { ResourceTable } from './table/resource-table.ts'
  * Units of work for overdue timers: `minWork` before a command (about 30 timers), and at most `maxWork` after it (as many
  * timers as the largest `setAll` sets).
  */
+// Decides replicated state.
 const minWork = 64
+// Decides replicated state.
 const maxWork = 25_000
 
 /**
  * Units of work for overdue timers, per timer that a command has set. Firing a timer takes two, or a little more with an event.
  */
+// Decides replicated state.
 const workPerTimer = 3
 
 /**

@@ -18,6 +18,7 @@ export const TakeBlock: CommandType<number, number> = defineCommand('takeBlock',
  * Maximum ids that a client can fetch at a time. A restore from backup makes the log index jump ahead, and ids continue from that
  * index. With larger blocks, ids from before the restore could already be above the new index, and would repeat.
  */
+// Decides replicated state.
 const maxBlockSize = 1_024
 
 /** The replicated state of a generator: the next id. */

@@ -26,6 +26,7 @@ import type { SessionId } from '@copycat/utils'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
 
 /** Key of the only value in `StoredValues`. */
+// Decides replicated state.
 const key = ''
 
 /** The replicated state of an atomic value. Replicas store its bytes and never decode them. */

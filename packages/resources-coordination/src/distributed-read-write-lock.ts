@@ -6,6 +6,7 @@ import type { LockHandle } from './permits/lock-handle.ts'
 import { type AcquireOptions, PermitResource, tryRules } from './permits/permit-resource.ts'
 
 /** The number of permits of a read-write lock: more than there will ever be readers. */
+// Decides replicated state.
 const maxReaders = 2 ** 32
 
 /**

@@ -110,6 +110,7 @@ export const objectType: BuiltinType = {
 }
 
 /** Longest source of a regular expression. The engine parses some patterns in quadratic time. */
+// Decides replicated state.
 const maxSourceLength = 8_192
 
 const regExp: BuiltinType = {

@@ -1,8 +1,10 @@
 import { SerializationError } from './errors.ts'
 
 /** Up to this many keys are not checked: even if all collide, adding them takes no noticeable time. */
+// Decides replicated state.
 const harmlessCount = 128
 /** Hash collisions (key comparisons) allowed per key, on average. Ordinary keys cause less than one. */
+// Decides replicated state.
 const comparisonsPerKey = 8
 const twoTo32 = 0x1_0000_0000
 

@@ -36,13 +36,16 @@ export const paddingType = 0x50
  * parts (for example ten thousand empty objects) needs more, so it gets padding. So every value that can be written can also be
  * read.
  */
+// Decides replicated state.
 export const allocationFactor = 16
+// Decides replicated state.
 export const allocationFree = 65_536
 
 /**
  * Approximate bytes of memory that each kind of decoded value needs. Writer and reader use the same numbers for the memory
  * budget.
  */
+// Decides replicated state.
 export const costs = {
   /** An array, a plain object, or the list that a `Mark` (our MessagePack extension) wraps. */
   container: 56,

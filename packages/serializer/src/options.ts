@@ -31,6 +31,7 @@ export interface SerializerOptions {
   resolvers?: readonly TypeResolver[]
 }
 
+// Decides replicated state.
 export const defaultSerializerOptions: Readonly<Required<SerializerOptions>> = Object.freeze({
   maxDepth: 100,
   maxSize: 64 * 1024 * 1024,

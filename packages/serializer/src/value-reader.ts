@@ -12,6 +12,7 @@ import type { TypeRegistry } from './type-registry.ts'
 import type { NestedSerializer } from './type-serializer.ts'
 
 /** Maximum number of array elements and map entries, at all levels together, in a client's command or query. */
+// Decides replicated state.
 const maxOperationParts = 100_000
 /** Ids of the types whose text the JavaScript engine parses. `readOperation` refuses them. */
 const interpretedIds: readonly number[] = [builtinIds.regExp, builtinIds.url]

@@ -7,12 +7,15 @@ import { containerKind } from './containers.ts'
 // them. They are written after the value, as a list of adjustments that refer to its objects.
 
 /** With references, an object that the value holds twice is one object again after decoding. */
+// Decides replicated state.
 const serializer = /* @__PURE__ */ new Serializer({ keepReferences: true, maxDepth: 250, maxSize: Infinity })
 
 /** Precedes `[value, adjustments]`. No MessagePack value starts with this byte. */
+// Decides replicated state.
 const adjustedMarker = 0xc1
 
 /** Longer typed arrays are not searched for added properties, because that would list every index. */
+// Decides replicated state.
 const maxSearchedBytes = 64
 
 type Adjustment =

@@ -1,6 +1,7 @@
 import type { Serializer } from '@copycat/serializer'
 
 /** A chunk ends with the first item that reaches this size, in bytes. */
+// Decides the state hash.
 const chunkBytes = 32 * 1024
 
 /**

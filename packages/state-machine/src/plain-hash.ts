@@ -3,6 +3,7 @@ import { plainSerializer } from './plain-serializer.ts'
 import { hashBytes, hashNumber, hashText, mixHash } from './state-hash.ts'
 
 /** Values nested deeper than this are hashed by their encoded bytes. That also ends cycles, which the serializer refuses. */
+// Decides the state hash.
 const maxDepth = 10
 
 /**

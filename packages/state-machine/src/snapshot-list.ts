@@ -8,8 +8,10 @@ import type { Snapshottable } from './snapshottable.ts'
 import { type HashedChunks, mixHash } from './state-hash.ts'
 
 /** Only this many items at each end of a list are hashed. */
+// Decides the state hash.
 const maxHashed = 256
 
+// Decides the state hash.
 const maxSimpleDepth = 10
 
 /**

@@ -16,9 +16,11 @@ export interface HashedChunks extends IterableIterator<Uint8Array> {
 }
 
 /** Characters of a string that are hashed by default. */
+// Decides the state hash.
 const charactersDefault = 256
 
 /** For a snapshot without a {@link HashedChunks.stateHash}, about this many of its first bytes are hashed. */
+// Decides the state hash.
 const maxSnapshotBytes = 64 * 1024
 
 const bits = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8))

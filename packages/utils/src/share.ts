@@ -1,4 +1,5 @@
 /** Shares are computed for at least this many clients, so that early clients leave a guaranteed share for later ones. */
+// Decides replicated state.
 const minClients = 8
 
 /**
@@ -8,6 +9,7 @@ const minClients = 8
  * @param clients how many clients there are.
  */
 export function fairShare(budget: number, others: number, clients: number): number {
+  // These fractions decide replicated state, through the quotas of sessions.
   const guaranteed = budget / 4 / Math.max(minClients, clients)
   return Math.ceil(Math.max(guaranteed, budget / 2 - (2 * others) / 3))
 }

@@ -8,8 +8,10 @@ import { ManagerTag, operationHeaderBytes } from '../manager-operations.ts'
 // condition continues with a varint of its comparison, and the sized bytes to compare with.
 
 /** Maximum conditions plus commands in one transaction. Servers do nothing else while they apply it. */
+// Decides replicated state.
 const maxParts = 1024
 
+// Decides replicated state.
 const comparisons = ['absent', 'equals', 'startsWith'] as const
 
 /** The condition on a query's encoded result: it must be absent, equal `expected`, or start with it. */

@@ -1,6 +1,7 @@
 import { hashBytes, hashNumber, hashText, mixHash } from '@copycat/state-machine'
 
 /** Only this many leading bytes of a typed array are hashed. */
+// Decides the state hash.
 const maxBytes = 256
 
 /**

@@ -19,6 +19,7 @@ import { sampleHash } from './sample-hash.ts'
 const chunkBytes = 256 * 1024
 
 /** How many values of each property are hashed. That takes about 2 ms. */
+// Decides the state hash.
 const sampleSize = 10_000
 
 type Properties = Record<string, unknown>

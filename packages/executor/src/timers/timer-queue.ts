@@ -6,9 +6,11 @@ import { type Due, isBefore } from './timer-order.ts'
 import { sliceWork, WorkMeter } from './work-meter.ts'
 
 /** Units of work (see `WorkMeter`) that all deferrable timers together may use before one log entry is applied. */
+// Decides replicated state.
 const entryWork = 2 * sliceWork
 
 /** Units of work charged for firing a timer, in addition to the steps that its handler counts. */
+// Decides replicated state.
 const timerWork = 2
 
 /** For estimating memory growth: one unit of work counts like a command of this many bytes. */

@@ -4,10 +4,13 @@ import type { LogIndex } from '@copycat/utils'
  * The work budget of one handler before it must yield (a slice). A unit costs about as much CPU as removing one value: some
  * microseconds.
  */
+// Decides replicated state.
 export const sliceWork = 1_000
 
 /** The limits of one log entry: events to all sessions together, and their bytes. The bytes of a shared event count once. */
+// Decides replicated state.
 const maxEvents = 200_000
+// Decides replicated state.
 const maxEventBytes = 16 * 1024 * 1024
 
 /**
@@ -69,6 +72,7 @@ export class WorkMeter {
 
   /** Charges the slice for an event of `bytes` bytes to one session: a quarter of a unit, plus one unit per 2 KiB. */
   published(bytes: number): void {
+    // These numbers decide replicated state.
     this.used += 0.25 + (bytes >>> 11)
   }
 

@@ -1,9 +1,11 @@
 import { checkInteger, type ClientLimits, type OptionRule, type OptionRules } from '@copycat/utils'
 import type { ClusterLimits } from '@copycat/raft-types'
 
+// Decides replicated state.
 const mebibyte = 1024 * 1024
 
 /** The limits of a cluster whose initial members specify no others in their options. */
+// Decides replicated state.
 export const defaultLimits: ClusterLimits = Object.freeze({
   maxEntrySize: 8 * mebibyte,
   maxSessions: 100_000,

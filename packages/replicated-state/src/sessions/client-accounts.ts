@@ -7,9 +7,11 @@ import { fairShare } from '@copycat/utils/internal'
 export type QuotaKind = 'sessions' | 'results' | 'events'
 
 /** The minimum session quota of a client, however small its fair share of `maxSessions` is. The cluster limit still applies. */
+// Decides replicated state.
 const minSessions = 8
 
 /** The most bytes of unacknowledged events per session, or `maxEntrySize` if that is larger. They must fit into a message. */
+// Decides replicated state.
 const maxEventBytes = 8 * 1024 * 1024
 
 const noLimits: ClientLimits = Object.freeze({})

@@ -27,9 +27,11 @@ class KeptError {
 export type KeptResult = EncodedResult | KeptError
 
 /** An upper bound for the memory overhead of a stored result, in bytes. */
+// Decides replicated state.
 const overhead = 200
 
 /** The result of a command that was refused by the result quota. All sessions share one copy, so it uses no quota itself. */
+// Decides replicated state.
 export const resultQuotaError: QuotaError = new QuotaError(
   "this client's unacknowledged results have filled its share of maxUnacknowledgedBytes",
 )
@@ -65,6 +67,7 @@ export function resultFrom(kept: KeptResult): OperationResult {
  * same on a member that applied the command and on one that read the result from a snapshot, where strings become bytes.
  */
 export function keptBytesOf(kept: KeptResult): number {
+  // This number decides replicated state.
   if (kept === undefined || kept === keptQuotaError) return 8
   return overhead + (kept instanceof KeptError ? kept.text.length : kept.length)
 }

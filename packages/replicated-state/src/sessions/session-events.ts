@@ -16,6 +16,7 @@ export interface KeptBatch extends EventBatch {
 }
 
 /** An upper bound for the memory overhead of a stored event, in bytes. */
+// Decides replicated state.
 const eventOverhead = 200
 
 /** Removed batches leave empty slots at the front of the list. The list is compacted when there are this many. */

@@ -28,6 +28,7 @@ export type SessionChange =
 type Registration = Extract<SessionRecord, { kind: 'register' }>
 
 /** The number of recently ended sessions for which the registry remembers why they ended. */
+// Decides replicated state.
 const maxReasons = 1_024
 
 /** All sessions of the cluster, as every server replicates them. */
@@ -165,6 +166,7 @@ export class SessionRegistry {
   }
 
   private applyToSession(record: Exclude<SessionRecord, Registration>, position: Position): SessionRecordResult {
+    // Snapshots store why a session ended, so these texts decide replicated state.
     switch (record.kind) {
       case 'keepAlive': {
         const session = this.forChange(record.session)
@@ -218,6 +220,7 @@ export class SessionRegistry {
       return { session: known.id }
     }
 
+    // This text is stored, so it decides replicated state.
     if (record.replaces !== 0) this.end(record.replaces, 'closed', 'was replaced by its client', position)
     const error = this.accounts.sessionRefusal(record.origin.account)
     if (error !== undefined) return { session: 0, error }

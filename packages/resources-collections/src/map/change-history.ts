@@ -3,9 +3,11 @@ import { hashNumber, mixHash, SnapshotList, type Snapshottable } from '@copycat/
 import type { LogIndex } from '@copycat/utils'
 
 /** Maximum changes that are kept. */
+// Decides replicated state.
 const maxChanges = 1024
 
 /** Maximum bytes of keys and values that are kept. They fit into one chunk of a snapshot, and into one answer. */
+// Decides replicated state.
 const maxBytes = 256 * 1024
 
 /**

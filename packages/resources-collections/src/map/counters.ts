@@ -6,6 +6,7 @@ import { Serializer } from '@copycat/serializer'
 const plain = /* @__PURE__ */ new Serializer({ resolvers: [] })
 
 /** The size of a float 64, which is how integers beyond 32 bits are serialized. Longer values are never decoded. */
+// Decides replicated state.
 const maxNumberBytes = 9
 
 /**

@@ -6,6 +6,7 @@ import { type EncodedResult, ResultTooLargeError } from '@copycat/protocol'
  * Largest encoded list of values that fits into an answer. It must be the same on all members, because it decides whether
  * commands succeed.
  */
+// Decides replicated state.
 const maxOptionalsBytes = 16 * 1024 * 1024 - 64 * 1024 - 5
 
 /**

@@ -58,6 +58,7 @@ import { type Page, pageOf } from './map-page.ts'
 type Store = Commit<{ readonly input: Write }>
 
 /** `clear` publishes one event per key for up to this many keys, the same limit as `setAll`. Above that, listeners get a gap. */
+// Decides replicated state.
 const maxCleared = 10_000
 
 /** The replicated state of a map. Replicas store the bytes of keys and values, and only `increment` decodes any. */

@@ -8,6 +8,7 @@ import { MapStateMachine } from '../map/map-state-machine.ts'
 import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map-operations.ts'
 
 /** Maximum values of a key that one operation returns or removes. */
+// Decides replicated state.
 const maxValues = 20_000
 
 /**

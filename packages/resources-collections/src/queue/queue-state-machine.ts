@@ -33,6 +33,7 @@ interface Waiter {
 }
 
 /** Digits of a position in a key. All keys have the same length, so their order is the order of the positions. */
+// Decides replicated state.
 const digits = 11
 
 /**

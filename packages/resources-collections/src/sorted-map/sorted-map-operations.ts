@@ -17,6 +17,7 @@ export interface KeyBounds {
 }
 
 /** This byte never occurs in UTF-8, so prefix + this byte is an upper bound for all keys with that prefix. */
+// Decides replicated state.
 export const prefixEnd = '\xff'
 
 /** Which entries a page of a sorted map has. */

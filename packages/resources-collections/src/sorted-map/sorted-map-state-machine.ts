@@ -6,14 +6,18 @@ import { MapStateMachine } from '../map/map-state-machine.ts'
 import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, DeleteRange } from './sorted-map-operations.ts'
 
 /** One step reads or removes at most this many entries or bytes, but at least one entry. */
+// Decides replicated state.
 const maxStepEntries = 1_000
+// Decides replicated state.
 const maxStepBytes = 256 * 1024
 
 /**
  * Listeners can subscribe to key prefixes that end in `/` (`a/`, `a/b/`, …). Only this many prefixes of a key, within this many
  * bytes, become event topics, so that publishing a change of a very long key stays cheap.
  */
+// Decides replicated state.
 const maxLevels = 8
+// Decides replicated state.
 const maxLevelBytes = 256
 
 /** The prefixes of a key that end with `/` and serve as topics, shortest first. For `a/b/c`: `a/` and `a/b/`. */

@@ -66,6 +66,7 @@ export const WaitOver: ScheduledCommandType<LogIndex> = defineScheduledCommand('
 export const IsPending: QueryType<number, boolean> = defineQuery('isPending', countField, booleanResult)
 
 /** The key of all requests that name none. */
+// Decides replicated state.
 export const noKey = ''
 
 /** Returns the total number of permits, and the number that are available for a key. */
@@ -95,9 +96,11 @@ export const SetPermits: CommandType<{ permits: number; ifUnset: boolean }, numb
 )
 
 /** Longest wait of an {@link Acquire}, in milliseconds. */
+// Decides replicated state.
 export const maxWait: number = 2 ** 50
 
 /** Maximum permits of a semaphore, for one request and for one change of the total. */
+// Decides replicated state.
 export const maxPermits: number = 2 ** 31
 
 /** Encodes the result of an {@link Acquire} in one number: the token, and whether the permits are held or still awaited. */

@@ -14,21 +14,26 @@ export interface Account {
 }
 
 /** Keys are never evicted from a limit with at most this many keys. So flooding one limit cannot reset another, small one. */
+// Decides replicated state.
 export const minKeptKeys = 1_000
 
 /** A long key counts as one more key for each this many bytes, so that the keys a limit always keeps take about a megabyte. */
+// Decides replicated state.
 const bytesPerExtraKey = 256
 
 /**
  * Estimated bytes of memory for each kind of object. The estimates decide which keys are evicted, so they must be the same on
  * every server: changing them needs a new code revision.
  */
+// Decides replicated state.
 const sizes = { table: 6_000, limit: 700, account: 520, slot: 116, session: 12 } as const
 
 /** Number of base-36 digits of the largest safe integer. */
+// Decides replicated state.
 const sortableLength = 11
 
 /** V8 stores a string with such a character in two bytes for each character. */
+// Decides replicated state.
 const wideCharacter = /[\u0100-\uffff]/
 
 /**

@@ -8,9 +8,11 @@ export interface RateRule {
 }
 
 /** If `max` is larger than this, `backAt` is rounded up to this many steps per window, which bounds the slots of a key. */
+// Decides replicated state.
 const stepsPerWindow = 100
 
 /** Maximum slots of one key. It is reached only if clients use different `max` or `duration` for the same limit. */
+// Decides replicated state.
 const maxSlots = 4 * stepsPerWindow
 
 /** The time at which a token becomes available again, if it can be spent until `spentAt`: one window later, maybe rounded up. */

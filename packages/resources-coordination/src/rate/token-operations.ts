@@ -14,9 +14,11 @@ import type { LogIndex } from '@copycat/utils'
 import type { RateRule } from './slots.ts'
 
 /** Longest window in milliseconds: 366 days. */
+// Decides replicated state.
 export const maxDuration: number = 366 * 24 * 3_600_000
 
 /** Most characters of a key, and of the name of a limit. */
+// Decides replicated state.
 export const maxTextLength = 1_024
 
 /** Tells refused sessions that a key has tokens again, earlier than `retryAfter` said. The value is its {@link accountId}. */

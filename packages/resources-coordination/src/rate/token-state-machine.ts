@@ -28,9 +28,11 @@ import {
 } from './token-operations.ts'
 
 /** Maximum refused sessions recorded per key. Further sessions are not notified when tokens become available early. */
+// Decides replicated state.
 const maxRefusedSessions = 1_000
 
 /** Minimum milliseconds between two runs of a limit's expiry timer, so that each run removes many keys. */
+// Decides replicated state.
 const minExpiryInterval = 1_000
 
 /** What the limiter remembers while it is over quota. */
@@ -121,6 +123,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       return { remaining: Math.max(remaining, 0), retryAfter: timeOfReturn(slots, least - remaining) - time }
     }
 
+    // This share decides replicated state.
     const tokens = Math.max(Math.min(needed, remaining), Math.min(wanted, Math.floor(remaining / 10)))
     const backAt = backAtOf(time + life, operation.input)
     const limit = limitId(name, duration)

@@ -22,20 +22,24 @@ export interface Calendar {
 }
 
 /** Stands for a date that never comes. It is far below the largest `Date`. */
+// Decides replicated state.
 export const never: number = 2 ** 50
 
 /** Stands for the last day of a month. */
+// Decides replicated state.
 export const lastDay = 32
 
 const day = 86_400_000
 
 /** How far ahead to search for an occurrence, in milliseconds. The rarest day, 29 February, comes at least every eight years. */
+// Decides replicated state.
 const maxSearched = 9 * 366 * day
 
 function setField(min: number, max: number): FieldCodec<readonly number[]> {
   return listField(rangeField(min, max), max - min + 1)
 }
 
+// Decides replicated state.
 export const calendarField: FieldCodec<Calendar> = recordField<Calendar>({
   every: countField,
   seconds: setField(0, 59),
@@ -49,6 +53,7 @@ export const calendarField: FieldCodec<Calendar> = recordField<Calendar>({
 
 /** Whether the functions of this file can work with a calendar that a client has sent. */
 export function isValidCalendar({ every, seconds, minutes, hours, days, months, weekdays, offsets }: Calendar): boolean {
+  // This number decides replicated state.
   if (every !== 0) return every >= 1000
 
   const ascends = (list: readonly number[]): boolean => list.every((value, index) => index === 0 || value > list[index - 1]!)

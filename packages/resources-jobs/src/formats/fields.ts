@@ -2,6 +2,7 @@ import { HeapBuffer, utf8FromBytes } from '@copycat/buffer'
 import { type FieldCodec, opaqueField, type OpaqueReader } from '@copycat/kit'
 
 /** Limits of a job queue. They decide whether commands succeed, so they must be the same on all members. */
+// Decides replicated state.
 export const limits = {
   /** Bytes of a key, a group, or the name of a job, a step or a schedule. */
   nameBytes: 1024,
@@ -28,6 +29,7 @@ export const limits = {
 } as const
 
 /** How a limit of `Infinity` is stored. */
+// Decides replicated state.
 export const unlimited: number = Number.MAX_SAFE_INTEGER
 
 /**

@@ -24,6 +24,7 @@ export type StopReason = '' | 'timeout' | 'requeue' | 'cancel'
 export const stopField: FieldCodec<StopReason> = choiceField<StopReason>(['', 'timeout', 'requeue', 'cancel'])
 
 /** Priorities are from `-priorityBound` to `priorityBound - 1`. */
+// Decides replicated state.
 export const priorityBound: number = 2 ** 31
 
 /** The data and the options of a job. 0 and `''` mean none. */
@@ -49,7 +50,9 @@ export interface JobSpec {
   readonly scheduledAt: number
 }
 
+// Decides replicated state.
 const attemptsField = rangeField(1, unlimited)
+// Decides replicated state.
 const factorField = rangeField(1000, limits.backoffFactor)
 
 export const specField: FieldCodec<JobSpec> = {

@@ -19,8 +19,10 @@ export interface Settings {
 /** Settings that are undefined stay as they are. */
 export type SettingsChange = { readonly [Name in keyof Settings]?: Settings[Name] | undefined }
 
+// Decides replicated state.
 export const noRateLimit: JobRateLimit = Object.freeze({ max: unlimited, duration: 1 })
 
+// Decides replicated state.
 export const defaultSettings: Settings = Object.freeze({
   isPaused: false,
   globalConcurrency: unlimited,
@@ -34,7 +36,9 @@ export const defaultSettings: Settings = Object.freeze({
   failedAge: 30 * 86_400_000,
 })
 
+// Decides replicated state.
 const positiveField = rangeField(1, unlimited)
+// Decides replicated state.
 const rateLimitField = recordField<JobRateLimit>({ max: positiveField, duration: rangeField(1, limits.duration) })
 
 const fields: Fields<Settings> = {

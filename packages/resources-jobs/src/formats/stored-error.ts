@@ -4,6 +4,7 @@
 import type { JobError } from '../job-types.ts'
 
 /** Maximum characters of an error's name that a queue stores while it is over quota. */
+// Decides replicated state.
 const maxShortName = 32
 
 /** An error has at most so many causes. */

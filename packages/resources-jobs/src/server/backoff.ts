@@ -5,12 +5,14 @@ import type { JobSpec } from '../formats/job-records.ts'
 export function backoffAfter({ backoffDelay, backoffFactor, backoffMaxDelay }: JobSpec, id: number, attempt: number): number {
   if (backoffDelay === 0) return 0
 
+  // These numbers decide replicated state.
   const whole = Math.min(backoffMaxDelay, backoffDelay * power(backoffFactor / 1000, attempt - 1))
   return Math.ceil(whole * (1 - jitterOf(id, 1, attempt) / 2))
 }
 
 /** Milliseconds to wait after an interruption: none after the first, then 0 to 100 % of 30 s, 60 s, … up to an hour. */
 export function delayAfterInterruption(id: number, count: number): number {
+  // These numbers decide replicated state.
   return count < 2 ? 0 : Math.ceil(jitterOf(id, 2, count) * Math.min(3_600_000, 30_000 * power(2, count - 2)))
 }
 

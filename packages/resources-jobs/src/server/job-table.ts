@@ -20,12 +20,15 @@ const jobBytes = 440
 const groupBytes = 400
 
 /** `health()` reports a job once it has been interrupted this many times in a row. */
+// Decides replicated state.
 const reportedInterruptions = 10
 
 /** `health()` reports an unfinished job once this many of its attempts have failed. A failure or two are ordinary. */
+// Decides replicated state.
 const reportedFailures = 3
 
 /** Removing this many steps of a job counts as one step of the command's work budget. */
+// Decides replicated state.
 const stepsPerUnit = 8
 
 /** The jobs of a queue with their steps, and the indexes by state and by due time. */

@@ -9,9 +9,11 @@ import type { QueueState } from './queue-state.ts'
 import type { HasTime } from './tables.ts'
 
 /** The error stored in place of the result, when a job completes while its queue is over quota. */
+// Decides replicated state.
 const resultDropped = 'QuotaError'
 
 /** A completed or cancelled job keeps data of up to this many bytes, so that people can recognize it in a list. */
+// Decides replicated state.
 const maxKeptDataBytes = 512
 
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */

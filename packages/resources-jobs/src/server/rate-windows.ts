@@ -98,6 +98,7 @@ export class RateWindows {
 
 /** The logged time until which a start at `time` counts. */
 function expiryOf({ duration }: JobRateLimit, time: number): number {
+  // This number decides replicated state.
   const length = Math.ceil(duration / 100)
   return (Math.floor(time / length) + 1) * length + duration
 }

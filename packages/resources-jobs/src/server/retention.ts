@@ -5,11 +5,14 @@ import type { HasTime } from './tables.ts'
 /**
  * Minimum retention (jobs, milliseconds) of completed jobs, whatever the settings, so that `result` after `add` finds its job.
  */
+// Decides replicated state.
 const minCompleted = { count: 10_000, age: 60_000 }
 
 /** The retention timer is rounded up to full seconds. Otherwise the removal of each job would need its own log entry. */
+// Decides replicated state.
 const granularity = 1_000
 
+// Decides replicated state.
 const endedStates = ['completed', 'cancelled', 'failed'] as const
 
 /**

@@ -20,6 +20,7 @@ import type { JobTransitions } from './job-transitions.ts'
 import type { QueueState } from './queue-state.ts'
 
 /** Milliseconds after which an occurrence that has not run counts as missed. */
+// Decides replicated state.
 const maxLate = 60_000
 
 /**
@@ -27,9 +28,11 @@ const maxLate = 60_000
  * correct clocks, for example when a new leader compares them. After a larger step the schedule follows the clock at once:
  * otherwise a clock that was a day ahead would silence it for a day.
  */
+// Decides replicated state.
 const maxSmallStep = 5_000
 
 /** With `overlap: true`, a schedule skips occurrences once this many of its jobs have not ended, as when there is no worker. */
+// Decides replicated state.
 const maxOpenJobs = 1_000
 
 /** Milliseconds for which a schedule may keep skipping before `health()` reports it, and the maximum schedules reported. */
@@ -37,18 +40,22 @@ const maxSkipping = 600_000
 const maxProblems = 3
 
 /** Work-budget units charged for each schedule that the timer handles. So one timer run handles at most 200 schedules. */
+// Decides replicated state.
 const scheduleWork = 5
 
 /** One more work-budget unit is charged for every this many bytes of data that a schedule copies into a job. */
+// Decides replicated state.
 const bytesPerUnit = 2_048
 
 /** Milliseconds after which the schedules of a queue that is over quota check again. */
+// Decides replicated state.
 const quotaRetryDelay = 1_000
 
 /** A page of `ListSchedules` ends after this many schedules, or this many bytes of job data. */
 const maxPageLength = 100
 const maxPageBytes = 256 * 1024
 
+// Decides replicated state.
 const newState: ScheduleState = { next: never, through: 0, lastScheduledAt: 0, lastJob: 0, skipped: 0, skippingSince: 0 }
 
 /** The schedules of a job queue, as a part of its state machine. */

@@ -5,6 +5,7 @@ import { firstNotBefore, type SortedKeys } from './sorted-keys.ts'
 import type { HashedChunks } from '../state-hash.ts'
 
 /** A chunk ends with the first entry that reaches this size, in bytes. */
+// Decides the state hash.
 const chunkBytes = 64 * 1024
 
 /** Maps with fewer entries start with a small buffer: a server may have a million of them. */

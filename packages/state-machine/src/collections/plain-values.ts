@@ -7,6 +7,7 @@ import { plainSerializer } from '../plain-serializer.ts'
 // its hash or a snapshot in progress. So it keeps a frozen copy of plain objects and arrays, and the bytes of anything else.
 
 /** Deeper values are stored as bytes. This also ends cycles. */
+// Decides replicated state.
 const maxDepth = 32
 
 const unfreezable = Symbol('unfreezable')
@@ -53,6 +54,7 @@ export function fromStored<V>(stored: V): V {
 }
 
 /** Precedes the bytes of an {@link EncodedValue} in a snapshot. No MessagePack value starts with this byte. */
+// Decides replicated state.
 const encodedMarker = 0xc1
 
 export function encodeStored(stored: unknown): Uint8Array {
