@@ -43,6 +43,20 @@ describe('testFormats', () => {
     expect(await failures(formats, { ...golden, snapshots: { sum: ['00'] } })).toEqual(['of a snapshot of sum'])
   })
 
+  it('compares each snapshot at the revision that wrote it', async () => {
+    class DoublingSum extends Sum {
+      static readonly revision = 2
+
+      override configure(executor: Executor): void {
+        executor.register(Add, ({ operation, revision }) => (this.state.sum += revision * operation.input))
+      }
+    }
+    const revised: Formats = { ...formats, machines: { sum: { ...formats.machines['sum']!, create: () => new DoublingSum() } } }
+
+    expect(await failures(revised, golden)).toEqual([])
+    expect(await failures(revised, encodeFormats(revised))).toEqual([])
+  })
+
   it('finds a codec that reads something else than it has written', async () => {
     const zero: FieldCodec<number> = { write: countField.write, read: (input) => countField.read(input) * 0 }
     const Misread = defineCommand('add', zero, zero)

@@ -55,7 +55,8 @@ export function encodeFormats({ operations, results, machines }: Formats): Golde
 
 /**
  * Registers cases that compare the formats with their golden bytes, in both directions. Logs and snapshots outlive the code that
- * wrote them, and members with old and new code run side by side during an update.
+ * wrote them, and members with old and new code run side by side during an update. Each snapshot is compared at the revision
+ * that wrote it, so keep its sample when you raise the revision, and add another under a new name.
  */
 export function testFormats(options: FormatSuiteOptions): void {
   checkOptions(
@@ -95,11 +96,16 @@ export function testFormats(options: FormatSuiteOptions): void {
 
     for (const [name, machine] of Object.entries(machines)) {
       test.it(`of a snapshot of ${name} ${unchanged}`, async () => {
-        const tester = filled(machine)
+        const chunks = golden.snapshots[name]?.map(unhex)
+        assert.ok(chunks !== undefined, `There are no golden bytes for a snapshot of ${name}.`)
+
+        const revision = revisionOf(chunks)
+        const tester = filled(machine, revision)
         assert.deepEqual(snapshotHex(tester), golden.snapshots[name])
 
-        const snapshot = { ...tester.snapshot(), chunks: golden.snapshots[name]!.map(unhex) }
-        assert.deepEqual(snapshotHex(new StateMachineTester(machine.create(), { snapshot })), golden.snapshots[name])
+        const snapshot = { ...tester.snapshot(), chunks }
+        const restored = new StateMachineTester(machine.create(), { snapshot, revision })
+        assert.deepEqual(snapshotHex(restored), golden.snapshots[name])
       })
     }
 
@@ -116,8 +122,14 @@ export function testFormats(options: FormatSuiteOptions): void {
   })
 }
 
-function filled({ create, fill }: FilledMachine): StateMachineTester {
-  const tester = new StateMachineTester(create())
+/** The revision of the state machine that wrote a snapshot. The header leaves it out if it is 1. */
+function revisionOf([header]: readonly Uint8Array[]): number {
+  const [, , revision = 1] = serializer.readObject<[version: number, timers: number, revision?: number]>(header!)
+  return revision
+}
+
+function filled({ create, fill }: FilledMachine, revision?: number): StateMachineTester {
+  const tester = new StateMachineTester(create(), revision === undefined ? {} : { revision })
   fill(tester, [tester.register(), tester.register()])
   return tester
 }

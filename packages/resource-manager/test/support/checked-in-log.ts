@@ -77,16 +77,21 @@ export function replayCheckedInLogs(create: () => StateMachine, restartEvery: nu
   const current = logFileOf(create)
   const folder = path.dirname(current)
   const names = existsSync(folder) ? readdirSync(folder) : []
+  const files = names.filter((name) => name.startsWith(`${create().constructor.name}.`)).map((name) => path.join(folder, name))
 
-  for (const name of names) {
-    if (name.startsWith(`${create().constructor.name}.`)) replayLog(path.join(folder, name), create, restartEvery)
-  }
+  for (const file of files) replayLog(file, create, restartEvery)
 
-  if (!existsSync(current)) throw new Error(`${current} is missing. Add it with \`pnpm update-golden\` at the root.`)
+  // Members skip the hashes of other formats.
+  const hasComparedHashes = files.some((file) => readLog(file).hashFormat === hashFormat)
+  if (!hasComparedHashes) throw new Error(`${current} is missing. Add it with \`pnpm update-golden\` at the root.`)
+}
+
+function readLog(file: string): StoredLog {
+  return JSON.parse(readFileSync(file, 'utf8')) as StoredLog
 }
 
 function replayLog(file: string, create: () => StateMachine, restartEvery: number): void {
-  const log = JSON.parse(readFileSync(file, 'utf8')) as StoredLog
+  const log = readLog(file)
   const { revision = 1 } = log
 
   let state = memberOf(create, revision)
