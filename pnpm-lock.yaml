@@ -104,58 +104,58 @@ importers:
   packages/all:
     dependencies:
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/define-resource':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../define-resource
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/open':
         specifier: workspace:*
         version: link:../open
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/replica':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../replica
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager
       '@copycat/resources-atomic':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-atomic
       '@copycat/resources-collections':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-collections
       '@copycat/resources-coordination':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-coordination
       '@copycat/resources-jobs':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-jobs
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/storage':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../storage
       '@copycat/transport-local':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-local
       '@copycat/transport-tcp':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-tcp
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -186,7 +186,7 @@ importers:
   packages/buffer:
     dependencies:
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -214,7 +214,7 @@ importers:
         specifier: workspace:*
         version: link:../buffer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
       koffi:
         specifier: ^3.3.4
@@ -239,19 +239,19 @@ importers:
   packages/bullmq:
     dependencies:
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -285,19 +285,19 @@ importers:
   packages/cli:
     dependencies:
       '@copycat/all':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../all
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/console':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../console
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/metrics':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../metrics
       '@copycat/open':
         specifier: workspace:*
@@ -309,7 +309,7 @@ importers:
         specifier: workspace:*
         version: link:../raft
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
@@ -318,10 +318,10 @@ importers:
         specifier: workspace:*
         version: link:../resource-manager
       '@copycat/resources-atomic':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-atomic
       '@copycat/resources-collections':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-collections
       '@copycat/resources-jobs':
         specifier: workspace:*
@@ -330,7 +330,7 @@ importers:
         specifier: workspace:*
         version: link:../storage
       '@copycat/transport-tcp':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-tcp
       '@copycat/utils':
         specifier: workspace:*
@@ -370,16 +370,16 @@ importers:
   packages/client:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/utils':
         specifier: workspace:*
@@ -410,7 +410,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
@@ -419,7 +419,7 @@ importers:
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/utils':
         specifier: workspace:*
@@ -453,7 +453,7 @@ importers:
   packages/consensus:
     dependencies:
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/utils':
         specifier: workspace:*
@@ -478,10 +478,10 @@ importers:
   packages/console:
     dependencies:
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/protocol':
         specifier: workspace:*
@@ -542,7 +542,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
@@ -573,16 +573,16 @@ importers:
         specifier: workspace:*
         version: link:../defined-state
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -628,19 +628,19 @@ importers:
         specifier: workspace:*
         version: link:../buffer
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -964,7 +964,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
@@ -992,10 +992,10 @@ importers:
   packages/express-session:
     dependencies:
       '@copycat/resources-collections':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-collections
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1029,10 +1029,10 @@ importers:
   packages/keyv:
     dependencies:
       '@copycat/resources-collections':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-collections
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1066,7 +1066,7 @@ importers:
   packages/kit:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/core':
         specifier: workspace:*
@@ -1075,13 +1075,13 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1197,13 +1197,13 @@ importers:
         specifier: workspace:*
         version: link:../storage
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-stream':
         specifier: workspace:*
         version: link:../transport-stream
       '@copycat/transport-tcp':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-tcp
       '@copycat/utils':
         specifier: workspace:*
@@ -1240,10 +1240,10 @@ importers:
         specifier: workspace:*
         version: link:../buffer
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/utils':
         specifier: workspace:*
@@ -1268,7 +1268,7 @@ importers:
   packages/raft:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/client-service':
         specifier: workspace:*
@@ -1283,13 +1283,13 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
@@ -1298,10 +1298,10 @@ importers:
         specifier: workspace:*
         version: link:../storage
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-stream':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-stream
       '@copycat/utils':
         specifier: workspace:*
@@ -1341,7 +1341,7 @@ importers:
   packages/raft-types:
     dependencies:
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1360,7 +1360,7 @@ importers:
   packages/replica:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/client':
         specifier: workspace:*
@@ -1375,7 +1375,7 @@ importers:
         specifier: workspace:*
         version: link:../raft
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
@@ -1384,13 +1384,13 @@ importers:
         specifier: workspace:*
         version: link:../resource-manager
       '@copycat/storage':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../storage
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-local':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-local
       '@copycat/utils':
         specifier: workspace:*
@@ -1448,7 +1448,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/state-machine':
         specifier: workspace:*
@@ -1485,7 +1485,7 @@ importers:
         specifier: workspace:*
         version: link:../buffer
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/core':
         specifier: workspace:*
@@ -1497,13 +1497,13 @@ importers:
         specifier: workspace:*
         version: link:../executor
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
@@ -1537,19 +1537,19 @@ importers:
   packages/resources-atomic:
     dependencies:
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1580,25 +1580,25 @@ importers:
   packages/resources-collections:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1626,19 +1626,19 @@ importers:
   packages/resources-coordination:
     dependencies:
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1669,22 +1669,22 @@ importers:
   packages/resources-jobs:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/kit':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../kit
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
       croner:
         specifier: ^11.2.0
@@ -1718,10 +1718,10 @@ importers:
   packages/serializer:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1746,16 +1746,16 @@ importers:
   packages/socket.io-adapter:
     dependencies:
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/resources-coordination':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-coordination
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1786,13 +1786,13 @@ importers:
   packages/state-machine:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serializer
       '@copycat/utils':
         specifier: workspace:*
@@ -1820,7 +1820,7 @@ importers:
         specifier: workspace:*
         version: link:../buffer
       '@copycat/raft-types':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft-types
       '@copycat/utils':
         specifier: workspace:*
@@ -1845,7 +1845,7 @@ importers:
         specifier: workspace:*
         version: link:../client
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/executor':
         specifier: workspace:*
@@ -1854,19 +1854,19 @@ importers:
         specifier: workspace:*
         version: link:../raft
       '@copycat/replica':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../replica
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager
       '@copycat/storage':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../storage
       '@copycat/transport-local':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-local
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1894,7 +1894,7 @@ importers:
   packages/transport:
     dependencies:
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1913,13 +1913,13 @@ importers:
   packages/transport-local:
     dependencies:
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-stream':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-stream
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1938,10 +1938,10 @@ importers:
   packages/transport-stream:
     dependencies:
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1963,13 +1963,13 @@ importers:
   packages/transport-tcp:
     dependencies:
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-stream':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-stream
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
       asn1js:
         specifier: ^3.1.0
@@ -1991,13 +1991,13 @@ importers:
   packages/transport-ws:
     dependencies:
       '@copycat/transport':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport
       '@copycat/transport-stream':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../transport-stream
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
       '@noble/hashes':
         specifier: ^1.8.0

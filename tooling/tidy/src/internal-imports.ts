@@ -1,7 +1,7 @@
 import ts from 'typescript'
 import { fault } from './finding.ts'
 import type { Finding } from './finding.ts'
-import type { Package, PackageMap, TextFile, Workspace } from './workspace.ts'
+import type { PackageMap, TextFile, Workspace } from './workspace.ts'
 
 /** Resources, transports and adapters. They use only what is public, which proves that others can write packages like them. */
 const extensions = /^packages\/(resources-[^/]+|transport-[^/]+|[^/]+-adapter|bullmq|keyv|express-session)\//
@@ -10,20 +10,12 @@ const extensions = /^packages\/(resources-[^/]+|transport-[^/]+|[^/]+-adapter|bu
 const documentation =
   /^[^/]+\.md$|^packages\/([^/]+\/(README\.md$|examples\/)|docs\/manual\/|examples\/(?!templates\/(src|test)\/))/
 
-/** pnpm publishes this range as the exact version. */
-const exactVersion = 'workspace:*'
-
 /**
  * An `internal` entry point may change in any release. So resources, transports, adapters and the documentation import none, not
- * even in tests, and other packages depend on the exact version of its package. A building block is as unstable, but tests and
- * documentation may use it.
+ * even in tests. A building block is as unstable, but tests and documentation may use it.
  */
-export function checkInternalImports({ files, map, packages }: Workspace): Finding[] {
-  return [
-    ...files.flatMap((file) => forbidden(file, map)),
-    ...files.flatMap((file) => exposed(file, map)),
-    ...packages.filter(({ folder }) => !extensions.test(`packages/${folder}/`)).flatMap((one) => unpinned(one, map)),
-  ]
+export function checkInternalImports({ files, map }: Workspace): Finding[] {
+  return files.flatMap((file) => [...forbidden(file, map), ...exposed(file, map)])
 }
 
 function forbidden(file: TextFile, map: PackageMap): Finding[] {
@@ -46,19 +38,6 @@ function exposed(file: TextFile, map: PackageMap): Finding[] {
   return importsOf(file)
     .filter(isInternal)
     .map((name) => fault(file.path, `a stable signature uses ${name}: export the type, or keep it out of the signature`))
-}
-
-function unpinned({ folder, manifest, sources }: Package, map: PackageMap): Finding[] {
-  return [...new Set(sources.flatMap(importsOf))]
-    .filter((name) => isInternal(name) || isBuildingBlock(name, map))
-    .flatMap((name) => {
-      const dependency = name.split('/', 2).join('/')
-      if (manifest.dependencies?.[dependency] === exactVersion) return []
-      return fault(
-        `packages/${folder}/package.json`,
-        `must depend on ${dependency} as "${exactVersion}", because ${name} can change in any release`,
-      )
-    })
 }
 
 function isInternal(name: string): boolean {

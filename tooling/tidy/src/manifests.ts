@@ -45,6 +45,11 @@ function packageFindings(one: Package): Finding[] {
     if (!name.startsWith('@copycat/') && !range.startsWith('^'))
       findings.push(fault(`${place}/package.json`, `the dependency ${name} needs a version range that starts with ^`))
 
+  // pnpm publishes this as the exact version. With a range, asking for one release would install parts of a later one.
+  for (const [name, range] of Object.entries(manifest.dependencies ?? {}))
+    if (name.startsWith('@copycat/') && range !== 'workspace:*')
+      findings.push(fault(`${place}/package.json`, `must depend on ${name} as "workspace:*"`))
+
   if (one.readme === undefined) findings.push(fault(place, 'has no README.md'))
   if (index === undefined) findings.push(fault(place, 'has no src/index.ts'))
   else if (!/^\/\*\*[^]*?@packageDocumentation[^]*?\*\//.test(index.text))

@@ -4,17 +4,15 @@ import type { Package, TextFile } from '../src/workspace.ts'
 import { plantedPackage, plantedWorkspace } from './planted.ts'
 
 const text = "import type { A } from '@copycat/lower/internal'\n"
-const pinned = { dependencies: { '@copycat/lower': 'workspace:*' } }
-const ranged = { dependencies: { '@copycat/lower': 'workspace:^' } }
 
 const places = (one: Package, ...files: TextFile[]): string[] =>
   checkInternalImports(plantedWorkspace([one], files)).map(({ place }) => place)
 
 describe('checkInternalImports', () => {
   it.each(['resources-jobs', 'transport-tcp', 'keyv', 'express-session', 'socket.io-adapter', 'bullmq'])(
-    'refuses an internal entry point in %s, even with an exact version',
+    'refuses an internal entry point in %s',
     (name) => {
-      expect(places(plantedPackage(name, { 'a.ts': text }, pinned))).toEqual([`packages/${name}/src/a.ts`])
+      expect(places(plantedPackage(name, { 'a.ts': text }))).toEqual([`packages/${name}/src/a.ts`])
     },
   )
 
@@ -49,27 +47,21 @@ describe('checkInternalImports', () => {
   it('treats a building block like an internal entry point in published code', () => {
     const map = { lower: { mayImport: [], browser: true, status: 'building block' } } as const
     const sources = { 'a.ts': "import { a } from '@copycat/lower'\n" }
-    const packages = [
-      plantedPackage('keyv', sources, pinned),
-      plantedPackage('upper', sources, ranged),
-      plantedPackage('raft', sources, pinned),
-    ]
+    const packages = [plantedPackage('keyv', sources), plantedPackage('upper', sources)]
 
     expect(checkInternalImports({ ...plantedWorkspace(packages), map }).map(({ place }) => place)).toEqual([
       'packages/keyv/src/a.ts',
-      'packages/upper/package.json',
     ])
   })
 
-  it('allows it to other packages, if they depend on the exact version', () => {
-    expect(places(plantedPackage('upper', { 'a.ts': text }, pinned))).toEqual([])
-    expect(places(plantedPackage('upper', { 'a.ts': text, 'b.ts': text }, ranged))).toEqual(['packages/upper/package.json'])
+  it('allows it to other packages', () => {
+    expect(places(plantedPackage('upper', { 'a.ts': text }))).toEqual([])
   })
 
-  it('allows public entry points with a range of versions', () => {
+  it('allows public entry points', () => {
     const sources = { 'a.ts': "// Not '@copycat/lower/internal'.\nimport { a } from '@copycat/lower/kit'\n" }
 
-    expect(places(plantedPackage('upper', sources, ranged))).toEqual([])
-    expect(places(plantedPackage('resources-jobs', sources, ranged))).toEqual([])
+    expect(places(plantedPackage('upper', sources))).toEqual([])
+    expect(places(plantedPackage('resources-jobs', sources))).toEqual([])
   })
 })

@@ -16,6 +16,7 @@ describe('checkManifests', () => {
     ['a patch release of Node.js without a reason', { engines: { node: '>=20.20.2' } }, "engines.node must be '>=20'"],
     ['a missing script', { scripts: { build: 'tsup', lint: 'eslint', typecheck: 'tsc' } }, 'has no script test'],
     ['a pinned library', { dependencies: { ws: '8.0.0' } }, 'the dependency ws needs a version range that starts with ^'],
+    ['a range for one of ours', { dependencies: { '@copycat/a': 'workspace:^' } }, 'must depend on @copycat/a as "workspace:*"'],
     ['an empty description', { description: '' }, 'has no description'],
   ])('finds %s', (_what, manifest, message) => {
     expect(messages(plantedPackage('lower', {}, manifest))).toEqual([message])
