@@ -3,13 +3,16 @@ import { expect, it, vi } from 'vitest'
 /** The state of the test runner, and lists in which Node.js notes the modules that it has loaded. */
 const changing = /vitest|jest|expect-global|^process\.(moduleLoadList|stdout|stderr|stdin|channel|_channel)/
 
+/** The only two properties that we add, which copies of Copycat in one process must share. */
+const shared = /^Symbol\(copycat\.(writeBacks|drains)\)/
+
 /** Every property that can be reached from `globalThis`, with those of prototypes, by its path. Calls no getter below it. */
 function allGlobals(): Map<string, unknown> {
   const found = new Map<string, unknown>()
   const seen = new Set<unknown>([globalThis])
   const queue: [path: string, object: object][] = [['', globalThis]]
   const note = (path: string, value: unknown): void => {
-    if (changing.test(path)) return
+    if (changing.test(path) || shared.test(path)) return
 
     found.set(path, value)
     if (Object(value) !== value || seen.has(value)) return

@@ -16,6 +16,7 @@ import {
   type Timer,
   withoutAsyncContext,
 } from '@copycat/utils'
+import { shareState } from '@copycat/utils/internal'
 import { IdleConnections } from './idle-connections.ts'
 import { handleStopSignals } from './stop-signals.ts'
 
@@ -65,7 +66,7 @@ const resourceNames: Readonly<Record<string, string>> = Object.freeze({
 })
 
 /** Drains in progress. A process with several replicas or clients exits after the last one. */
-let drainsInFlight = 0
+const drains = /* @__PURE__ */ shareState('drains', { inFlight: 0 })
 
 /**
  * Drains a replica or a client when the process is asked to stop, and then exits with code 0. That means SIGTERM and SIGINT, and
@@ -142,7 +143,7 @@ class Shutdown {
 
   private async run(): Promise<void> {
     const { timeout } = this.options
-    drainsInFlight += 1
+    drains.inFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
 
     await this.runBefore().catch((error: unknown) => this.report('the `before` function failed', error))
@@ -153,8 +154,8 @@ class Shutdown {
     // This timer fires only if something else keeps the process alive.
     setTimeout(() => {
       clearInterval(closing)
-      drainsInFlight -= 1
-      if (drainsInFlight === 0 && !this.isCancelled) this.end()
+      drains.inFlight -= 1
+      if (drains.inFlight === 0 && !this.isCancelled) this.end()
     }, exitDelay).unref()
   }
 

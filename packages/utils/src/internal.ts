@@ -21,3 +21,6 @@ export { fairShare } from './share.ts'
 
 // The priority queue that orders timers.
 export { Heap } from './heap.ts'
+
+// State that must exist only once, however many copies of a package are loaded.
+export { shareState } from './shared-state.ts'

@@ -1,6 +1,13 @@
-// A map cannot know which executor runs the handler that uses it. Handlers are synchronous, so there is only one at a time.
-let isInHandler = false
-let pending: (() => void)[] | undefined
+import { shareState } from '@copycat/utils/internal'
+
+interface RunningHandler {
+  isInHandler: boolean
+  pending: (() => void)[] | undefined
+}
+
+// A map cannot know which executor runs the handler that uses it, and the two may even come from different copies of this
+// package. Handlers are synchronous, so there is only one at a time.
+const running = /* @__PURE__ */ shareState<RunningHandler>('writeBacks', { isInHandler: false, pending: undefined })
 
 /**
  * Runs a handler that may change the state. Afterwards, each `VersionedMap` stores the values that the handler has changed in
@@ -8,14 +15,14 @@ let pending: (() => void)[] | undefined
  * @throws what the handler throws, or an error for a changed value that cannot be stored.
  */
 export function withWriteBacks<Input, Result>(handler: (input: Input) => Result, input: Input): Result {
-  if (isInHandler) return handler(input)
+  if (running.isInHandler) return handler(input)
 
-  isInHandler = true
+  running.isInHandler = true
   try {
     return handler(input)
   } finally {
-    isInHandler = false
-    if (pending !== undefined) writeBack(pending)
+    running.isInHandler = false
+    if (running.pending !== undefined) writeBack(running.pending)
   }
 }
 
@@ -24,15 +31,15 @@ export function withWriteBacks<Input, Result>(handler: (input: Input) => Result,
  * @returns false, and never calls it, outside of {@link withWriteBacks}.
  */
 export function afterHandler(action: () => void): boolean {
-  if (isInHandler) {
-    pending ??= []
-    pending.push(action)
+  if (running.isInHandler) {
+    running.pending ??= []
+    running.pending.push(action)
   }
-  return isInHandler
+  return running.isInHandler
 }
 
 function writeBack(actions: readonly (() => void)[]): void {
-  pending = undefined
+  running.pending = undefined
 
   const errors: unknown[] = []
   for (const action of actions) {
