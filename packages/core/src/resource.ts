@@ -215,7 +215,7 @@ export abstract class Resource {
     isWanted?: () => boolean,
   ): Promise<ResultOf<O>> {
     const { serializer } = this
-    return this.submitDecodedWithRetry(
+    return this.#submitDecodedWithRetry(
       operation,
       (bytes) => decodeResult(operationTypeOf(operation), bytes, serializer),
       isWanted,
@@ -276,7 +276,7 @@ export abstract class Resource {
       {
         context: this.#context,
         send: (command, applied, callOptions) => this.submitDecoded(command, applied, callOptions),
-        submitWithRetry: (command, applied, isWanted) => this.submitDecodedWithRetry(command, applied, isWanted),
+        submitWithRetry: (command, applied, isWanted) => this.#submitDecodedWithRetry(command, applied, isWanted),
       },
       topic,
       (event) => {
@@ -369,7 +369,7 @@ export abstract class Resource {
     }
   }
 
-  private submitDecodedWithRetry<R>(
+  #submitDecodedWithRetry<R>(
     operation: Command<unknown> | Query<unknown>,
     decode: (bytes: Uint8Array | undefined) => R,
     isWanted?: () => boolean,

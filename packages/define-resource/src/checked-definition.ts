@@ -1,4 +1,3 @@
-import { Resource } from '@copycat/core'
 import { encodeState } from '@copycat/defined-state'
 import { TooLargeError } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
@@ -33,8 +32,33 @@ export interface CheckedDefinition {
 /** Valid names of fields, operations, timers and events. They become method names, and parts of keys and operation names. */
 const namePattern = /^[A-Za-z_]\w{0,47}$/
 
-/** Operation names that are taken, besides the members of `Resource`: by a defined resource itself, and by `Subscribers`. */
-const reservedNames: readonly string[] = ['on', 'then', 'supportsRetention', 'unsubscribe', 'endSubscriptions']
+/** The names that no command or query may have, as the README lists them. Adding one would stop an application that uses it. */
+const reservedNames: readonly string[] = [
+  // Members of a defined resource. With a `then`, it would be mistaken for a promise.
+  'on',
+  'path',
+  'withOptions',
+  'waitUntilCreated',
+  'supportsRetention',
+  'then',
+  // The operations of `Subscribers`.
+  'subscribe',
+  'unsubscribe',
+  'endSubscriptions',
+  // Members of `Object.prototype`.
+  'constructor',
+  'hasOwnProperty',
+  'isPrototypeOf',
+  'propertyIsEnumerable',
+  'toLocaleString',
+  'toString',
+  'valueOf',
+  '__proto__',
+  '__defineGetter__',
+  '__defineSetter__',
+  '__lookupGetter__',
+  '__lookupSetter__',
+]
 
 /**
  * Validates a definition.
@@ -118,7 +142,7 @@ function checkOperations({
 
   for (const [option, handlers] of Object.entries({ commands, queries })) {
     for (const [name, handler] of checkHandlers(option, handlers)) {
-      if (name in Resource.prototype || reservedNames.includes(name) || operations.has(name))
+      if (reservedNames.includes(name) || operations.has(name))
         throw new ConfigurationError(option, name, 'must not use a name that the resource already has')
 
       const isAllowed = isList(allowedOverQuota) && allowedOverQuota.includes(name)
