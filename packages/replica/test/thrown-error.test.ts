@@ -1,5 +1,6 @@
 import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
 import { LeadershipTransferError } from '@copycat/raft'
+import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import { ConfigurationError, TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { restoreError, thrownError } from '../src/thread/thrown-error.ts'
@@ -42,4 +43,12 @@ describe('an error from the thread of a replica', () => {
     })
     expect(crossed('text')).toMatchObject({ name: 'Error', message: 'text' })
   })
+})
+
+it('the error of a member whose code is too old keeps its code on the way from another thread', () => {
+  const error = new OutdatedCodeError('revision 2 of map', 'entry 7')
+
+  const restored = restoreError(structuredClone(thrownError(error)))
+
+  expect(restored).toMatchObject({ name: 'OutdatedCodeError', code: 'COPYCAT_OUTDATED_CODE' })
 })

@@ -8,6 +8,7 @@ export interface ThrownError {
   readonly name: string
   readonly message: string
   readonly stack: string | undefined
+  readonly code: string | undefined
   /** The encoding of a `CopycatError`, as between client and server. */
   readonly encoded: Uint8Array | undefined
   /** Option and rule of a `ConfigurationError`. */
@@ -30,6 +31,7 @@ export function thrownError(error: unknown): ThrownError {
     name,
     message,
     stack,
+    code: 'code' in error && typeof error.code === 'string' ? error.code : undefined,
     encoded: CopycatError.is(error) ? encodeError(error) : undefined,
     option,
     rule,
@@ -41,7 +43,7 @@ export function thrownError(error: unknown): ThrownError {
  * Restores an error from plain data. Errors that the methods of `Cluster` document get their own class back; others are
  * recognised by their code.
  */
-export function restoreError({ name, message, stack, encoded, option, rule, value }: ThrownError): Error {
+export function restoreError({ name, message, stack, code, encoded, option, rule, value }: ThrownError): Error {
   if (option !== undefined && rule !== undefined) return new ConfigurationError(option, value, rule, message)
 
   const decoded = encoded === undefined ? new Error(message) : decodeError(encoded)
@@ -51,5 +53,6 @@ export function restoreError({ name, message, stack, encoded, option, rule, valu
   error.message = message
   error.name = name
   if (stack !== undefined) error.stack = stack
+  if (code !== undefined && encoded === undefined) Object.assign(error, { code })
   return error
 }
