@@ -13,16 +13,23 @@ const newProject = useProjects()
 const newPath = temporaryFiles()
 const release = findPreviousRelease()
 const ids = [1, 2, 3]
+const clientNames = ['old client', 'new client'] as const
 const patiently = { timeout: 60_000, interval: 25 }
+const readsAtOnce = 2_000
 
-/** Three members and a client, which write all the time. All but the upgraded members run the previous release. */
+type Code = 'previous' | 'checkout'
+
+/** A member's id, or a client's name. */
+type ProcessName = number | (typeof clientNames)[number]
+
+/** Three members and a client of each release, which all write all the time. The members begin with the previous release. */
 class MixedCluster {
-  readonly upgraded = new Set<number>()
+  private readonly code = new Map<ProcessName, Code>([['new client', 'checkout']])
   private readonly project: Project = newProject()
   private readonly previous: string
   private readonly ports: readonly number[]
   private readonly started: Program[] = []
-  private readonly running = new Map<number | 'client', Program>()
+  private readonly running = new Map<ProcessName, Program>()
 
   constructor(previous: string, ports: readonly number[]) {
     this.previous = previous
@@ -33,13 +40,13 @@ class MixedCluster {
     return this.started.map(({ stdout, stderr }) => stdout + stderr).join('')
   }
 
-  process(id: number | 'client'): Program {
+  process(id: ProcessName): Program {
     return this.running.get(id)!
   }
 
-  async start(id: number | 'client'): Promise<void> {
-    const memberId = id === 'client' ? undefined : id
-    const isUpgraded = memberId !== undefined && this.upgraded.has(memberId)
+  async start(id: ProcessName): Promise<void> {
+    const memberId = typeof id === 'number' ? id : undefined
+    const isUpgraded = this.code.get(id) === 'checkout'
     const file = path.join(isUpgraded ? this.project.folder : this.previous, 'remote.mjs')
     const OPTIONS = JSON.stringify({ hasTickets: true, sessionTimeout: 30_000 })
 
@@ -57,6 +64,18 @@ class MixedCluster {
 
     await program.ask('stopWriting')
     await program.kill(signal)
+  }
+
+  async restart(id: number, code: Code): Promise<void> {
+    await this.stop(id, 'SIGTERM')
+    this.code.set(id, code)
+    await this.start(id)
+  }
+
+  /** Returns the revisions to which the cluster has switched. All members must run the checkout's code. */
+  async upgrade(): Promise<unknown[]> {
+    await this.makeLeader(1)
+    return this.process(1).ask('upgrade')
   }
 
   async makeLeader(id: number): Promise<void> {
@@ -110,51 +129,93 @@ class MixedCluster {
       await expect.poll(countWrites, { ...patiently, message: program.stderr }).toBeGreaterThan(countWrites() + 10)
 
       const keys = Array.from(this.output.matchAll(/^wrote (\S+)\n/gm), ([, key]) => key)
-      expect(await program.ask('missing', keys)).toEqual([])
+      while (keys.length > 0) expect(await program.ask('missing', keys.splice(0, readsAtOnce))).toEqual([])
     }
   }
 }
 
-it(`a loaded cluster is upgraded from ${release}, one member at a time`, { tags: ['posix'], timeout: 1_200_000 }, async () => {
+/** Work of both clients that must survive every step: their locks, their jobs, and the numbers that they took. */
+class Workload {
+  private readonly clients: readonly Program[]
+  private rounds = 0
+
+  constructor(cluster: MixedCluster) {
+    this.clients = clientNames.map((name) => cluster.process(name))
+  }
+
+  async start(): Promise<void> {
+    for (const [at, client] of this.clients.entries()) {
+      await client.ask('work')
+      await client.ask('lock', `/held-${at}`)
+    }
+  }
+
+  /** Each client takes the next ticket and runs a job. None may be lost or done twice, and no lock may have ended. */
+  async check(): Promise<void> {
+    for (const client of this.clients) {
+      this.rounds += 1
+      expect(await client.ask('ticket')).toBe(this.rounds)
+
+      await client.ask('add', 1)
+      await expect.poll(() => client.ask('counts'), patiently).toMatchObject({ completed: this.rounds })
+      await expect.poll(() => this.countJobRuns(), patiently).toBe(this.rounds)
+
+      expect(await client.ask('isLockLost')).toBe(false)
+    }
+  }
+
+  private countJobRuns(): number {
+    return this.clients.flatMap(({ stdout }) => stdout.match(/^job began$/gm) ?? []).length
+  }
+}
+
+const options = { tags: ['posix'], timeout: 1_200_000 }
+
+it(`a loaded cluster is upgraded from ${release}, rolled back and upgraded again`, options, async () => {
   const cluster = new MixedCluster(await installRelease(release, newPath()), await freePorts(3))
   await Promise.all(ids.map((id) => cluster.start(id)))
-  await cluster.start('client')
+  await Promise.all(clientNames.map((name) => cluster.start(name)))
 
-  const oldClient = cluster.process('client')
-  const newClient = await cluster.connect()
-  await oldClient.ask('work')
-  await oldClient.ask('lock', '/held')
-  let tickets = await oldClient.ask<number>('ticket')
+  const workload = new Workload(cluster)
+  await workload.start()
 
-  for (const id of ids) {
-    await writeSamples(newClient, `/before-${id}`, builtInSamples)
+  const sampleWriter = await cluster.connect()
+  const samplePrefixes: string[] = []
 
-    await cluster.stop(id, 'SIGTERM')
-    cluster.upgraded.add(id)
-    await cluster.start(id)
+  async function deploy(id: number, code: Code): Promise<void> {
+    const prefix = `/samples-${samplePrefixes.length}`
+    await writeSamples(sampleWriter, prefix, builtInSamples)
+    samplePrefixes.push(prefix)
+
+    await cluster.restart(id, code)
 
     // Each release replicates to the other, answers its forwarded calls, and hands over to it.
     for (const leader of ids) {
       await cluster.makeLeader(leader)
       await cluster.checkProgress()
-
-      tickets += 1
-      expect(await oldClient.ask('ticket')).toBe(tickets)
+      await workload.check()
     }
+  }
 
-    // Member 1 is upgraded first and member 3 last, so each release gets a snapshot from the other.
+  // Member 1 is upgraded first and member 3 last, so each release is killed as the leader, and sends the other a snapshot.
+  for (const id of ids) {
+    await deploy(id, 'checkout')
+
     await cluster.crashLeader(3)
     await cluster.replaceDisk(1)
     await cluster.crashLeader(1)
     await cluster.replaceDisk(3)
-
-    await oldClient.ask('add', 1)
-    await expect.poll(() => oldClient.ask('counts'), patiently).toMatchObject({ completed: id })
+    await workload.check()
   }
 
-  const reader = await cluster.connect()
-  for (const id of ids) await checkSamples(reader, `/before-${id}`, builtInSamples, { hasSession: true })
+  // Since there is no new revision, this doesn't prevent a rollback. A release that brings one must roll back first.
+  expect(await cluster.upgrade()).toEqual([])
 
-  expect(await oldClient.ask('isLockLost')).toBe(false)
+  for (const id of ids) await deploy(id, 'previous')
+  for (const id of ids) await deploy(id, 'checkout')
+
+  const reader = await cluster.connect()
+  for (const prefix of samplePrefixes) await checkSamples(reader, prefix, builtInSamples, { hasSession: true })
+
   expect(cluster.output.match(/^.*(COPYCAT_PROTOCOL|COPYCAT_DIVERGED|malformed).*$/gm)).toBeNull()
 })

@@ -7,14 +7,25 @@ import { golden, listReleases } from './recordings.ts'
 
 const root = path.resolve(import.meta.dirname, '../../../..')
 
-/** The newest minor release. If the checkout is that release itself, it is the one before, as long as there is one. */
-export function findPreviousRelease(): string {
-  const releases = listReleases().filter((version) => version.endsWith('.0'))
-  const hasChangesets = readdirSync(path.join(root, '.changeset')).some((name) => name.endsWith('.md') && name !== 'README.md')
+interface Checkout {
+  readonly version: string
+  /** The releases whose files are recorded, oldest first. */
+  readonly recorded: readonly string[]
+  readonly hasChangesets: boolean
+}
 
-  const isCheckout = !hasChangesets && releases.at(-1) === copycatVersion
+/** The newest minor release. If the checkout is that release itself, it is the one before, as long as there is one. */
+export function findPreviousRelease({ version, recorded, hasChangesets }: Checkout = inspectCheckout()): string {
+  const releases = recorded.filter((release) => release.endsWith('.0'))
+
+  const isCheckout = !hasChangesets && releases.at(-1) === version
   if (isCheckout && releases.length > 1) releases.pop()
   return releases.at(-1)!
+}
+
+function inspectCheckout(): Checkout {
+  const hasChangesets = readdirSync(path.join(root, '.changeset')).some((name) => name.endsWith('.md') && name !== 'README.md')
+  return { version: copycatVersion, recorded: listReleases(), hasChangesets }
 }
 
 /**

@@ -21,6 +21,7 @@ const commands = {
   leader: () => copycat.server.leader,
   transferLeadership: (id) => copycat.server.cluster.transferLeadership(id),
   backup: (file) => copycat.server.cluster.backup(file),
+  upgrade: () => copycat.server.cluster.upgrade(),
   token: () => copycat.joinToken(),
   promote: (id) => copycat.server.cluster.promote(id),
   remove: (id, options) => copycat.server.cluster.remove(id, options),
