@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { parseArgs } from 'node:util'
-import { cleanedByRedis, files, knownCauses } from './files.ts'
+import { cleanedByRedis, files, knownCauses, startupRace } from './files.ts'
 import { type Server, startCopycat, startRedis } from './servers.ts'
 
 const usage = `BULLMQ_SOURCE=FOLDER pnpm -F bullmq-suite start [options] [FILE...]
@@ -15,6 +15,9 @@ const usage = `BULLMQ_SOURCE=FOLDER pnpm -F bullmq-suite start [options] [FILE..
   --redis        against Redis instead of Copycat; redis-server must be installed
   --name TEXT    only the tests whose name matches
   --retry N      tries a test that fails N more times: many wait for real time, which a busy machine does not keep`
+
+const countKinds = ['passed', 'skipped', 'failed', 'unexpected'] as const
+type Counts = Record<(typeof countKinds)[number], number>
 
 interface Run {
   readonly checkout: string
@@ -65,34 +68,48 @@ async function runFile(run: Run, file: string): Promise<FileResult> {
   return report?.testResults[0] ?? { status: 'failed', message: 'vitest has written no report', assertionResults: [] }
 }
 
-/** Prints the result of a file. @returns its counts. */
-function print(file: string, result: FileResult, { copycat }: Run, isFiltered: boolean): number[] {
+/** Why a test is expected to fail or to be skipped, if it is. */
+function findKnownCause(file: string, { fullName, failureMessages }: TestResult, { copycat }: Run): string | undefined {
+  const lostRace = fullName.includes(startupRace.name) && failureMessages.some((message) => message.includes(startupRace.error))
+  if (lostRace) return startupRace.cause
+  if (copycat === undefined) return undefined
+
+  return knownCauses.find((known) => known.file === file && fullName.includes(known.name))?.cause
+}
+
+function describeOutcome({ status, failureMessages: [message = ''] }: TestResult): string {
+  if (status !== 'failed') return 'BullMQ skips it'
+  if (message.includes('STACK_TRACE_ERROR')) return 'UNEXPECTED: it has timed out'
+
+  return `UNEXPECTED: ${message.split('\n', 2).join(' ').slice(0, 300)}`
+}
+
+/** Prints the result of a file. */
+function print(file: string, result: FileResult, run: Run, isFiltered: boolean): Counts {
   const tests = result.assertionResults.filter(({ status }) => !isFiltered || status === 'passed' || status === 'failed')
-  const others = tests.filter(({ status }) => status !== 'passed')
-  const causeOf = ({ fullName }: TestResult): string | undefined =>
-    copycat && knownCauses.find(([inFile, name]) => inFile === file && fullName.includes(name))?.[2]
-  const failed = others.filter(({ status }) => status === 'failed')
-
+  const notPassed = tests.filter(({ status }) => status !== 'passed')
+  const failed = tests.filter(({ status }) => status === 'failed')
+  const unexpected = failed.filter((test) => findKnownCause(file, test, run) === undefined)
   const isBroken = result.status === 'failed' && failed.length === 0
-  const unexpected = failed.filter((test) => causeOf(test) === undefined).length + Number(isBroken)
-  const counts = [tests.length, tests.length - others.length, others.length - failed.length, failed.length, unexpected]
-  console.log(lineOf(file, counts))
-  if (isBroken) console.log(`  the file has failed: ${result.message}`)
 
-  for (const test of others) {
-    const message = test.failureMessages[0]
-      ?.replace(/.*STACK_TRACE_ERROR.*/s, 'it has timed out')
-      .split('\n', 2)
-      .join(' ')
-      .slice(0, 300)
-    const cause = causeOf(test) ?? (test.status === 'failed' ? `UNEXPECTED: ${message}` : 'BullMQ skips it')
-    console.log(`  ${test.status}: ${test.fullName}\n    ${cause}`)
+  const counts = {
+    passed: tests.length - notPassed.length,
+    skipped: notPassed.length - failed.length,
+    failed: failed.length,
+    unexpected: isBroken ? 1 : unexpected.length,
+  }
+
+  console.log(formatCounts(file, counts))
+  if (isBroken) console.log(`  the file has failed: ${result.message}`)
+  for (const test of notPassed) {
+    console.log(`  ${test.status}: ${test.fullName}\n    ${findKnownCause(file, test, run) ?? describeOutcome(test)}`)
   }
 
   return counts
 }
 
-function lineOf(title: string, [tests, passed, skipped, failed, unexpected]: readonly number[]): string {
+function formatCounts(title: string, { passed, skipped, failed, unexpected }: Counts): string {
+  const tests = passed + skipped + failed
   return `${title}: ${tests} tests, ${passed} passed, ${skipped} skipped, ${failed} failed, of these ${unexpected} unexpectedly`
 }
 
@@ -116,14 +133,20 @@ try {
 
   const vitestArguments = ['--retry', values.retry, ...(values.name === undefined ? [] : ['-t', values.name])]
   const run = { checkout, directory, copycat, vitestArguments }
-  let totals = [0, 0, 0, 0, 0]
+  const totals: Counts = { passed: 0, skipped: 0, failed: 0, unexpected: 0 }
+
   for (const file of chosen) {
-    if (file === cleanedByRedis && redis === undefined) console.log(`${file}: left out, because redis-server is not installed`)
-    else totals = print(file, await runFile(run, file), run, values.name !== undefined).map((count, at) => count + totals[at]!)
+    if (file === cleanedByRedis && redis === undefined) {
+      console.log(`${file}: left out, because redis-server is not installed`)
+      continue
+    }
+
+    const counts = print(file, await runFile(run, file), run, values.name !== undefined)
+    for (const kind of countKinds) totals[kind] += counts[kind]
   }
 
-  console.log(lineOf(`all, against ${copycat ? 'Copycat' : 'Redis'}`, totals))
-  process.exitCode = totals.at(-1) === 0 ? 0 : 1
+  console.log(formatCounts(`all, against ${copycat ? 'Copycat' : 'Redis'}`, totals))
+  process.exitCode = totals.unexpected === 0 ? 0 : 1
 } finally {
   await Promise.all([redis?.stop(), copycat?.stop(), rm(directory, { recursive: true })])
 }
