@@ -196,3 +196,54 @@ describeReplay(url, 'transactions', [DistributedMap, DistributedSet, Distributed
   log.takeSnapshot()
   log.advance(100)
 })
+
+// These logs meet each limit exactly and then exceed it, so that they also notice a comparison that is off by one.
+describeReplay(url, 'count-limits', [DistributedMap, DistributedMultiMap], (log) => {
+  const map = log.create(DistributedMap)
+  log.send(map, setMany(10_000))
+  log.send(map, watchAll)
+  log.send(map, new maps.Clear())
+  log.acknowledge(log.session)
+
+  const multiMap = log.create(DistributedMultiMap)
+  const key = '\x01k'
+  log.send(multiMap, new ReplaceAllOf({ key, pairs: range(20_000).map((value) => `${key}${value}`), retention: permanent }))
+  log.send(multiMap, new maps.SetIfAbsent({ key: `${key}last`, value: '', retention: permanent }))
+  log.trySend(multiMap, new DeleteAllOf(key))
+  log.send(multiMap, new maps.Delete(`${key}last`))
+  log.send(multiMap, new DeleteAllOf(key))
+  log.acknowledge(log.session)
+})
+
+describeReplay(url, 'size-limits', [DistributedSortedMap], (log) => {
+  const map = log.create(DistributedSortedMap)
+  const write = (key: string, bytes: number): void =>
+    log.send(map, new maps.SetValue({ key, value: 'v'.repeat(bytes - key.length), retention: permanent }))
+  log.send(map, watchAll)
+
+  // The history, and one step of a deletion.
+  for (const key of ['a', 'b', 'c']) write(key, 256 * 1024)
+  log.send(map, new DeleteRange({ from: '', to: prefixEnd }))
+
+  // An event with the previous value.
+  for (const extra of [0, 1, 1]) write('d', 2 * 1024 * 1024 + extra)
+  log.send(map, new maps.Clear())
+  log.acknowledge(log.session)
+
+  // The subscriptions of one session.
+  const listener = log.register()
+  log.send(map, new Subscribe({ id: 1, topic: 't'.repeat(7_999_799) }), listener)
+  for (const topic of ['tt', 't']) log.trySend(map, new Subscribe({ id: 2, topic }), listener)
+  log.endSession(listener)
+})
+
+describeReplay(url, 'event-limits', [DistributedMap], (log) => {
+  const map = log.create(DistributedMap)
+  const listeners = range(200).map(() => log.register())
+  for (const listener of listeners) log.send(map, watchAll, listener)
+
+  log.send(map, setMany(1_002))
+
+  for (const listener of listeners) log.endSession(listener)
+  log.send(map, new maps.Clear())
+})

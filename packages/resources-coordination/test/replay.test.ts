@@ -188,3 +188,14 @@ describeReplay(url, 'held-resources', [DistributedLock, DistributedLeaderElectio
     await copycat.delete(`/${id}`)
   }
 })
+
+describeReplay(url, 'refusal-limits', [DistributedRateLimiter], (log) => {
+  const limiter = log.create(DistributedRateLimiter)
+  const leapYear = 366 * 86_400_000
+  for (const duration of [leapYear, leapYear + 1]) log.trySend(limiter, takeTokens({ duration }))
+  for (const life of [leapYear, leapYear + 1]) log.trySend(limiter, takeTokens({ life }))
+
+  // The last of these sessions is not told about the reset.
+  for (let round = 0; round < 1_001; round++) log.send(limiter, takeTokens({ max: 1 }), log.register())
+  log.send(limiter, new ResetKey({ name: 'n', key: 'k' }))
+})

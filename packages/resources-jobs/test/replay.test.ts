@@ -283,3 +283,45 @@ describeReplay(url, 'default-retention', types, (log) => {
   log.send(queue, new jobs.Configure({ completedCount: 0 }))
   log.advance(1)
 })
+
+describeReplay(url, 'field-limits', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1))
+  log.send(queue, new jobs.Add([input()]))
+  const { id, token } = listJobs(log, queue, 'active')[0]!
+
+  for (const excess of [1, 0]) {
+    const text = (limit: number): string => 't'.repeat(limit + excess)
+    const duration = 2 ** 40 + excess
+    const steps = [{ name: 's', value: text(1_048_575), next: '' }]
+    const inputs = [
+      input({ key: text(1_024) }),
+      input({ group: text(1_024) }),
+      input({ traceContext: text(512) }),
+      input({ priority: 2 ** 31 - 1 + excess }),
+      input({ priority: -(2 ** 31) - excess }),
+      input({ keyTtl: duration }),
+      input({ attemptTimeout: duration }),
+      input({}, { delay: duration }),
+      input({}, { steps }),
+    ]
+
+    for (const one of inputs) log.trySend(queue, new jobs.Add([one]))
+    log.trySend(queue, new SetSchedule({ ...schedule('s'), job: input({ data: text(65_536) }).spec }))
+    log.trySend(queue, new workers.StartWorker({ ...startWorker(1).input, lockDuration: 1 - excess }))
+    log.trySend(queue, new workers.UpdateProgress({ id, token, progress: text(4_096) }))
+    log.trySend(queue, new workers.SaveSteps({ id, token, steps }))
+    log.trySend(queue, new workers.FinishWithResult(report({ id, token, result: text(65_536) })))
+    log.trySend(queue, new workers.Finish(report({ id, token, error: text(4_096) })))
+  }
+})
+
+describeReplay(url, 'overlap-limits', types, async (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, new SetSchedule({ ...schedule('s', { every: 1_000 }), mayOverlap: true }))
+
+  // Without a worker, the schedule's jobs pile up until it begins to skip.
+  for (let round = 0; round < 21; round++) log.advance(50_000)
+
+  await log.connect().delete(`/${queue}`)
+})

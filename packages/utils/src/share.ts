@@ -8,8 +8,8 @@ const minClients = 8
  * @param others what all other clients use.
  * @param clients how many clients there are.
  */
+// Decides replicated state.
 export function fairShare(budget: number, others: number, clients: number): number {
-  // These fractions decide replicated state, through the quotas of sessions.
   const guaranteed = budget / 4 / Math.max(minClients, clients)
   return Math.ceil(Math.max(guaranteed, budget / 2 - (2 * others) / 3))
 }

@@ -28,6 +28,7 @@ export function range(length: number): number[] {
  * Replays the recordings in `golden/replays/NAME` beside the test. There is one for each combination of revisions and hash format
  * that the types have had, and `UPDATE_GOLDEN=1` adds the one for the current code.
  * @param test `import.meta.url` of the test.
+ * @param name ends in `-limits` if the log is slow to replay although it compresses well.
  */
 export function describeReplay(test: string, name: string, types: readonly ResourceType[], scenario: Scenario): void {
   const folder = new URL(`golden/replays/${name}/`, test)
@@ -44,7 +45,8 @@ export function describeReplay(test: string, name: string, types: readonly Resou
 
     for (const file of files) {
       const url = new URL(file, folder)
-      const tags = statSync(url).size > maxLightBytes ? ['heavy'] : []
+      const isHeavy = name.endsWith('-limits') || statSync(url).size > maxLightBytes
+      const tags = isHeavy ? ['heavy'] : []
 
       it(`has the same effects as in ${file}`, { tags }, () => replayFromStart(readRecording(url), types))
 
