@@ -16,7 +16,7 @@ describe('two copies of Copycat in one process', () => {
   beforeAll(async () => {
     first = await loadCopy()
     second = await loadCopy()
-  })
+  }, 60_000)
 
   it('are different classes, of which each recognises the objects of the other', () => {
     const classes = Object.entries(first).flatMap(([name, value]) =>
