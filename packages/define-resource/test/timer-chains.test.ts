@@ -15,7 +15,7 @@ const Chain = defineResource({
   queries: { links: (c) => c.state.links },
 })
 
-it('a chain of timers runs without pauses at first, and slows down to sixty links a second if it goes on', async () => {
+it('a chain of timers runs without pauses at first, and slows down to fifty links a second if it goes on', async () => {
   const { cluster } = await openCluster(Chain)
   const client = await cluster.client()
   const chain = await client.create('/chain', Chain)
@@ -27,6 +27,6 @@ it('a chain of timers runs without pauses at first, and slows down to sixty link
 
   await cluster.advance(2_000)
 
-  // Each second has fifty ticks, and ten hash entries that advance the time too.
-  expect((await chain.links()) - early).toBeCloseTo(120, -1)
+  // Each second has fifty ticks. Hash entries follow them at once, so they do not advance the time.
+  expect((await chain.links()) - early).toBeCloseTo(100, -1)
 }, 30_000)
