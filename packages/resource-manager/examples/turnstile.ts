@@ -31,6 +31,7 @@ class TurnstileStateMachine extends StateMachine {
   override onClose(session: ClientSession): void {
     this.state.subscribers.end(session)
   }
+
   override onDelete(): void {
     this.state.subscribers.delete()
   }
@@ -38,15 +39,19 @@ class TurnstileStateMachine extends StateMachine {
 
 export class Turnstile extends Resource {
   static readonly type = 'turnstile'
+
   static stateMachine(): StateMachine {
     return new TurnstileStateMachine()
   }
+
   pass(): Promise<number> {
     return this.submit(new Pass())
   }
+
   count(): Promise<number> {
     return this.submit(new Count())
   }
+
   onPass(listener: (event: { readonly count: number }) => void, options?: ListenerOptions): Promise<Listener> {
     return this.subscribe(passed, '', listener, options)
   }

@@ -25,11 +25,13 @@ const bob = await cluster.client()
 
 // A lock.
 const file = new FencedStore()
-const lock = await ada.create('/lock', DistributedLock)
-const handle = await lock.lock()
+const lockOfAda = await ada.create('/lock', DistributedLock)
+const handle = await lockOfAda.lock()
 const tokenOfAda = handle.token
 file.write('ada', tokenOfAda)
-const waiting = (await bob.create('/lock', DistributedLock)).lock()
+
+const lockOfBob = await bob.create('/lock', DistributedLock)
+const waiting = lockOfBob.lock()
 
 cluster.pause(ada) // Like SIGSTOP, a debugger, or closing a laptop.
 const next = await cluster.until(waiting) // The session of ada ends, and bob gets the lock.
@@ -39,17 +41,21 @@ cluster.resume(ada)
 // The handle of ada is over: its token throws, and its signal has fired.
 assert.throws(() => file.write('ada again', handle.token), { code: 'COPYCAT_LOCK_LOST' })
 assert(handle.signal.aborted)
+
 // A write that has read the token before the pause is still on its way. The store refuses it.
 assert.throws(() => file.write('ada in flight', tokenOfAda), { message: `token ${tokenOfAda} is lower than ${next.token}` })
 assert.deepEqual(file.lines, ['ada', 'bob'])
 
 // The same with an election: the epoch is the fencing token.
 const decrees = new FencedStore()
-const leadership = await cluster.until((await bob.create('/leader', DistributedLeaderElection)).campaign())
+const electionOfBob = await bob.create('/leader', DistributedLeaderElection)
+const leadership = await cluster.until(electionOfBob.campaign())
 const epochOfBob = leadership.epoch
 decrees.write('bob', epochOfBob)
-const client = await cluster.client()
-const standing = (await client.create('/leader', DistributedLeaderElection)).campaign()
+
+const eve = await cluster.client()
+const electionOfEve = await eve.create('/leader', DistributedLeaderElection)
+const standing = electionOfEve.campaign()
 
 cluster.pause(bob)
 const later = await cluster.until(standing)

@@ -20,7 +20,9 @@ export async function migrate(copycat: Copycat, database: Database, migrations: 
   for (const { name, statement } of migrations) {
     // Without the lock, another instance may be migrating already.
     handle.signal.throwIfAborted()
-    if ((await database.query('select 1 from migrations where name = $1', [name])).rows.length > 0) continue
+
+    const applied = await database.query('select 1 from migrations where name = $1', [name])
+    if (applied.rows.length > 0) continue
 
     await database.query('begin')
     try {

@@ -19,11 +19,9 @@ export class Mails extends WorkerHost {
     return 'sent'
   }
 }
-
 Processor('mails', { concurrency: 10 })(Mails)
 
 class AppModule {}
-
 Module({
   // BullMQ demands a `connection`, but does not use it.
   imports: [BullModule.forRoot({ connection: {} }), BullModule.registerQueue({ name: 'mails' })],
@@ -43,5 +41,7 @@ export async function start(copycat: Copycat): Promise<{ app: INestApplicationCo
   // The board can change jobs, so put your login in front of it.
   const board = new ExpressAdapter().setBasePath('/queues')
   createBullBoard({ queues: [new BullMQAdapter(mails)], serverAdapter: board })
-  return { app, mails, web: express().use('/queues', board.getRouter() as Express) }
+  const web = express().use('/queues', board.getRouter() as Express)
+
+  return { app, mails, web }
 }

@@ -24,15 +24,14 @@ it('works while the application runs, and finishes the jobs in hand at its end',
   const imports = [copycatModule(() => cluster.client())]
   const app = await NestFactory.createApplicationContext({ module: AppModule, imports, providers }, { logger: false })
   const { queue, ends } = app.get(Mails)
-
   for (const to of ['ada', 'bob', 'eve']) await queue.add(to)
+
   const closing = app.close()
   await cluster.advance(1_000)
-
   for (const end of ends) end()
   await cluster.until(closing)
+
   const client = await cluster.client()
   const left = await client.create('/mails', DistributedJobQueue)
-
   expect(await left.counts()).toMatchObject({ completed: 2, waiting: 1, active: 0, workers: 0 })
 })

@@ -9,20 +9,25 @@ it('confirms each stored order once, although it is placed twice, its instance d
   const other = await cluster.client()
   const order = { id: '17', email: 'ada@example.org' }
 
-  const placeOrder = await openShop(dying, () => new Promise(() => undefined))
-  await placeOrder(order)
+  // The first instance dies while it is sending the mail.
+  const placeAtDying = await openShop(dying, () => new Promise(() => undefined))
+  await placeAtDying(order)
   await cluster.kill(dying)
+
+  // The second one finds the mail server down at first.
   const sent: string[] = []
   let failures = 2
-
-  const place = await openShop(other, async ({ id }) => {
+  const placeAtOther = await openShop(other, async ({ id }) => {
     if (id === order.id && failures-- > 0) throw new Error('503 Service Unavailable')
     sent.push(id)
   })
-  await cluster.until(Promise.all([place(order), place({ ...order, id: '18' }), place({ ...order, id: '18' })]))
+
+  await cluster.until(
+    Promise.all([placeAtOther(order), placeAtOther({ ...order, id: '18' }), placeAtOther({ ...order, id: '18' })]),
+  )
   await cluster.advance(45_000)
   expect(sent).toEqual(['18', '17'])
 
-  const map = await other.create('/orders', DistributedMap)
-  expect(await map.size()).toBe(2)
+  const orders = await other.create('/orders', DistributedMap)
+  expect(await orders.size()).toBe(2)
 })

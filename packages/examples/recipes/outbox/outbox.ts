@@ -18,9 +18,11 @@ export async function openShop(
   const orders = await copycat.create('/orders', DistributedMap<string, Order>)
   const outbox = await copycat.create('/outbox', DistributedJobQueue<Order>)
   await outbox.work((job) => confirm(job.data), { concurrency: 10 })
+
   return (order) =>
     copycat.transaction(async (t) => {
       if (await t.on(orders).has(order.id)) return
+
       t.on(orders).set(order.id, order)
       t.on(outbox).add(order)
     })

@@ -15,5 +15,6 @@ export async function register(copycat: Copycat, service: string, address: Addre
 /** The addresses of all instances that are alive, the oldest first. */
 export async function find(copycat: Copycat, service: string): Promise<Address[]> {
   const group = await copycat.create(`/services/${service}`, DistributedGroup<Address>)
-  return (await group.members()).map(({ metadata }) => metadata)
+  const members = await group.members()
+  return members.map(({ metadata }) => metadata)
 }

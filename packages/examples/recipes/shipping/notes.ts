@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { open, rename, rm } from 'node:fs/promises'
-import { createServer } from 'node:http'
+import { createServer, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 // #region imports
 import { allResources, type CopycatInstance, DistributedMap, drainOnSignals, openCopycat, ResourceManager } from '@copycat/all'
@@ -33,19 +33,27 @@ async function main(args: readonly string[]): Promise<void> {
 
   // #region glue
   const { dataDir, address, join = false } = config
-  if (action === 'setup') return (await openCopycat({ dataDir, address, join, bootstrap: 'single' })).close()
+  if (action === 'setup') {
+    const member = await openCopycat({ dataDir, address, join, bootstrap: 'single' })
+    return member.close()
+  }
   if (action === 'start') return serve(await openCopycat({ dataDir, address, join }))
+
   await using copycat = await openCopycat({ dataDir, role: 'client', waitForCluster: false })
   if (action === 'token') return console.log(await copycat.joinToken())
   // #endregion glue
+
   if (action === 'backup') return await backUp(copycat, argument)
 
   // #region members
   await using admin = new AdminClient(copycat.connection)
   if (action === 'remove') await admin.remove(Number(argument), { force: flag === '--force' })
-  const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
+
+  const answers = await admin.reports()
+  const reports = answers.flatMap(({ report }) => report ?? [])
   const [report] = reports.toSorted((a, b) => b.lastApplied - a.lastApplied)
   if (report === undefined) throw new Error('No box is responding. Start Notes first')
+
   for (const { id, type, host, port } of report.members) {
     const responding = reports.some(({ memberId }) => memberId === id)
     console.log(id, type, `${host}:${port}`, responding ? 'up' : 'not responding')
@@ -95,10 +103,17 @@ async function recover(file: string): Promise<void> {
 
 async function serve(copycat: CopycatInstance): Promise<void> {
   const notes = await copycat.create('/notes', DistributedMap<string, string>)
-  const server = createServer((request, response) => {
+
+  async function answer(request: IncomingMessage): Promise<string | undefined> {
     const { method, url = '/' } = request
-    const answer = method === 'PUT' ? text(request).then(async (note) => void (await notes.set(url, note))) : notes.get(url)
-    answer.then(
+    if (method !== 'PUT') return notes.get(url)
+
+    await notes.set(url, await text(request))
+    return undefined
+  }
+
+  const server = createServer((request, response) => {
+    answer(request).then(
       (note) => response.end(note),
       () => response.writeHead(503).end(),
     )
@@ -107,6 +122,7 @@ async function serve(copycat: CopycatInstance): Promise<void> {
   // #region console
   const page = await serveConsole({ ...copycat.connection, token: config.consoleToken })
   // #endregion console
+
   copycat.onFailure((failure) => console.error(`Notes has stopped working: ${failure.message}`))
   drainOnSignals(copycat, { before: () => Promise.all([page.close(), new Promise((closed) => server.close(closed))]) })
   server.listen(config.port, '127.0.0.1', () => console.log(`Notes is ready. Its console is at ${page.url}`))

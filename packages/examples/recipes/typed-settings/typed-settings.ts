@@ -39,6 +39,7 @@ export class Settings<Input extends object, Output> {
   async *watch(onInvalid: (error: unknown) => void): AsyncGenerator<Output> {
     for await (const change of this.map.watch({ initial: true })) {
       if (change.type !== 'gap' && change.key !== this.key) continue
+
       const stored = change.type === 'gap' ? await this.map.get(this.key) : change.value
       try {
         yield await this.validate(stored)
@@ -51,6 +52,7 @@ export class Settings<Input extends object, Output> {
   private async validate(stored: object = {}): Promise<Output> {
     const result = await this.schema['~standard'].validate(stored)
     if (result.issues === undefined) return result.value
+
     throw new TypeError(`the settings '${this.key}' are invalid: ${JSON.stringify(result.issues)}`)
   }
 }

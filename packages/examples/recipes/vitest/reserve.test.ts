@@ -14,6 +14,7 @@ afterEach(() => cluster.close())
 test('only one of two customers gets a seat', async () => {
   const one = await cluster.client()
   const other = await cluster.client()
+
   const results = await Promise.all([reserve(one, '12A', 'Ada'), reserve(other, '12A', 'Bob')])
 
   expect(results.filter(Boolean)).toHaveLength(1)

@@ -9,7 +9,9 @@ const Visits = defineResource({
 async function open() {
   // Next.js loads this module once for each bundle, and again after each edit. Every call returns the same Copycat.
   const copycat = await openCopycat({ resources: [Visits] })
-  return { copycat, visits: await copycat.create('/visits', Visits), mails: await copycat.create('/mails', DistributedJobQueue) }
+  const visits = await copycat.create('/visits', Visits)
+  const mails = await copycat.create('/mails', DistributedJobQueue)
+  return { copycat, visits, mails }
 }
 
 let opening

@@ -20,12 +20,14 @@ export async function startBackups(copycat) {
     name: 'shop_backup_age_seconds',
     help: 'Time since the last backup of the cluster; +Inf before the first one',
     collect() {
-      this.set((Date.now() - (localLast.get()?.time ?? -Infinity)) / 1_000)
+      const lastTime = localLast.get()?.time ?? -Infinity
+      this.set((Date.now() - lastTime) / 1_000)
     },
   })
 
   // Clients have neither the data nor a volume for backups.
   if (copycat.server === undefined) return
+
   const backups = await copycat.create('/backups', DistributedJobQueue)
   await backups.work(async () => {
     const time = Date.now()
@@ -37,6 +39,7 @@ export async function startBackups(copycat) {
     console.log('wrote the backup', file)
     await deleteOldBackups()
   })
+
   await backups.waitUntilCreated()
   await backups.schedule('nightly', { cron, timeZone: 'UTC' }, 'backup')
 }
@@ -47,7 +50,11 @@ async function deleteOldBackups() {
   const restored = basename(process.env.COPYCAT_RESTORE ?? '')
   if (restored !== '' && process.uptime() < 24 * 60 * 60) return
 
-  const names = (await readdir(directory)).filter((name) => /^shop-[\dT.-]+Z\.backup(\.tmp)?$/.test(name)).sort()
+  const files = await readdir(directory)
+  const names = files.filter((name) => /^shop-[\dT.-]+Z\.backup(\.tmp)?$/.test(name)).sort()
   const oldestKept = names.filter((name) => name.endsWith('.backup')).at(-retention) ?? ''
-  for (const name of names) if (name < oldestKept && name !== restored) await rm(join(directory, name), { force: true })
+
+  for (const name of names) {
+    if (name < oldestKept && name !== restored) await rm(join(directory, name), { force: true })
+  }
 }

@@ -32,6 +32,7 @@ async function openShop() {
   /** @type {DistributedMap<string, string>} */
   const settings = await copycat.create('/settings', DistributedMap)
   const localSettings = await settings.local()
+
   startBackups(copycat).catch(ignoreShutdown).catch(console.error)
   console.log(`${name()} is ready`)
   return { mails, settings, localSettings }
@@ -41,16 +42,19 @@ async function openShop() {
 async function answer({ method, url }) {
   const { mails, settings, localSettings } = await opening
   const { pathname, searchParams } = new URL(url, 'http://shop')
+
   switch (`${method} ${pathname}`) {
     case 'GET /':
-      return [200, `${localSettings.get('greeting') ?? 'Hello'} from ${name()}`]
+      return { status: 200, text: `${localSettings.get('greeting') ?? 'Hello'} from ${name()}` }
     case 'PUT /greeting':
       await settings.set('greeting', searchParams.get('text') ?? 'Hello')
-      return [200, 'changed']
-    case 'POST /mails':
-      return [202, `job ${(await mails.add(searchParams.get('to') ?? 'nobody')).id}`]
+      return { status: 200, text: 'changed' }
+    case 'POST /mails': {
+      const job = await mails.add(searchParams.get('to') ?? 'nobody')
+      return { status: 202, text: `job ${job.id}` }
+    }
     default:
-      return [404, 'there is no such page']
+      return { status: 404, text: 'there is no such page' }
   }
 }
 
@@ -63,12 +67,13 @@ const probes = new Map([
 const host = process.env.LISTEN_HOST ?? '127.0.0.1'
 const server = createServer((request, response) => {
   if (probes.has(request.url)) return probes.get(request.url)(request, response)
+
   void answer(request)
     .catch((error) => {
       console.error(error)
-      return [503, 'that has failed']
+      return { status: 503, text: 'that has failed' }
     })
-    .then(([status, text]) => response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`))
+    .then(({ status, text }) => response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`))
 }).listen(Number(process.env.PORT ?? 8000), host)
 
 // Metrics name your queues and clients, so they have a port of their own that the users of the service cannot reach.
@@ -84,5 +89,6 @@ if (process.env.METRICS_PORT) {
 
 // On SIGTERM, the requests end first, then the running jobs, and then the process.
 drainOnSignals(copycat, { before: () => new Promise((closed) => server.close(closed)) })
+
 const opening = openShop()
 await opening.catch(ignoreShutdown)

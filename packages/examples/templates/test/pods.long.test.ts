@@ -8,7 +8,7 @@ const names = ['members', 'app', 'ops']
 const secretOf = (name: string, generation: number): string => `secret number ${generation} of ${name}`
 const appSecrets = (generation: number): { clients: { app: string[] } } => ({ clients: { app: [secretOf('app', generation)] } })
 
-function secretData(first: number, spare: number): SecretData {
+function secretData({ first, spare }: { first: number; spare: number }): SecretData {
   return Object.fromEntries(
     names.flatMap((name) => [
       [name, secretOf(name, first)],
@@ -77,7 +77,7 @@ async function application(
 
 describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { timeout: 600_000 }, () => {
   it('become 3, 5, 3 and 5 members with their volumes kept', async () => {
-    const pods = await Pod.create(5, secretData(1, 0))
+    const pods = await Pod.create(5, secretData({ first: 1, spare: 0 }))
     const initialMembers = pods.slice(0, 3)
     const added = pods.slice(3)
     const voters = async (): Promise<number | undefined> =>
@@ -108,11 +108,15 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
   })
 
   it('change all secrets, although a pod restarts in the middle of each step', async () => {
-    const pods = await Pod.create(3, secretData(1, 0))
+    const pods = await Pod.create(3, secretData({ first: 1, spare: 0 }))
 
     await Promise.all(pods.map((pod) => pod.start()))
     const { transport, finish } = await application(pods)
-    for (const [step, secret] of [secretData(1, 2), secretData(2, 1), secretData(2, 3)].entries()) {
+    for (const [step, secret] of [
+      secretData({ first: 1, spare: 2 }),
+      secretData({ first: 2, spare: 1 }),
+      secretData({ first: 2, spare: 3 }),
+    ].entries()) {
       const early = pods[step]!
       early.mount(secret)
       await early.replace(pods)
@@ -138,7 +142,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
   })
 
   it('get through a rollout that brings a type of resource which the old pods do not know', async () => {
-    const pods = await Pod.create(3, secretData(1, 0))
+    const pods = await Pod.create(3, secretData({ first: 1, spare: 0 }))
 
     await Promise.all(pods.map((pod) => pod.start('old')))
     const { client, finish } = await application(pods)

@@ -6,7 +6,11 @@ export async function start(options: CopycatReplicaOptions): Promise<CopycatRepl
   const replica = new CopycatReplica(options)
   const isLive = livenessHandler(replica)
   const isReady = readinessHandler(replica)
-  const server = createServer((request, response) => (request.url === '/live' ? isLive : isReady)(request, response)).listen(8080)
+  const server = createServer((request, response) => {
+    const probe = request.url === '/live' ? isLive : isReady
+    probe(request, response)
+  }).listen(8080)
+
   drainOnSignals(replica, { before: () => new Promise((closed) => server.close(closed)) })
 
   return replica.open()

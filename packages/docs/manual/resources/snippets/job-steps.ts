@@ -31,7 +31,10 @@ await orders.work(async (job) => {
 const { id } = await orders.add({ id: 'order 17' })
 await cluster.advance(45_000)
 const job = await orders.get(id)
-assert.deepEqual([job?.state, job?.attemptsMade, charges, statuses], ['completed', 2, 1, []])
+assert.equal(job?.state, 'completed')
+assert.equal(job.attemptsMade, 2)
+assert.equal(charges, 1)
+assert.deepEqual(statuses, [])
 
 const signups = await copycat.create('/signups', DistributedJobQueue<string>)
 const subjects: string[] = []
@@ -47,7 +50,9 @@ await signups.work(async (job) => {
 
 const signup = await signups.add('ada@example.org')
 await cluster.advance(1_000)
-assert.deepEqual([subjects, (await signups.get(signup.id))?.state], [['Welcome'], 'delayed'])
+const sleeping = await signups.get(signup.id)
+assert.equal(sleeping?.state, 'delayed')
+assert.deepEqual(subjects, ['Welcome'])
 
 const bills = await copycat.create('/bills', DistributedJobQueue<string>)
 let declines = 0
@@ -66,4 +71,5 @@ await bills.work(async (job) => {
 
 await bills.add('ada@example.org', { attempts: 3 })
 await cluster.advance(10_000)
-assert.deepEqual([declines, subjects.at(-1)], [3, 'Your invoice'])
+assert.equal(declines, 3)
+assert.equal(subjects.at(-1), 'Your invoice')

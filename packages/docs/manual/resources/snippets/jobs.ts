@@ -102,9 +102,11 @@ await orders.work((job) =>
   }),
 )
 // #endregion transaction
-await orders.result((await orders.add({ customer: 'barbara@example.org' })).id)
+const lastOrder = await orders.add({ customer: 'barbara@example.org' })
+await orders.result(lastOrder.id)
 await cluster.advance(1_000)
-assert.deepEqual([await points.get('barbara@example.org'), sent.at(-1)], [10, 'barbara@example.org'])
+assert.equal(await points.get('barbara@example.org'), 10)
+assert.equal(sent.at(-1), 'barbara@example.org')
 
 // #region close
 await worker.close({ timeout: 10_000 })

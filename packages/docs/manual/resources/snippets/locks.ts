@@ -47,7 +47,8 @@ function write(line: string, token: number): void {
 
 const handle = await lock.lock()
 const token = handle.token
-const waiting = (await other.create('/invoices/lock', DistributedLock)).lock()
+const sameLock = await other.create('/invoices/lock', DistributedLock)
+const waiting = sameLock.lock()
 cluster.pause(copycat)
 
 const next = await cluster.until(waiting)

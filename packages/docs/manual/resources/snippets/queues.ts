@@ -17,4 +17,5 @@ const first = await wanted.take()
 console.log(first) // cat.jpg
 // #endregion take
 
-assert.deepEqual([first, await previews.size()], ['cat.jpg', 1])
+assert.equal(first, 'cat.jpg')
+assert.equal(await previews.size(), 1)

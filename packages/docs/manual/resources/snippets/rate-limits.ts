@@ -22,7 +22,9 @@ assert.match(await answer('ada'), /^try again in 6\d s$/)
 const logins = limits.of('logins', { max: 5, duration: 900_000, onUnreachable: 'deny' })
 
 async function logIn(user: string, isRight: () => boolean): Promise<boolean> {
-  if (!(await logins.take(user)).allowed || !isRight()) return false
+  const { allowed } = await logins.take(user)
+  if (!allowed || !isRight()) return false
+
   await logins.reset(user)
   return true
 }

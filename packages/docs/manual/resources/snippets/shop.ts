@@ -57,6 +57,7 @@ export class Shop extends Resource {
 
 /** The test equivalent of `copycat upgrade`. */
 export async function upgrade(cluster: TestCluster): Promise<void> {
-  await cluster.until(cluster.replica(await cluster.leader()).server.cluster.upgrade())
+  const leader = cluster.replica(await cluster.leader())
+  await cluster.until(leader.server.cluster.upgrade())
 }
 // #endregion shop

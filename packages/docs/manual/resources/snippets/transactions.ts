@@ -29,7 +29,8 @@ const order = (id: string, basket: Basket) =>
 console.log(await order('ada 1', { apples: 2, pears: 1 })) // true
 console.log(await order('bob 1', { apples: 1, pears: 1 })) // false, because the pears are sold out
 // #endregion shop
-assert.deepEqual([await stock.get('apples'), await sales.get()], [1, 1n])
+assert.equal(await stock.get('apples'), 1)
+assert.equal(await sales.get(), 1n)
 
 // #region transfer
 const accounts = await copycat.create('/accounts', DistributedMap<string, number>)
@@ -46,7 +47,11 @@ const transfer = (from: string, to: string, amount: number) =>
   })
 await transfer('ada', 'bob', 30)
 
-const total = await copycat.transaction(async (t) => (await t.on(accounts).get('ada'))! + (await t.on(accounts).get('bob'))!)
+const total = await copycat.transaction(async (t) => {
+  const ada = await t.on(accounts).get('ada')
+  const bob = await t.on(accounts).get('bob')
+  return ada! + bob!
+})
 console.log(total) // 100, even while transfers are running
 // #endregion transfer
 assert.equal(total, 100)
@@ -69,7 +74,8 @@ await unbilled.work(async (job) => {
 // #endregion step
 
 await unbilled.result(id)
-assert.deepEqual([await invoices.size(), (await mails.counts()).waiting], [1, 1])
+assert.equal(await invoices.size(), 1)
+assert.equal((await mails.counts()).waiting, 1)
 
 const lock = await copycat.create('/stocktaking', DistributedLock)
 // #region requires

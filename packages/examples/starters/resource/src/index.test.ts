@@ -36,5 +36,9 @@ it('rejects waiting calls when the gate is deleted', async () => {
   await using cluster = await TestCluster.open({ resources: [Gate] })
   const copycat = await cluster.client()
   const gate = await copycat.create('/start', Gate)
-  await Promise.all([assert.rejects(gate.wait(), { code: 'COPYCAT_RESOURCE_DELETED' }), copycat.delete('/start')])
+
+  const waiting = assert.rejects(gate.wait(), { code: 'COPYCAT_RESOURCE_DELETED' })
+  await copycat.delete('/start')
+
+  await waiting
 })

@@ -9,17 +9,25 @@ export class GateStateMachine extends StateMachine {
 
   configure(executor: Executor): void {
     this.#executor = executor
+
     executor.register(IsOpen, () => this.state.isOpen)
+
     executor.register(Wait, ({ session, operation: { request } }) => {
       // Validate first, because clients can send anything.
       if (!Number.isSafeInteger(request)) throw new TypeError('the request must be an integer')
 
       const { isOpen, waiting } = this.state
-      if (!isOpen) waiting.set(session.id, (waiting.get(session.id) ?? new Set<number>()).add(request))
-      return isOpen
+      if (isOpen) return true
+
+      const requests = waiting.get(session.id) ?? new Set<number>()
+      waiting.set(session.id, requests.add(request))
+      return false
     })
 
-    executor.register(Leave, ({ session, operation }) => void this.state.waiting.get(session.id)?.delete(operation.request))
+    executor.register(Leave, ({ session, operation }) => {
+      this.state.waiting.get(session.id)?.delete(operation.request)
+    })
+
     executor.register(Open, () => {
       this.state.isOpen = true
       for (const [id, requests] of this.state.waiting)
