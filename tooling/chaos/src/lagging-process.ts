@@ -50,7 +50,7 @@ class HangingFileSystem extends NodeFileSystem {
   }
 }
 
-function requested(request: LaggingRequest): Promise<void> {
+function waitForRequest(request: LaggingRequest): Promise<void> {
   return new Promise((resolve) => process.on('message', (message) => message === request && resolve()))
 }
 
@@ -71,7 +71,7 @@ async function main({ directory, ...options }: LaggingOptions): Promise<void> {
   })
 
   process.send!('ready')
-  await requested('hang')
+  await waitForRequest('hang')
   const { server } = replica
   if (server.state === 'leader') await server.cluster.transferLeadership()
 
@@ -81,7 +81,7 @@ async function main({ directory, ...options }: LaggingOptions): Promise<void> {
 
   const sessionStates: string[] = []
   replica.session.onStateChange((state) => sessionStates.push(`${state} while it ${phase}`))
-  fileSystem.resumed = requested('resume')
+  fileSystem.resumed = waitForRequest('resume')
   process.send!(server.status.lastIndex)
   await fileSystem.resumed
 

@@ -60,14 +60,14 @@ export class LedgerCluster {
       if (news.type === 'stopped') this.stops.set(id, news.reason)
       if (news.type === 'hashed') this.hashes.set(news.index, [...(this.hashes.get(news.index) ?? []), { id, hash: news.hash }])
     })
-    await ready(child)
+    await waitUntilReady(child)
   }
 
   /** Every member that runs takes a snapshot, from which its next release must start. */
   async takeSnapshots(): Promise<void> {
     for (const child of this.running.values()) {
       child.send('snapshot')
-      await ready(child)
+      await waitUntilReady(child)
     }
   }
 
@@ -83,7 +83,7 @@ export class LedgerCluster {
   }
 }
 
-function ready(child: ChildProcess): Promise<void> {
+function waitUntilReady(child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once('exit', (code) => reject(new Error(`a member has ended with ${code}`)))
     child.on('message', (news: LedgerNews) => {

@@ -68,7 +68,7 @@ async function main(configuration: ReplicaConfiguration): Promise<void> {
         break
       case 'block':
         // Its own session was renewed just before: how long that lasts does not depend on chance.
-        void renewed(replica).then(() => {
+        void renewSession(replica).then(() => {
           for (const end = performance.now() + message.milliseconds; performance.now() < end;);
         })
         break
@@ -102,7 +102,7 @@ function machineOf(kind: ReplicaConfiguration['stateMachine']): StateMachine {
   return kind === 'answer' ? new AnswerMachine() : new AppendMachine()
 }
 
-async function renewed(replica: CopycatReplica | undefined): Promise<void> {
+async function renewSession(replica: CopycatReplica | undefined): Promise<void> {
   const map = await replica?.create('/own', DistributedMap<string, boolean>)
   await map?.set('key', true)
 }

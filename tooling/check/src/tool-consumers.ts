@@ -154,7 +154,7 @@ export class ToolConsumers {
 
   private runViteServer(): void {
     this.writeSources('vite-server', 'module')
-    this.vite('vite-server', { ssr: { noExternal: true }, build: { ssr: 'src/main.ts' } })
+    this.buildWithVite('vite-server', { ssr: { noExternal: true }, build: { ssr: 'src/main.ts' } })
     this.expectSuccess(process.execPath, [path.join(this.directory, 'vite-server/dist/main.js')])
   }
 
@@ -162,7 +162,7 @@ export class ToolConsumers {
   private runViteBrowser(): void {
     this.write('vite-browser/package.json', ['{ "type": "module" }'])
     this.write('vite-browser/main.js', [browserProgram])
-    this.vite('vite-browser', { build: { lib: { entry: 'main.js', formats: ['es'], fileName: 'main' } } })
+    this.buildWithVite('vite-browser', { build: { lib: { entry: 'main.js', formats: ['es'], fileName: 'main' } } })
 
     const dist = path.join(this.directory, 'vite-browser/dist')
     const [file] = readdirSync(dist)
@@ -173,7 +173,7 @@ export class ToolConsumers {
     this.expectSuccess(process.execPath, [path.join(dist, file!)])
   }
 
-  private vite(folder: string, config: object): void {
+  private buildWithVite(folder: string, config: object): void {
     this.write(`${folder}/vite.config.js`, [`export default ${JSON.stringify(config)}`])
     const cwd = path.join(this.directory, folder)
     this.command(process.execPath, [this.tool('vite/bin/vite.js'), 'build', '--logLevel', 'warn'], { cwd })

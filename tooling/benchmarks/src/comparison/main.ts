@@ -56,13 +56,20 @@ async function prepare({ system, client }: Contender, duration: number): Promise
 /** The contenders take turns, so that a change in the speed of the machine hits them all. */
 async function measure(line: Line, contenders: readonly Contender[], isQuick: boolean): Promise<Result> {
   const probes: (Probe | undefined)[] = []
-  for (const contender of contenders)
-    probes.push(line.without?.includes(contender.kind) ? undefined : await line.open(contender, isQuick))
-  for (const probe of probes) if (probe !== undefined && line.needsWarmUp === true) await warmUp(() => probe.take(), isQuick)
+  for (const contender of contenders) {
+    const isLeftOut = line.without?.includes(contender.kind)
+    probes.push(isLeftOut ? undefined : await line.open(contender, isQuick))
+  }
+
+  if (line.needsWarmUp === true) {
+    for (const probe of probes) if (probe !== undefined) await warmUp(() => probe.take(), isQuick)
+  }
 
   const figures = contenders.map((): number[] => [])
-  for (let turn = 0; turn < (isQuick ? 1 : line.figures); turn++)
+  for (let turn = 0; turn < (isQuick ? 1 : line.figures); turn++) {
     for (const [at, probe] of probes.entries()) if (probe !== undefined) figures[at]!.push(await probe.take())
+  }
+
   for (const [at, probe] of probes.entries()) {
     if (probe === undefined) continue
 

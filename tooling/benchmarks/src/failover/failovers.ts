@@ -58,14 +58,14 @@ export async function failOver(cluster: ProcessCluster, blow: Blow): Promise<Fai
     await cluster.startMember(leader)
   }
 
-  await settled(cluster)
+  await waitUntilSettled(cluster)
   await Promise.all(clients.map((client) => client.close()))
   await transport.close()
   return { first: Math.min(...took), every: Math.max(...took) }
 }
 
 /** Waits until all members have the same leader and term, and the same log. */
-async function settled(cluster: ProcessCluster): Promise<void> {
+async function waitUntilSettled(cluster: ProcessCluster): Promise<void> {
   for (const end = performance.now() + settleTimeout; ; await delay(10)) {
     const reports = await Promise.all(cluster.members.map(({ id }) => cluster.report(id)))
     const [one] = reports

@@ -57,7 +57,7 @@ export class BullMQWorkload implements Workload {
         if (!CopycatError.is(error)) throw error
       })
       if (client === undefined) await world.sleep(100)
-      else await this.live(world, client).finally(() => client.close())
+      else await this.runClient(world, client).finally(() => client.close())
     }
   }
 
@@ -66,7 +66,7 @@ export class BullMQWorkload implements Workload {
     if (!this.oracle.isAudited) this.calls.ports.fail('V7', 'no client could read the jobs, long after everything was healed')
   }
 
-  private async live(world: ClientWorld, client: RaftClient): Promise<void> {
+  private async runClient(world: ClientWorld, client: RaftClient): Promise<void> {
     const { calls, oracle } = this
     const { faultMillis, healedMillis, thinkMillis } = calls.options
     const actor = actorOf(world, client)

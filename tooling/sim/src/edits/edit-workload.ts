@@ -97,9 +97,9 @@ export class EditWorkload implements Workload {
       const seats = 1 + world.random.integer(mayBeLarge ? 2 * maxSmall : maxSmall)
 
       try {
-        this.answered(id, seats, await client.submit(new Book(id, seats), { timeout: 5_000 }))
+        this.handleAnswer(id, seats, await client.submit(new Book(id, seats), { timeout: 5_000 }))
       } catch (error) {
-        this.failed(id, seats, startedAt, error)
+        this.handleFailure(id, seats, startedAt, error)
       }
 
       const untilRush = editPhases.deployedBy - rushMillis - world.now()
@@ -119,14 +119,14 @@ export class EditWorkload implements Workload {
       }
   }
 
-  private answered(id: string, seats: number, price: number | undefined): void {
+  private handleAnswer(id: string, seats: number, price: number | undefined): void {
     this.told.set(id, price)
     this.counts.acknowledged += 1
     if (seats > maxSmall) this.largeAnswers += 1
   }
 
-  private failed(id: string, seats: number, startedAt: number, error: unknown): void {
-    if (CopycatError.is(error) && error.message.includes('too many seats')) return this.answered(id, seats, undefined)
+  private handleFailure(id: string, seats: number, startedAt: number, error: unknown): void {
+    if (CopycatError.is(error) && error.message.includes('too many seats')) return this.handleAnswer(id, seats, undefined)
     if (!CopycatError.is(error) || !isCausedByFaults(error)) return this.ports.fail('I41', `${id} fails: ${errorText(error)}`)
 
     this.counts[error.outcome === 'not-applied' ? 'failed' : 'unknown'] += 1

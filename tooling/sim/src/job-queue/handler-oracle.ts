@@ -74,7 +74,7 @@ export class HandlerOracle {
       steps: new Map(),
     }
 
-    signal?.addEventListener('abort', () => this.signalled(run))
+    signal?.addEventListener('abort', () => this.checkSignal(run))
     this.runs.set(job.token, run)
     this.running.add(run)
     this.noteRenewals(worker.client)
@@ -161,7 +161,7 @@ export class HandlerOracle {
   }
 
   /** A signal needs a reason, and must not come early. */
-  private signalled({ attempt, worker, signal, renewedAt }: HandlerRun): void {
+  private checkSignal({ attempt, worker, signal, renewedAt }: HandlerRun): void {
     const { raft } = worker.client
     const { code } = signal!.reason as CopycatError
 

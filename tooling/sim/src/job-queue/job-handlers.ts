@@ -62,21 +62,20 @@ export class JobHandlers {
 
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')
-    if (job.id % 3 === 0 && kind === 'plain') await this.parallelSteps(job, run)
+    if (job.id % 3 === 0 && kind === 'plain') await this.runParallelSteps(job, run)
     if (kind === 'draining' && client.raft.isOpen) this.drain(client)
 
     const { sessionTimeout } = this.calls.options
     if (kind === 'poison') world.block(sessionTimeout + lockDuration + 300)
     else if (random.chance(1, 60)) world.block(random.between(sessionTimeout / 2, sessionTimeout + lockDuration))
+
     job.updateProgress(0.5)
-    await this.pause(
-      client,
-      kind === 'draining' || random.chance(1, 4) ? random.between(1_000, 8_000) : random.integer(150),
-      run.signal,
-    )
+    const isLong = kind === 'draining' || random.chance(1, 4)
+    await this.pause(client, isLong ? random.between(1_000, 8_000) : random.integer(150), run.signal)
 
     if (run.signal?.aborted === true) await this.linger(run)
     if (hasSteps) await this.step(job, run, 'second')
+
     const dice = random.integer(20)
     if (dice < 4) await this.complete(job, run)
     else if (dice < 6) this.straggle(job, run)
@@ -108,7 +107,7 @@ export class JobHandlers {
   }
 
   /** One step often fails while the other is still running. */
-  private async parallelSteps(job: Job<Chore>, run: HandlerRun): Promise<void> {
+  private async runParallelSteps(job: Job<Chore>, run: HandlerRun): Promise<void> {
     const fails = run.worker.client.random.chance(1, 2)
     await Promise.all([this.step(job, run, 'slow', 600), this.step(job, run, 'unreliable', 50, fails)])
   }

@@ -75,7 +75,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
     state.enqueue(job, least, most, reported === 'snoozed' && attempt.stop === undefined ? 'delayed' : 'retrying')
   }
 
-  const failed = (isFinal: boolean): void => {
+  const failAttempt = (isFinal: boolean): void => {
     const pause = backoff!.delay! * 2 ** (job.attempts - 1)
     if (isFinal || job.attempts >= attempts) state.end(job, 'failed')
     else runAgain(pause / 2, pause)
@@ -88,9 +88,9 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   attempt.worker.attempts.delete(attempt)
 
   if (outcome === 'completed' || outcome === 'cancelled') state.end(job, outcome)
-  else if (outcome === 'failed' || outcome === 'unrecoverable') failed(outcome === 'unrecoverable')
-  else if (atMostOnce && (outcome === 'stalled' || outcome === 'stopped')) failed(true)
-  else if (isInterrupted && outcome === 'stalled' && job.interruptions >= maxInterruptions && !attempt.isSpared) failed(true)
+  else if (outcome === 'failed' || outcome === 'unrecoverable') failAttempt(outcome === 'unrecoverable')
+  else if (atMostOnce && (outcome === 'stalled' || outcome === 'stopped')) failAttempt(true)
+  else if (isInterrupted && outcome === 'stalled' && job.interruptions >= maxInterruptions && !attempt.isSpared) failAttempt(true)
   else {
     job.attempts -= 1
     if (outcome === 'snoozed') Object.assign(job, { place: undefined, round: job.round + 1 })

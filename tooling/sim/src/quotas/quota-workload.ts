@@ -147,36 +147,37 @@ export class QuotaWorkload implements Workload {
 
   private async step(round: Round, opened: Map<Round, Flood>, { resources, world }: Actor): Promise<void> {
     const { phase, path } = round
-    const goOn = (next: Round['phase']): void => {
+    const enterPhase = (next: Round['phase']): void => {
       if (round.phase === phase) round.phase = next
     }
+
     if (phase === 'delete') {
       await resources.delete(path, { force: true, ...limits })
       if (round.phase === phase && !round.isCalm) this.round = this.newRound(world.now())
-      return goOn('over')
+      return enterPhase('over')
+    }
+
+    const useResource = async (): Promise<void> => {
+      if (!opened.has(round)) opened.set(round, await floods[round.kind]!(resources, path))
+      const flood = opened.get(round)!
+      if (round.phase !== phase) return
+      if (phase === 'drain') return (await flood.drain()) ? enterPhase('write again') : undefined
+
+      const isRefused = (await refusalOf(flood.grow(round.writes++))) !== undefined
+      if (phase === 'write again' && !isRefused) enterPhase('delete')
+      if (phase === 'fill' && isRefused) {
+        round.fullAt = world.now()
+        enterPhase('full')
+      }
+
+      if (phase !== 'full') return
+
+      await flood.whileFull?.()
+      if (world.now() > round.fullAt + fullMillis) enterPhase('drain')
     }
 
     // The alarm of all resources may refuse anything, and the next step tries again.
-    await refusalOf(
-      (async () => {
-        if (!opened.has(round)) opened.set(round, await floods[round.kind]!(resources, path))
-        const flood = opened.get(round)!
-        if (round.phase !== phase) return
-        if (phase === 'drain') return (await flood.drain()) ? goOn('write again') : undefined
-
-        const isRefused = (await refusalOf(flood.grow(round.writes++))) !== undefined
-        if (phase === 'write again' && !isRefused) goOn('delete')
-        if (phase === 'fill' && isRefused) {
-          round.fullAt = world.now()
-          goOn('full')
-        }
-
-        if (phase !== 'full') return
-
-        await flood.whileFull?.()
-        if (world.now() > round.fullAt + fullMillis) goOn('drain')
-      })(),
-    )
+    await refusalOf(useResource())
   }
 
   private checkMemory(): void {

@@ -83,7 +83,7 @@ export class HeldRequest {
 
     const over = (): void => {
       // The holder lost it and did not release it: the cluster releases it at some time from now on.
-      if (!this.isReleasing && thing.held.has(holding)) this.mayBeReleased()
+      if (!this.isReleasing && thing.held.has(holding)) this.recordPossibleRelease()
       thing.held.delete(holding)
     }
 
@@ -124,7 +124,7 @@ export class HeldRequest {
   unknown(): void {
     this.thing.asked.delete(this)
     this.pending.unknown(this.now)
-    this.mayBeReleased()
+    this.recordPossibleRelease()
   }
 
   /** The holder releases it by calling `release`. */
@@ -149,7 +149,7 @@ export class HeldRequest {
     else pending?.ok(true, this.now)
   }
 
-  private mayBeReleased(): void {
+  private recordPossibleRelease(): void {
     this.thing.histories.released(this.demand, 'the cluster', this.label, this.now).unknown(this.now)
   }
 

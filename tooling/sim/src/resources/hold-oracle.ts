@@ -50,10 +50,10 @@ export class HoldOracle {
 
         if (isRelied(holding))
           this.fail('I43', `session ${session} has ended and frees ${demand.path}, but ${holding.label} may still rely on it`)
-        this.released(demand, holding.label, now)
+        this.recordRelease(demand, holding.label, now)
         held.delete(holding)
       }
-      for (const { label, sessionId } of asked) if (sessionId === session) this.released(demand, label, now)
+      for (const { label, sessionId } of asked) if (sessionId === session) this.recordRelease(demand, label, now)
     }
   }
 
@@ -94,7 +94,7 @@ export class HoldOracle {
     return this.histories.verdict()
   }
 
-  private released(demand: HoldDemand, owner: string, now: number): void {
+  private recordRelease(demand: HoldDemand, owner: string, now: number): void {
     this.histories.released(demand, 'the cluster', owner, now).unknown(now)
   }
 }

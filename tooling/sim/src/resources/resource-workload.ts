@@ -135,7 +135,7 @@ export class ResourceWorkload implements Workload {
       },
       state: (_, runtime) => runtime.stateHash(),
       fail,
-      sessionEnded: (session) => this.sessionEnded(session),
+      sessionEnded: (session) => this.handleSessionEnd(session),
     })
   }
 
@@ -211,7 +211,7 @@ export class ResourceWorkload implements Workload {
     }
   }
 
-  private sessionEnded(session: number): void {
+  private handleSessionEnd(session: number): void {
     if (this.endedAt.has(session)) return
     this.endedAt.set(session, this.now())
     this.holds.ended(session, this.now())

@@ -114,7 +114,7 @@ export class RestoreWorkload implements Workload {
     const before = this.outside.highest.token
     const lockResource = await resources.create('/lock', DistributedLock, limited)
     const hold = await lockResource.lock(limited)
-    this.got('token', hold.token, before)
+    this.checkGrowth('token', hold.token, before)
 
     // So a backup may have a holder, and requests that wait.
     await world.sleep(100)
@@ -125,27 +125,27 @@ export class RestoreWorkload implements Workload {
     const before = this.outside.highest.epoch
     const election = await resources.create('/election', DistributedLeaderElection, limited)
     const office = await election.campaign(limited)
-    this.got('epoch', office.epoch, before)
+    this.checkGrowth('epoch', office.epoch, before)
     await office[Symbol.asyncDispose]()
   }
 
   private async addJob({ resources }: Actor): Promise<void> {
     const before = this.outside.highest.job
     const jobs = await resources.create('/jobs', DistributedJobQueue<number>, limited)
-    this.got('job', (await jobs.add(0, limited)).id, before)
+    this.checkGrowth('job', (await jobs.add(0, limited)).id, before)
   }
 
   private async nextId({ resources }: Actor): Promise<void> {
     const before = this.outside.highest.id
     const ids = await resources.create('/ids', DistributedIdGenerator, limited)
-    this.got('id', await ids.nextId({ ...limited, blockSize: 1 }), before)
+    this.checkGrowth('id', await ids.nextId({ ...limited, blockSize: 1 }), before)
   }
 
   private async put({ resources }: Actor): Promise<void> {
     const before = this.outside.highest.version
     const map = await resources.create('/map', DistributedMap<string, number>, limited)
     await map.set('key', before, limited)
-    this.got('version', (await map.getVersioned('key', limited))!.version, before)
+    this.checkGrowth('version', (await map.getVersioned('key', limited))!.version, before)
   }
 
   private async watch({ resources, name }: Actor): Promise<void> {
@@ -190,7 +190,7 @@ export class RestoreWorkload implements Workload {
   }
 
   /** @param before the highest number of this kind when the call began. */
-  private got(kind: keyof OutsideWorld['highest'], number: number, before: number): void {
+  private checkGrowth(kind: keyof OutsideWorld['highest'], number: number, before: number): void {
     const { highest } = this.outside
     if (number <= before) this.ports.fail('I72', `a client gets ${kind} ${number}, after ${kind} ${before} was given out`)
     highest[kind] = Math.max(highest[kind], number)

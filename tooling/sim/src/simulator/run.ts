@@ -109,7 +109,7 @@ export class Run {
     this.workload = hooks.workload({
       fail: (invariant, text) => this.fail(invariant, text),
       acknowledged: (index, what) => this.checks.acknowledged(index, what),
-      missed: (startedAt, what) => this.missed(startedAt, what),
+      missed: (startedAt, what) => this.reportFailedOperation(startedAt, what),
       worked: (id, micros) => this.servers.find((server) => server.id === id)?.process.work(micros),
       clocks: () => this.servers.map(({ process }) => process.clock),
       outages: () => this.checks.time.outages,
@@ -145,7 +145,7 @@ export class Run {
       reviveClient: (client, millis) => this.supervisor.startClient(client, millis),
       end: (server, how) => (how === 'kill' ? server.kill() : server.cutPower()),
       mayLoseWrites: (server) => this.mayLoseWrites(server),
-      hasLostWrites: (server) => this.hasLostWrites(server),
+      hasLostWrites: (server) => this.recordLostWrites(server),
       promoting: (id) => this.checks.promoting(id),
       garbage: (server, random) => this.sendGarbage(server, random),
       isBootstrapped: () => this.isBootstrapped,
@@ -172,8 +172,8 @@ export class Run {
       this.scheduler.onStep = (process) => {
         if (process !== undefined) this.checks.stepped(process)
       }
-      await this.phases()
-      if (this.violation === undefined && this.restore === undefined) await this.finalChecks()
+      await this.runPhases()
+      if (this.violation === undefined && this.restore === undefined) await this.runFinalChecks()
     } finally {
       this.freeze()
       disconnect?.()
@@ -184,8 +184,10 @@ export class Run {
     return this.result()
   }
 
-  private async phases(): Promise<void> {
+  private async runPhases(): Promise<void> {
     const { faultMillis, healedMillis } = this.options
+
+    // The cluster works under faults.
     this.supervisor.startAll(this.servers, 300)
     this.supervisor.startAll(this.clients, 1_000)
     this.drawPriorities()
@@ -197,6 +199,7 @@ export class Run {
       this.restore = chooseBackup(planned, this.servers)
       if (this.restore !== undefined) return
     }
+
     await this.until(faultMillis)
     const end = faultMillis + healedMillis
 
@@ -228,6 +231,7 @@ export class Run {
       this.healing.rest()
     }
 
+    // Everything is healed, so the cluster must have a stable leader and make progress.
     this.mustSucceedFrom = healedAt + graceMillis
     await this.until(this.mustSucceedFrom)
     this.checkLeader('V1')
@@ -246,6 +250,7 @@ export class Run {
     const isAtRest = submitted !== undefined && this.workload.counts.submitted === submitted
     if (this.clients.length > 0 && !isAtRest && this.workload.counts.acknowledged === acknowledged)
       this.fail('V6', 'no operation was acknowledged after everything was healed')
+
     this.mayStart = false
     await this.until(end)
 
@@ -256,7 +261,7 @@ export class Run {
   /** Runs the `OldCopy` scenario: a member restarts with an old copy of its disk. Servers kept down restart at `end`. */
   private async bringBack(end: number): Promise<void> {
     const { servers, supervisor } = this
-    const hasLostWrites = (server: SimServer): void => this.hasLostWrites(server)
+    const hasLostWrites = (server: SimServer): void => this.recordLostWrites(server)
     const oldCopy = new OldCopy({ servers, supervisor, random: SeededRandom.of(this.options.seed, 'old-copy'), hasLostWrites })
     await this.until(end - 12_000)
 
@@ -305,7 +310,7 @@ export class Run {
     if (this.violation === undefined) await runClone(world)
   }
 
-  private hasLostWrites({ id }: SimServer): void {
+  private recordLostWrites({ id }: SimServer): void {
     this.atlas.corrupt(id)
     this.checks.hasLostWrites(id)
   }
@@ -348,12 +353,12 @@ export class Run {
   }
 
   /** Reports a failed operation. Liveness property V2: operations that start well after all faults have ended must succeed. */
-  private missed(startedAt: number, what: string): void {
+  private reportFailedOperation(startedAt: number, what: string): void {
     if (startedAt >= this.mustSucceedFrom)
       this.fail('V2', `an operation failed that started at ${startedAt} ms, long after everything was healed: ${what}`)
   }
 
-  private async finalChecks(): Promise<void> {
+  private async runFinalChecks(): Promise<void> {
     await this.checkConvergence()
     const isSpaceKnown = this.options.always.includes('snapshotter.small-log') && this.atlas.corruptMembers.size === 0
     if (isSpaceKnown) checkSpace(this.servers, this.options.maxSegmentSize, (text) => this.fail('I29', text))
@@ -482,7 +487,7 @@ export class Run {
   private makeProcess(name: string, number: number, isWatched = true): SimProcess {
     return new SimProcess(this.scheduler, this.options.seed, name, number, {
       uncaught: (process, error) => this.fail('uncaught', `${process.name}: ${errorText(error)}`),
-      ended: (process) => this.processEnded(process),
+      ended: (process) => this.handleProcessExit(process),
       published: (_, channel, message) => {
         if (isWatched && channel === raftChannel) this.checks.told(message as RaftEvent)
       },
@@ -490,7 +495,7 @@ export class Run {
     })
   }
 
-  private processEnded(ended: SimProcess): void {
+  private handleProcessExit(ended: SimProcess): void {
     const server = this.servers.find(({ process }) => process === ended)
     this.supervisor.ended(server, server === undefined ? undefined : this.checks.view(server.id).role)
     this.checks.ended(ended)

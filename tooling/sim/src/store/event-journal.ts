@@ -46,7 +46,7 @@ export class EventJournal {
    */
   watch(client: ClientCore, name: string): void {
     let heard = this.begin(client.session.id, name)
-    client.session.onReceive((event) => this.heard(client.session.id, heard, event as StoreEvent))
+    client.session.onReceive((event) => this.recordReceived(client.session.id, heard, event as StoreEvent))
     client.session.onGap(() => {
       const { id } = client.session
       const isAnother = this.sessions.get(id) === undefined
@@ -89,7 +89,7 @@ export class EventJournal {
     )
   }
 
-  private heard(session: SessionId, heard: Heard, [number, index, what]: StoreEvent): void {
+  private recordReceived(session: SessionId, heard: Heard, [number, index, what]: StoreEvent): void {
     const { name, last, lastIndex, hasGap } = heard
     const where = `${name} gets event ${number} of session ${session} (${what}, entry ${index})`
     if (number <= last) this.settings.fail('I36', `${where} after event ${last}`)

@@ -295,14 +295,14 @@ export class StoreWorkload implements Workload {
 
     const startedAt = world.now()
     const floor = this.floors.get(input.key) ?? 0
-    const demand =
-      demanded ?? (isRead && this.settings.readLevels === 'all' ? (world.random as SeededRandom).pick(demands) : undefined)
+    const drawsDemand = isRead && this.settings.readLevels === 'all'
+    const demand = demanded ?? (drawsDemand ? (world.random as SeededRandom).pick(demands) : undefined)
     const isWeak = demand?.consistency === 'SERIALIZABLE'
 
     const seen = orders.seen.get(input.key) ?? 0
     const before = orders.last
-    const recorded =
-      input.key.startsWith('e') || isWeak || ofEvents.has(input.action) ? undefined : this.judge.record(name, input, startedAt)
+    const isUnjudged = input.key.startsWith('e') || isWeak || ofEvents.has(input.action)
+    const recorded = isUnjudged ? undefined : this.judge.record(name, input, startedAt)
     const Command = freeing.has(input.action) ? Free : Change
     const operation = isRead ? new Look(input) : new Command(input, id, ++orders.last)
 
@@ -314,19 +314,25 @@ export class StoreWorkload implements Workload {
       recorded?.ok(output)
       this.counts.acknowledged += 1
 
-      if (!isRead) this.acknowledged(id)
+      if (!isRead) this.checkAcknowledged(id)
       if (this.settings.hasEvents) this.compareWithEvents(client, input, output, id)
-      this.moved(input, output, seen, orders, name)
-      if (!isWeak) this.inOrder(input, output, isRead ? before : before + 1, orders, name)
-      this.saw(input, output, isWeak ? 0 : floor, tokens)
+      this.checkMonotonicReads(input, output, seen, orders, name)
+      if (!isWeak) this.checkProgramOrder(input, output, isRead ? before : before + 1, orders, name)
+      this.checkResult(input, output, isWeak ? 0 : floor, tokens)
     } catch (error) {
-      this.refused(error, input, id, recorded, startedAt)
+      this.handleError(error, input, id, recorded, startedAt)
       if (CopycatError.is(error)) await world.sleep(20)
     }
   }
 
   /** I31: a strong read shows all that its client had put before it asked, whether or not that was answered yet. */
-  private inOrder({ action, key }: StoreInput, output: StoreOutput, number: number, { order }: Progress, name: string): void {
+  private checkProgramOrder(
+    { action, key }: StoreInput,
+    output: StoreOutput,
+    number: number,
+    { order }: Progress,
+    name: string,
+  ): void {
     if (action !== 'get' && action !== 'put') return
 
     const [, version] = output as readonly [number | null, number]
@@ -339,7 +345,13 @@ export class StoreWorkload implements Workload {
    * I34: a client never sees an older state than before, at any consistency level and from any server. A command may be answered
    * late, so it is compared with what the client knew when it sent the command.
    */
-  private moved({ action, key }: StoreInput, output: StoreOutput, seen: number, { seen: all }: Progress, name: string): void {
+  private checkMonotonicReads(
+    { action, key }: StoreInput,
+    output: StoreOutput,
+    seen: number,
+    { seen: all }: Progress,
+    name: string,
+  ): void {
     let position: unknown
     if (action === 'sum' || action === 'add') position = output
     else if (['get', 'put', 'cas', 'putFor'].includes(action)) position = (output as readonly number[])[1]
@@ -362,7 +374,7 @@ export class StoreWorkload implements Workload {
     if (seen !== undefined) this.journal.answered(session.id, seen, input.action)
   }
 
-  private acknowledged(id: number): void {
+  private checkAcknowledged(id: number): void {
     const index = this.appliedAt[id]
     if (index === undefined) this.ports.fail('I30', `command ${id} was acknowledged, but no server has applied it`)
     else this.ports.acknowledged(index, `command ${id}`)
@@ -372,7 +384,7 @@ export class StoreWorkload implements Workload {
    * Checks immediately what needs no search: every value was written by a client, and no result is older than what was known
    * before the operation started.
    */
-  private saw(
+  private checkResult(
     input: StoreInput,
     output: StoreOutput,
     floor: number,
@@ -393,7 +405,7 @@ export class StoreWorkload implements Workload {
     this.lastSeen.set(key, action === 'get' ? (value ?? 0) : input.value)
   }
 
-  private refused(
+  private handleError(
     error: unknown,
     input: StoreInput,
     id: number,

@@ -112,7 +112,7 @@ export class DiskQueue {
 
     return new Promise((resolve, reject) => {
       sync.start = () => {
-        this.at(sync.readyAt, () => {
+        this.runAt(sync.readyAt, () => {
           const outcome = attempt(work)
           if (this.lastSyncs.get(image) === sync) this.lastSyncs.delete(image)
           sync.next?.start()
@@ -127,7 +127,7 @@ export class DiskQueue {
   private later<T>(life: ProcessLife, range: Range, work: () => Outcome<T> | undefined): Promise<T> {
     const time = this.scheduler.now + this.draw(range)
     return new Promise((resolve, reject) => {
-      this.at(time, () => {
+      this.runAt(time, () => {
         const outcome = work()
         if (outcome !== undefined) this.tell(life, () => this.settle(outcome, resolve, reject))
       })
@@ -135,7 +135,7 @@ export class DiskQueue {
   }
 
   /** Calls `run` at `time`, or later when the disk stops hanging. Does not call it if the power was lost meanwhile. */
-  private at(time: number, run: () => void): void {
+  private runAt(time: number, run: () => void): void {
     const { epoch } = this
     let hung = false
     const event = (): void => {

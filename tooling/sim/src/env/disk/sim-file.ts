@@ -131,11 +131,11 @@ export class SimFile implements File {
     const capture = image.syncs[0]!
     if (misdirected) this.misdirection.begin(image, capture)
     image.land()
-    this.landed(capture)
+    this.makeDurable(capture)
     this.misdirection.end(image, capture)
   }
 
-  private landed(capture: SyncCapture): void {
+  private makeDurable(capture: SyncCapture): void {
     const { image, state } = this
     image.settledTicket = capture.through
     if (capture.through > 0) state.hooks.onDurable?.(image.path, capture.through)

@@ -118,7 +118,7 @@ export class Fabric implements WirePorts {
     const { name } = context.process
     const wire = new Wire(this, depth, context, this.link(name, address.host), this.link(address.host, name))
     this.wires.add(wire)
-    wire.dialing.send(new Signal(() => this.requestArrived(wire, address)))
+    wire.dialing.send(new Signal(() => this.handleConnectRequest(wire, address)))
     return wire
   }
 
@@ -130,7 +130,7 @@ export class Fabric implements WirePorts {
   }
 
   /** A connection request has arrived at the other machine. */
-  private requestArrived(wire: Wire, address: Address): void {
+  private handleConnectRequest(wire: Wire, address: Address): void {
     const { dialing, accepting } = wire
     if (dialing.isGone || this.isPoweredOff(address.host)) return accepting.forget()
 

@@ -47,7 +47,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
 
     end.onEnvelope = (envelope) => this.receive(envelope)
     end.onReset = () => this.finish({ error: new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'the connection broke') })
-    end.onAcknowledged = () => this.drained()
+    end.onAcknowledged = () => this.handleDrain()
 
     end.lane.onTaken = () => {
       if (this.wantsDrain && this.hasRoom && !end.peer.isGone) end.peer.acknowledge(0)
@@ -151,7 +151,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
     if (this.state !== 'open' || kind === 'pong') return
     if (kind === 'ping') return this.end.send(this.envelope(pong))
 
-    this.traceOf(bytes)
+    this.addToTrace(bytes)
     this.tell(envelope, 'delivered')
     this.dispatch(FrameKind[kind], type, correlation, bytes)
   }
@@ -161,7 +161,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
     this.finish({})
   }
 
-  private drained(): void {
+  private handleDrain(): void {
     this.heartbeat.heard = true
     if (!this.wantsDrain || this.state !== 'open' || !this.hasRoom) return
 
@@ -169,7 +169,7 @@ export class MessageConnection extends BaseConnection implements Carrier {
     this.drainCallback?.()
   }
 
-  private traceOf(bytes: Uint8Array): void {
+  private addToTrace(bytes: Uint8Array): void {
     const { trace } = this.fabric.scheduler
     trace.addBytes(bytes)
     trace.add((this.end.peer.context?.process.number ?? 0) * 65_536 + this.context.process.number)

@@ -63,8 +63,8 @@ export class PipeByteStream implements ByteStream {
     this.faults = fabric.streamFaults()
     this.windowBytes = this.faults.windowBytes()
 
-    end.onChunk = (chunk) => this.arrived(chunk)
-    end.onAcknowledged = (bytes) => this.acknowledged(bytes)
+    end.onChunk = (chunk) => this.handleChunk(chunk)
+    end.onAcknowledged = (bytes) => this.handleAcknowledgement(bytes)
     end.onEnd = () => {
       this.hasHeardEnd = true
       this.read()
@@ -72,8 +72,8 @@ export class PipeByteStream implements ByteStream {
 
     end.onReset = () => {
       const error = Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' })
-      this.closed({ error })
-      this.destroyed()
+      this.handleClose({ error })
+      this.handleDestroy()
     }
   }
 
@@ -136,7 +136,7 @@ export class PipeByteStream implements ByteStream {
     // An operating system also resets a connection when a socket is closed before all its bytes were read.
     if (this.inbox.length > 0) this.wireEnd.reset()
     else this.sendEnd()
-    this.destroyed()
+    this.handleDestroy()
   }
 
   private checkAlive(): void {
@@ -171,7 +171,7 @@ export class PipeByteStream implements ByteStream {
     return chunk
   }
 
-  private acknowledged(bytes: number): void {
+  private handleAcknowledgement(bytes: number): void {
     this.inFlightBytes -= bytes
 
     // Send again only when half of the flow-control window is free, like TCP. Otherwise chunks would get smaller and smaller.
@@ -182,7 +182,7 @@ export class PipeByteStream implements ByteStream {
     this.drainCallback?.()
   }
 
-  private arrived(chunk: Uint8Array): void {
+  private handleChunk(chunk: Uint8Array): void {
     this.inbox.push(chunk)
     const stuckMicros = this.isStuck ? 0 : this.faults.stuckMicros()
     if (stuckMicros > 0) {
@@ -210,7 +210,7 @@ export class PipeByteStream implements ByteStream {
     if (takenBytes > 0) this.wireEnd.acknowledge(takenBytes)
     if (!this.hasHeardEnd || this.isPaused || this.isStuck || this.inbox.length > 0) return
 
-    this.closed({})
+    this.handleClose({})
     if (!this.isGone) this.destroy()
   }
 
@@ -232,13 +232,13 @@ export class PipeByteStream implements ByteStream {
     this.wireEnd.sendEnd()
   }
 
-  private closed(reason: CloseReason): void {
+  private handleClose(reason: CloseReason): void {
     const callback = this.closeCallback
     this.closeCallback = undefined
     callback?.(reason)
   }
 
-  private destroyed(): void {
+  private handleDestroy(): void {
     if (this.isDestroyed) return
 
     this.isDestroyed = true

@@ -99,15 +99,15 @@ export class RaftChaos {
 
     if (isDuplicated) {
       counts.duplicates += 1
-      this.again({ type, bytes }, random, carrier)
+      this.resend({ type, bytes }, random, carrier)
     }
     if (old === undefined) return
 
     counts.replays += 1
-    this.again(old, random, carrier)
+    this.resend(old, random, carrier)
   }
 
-  private again({ type, bytes }: RecordedMessage, random: SeededRandom, carrier: Carrier): void {
+  private resend({ type, bytes }: RecordedMessage, random: SeededRandom, carrier: Carrier): void {
     if (random.chance(1, 2)) carrier.inOrder(type, bytes.slice())
     else carrier.late(type, bytes.slice(), this.lag(random))
   }

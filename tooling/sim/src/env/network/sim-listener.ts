@@ -36,7 +36,7 @@ export class SimListener implements TransportServer, Listening {
     end.onOpen((error) => {
       if (error !== undefined) return
       this.fabric.tell(wire.dialing, 'connect', 0)
-      this.hand(end.connection)
+      this.handOver(end.connection)
     })
   }
 
@@ -51,7 +51,7 @@ export class SimListener implements TransportServer, Listening {
     await Promise.all([...this.ends].map((end) => ended(end)))
   }
 
-  private hand(connection: Connection): void {
+  private handOver(connection: Connection): void {
     try {
       this.onConnection(connection)
     } catch (error) {

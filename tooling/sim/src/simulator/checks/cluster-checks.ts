@@ -107,7 +107,7 @@ export class ClusterChecks {
 
         this.recovery.started(view)
         this.elections.started(view)
-        this.restored(view, { index: event.core.lastApplied, term: event.core.term(event.core.lastApplied) })
+        this.handleInstalledSnapshot(view, { index: event.core.lastApplied, term: event.core.term(event.core.lastApplied) })
         break
       case 'installing':
         view.isInstalling = true
@@ -115,7 +115,7 @@ export class ClusterChecks {
       case 'installed':
         view.isInstalling = false
         this.replication.installed(view, event.position)
-        this.restored(view, event.position)
+        this.handleInstalledSnapshot(view, event.position)
         break
       case 'send':
         this.elections.sent(view, event.to, event.message)
@@ -136,7 +136,7 @@ export class ClusterChecks {
         break
       }
       case 'applied':
-        this.beforeApplied(view)
+        this.checkCommitBeforeApply(view)
         this.application.applied(view, event.block, event.through)
         this.sessions.applied(view, event.block, event.through)
         break
@@ -234,13 +234,13 @@ export class ClusterChecks {
   }
 
   /** Called when a server has installed a snapshot that ends at `position`. */
-  private restored(view: ServerView, position: LogPosition): void {
+  private handleInstalledSnapshot(view: ServerView, position: LogPosition): void {
     this.application.restored(view, position)
     this.events.restored(view, position.index)
   }
 
   /** A server may commit and apply within one event. The commit must be checked first. */
-  private beforeApplied(view: ServerView): void {
+  private checkCommitBeforeApply(view: ServerView): void {
     this.replication.stepped(view)
   }
 }

@@ -28,7 +28,7 @@ export class ElectionChecks {
 
   sent(view: ServerView, to: Incarnation, message: RaftMessage): void {
     const { incarnation } = view.core!
-    if (message.type === 'RequestVoteRequest') this.promised(view, message.term, incarnation)
+    if (message.type === 'RequestVoteRequest') this.checkVoteIsDurable(view, message.term, incarnation)
     else if (message.type === 'RequestVoteResponse' && message.granted) {
       const key = `${incarnation}/${message.term}`
       const before = this.votes.get(key)
@@ -39,8 +39,8 @@ export class ElectionChecks {
         )
 
       this.votes.set(key, to)
-      this.promised(view, message.term, to)
-    } else if (message.type === 'AppendEntriesRequest') this.leads(incarnation, message.term)
+      this.checkVoteIsDurable(view, message.term, to)
+    } else if (message.type === 'AppendEntriesRequest') this.recordLeader(incarnation, message.term)
   }
 
   stepped(view: ServerView): void {
@@ -51,8 +51,8 @@ export class ElectionChecks {
     if (view.isInstalling && core.role !== 'follower')
       this.ports.fail('I97', `member ${view.server.id} is a ${core.role} while it installs a snapshot`)
     if (core.role === 'leader') {
-      this.leads(core.incarnation, core.currentTerm)
-      if (view.role !== 'leader' || view.term !== core.currentTerm) this.elected(view)
+      this.recordLeader(core.incarnation, core.currentTerm)
+      if (view.role !== 'leader' || view.term !== core.currentTerm) this.checkNewLeader(view)
       else this.checkContact(view)
     }
 
@@ -86,14 +86,14 @@ export class ElectionChecks {
     }
   }
 
-  private leads(leader: Incarnation, term: Term): void {
+  private recordLeader(leader: Incarnation, term: Term): void {
     const other = this.leaders.get(term)
     if (other === undefined) this.leaders.set(term, leader)
     else if (other !== leader) this.ports.fail('I1', `servers ${other} and ${leader} both lead term ${term}`)
   }
 
   /** Checks invariant I3: a server sends its term and vote only after they are on its disk. */
-  private promised(view: ServerView, term: Term, vote: Incarnation): void {
+  private checkVoteIsDurable(view: ServerView, term: Term, vote: Incarnation): void {
     // Skip a server whose disk may have lost data: it cannot notice that until its next start.
     if (view.hasLost) return
     const held = view.readVote()
@@ -110,7 +110,7 @@ export class ElectionChecks {
    * Checks a new leader. Invariant I1: it has the votes of a majority in its term, counting only the incarnations that its
    * configuration lists. Invariant I7: its log holds every entry that was committed in earlier terms.
    */
-  private elected(view: ServerView): void {
+  private checkNewLeader(view: ServerView): void {
     const { committed } = this.ports
     const { id } = view.server
     const { currentTerm: term, incarnation: leader, configuration } = view.core!

@@ -46,15 +46,15 @@ export class ReadChecks {
   }
 
   answered(view: ServerView, event: Answered): void {
-    if (event.consistency === Consistency.LINEARIZABLE_LEASE) this.byLease(view, event)
-    else if (event.consistency === Consistency.SERIALIZABLE) this.inStep(view, event)
+    if (event.consistency === Consistency.LINEARIZABLE_LEASE) this.checkLeaseRead(view, event)
+    else if (event.consistency === Consistency.SERIALIZABLE) this.checkStaleness(view, event)
   }
 
   /**
    * Checks invariant I35: while a leader lease runs, no server leads a later term, and the leader has applied every acknowledged
    * entry.
    */
-  private byLease({ server: { id }, core }: ServerView, { through }: Answered): void {
+  private checkLeaseRead({ server: { id }, core }: ServerView, { through }: Answered): void {
     for (const other of this.ports.memberIds) {
       const rival = this.ports.view(other).core
       if (rival?.role === 'leader' && rival.currentTerm > core!.currentTerm) {
@@ -72,7 +72,7 @@ export class ReadChecks {
   }
 
   /** Checks invariant I34: the server has applied up to a commit index that a leader sent it at most `maxStaleness` ago. */
-  private inStep({ server: { id, process }, core }: ServerView, { through, maxStaleness }: Answered): void {
+  private checkStaleness({ server: { id, process }, core }: ServerView, { through, maxStaleness }: Answered): void {
     if (maxStaleness === Infinity) return
 
     // A leader knows its own commit index. Invariant I15 checks separately that it steps down in time.

@@ -19,8 +19,8 @@ export class ReplicationChecks {
 
   persisting(view: ServerView, effect: PersistEffect, blocks: readonly Block[]): void {
     const { id } = view.server
-    if (effect.resetTo !== undefined) this.resetting(view, effect.resetTo)
-    if (effect.truncateFrom !== undefined) this.truncating(view, effect.truncateFrom, blocks)
+    if (effect.resetTo !== undefined) this.handleLogReset(view, effect.resetTo)
+    if (effect.truncateFrom !== undefined) this.handleTruncation(view, effect.truncateFrom, blocks)
 
     for (const block of blocks) {
       if (block.firstIndex !== view.mirror.lastIndex + 1) {
@@ -48,7 +48,7 @@ export class ReplicationChecks {
   received(view: ServerView, from: Incarnation, message: RaftMessage): void {
     const { core } = view
     if (message.type === 'AppendEntriesResponse') {
-      if (core?.role === 'leader' && message.term === core.currentTerm) this.answered(view, from, message)
+      if (core?.role === 'leader' && message.term === core.currentTerm) this.recordAnswer(view, from, message)
       view.mustCheckMatch = true
     } else if (message.type === 'AppendEntriesRequest') {
       const last = message.blocks.at(-1)
@@ -81,7 +81,7 @@ export class ReplicationChecks {
     view.provenCommit = Math.max(view.provenCommit, index)
   }
 
-  private answered(view: ServerView, from: Incarnation, { success, matchIndex }: AppendEntriesResponse): void {
+  private recordAnswer(view: ServerView, from: Incarnation, { success, matchIndex }: AppendEntriesResponse): void {
     view.heard.set(from, view.server.process.clock.monotonic())
     if (success) view.proven.set(from, Math.max(matchIndex, view.proven.get(from) ?? 0))
   }
@@ -110,8 +110,8 @@ export class ReplicationChecks {
     if (core === undefined) return
 
     const { commitIndex, role } = core
-    if (commitIndex !== view.commitIndex) this.commitMoved(view, commitIndex)
-    if (view.log !== undefined && view.log.start.index !== view.logStart) this.compacted(view, view.log.start)
+    if (commitIndex !== view.commitIndex) this.checkCommitIndex(view, commitIndex)
+    if (view.log !== undefined && view.log.start.index !== view.logStart) this.checkCompaction(view, view.log.start)
     if (view.mustCheckMatch) {
       view.mustCheckMatch = false
       if (role === 'leader') this.checkMatches(view)
@@ -141,7 +141,7 @@ export class ReplicationChecks {
   }
 
   /** A server compacts entries only if a snapshot on its own disk covers them. */
-  private compacted(view: ServerView, start: LogPosition): void {
+  private checkCompaction(view: ServerView, start: LogPosition): void {
     const { id } = view.server
     if (start.index < view.logStart)
       this.ports.fail('I24', `the log of member ${id} started after entry ${view.logStart}, and now after ${start.index}`)
@@ -157,7 +157,7 @@ export class ReplicationChecks {
   }
 
   /** Called when a snapshot replaces a server's whole log. The checks' copy of that log becomes the committed history. */
-  private resetting(view: ServerView, position: LogPosition): void {
+  private handleLogReset(view: ServerView, position: LogPosition): void {
     const { mirror } = view
     const { log, origin } = this.ports.committed
 
@@ -172,7 +172,7 @@ export class ReplicationChecks {
     view.durable.truncate(1)
   }
 
-  private truncating(view: ServerView, from: LogIndex, blocks: readonly Block[]): void {
+  private handleTruncation(view: ServerView, from: LogIndex, blocks: readonly Block[]): void {
     const { id } = view.server
     const { mirror } = view
     if (view.role === 'leader' && view.core?.role === 'leader' && view.term === view.core.currentTerm)
@@ -189,7 +189,7 @@ export class ReplicationChecks {
     view.durable.truncate(from)
   }
 
-  private commitMoved(view: ServerView, commitIndex: LogIndex): void {
+  private checkCommitIndex(view: ServerView, commitIndex: LogIndex): void {
     const { committed } = this.ports
     const { id } = view.server
     const { core, mirror } = view

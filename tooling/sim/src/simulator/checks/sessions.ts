@@ -78,20 +78,20 @@ export class SessionChecks {
    */
   applied(view: ServerView, block: Block, last: LogIndex): void {
     if (last > this.through) {
-      if (block.kind === 'commands') this.renewed(block, last)
+      if (block.kind === 'commands') this.trackRenewals(block, last)
       else {
         for (const [index, record] of sessionRecords(block))
-          if (index > this.through && index <= last) this.recorded(view, index, record)
+          if (index > this.through && index <= last) this.trackRecord(view, index, record)
       }
       this.through = last
     }
     for (let index = block.firstIndex; block.kind === 'session' && index <= last; index++) {
-      for (const session of this.ends.get(index) ?? []) this.agreed(view, session, index)
+      for (const session of this.ends.get(index) ?? []) this.checkSameEnd(view, session, index)
     }
   }
 
   /** Checks that every server ends the session at the same log entry, neither before nor after it. */
-  private agreed(view: ServerView, session: SessionId, index: LogIndex): void {
+  private checkSameEnd(view: ServerView, session: SessionId, index: LogIndex): void {
     const {
       machine,
       server: { id },
@@ -105,35 +105,39 @@ export class SessionChecks {
       this.ports.fail('I39', `session ${session} ended at ${index}, but ${at === undefined ? 'not' : `at ${at}`} on member ${id}`)
   }
 
-  private recorded(view: ServerView, index: LogIndex, record: SessionRecord): void {
+  private trackRecord(view: ServerView, index: LogIndex, record: SessionRecord): void {
     if (record.kind === 'disconnect' || record.kind === 'reconnect') return
-    if (record.kind === 'register') this.registered(record, index)
+    if (record.kind === 'register') this.trackRegistration(record, index)
     else if (record.kind === 'keepAlive') this.renew(record.session, index)
     else if (record.kind === 'expire' && (this.renewals.get(record.session) ?? 0) > record.lastRenewal)
-      this.goesOn(view, record, index)
+      this.checkSurvival(view, record, index)
     else {
-      if (record.kind === 'expire') this.expiring(record.session, index)
-      this.ended(record.session, index)
+      if (record.kind === 'expire') this.checkExpiry(record.session, index)
+      this.trackEnd(record.session, index)
     }
   }
 
   /** Tracks a registration. A client that registers again while its session is open gets the same session, which renews it. */
-  private registered({ client, replaces }: Extract<SessionRecord, { kind: 'register' }>, index: LogIndex): void {
+  private trackRegistration({ client, replaces }: Extract<SessionRecord, { kind: 'register' }>, index: LogIndex): void {
     const key = latin1FromBytes(client)
     const known = this.byClient.get(key)
     if (known !== undefined && this.renewals.has(known)) this.renewals.set(known, index)
     else {
-      this.ended(replaces, index)
+      this.trackEnd(replaces, index)
       this.renewals.set(index, index)
       this.byClient.set(key, index)
     }
   }
 
-  private ended(session: SessionId, index: LogIndex): void {
+  private trackEnd(session: SessionId, index: LogIndex): void {
     if (this.renewals.delete(session)) this.ends.set(index, [...(this.ends.get(index) ?? []), session])
   }
 
-  private goesOn(view: ServerView, { session, lastRenewal }: Extract<SessionRecord, { kind: 'expire' }>, index: LogIndex): void {
+  private checkSurvival(
+    view: ServerView,
+    { session, lastRenewal }: Extract<SessionRecord, { kind: 'expire' }>,
+    index: LogIndex,
+  ): void {
     if (view.machine?.hasSession?.(session) !== false) return
     this.ports.fail(
       'I40',
@@ -145,12 +149,12 @@ export class SessionChecks {
   /**
    * Checks that no client still relies on an expiring session, because another client may now get what it held, such as a lock.
    */
-  private expiring(session: SessionId, index: LogIndex): void {
+  private checkExpiry(session: SessionId, index: LogIndex): void {
     const client = this.renewals.has(session) ? this.ports.clientRelyingOn(session) : undefined
     if (client !== undefined) this.ports.fail('I40', `session ${session} was ended at ${index}, but ${client} still relies on it`)
   }
 
-  private renewed({ body, firstIndex }: Block, last: LogIndex): void {
+  private trackRenewals({ body, firstIndex }: Block, last: LogIndex): void {
     const view = new DataView(body.buffer, body.byteOffset, body.length)
     let at = 0
     for (let index = firstIndex; index <= last; index++) {

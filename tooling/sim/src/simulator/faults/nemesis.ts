@@ -45,7 +45,7 @@ export class Nemesis {
   start(plan: readonly PlannedFault[]): void {
     for (const planned of plan) {
       this.world.scheduler.at(planned.at * 1_000, 'timer', undefined, () => {
-        if (!this.windows.isOver) this.restartWithCopy(planned)
+        if (!this.windows.isOver) this.inject(planned)
       })
     }
   }
@@ -118,7 +118,7 @@ export class Nemesis {
     return totals
   }
 
-  private restartWithCopy(planned: PlannedFault): void {
+  private inject(planned: PlannedFault): void {
     const { fault, target, strength, duration } = planned
     const { world } = this
 
@@ -173,7 +173,7 @@ export class Nemesis {
       case 'writeError':
       case 'shortWrite':
       case 'syncError':
-        return this.rate(server, fault, strength, duration)
+        return this.raiseErrorRate(server, fault, strength, duration)
       case 'noSpace':
         return this.windows.lasting(
           `${fault}/${server.id}`,
@@ -241,7 +241,7 @@ export class Nemesis {
           () => world.setBuggify(false),
         )
       default:
-        return this.staged.restartWithCopy(fault, planned)
+        return this.staged.inject(fault, planned)
     }
   }
 
@@ -322,7 +322,7 @@ export class Nemesis {
     return machines[target % machines.length]!.process
   }
 
-  private rate(
+  private raiseErrorRate(
     server: SimServer,
     fault: 'readError' | 'writeError' | 'shortWrite' | 'syncError',
     strength: number,

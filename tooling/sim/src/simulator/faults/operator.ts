@@ -22,11 +22,11 @@ export class Operator {
 
   /** Transfers the leadership. @param to the new leader; undefined lets the cluster choose. */
   transferLeadership(to: MemberId | undefined): void {
-    this.atLeader('transfer', (cluster) => cluster.transferLeadership(to))
+    this.runAtLeader('transfer', (cluster) => cluster.transferLeadership(to))
   }
 
   setLeaseReads(isOn: boolean): void {
-    this.atLeader('leaseSwitch', (cluster) => cluster.setLeaseReads(isOn))
+    this.runAtLeader('leaseSwitch', (cluster) => cluster.setLeaseReads(isOn))
   }
 
   /**
@@ -39,7 +39,7 @@ export class Operator {
     const raftClient = clients[target % Math.max(1, clients.length)]?.client
     const known = raftClient === undefined || strength % 5 === 0 ? undefined : raftClient.session.id
     for (let at = 0; at < (strength % 3 === 0 ? 2 : 1); at++) {
-      this.at(servers[(target + strength + at) % servers.length]!, async (cluster) => {
+      this.runAt(servers[(target + strength + at) % servers.length]!, async (cluster) => {
         const session = known ?? (await latestSession(cluster))
         if (session !== undefined && (await cluster.endSession(session))) this.windows.count('endSession')
       })
@@ -50,7 +50,7 @@ export class Operator {
   changeMembers({ target, strength }: PlannedFault): void {
     const { servers } = this.world
     const { id } = servers[target % servers.length]!
-    this.at(servers[strength % servers.length]!, async (cluster) => {
+    this.runAt(servers[strength % servers.length]!, async (cluster) => {
       const timeout = { timeout: 5_000 }
       if (strength % 5 < 2) await cluster.remove(id, timeout)
       else if (strength % 5 === 2) await cluster.demote(id, timeout)
@@ -66,28 +66,28 @@ export class Operator {
   /** Demotes a member to a learner, through the leader. */
   demote(id: MemberId): void {
     const leader = this.leader()
-    if (leader !== undefined) this.at(leader, (cluster) => cluster.demote(id, { timeout: 5_000 }))
+    if (leader !== undefined) this.runAt(leader, (cluster) => cluster.demote(id, { timeout: 5_000 }))
   }
 
   /** Makes a backup on the disk of any server. */
   backup(planned: PlannedFault): void {
     const { servers } = this.world
-    this.at(servers[planned.target % servers.length]!, (cluster) =>
+    this.runAt(servers[planned.target % servers.length]!, (cluster) =>
       cluster.backup(backupFile(planned)).then(() => this.windows.count('backup')),
     )
   }
 
-  private atLeader(fault: FaultClass, act: (cluster: Cluster) => Promise<unknown>): void {
+  private runAtLeader(fault: FaultClass, act: (cluster: Cluster) => Promise<unknown>): void {
     const leader = this.leader()
     if (leader === undefined) return
-    this.at(leader, (cluster) => {
+    this.runAt(leader, (cluster) => {
       if (leader.server?.state !== 'leader') return Promise.resolve()
       this.windows.count(fault)
       return act(cluster)
     })
   }
 
-  private at(server: SimServer, act: (cluster: Cluster) => Promise<unknown>): void {
+  private runAt(server: SimServer, act: (cluster: Cluster) => Promise<unknown>): void {
     if (!server.process.isUp) return
     server.process.after(0, 'timer', () => {
       if (server.server !== undefined) act(server.server.cluster).catch(() => undefined)

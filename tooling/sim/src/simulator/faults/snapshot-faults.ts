@@ -98,7 +98,7 @@ export class SnapshotFaults {
     const { onDurable, onRemoved, onRenamed, onWritten } = hooks
     hooks.onWritten = (path, position, bytes, ticket) => {
       onWritten?.(path, position, bytes, ticket)
-      if (path.startsWith(folder)) this.reached(server, path.endsWith('.part') ? 'receive' : 'write')
+      if (path.startsWith(folder)) this.handleSnapshotStep(server, path.endsWith('.part') ? 'receive' : 'write')
     }
 
     hooks.onDurable = (path, ticket) => {
@@ -107,13 +107,13 @@ export class SnapshotFaults {
     }
     hooks.onRenamed = (from, to) => {
       onRenamed?.(from, to)
-      if (to.startsWith(folder)) this.reached(server, 'publish')
-      if (to.startsWith(folder) && from.endsWith('.part')) this.reached(server, 'install')
+      if (to.startsWith(folder)) this.handleSnapshotStep(server, 'publish')
+      if (to.startsWith(folder) && from.endsWith('.part')) this.handleSnapshotStep(server, 'install')
     }
 
     hooks.onRemoved = (path) => {
       onRemoved?.(path)
-      if (path.startsWith(folder)) this.reached(server, 'remove')
+      if (path.startsWith(folder)) this.handleSnapshotStep(server, 'remove')
     }
   }
 
@@ -127,7 +127,7 @@ export class SnapshotFaults {
    * Called when a server reaches a snapshot step. If a crash is planned for it, the crash follows shortly, half the time as a
    * power cut.
    */
-  private reached(server: SimServer, step: Step): void {
+  private handleSnapshotStep(server: SimServer, step: Step): void {
     const crash = this.crashes.get(step)
     const { scheduler } = this.world
     if (crash === undefined || scheduler.now > crash.until || this.windows.isOver) return

@@ -53,7 +53,7 @@ export class StagedFaults {
     this.fullDisks = new FullDisks(world, windows, leader)
   }
 
-  restartWithCopy(fault: StagedFaultClass, planned: PlannedFault): void {
+  inject(fault: StagedFaultClass, planned: PlannedFault): void {
     const { duration, strength } = planned
     switch (fault) {
       case 'deposedLeader':

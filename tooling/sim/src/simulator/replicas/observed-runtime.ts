@@ -95,7 +95,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     const request = bytes.slice(start, end)
     try {
       const result = this.inner.command(bytes, start, end, position, session)
-      this.handled({
+      this.reportOutcome({
         index: position.index,
         session,
         request,
@@ -107,7 +107,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
       // Record the error as the command's outcome, unless it stops the server: then no client receives a result.
       if (!stopsServer(error)) {
         const hasEffect = CopycatError.is(error) ? error.outcome !== 'not-applied' : !(error instanceof VoidEntryError)
-        this.handled({ index: position.index, session, request, error, hasEffect })
+        this.reportOutcome({ index: position.index, session, request, error, hasEffect })
       }
       throw error
     }
@@ -211,7 +211,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     return this.inner.describe(bytes, start, end)
   }
 
-  private handled(outcome: Outcome): void {
+  private reportOutcome(outcome: Outcome): void {
     const { index, result, error } = outcome
     this.lastIndex = index
     this.mix(index, crc32(error === undefined ? (result ?? '') : shortErrorText(error)))

@@ -65,7 +65,7 @@ export class Replicas<M> {
       this.ports.fail('uncaught', `${label}: the handler of a timer or a session hook threw ${errorText(error)}`, error)
     })
     const observed = new (this.ports.countsMemory === true ? CountingRuntime : ObservedRuntime)(label, runtime, {
-      commanded: (by, outcome) => this.commanded(by, outcome),
+      commanded: (by, outcome) => this.handleCommand(by, outcome),
       sessionEnded: (session) => this.ports.sessionEnded?.(session),
       installed: () => void (this.installedSnapshots += 1),
     })
@@ -96,7 +96,7 @@ export class Replicas<M> {
     return settled
   }
 
-  private commanded(runtime: ObservedRuntime, outcome: Outcome): void {
+  private handleCommand(runtime: ObservedRuntime, outcome: Outcome): void {
     const { index, session, hasEffect } = outcome
     if (index > this.lastIndex) {
       this.lastIndex = index

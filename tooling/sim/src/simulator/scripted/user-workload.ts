@@ -60,7 +60,7 @@ export class UserWorkload implements Workload {
       const loops = Array.from({ length: this.settings.loops }, (_, at) =>
         this.loop(session, simulatedClient(world, session, at), world, random, state),
       )
-      await Promise.race([Promise.all(loops), this.ended(session, world)])
+      await Promise.race([Promise.all(loops), this.waitUntilEnded(session, world)])
       await client.close()
     }
   }
@@ -104,7 +104,7 @@ export class UserWorkload implements Workload {
   }
 
   /** Resolves when the session has ended and no operation is pending. Unfinished calls of the workload then never continue. */
-  private async ended(session: CountedClient, world: ClientWorld): Promise<void> {
+  private async waitUntilEnded(session: CountedClient, world: ClientWorld): Promise<void> {
     while (!session.hasEnded || session.open > 0) await world.sleep(pollMillis)
   }
 }
