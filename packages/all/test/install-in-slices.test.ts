@@ -14,7 +14,7 @@ import {
   type WriteOptions,
 } from '../src/index.ts'
 
-async function filled(fill: (copycat: ResourceClient) => Promise<unknown>): Promise<Uint8Array[]> {
+async function snapshotAfter(fill: (copycat: ResourceClient) => Promise<unknown>): Promise<Uint8Array[]> {
   const manager = new ResourceManager(allResources)
   await fill(new ResourceClient(new StateMachineClient(manager), new Serializer()))
   return [...manager.snapshot()]
@@ -22,7 +22,7 @@ async function filled(fill: (copycat: ResourceClient) => Promise<unknown>): Prom
 
 function mapOf(size: number, options: WriteOptions = {}): Promise<Uint8Array[]> {
   const entries = Array.from({ length: size }, (_, key) => [key, key] as const)
-  return filled(async (copycat) => (await copycat.create('/map', DistributedMap)).setAll(entries, options))
+  return snapshotAfter(async (copycat) => (await copycat.create('/map', DistributedMap)).setAll(entries, options))
 }
 
 function pausesOf(chunks: readonly Uint8Array[]): number {
@@ -40,7 +40,7 @@ it('a map pauses while it rebuilds its order and its index of expiry times', asy
 
 it('a lock pauses while it restores the timers of its requests and finds them again', async () => {
   const waiting = (request: (lock: DistributedLock) => Promise<unknown>): Promise<Uint8Array[]> =>
-    filled(async (copycat) => {
+    snapshotAfter(async (copycat) => {
       const lock = await copycat.create('/lock', DistributedLock)
       await lock.lock()
       for (let count = 0; count < 2_560; count++) void request(lock).catch(() => undefined)
@@ -54,7 +54,7 @@ it('a lock pauses while it restores the timers of its requests and finds them ag
 })
 
 it('the table of resources pauses after each resource', async () => {
-  const chunks = await filled(async (copycat) => {
+  const chunks = await snapshotAfter(async (copycat) => {
     for (let at = 0; at < 300; at++) await copycat.create(`/${at}`, DistributedLock)
   })
   expect(pausesOf(chunks)).toBeGreaterThanOrEqual(300)

@@ -92,7 +92,7 @@ describe('values that expire together', () => {
   })
 
   it('are removed in the same order across resources on a server that started from a snapshot', async () => {
-    const heardWith = async (restarts: boolean): Promise<string[]> => {
+    const heardWith = async ({ restarts }: { restarts: boolean }): Promise<string[]> => {
       const { cluster, greedy } = new Fixture()
       const received: string[] = []
       const maps = await Promise.all(numbers(3).map((at) => greedy.create(`/${at}`, DistributedMap<number, number>)))
@@ -108,10 +108,10 @@ describe('values that expire together', () => {
       return received
     }
 
-    const received = await heardWith(false)
+    const received = await heardWith({ restarts: false })
 
     expect(received.length).toBeGreaterThan(50)
-    expect(await heardWith(true)).toEqual(received)
+    expect(await heardWith({ restarts: true })).toEqual(received)
   })
 
   it('are not removed between the parts of a transaction', async () => {

@@ -20,7 +20,7 @@ class Invoice {
   total = 1
 }
 
-async function listed<T>(items: AsyncIterable<T>): Promise<T[]> {
+async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = []
   for await (const item of items) list.push(item)
   return list
@@ -58,7 +58,7 @@ describe('An unreadable value', () => {
     const { reader: map, writer } = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
-    expect(await listed(map.entries(options))).toEqual([['b', 'fine']])
+    expect(await collect(map.entries(options))).toEqual([['b', 'fine']])
     expect(received).toEqual(['fine'])
 
     const watch = map.watch({ ...options, initial: true })
@@ -74,8 +74,8 @@ describe('An unreadable value', () => {
 
     for (const key of values) await writer.set(key, 1)
 
-    expect(await listed(map.keys(options))).toEqual(['fine'])
-    expect(await listed(map.entries(options))).toEqual([['fine', 1]])
+    expect(await collect(map.keys(options))).toEqual(['fine'])
+    expect(await collect(map.entries(options))).toEqual([['fine', 1]])
     expectReports(undefined, undefined)
   })
 
@@ -98,7 +98,7 @@ describe('An unreadable value', () => {
     await set.onAdd(hear, options)
     for (const value of values) await writer.add(value)
 
-    expect(await listed(set.values(options))).toEqual(['fine'])
+    expect(await collect(set.values(options))).toEqual(['fine'])
     expect([...(await set.local(options))]).toEqual(['fine'])
     expect(received).toEqual(['fine'])
     expectReports(undefined, undefined, undefined)
@@ -110,7 +110,7 @@ describe('An unreadable value', () => {
     await map.onChange('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
 
-    expect(await listed(map.values(options))).toEqual(['fine'])
+    expect(await collect(map.values(options))).toEqual(['fine'])
     expect(received).toEqual(['fine'])
     expectReports('a', 'a')
   })

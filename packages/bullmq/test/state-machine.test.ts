@@ -96,15 +96,20 @@ describe('a short command', () => {
 
   it('does not add a data point for each minute without a job', () => {
     const queues = new Queues()
-    const finishAt = (minutes: number, maxDataPoints: number): string | undefined => {
+    const finishAt = ({ minutes, maxDataPoints }: { minutes: number; maxDataPoints: number }): string | undefined => {
       queues.add(newJob())
       queues.send(work.MoveFromActive, { ...report(queues.take()!, { maxDataPoints }), now: minutes * 60_000 })
       return queues.send(queries.GetMetrics, { state: 'completed' })?.points
     }
 
-    expect([0, 0, 90_000, 90_001].map((minutes) => finishAt(minutes, 100_000))).toEqual(['', '', '-89999,2,', '1,-89999,2,'])
-    expect(finishAt(90_003, 10)).toBe('-1,1,1,-7,')
-    expect(finishAt(90_004, 4)).toBe('1,-1,1,1,')
+    expect([0, 0, 90_000, 90_001].map((minutes) => finishAt({ minutes, maxDataPoints: 100_000 }))).toEqual([
+      '',
+      '',
+      '-89999,2,',
+      '1,-89999,2,',
+    ])
+    expect(finishAt({ minutes: 90_003, maxDataPoints: 10 })).toBe('-1,1,1,-7,')
+    expect(finishAt({ minutes: 90_004, maxDataPoints: 4 })).toBe('1,-1,1,1,')
   })
 })
 

@@ -144,7 +144,7 @@ async function roleOf(address: Address, options: TcpTransportOptions): Promise<'
 }
 
 /** Tries every secret without TLS, and if the member uses TLS, with every certificate too. */
-async function admittedAt(address: Address, usesTls: boolean): Promise<Record<string, string | undefined>> {
+async function admittedAt(address: Address, { usesTls }: { usesTls: boolean }): Promise<Record<string, string | undefined>> {
   const roles: Record<string, string | undefined> = {}
   for (const [secret, options] of Object.entries(secretsOfPeers)) {
     roles[secret] = await roleOf(address, options)
@@ -160,7 +160,7 @@ describe.each([
   ['copycat server', startServer],
 ])('Who gets in on loopback through %s', { timeout: 60_000 }, (_, start) => {
   it.each(table)('with %s', async (_, setup, admitted) => {
-    expect(await admittedAt(await start(newFolder(), setup), setup.options?.tls !== undefined)).toEqual(admitted)
+    expect(await admittedAt(await start(newFolder(), setup), { usesTls: setup.options?.tls !== undefined })).toEqual(admitted)
   })
 
   it('without any setting: only whoever can read the local directory', async () => {
@@ -168,7 +168,7 @@ describe.each([
     const address = await start(dataDir)
     const { secret } = JSON.parse(readFileSync(join(dataDir, 'local.json'), 'utf8')) as { secret: string }
 
-    expect(await admittedAt(address, false)).toEqual({})
+    expect(await admittedAt(address, { usesTls: false })).toEqual({})
     expect(await roleOf(address, { secrets: { members: [secret] } })).toBe('member')
   })
 })
@@ -176,14 +176,14 @@ describe.each([
 describe('copycat server', { timeout: 60_000 }, () => {
   it('takes the secret from --secret-file', async () => {
     const address = await startServer(newFolder(), {}, ['--secret-file', fileWith(ofMembers)])
-    expect(await admittedAt(address, false)).toEqual({ members: 'member' })
+    expect(await admittedAt(address, { usesTls: false })).toEqual({ members: 'member' })
   })
 
   it("keeps its file's mutual TLS when flags name the certificate", async () => {
     const flags = ['--tls-key', fileWith(own.key), '--tls-cert', fileWith(own.cert)]
     const address = await startServer(newFolder(), { options: { tls: mutual } }, flags)
 
-    expect(await admittedAt(address, true)).toEqual({ 'none/web': 'client', 'none/member': 'member' })
+    expect(await admittedAt(address, { usesTls: true })).toEqual({ 'none/web': 'client', 'none/member': 'member' })
   })
 
   it("does not start unprotected when its only secret is a client's", async () => {

@@ -90,9 +90,19 @@ describe('the view of a cluster', () => {
   })
 
   it('shows a slow command once, on the member that took longest', () => {
-    const slow = (index: number, millis: number) => ({ at: index, index, commands: 1, session: 1, operation: 'put', millis })
+    const slow = ({ index, millis }: { index: number; millis: number }) => ({
+      at: index,
+      index,
+      commands: 1,
+      session: 1,
+      operation: 'put',
+      millis,
+    })
     const view = clusterView(
-      [answer(1, { slowCommands: [slow(9, 30)] }), answer(2, { slowCommands: [slow(9, 50), slow(3, 25)] })],
+      [
+        answer(1, { slowCommands: [slow({ index: 9, millis: 30 })] }),
+        answer(2, { slowCommands: [slow({ index: 9, millis: 50 }), slow({ index: 3, millis: 25 })] }),
+      ],
       1,
     )
 

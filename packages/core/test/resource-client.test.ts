@@ -115,7 +115,7 @@ describe('ResourceClient', () => {
 })
 
 describe('a resource whose type some members lack', () => {
-  async function postponed(): Promise<{ client: ScriptedClient; shelf: Shelf }> {
+  async function createPostponed(): Promise<{ client: ScriptedClient; shelf: Shelf }> {
     const client = new ScriptedClient()
     const created = client.resources.create('/shelf', Shelf)
     await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', 'member 3 lacks it'))
@@ -131,7 +131,7 @@ describe('a resource whose type some members lack', () => {
   }
 
   it('rejects calls with the latest reason, and warns once a minute', async () => {
-    const { client, shelf } = await postponed()
+    const { client, shelf } = await createPostponed()
 
     for (let round = 0; round < 300; round++) {
       await client.advance(250)
@@ -145,7 +145,7 @@ describe('a resource whose type some members lack', () => {
   })
 
   it('is created after the update despite a passing error, and then starts its listeners and takers', async () => {
-    const { client, shelf } = await postponed()
+    const { client, shelf } = await createPostponed()
 
     await shelf.onAdded('', () => {})
     void shelf.take({}, { isForWork: true })
@@ -160,7 +160,7 @@ describe('a resource whose type some members lack', () => {
   })
 
   it('fails for good if another type has taken the path', async () => {
-    const { client, shelf } = await postponed()
+    const { client, shelf } = await createPostponed()
 
     await finishUpdate(client)
     await client.answer('create', encodeCreation({ id, type: 'drawer' }))
@@ -175,7 +175,7 @@ describe('a resource whose type some members lack', () => {
     ['COPYCAT_CLOSED', (client) => client.beginClosing()],
     ['COPYCAT_RESOURCE_DELETED', (client) => client.resources.delete('/shelf')],
   ])('ends waitUntilCreated with %s', async (code, cause) => {
-    const { client, shelf } = await postponed()
+    const { client, shelf } = await createPostponed()
     const controller = new AbortController()
     const created = shelf.waitUntilCreated({ timeout: 100, signal: controller.signal })
 

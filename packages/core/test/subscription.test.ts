@@ -4,7 +4,7 @@ import { deletion, redacted, skipped, subscribed } from '../src/internal.ts'
 import { watch } from './scripted-client.ts'
 import { added, id, openShelf, refusal } from './shelf.ts'
 
-async function listening(topic = '') {
+async function startListening(topic = '') {
   const { client, shelf } = await openShelf()
   const received: string[] = []
   const listener = shelf.onAdded(topic, (item) => received.push(item), {
@@ -27,14 +27,14 @@ describe('a subscription', () => {
   })
 
   it('delivers the events on its topic, and those without one', async () => {
-    const { client, received } = await listening('food')
+    const { client, received } = await startListening('food')
     client.publish(id, ['added', 'jam', 'food'], ['added', 'saw', 'tools'], ['added', 'oil', ['tools', 'food']], added.of('bag'))
 
     expect(received).toEqual(['jam', 'oil', 'bag'])
   })
 
   it('unsubscribes once when it is closed, and then stays silent', async () => {
-    const { client, received, listener } = await listening()
+    const { client, received, listener } = await startListening()
 
     listener.close()
     listener.close()
@@ -59,7 +59,7 @@ describe('a subscription', () => {
   })
 
   it('renews itself under the same id after a gap, and reports the gap once it listens again', async () => {
-    const { client, received, first } = await listening()
+    const { client, received, first } = await startListening()
     client.loseEvents()
     client.loseEvents()
     await client.answer('subscribe')
@@ -71,7 +71,7 @@ describe('a subscription', () => {
   })
 
   it('reports the gap and backs off after three renewals over the quota', async () => {
-    const { client, received } = await listening()
+    const { client, received } = await startListening()
     client.loseEvents()
     for (let attempt = 0; attempt < 3; attempt++) await client.fail('subscribe', refusal('COPYCAT_QUOTA'))
     expect(await client.waiting()).toEqual([])
@@ -92,14 +92,14 @@ describe('a subscription', () => {
     ],
   ] as const)('ends when %s', (_, event, code, expected) => {
     it('and an event says so', async () => {
-      const { client, received } = await listening()
+      const { client, received } = await startListening()
       client.publish(id, event.of(null), added.of('late'))
 
       expect({ received, waiting: await client.waiting(), logLines: client.logged.length }).toEqual(expected)
     })
 
     it('during a gap', async () => {
-      const { client, received } = await listening()
+      const { client, received } = await startListening()
 
       client.loseEvents()
       await client.fail('subscribe', refusal(code))

@@ -136,7 +136,7 @@ describe('a timer that comes due', () => {
 
 describe('a client', () => {
   /** Sends bytes as they are, in the place of the manager's operation. */
-  function sendRaw(resource: Resource, bytes: Uint8Array, isQuery: boolean): Promise<unknown> {
+  function sendRaw(resource: Resource, bytes: Uint8Array, { isQuery }: { isQuery: boolean }): Promise<unknown> {
     const { client } = resource['~context']
     const write = (out: { writeBytes(bytes: Uint8Array): unknown }): void => void out.writeBytes(bytes)
     return isQuery ? client.submitQuery(write, String) : client.submitCommand(write, String)
@@ -194,11 +194,11 @@ describe('a client', () => {
 
     for (const bytes of forgeries) {
       for (const isQuery of [false, true])
-        await expect(sendRaw(counter, bytes, isQuery)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
+        await expect(sendRaw(counter, bytes, { isQuery })).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
     }
     await expect(send(counter, new Restore(changes.writes))).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
 
-    await sendRaw(counter, honest, false)
+    await sendRaw(counter, honest, { isQuery: false })
     expect(await counter.n()).toBe(1)
     expect(await cluster.replica(1).keys()).toEqual(['/counter'])
     expect(errors).toEqual([])

@@ -10,7 +10,7 @@ type Fields = Record<string, unknown>
 const bare = (fields: object = {}): Fields => Object.assign(Object.create(null) as Fields, fields)
 
 /** What a later handler finds after one has stored the value, in a field and in a row, and the member has restarted. */
-function stored(value: unknown): unknown[] {
+function storeAndRead(value: unknown): unknown[] {
   let found: unknown[] = []
   const machine = new Machine(
     defineResource({
@@ -94,7 +94,7 @@ describe('a stored value', () => {
   it('behaves the same in later handlers', () => {
     fc.assert(
       fc.property(values, (value) => {
-        for (const found of stored(value)) expect(observe(found)).toEqual(observe(value))
+        for (const found of storeAndRead(value)) expect(observe(found)).toEqual(observe(value))
       }),
       { numRuns: runCount(300) },
     )
@@ -109,6 +109,6 @@ describe('a stored value', () => {
     ['a Set', new Set()],
     ['NaN', NaN],
   ])('is rejected with its path if it has %s', (_name, part) => {
-    expect(() => stored({ items: [0, part] })).toThrow(/state\.rows\.get\(.a.\)\.value\.items\[1\]/)
+    expect(() => storeAndRead({ items: [0, part] })).toThrow(/state\.rows\.get\(.a.\)\.value\.items\[1\]/)
   })
 })

@@ -39,7 +39,7 @@ function run(tester: Tester, step: Holder['step']): void {
   }
 }
 
-function restored(tester: Tester, machine = new Holder()): Tester {
+function restoreInto(tester: Tester, machine = new Holder()): Tester {
   const copy = new StateMachineTester(machine, { snapshot: tester.snapshot() })
 
   expect(copy.stateHash()).toBe(tester.stateHash())
@@ -167,7 +167,7 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
   ['Holder.state.plain', (state, value) => (state.plain = value), (state) => state.plain],
   ["VersionedMap.get('key')", (state, value) => state.map.set('key', value), (state) => state.map.get('key')],
 ])('a value in %s', (path, write, read) => {
-  function check(build: Build, mayBeRejected: boolean): void {
+  function check(build: Build, { mayBeRejected }: { mayBeRejected: boolean }): void {
     const original = new StateMachineTester(new Holder())
     const value = build()
     try {
@@ -177,10 +177,10 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
       throw error
     }
 
-    const copy = restored(original)
+    const copy = restoreInto(original)
     for (const step of [read, (state) => change(read(state)), (state) => write(state, [read(state)])] as Holder['step'][]) {
       for (const tester of [original, copy]) run(tester, step)
-      for (const other of [copy, restored(original)]) {
+      for (const other of [copy, restoreInto(original)]) {
         expect(observe(read(other.machine.state)), inspect(value)).toEqual(observe(read(original.machine.state)))
         expect(other.stateHash()).toBe(original.stateHash())
       }
@@ -189,7 +189,7 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
 
   it('behaves the same after a snapshot if it is data', () => {
     fc.assert(
-      fc.property(values(), (build) => check(build, false)),
+      fc.property(values(), (build) => check(build, { mayBeRejected: false })),
       { numRuns: 100 },
     )
   })
@@ -197,7 +197,7 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
   it('behaves the same after a snapshot, or is rejected with its path when it enters the state', () => {
     const any = values(...unstorable.map(([, build]) => fc.constant(build)))
     fc.assert(
-      fc.property(any, (build) => check(build, true)),
+      fc.property(any, (build) => check(build, { mayBeRejected: true })),
       { numRuns: 100 },
     )
   })
@@ -230,7 +230,7 @@ describe('a Set in a VersionedMap', () => {
     const snapshot = tester.snapshot()
     run(tester, ({ map }) => join(map as Rooms, 'bob'))
 
-    expect(restored(tester).machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
+    expect(restoreInto(tester).machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
     expect(new StateMachineTester(new Holder(), { snapshot }).machine.state.map.get('lobby')).toEqual(new Set(['ada']))
   })
 
@@ -253,14 +253,14 @@ it('a key of a VersionedMap survives a snapshot or is rejected', () => {
 
   const keys = ['😀', '\ufeffa', '\ufeff'.repeat(200)]
   run(tester, ({ map }) => keys.map((key) => map.set(key, 1)))
-  expect([...restored(tester).machine.state.map.keys()]).toEqual(keys)
+  expect([...restoreInto(tester).machine.state.map.keys()]).toEqual(keys)
 })
 
 it('an initial value that differs between instances keeps its value and its hash after a snapshot', () => {
   const later = new Holder()
   later.state.last = 1_700_000_000_000
 
-  expect(restored(restored(new StateMachineTester(new Holder()), later)).machine.state.last).toBe(0)
+  expect(restoreInto(restoreInto(new StateMachineTester(new Holder()), later)).machine.state.last).toBe(0)
 })
 
 it.each([Object, Object.seal, Object.freeze])(
@@ -270,7 +270,7 @@ it.each([Object, Object.seal, Object.freeze])(
     const other = new Holder()
 
     for (const each of [one, other]) Reflect.apply(protect, undefined, [Object.assign(each.state, { plain: [] })])
-    const { state } = restored(new StateMachineTester(one), other).machine
+    const { state } = restoreInto(new StateMachineTester(one), other).machine
 
     expect(Object.keys(state)).toEqual(['plain', 'map', 'last'])
     expect(Object.isFrozen(state)).toBe(protect === Object.freeze)
@@ -282,7 +282,7 @@ it('a timer shares no objects with the state, just as after a snapshot', () => {
   const tester = new StateMachineTester(new Holder())
 
   run(tester, (state, executor) => executor.schedule(1, Object.assign(new Later(), { items: (state.plain = []) })))
-  const copy = restored(tester)
+  const copy = restoreInto(tester)
   for (const each of [tester, copy]) each.advance(1)
 
   expect(copy.stateHash()).toBe(tester.stateHash())

@@ -8,7 +8,7 @@ type Entry = { key: number; subkey: number; value: number }
 const compare = (a: Omit<Entry, 'value'>, b: Omit<Entry, 'value'>): number =>
   a.key === b.key ? a.subkey - b.subkey : a.key - b.key
 
-function installed(chunks: Iterable<Uint8Array>): NumberMap<number> {
+function installCopy(chunks: Iterable<Uint8Array>): NumberMap<number> {
   const map = new NumberMap(countField)
   map.install(chunks)
   return map
@@ -55,7 +55,7 @@ describe('NumberMap', () => {
         return before
       })
 
-      for (const { chunks, entries } of snapshots) expect([...installed(chunks).entries()]).toEqual(entries)
+      for (const { chunks, entries } of snapshots) expect([...installCopy(chunks).entries()]).toEqual(entries)
 
       const all = sorted()
       expect([...map.entriesBefore(Infinity)].reverse()).toEqual(all)
@@ -64,7 +64,7 @@ describe('NumberMap', () => {
       expect(map.firstValue).toEqual(all[0]?.value)
       expect(all.every(({ key, subkey, value }) => map.get(key, subkey) === value)).toBe(true)
 
-      const copy = installed(map.snapshot())
+      const copy = installCopy(map.snapshot())
       expect(copy.snapshot().stateHash).toEqual(map.snapshot().stateHash)
       expect(copy.memoryBytes()).toEqual(map.memoryBytes())
     })
@@ -90,6 +90,6 @@ describe('NumberMap', () => {
     for (const key of keys) map.set(key, 1)
 
     expect(() => map.set(Number.NaN, 1)).toThrow('NaN')
-    expect(Array.from(installed(map.snapshot()).entries(), ({ key }) => key)).toEqual(keys)
+    expect(Array.from(installCopy(map.snapshot()).entries(), ({ key }) => key)).toEqual(keys)
   })
 })

@@ -6,7 +6,7 @@ interface Waiter extends SessionRequest {
   readonly rank: number
 }
 
-function filled(): RequestTable<Waiter> {
+function filledTable(): RequestTable<Waiter> {
   const table = new RequestTable<Waiter>()
   table.set({ session: 10, request: 1, rank: 1 })
   table.set({ session: 9, request: 10, rank: 2 })
@@ -16,11 +16,11 @@ function filled(): RequestTable<Waiter> {
 
 describe('RequestTable', () => {
   it('orders sessions and requests by their numbers, not by their digits', () => {
-    expect(Array.from(filled().all(), ({ rank }) => rank)).toEqual([3, 2, 1])
+    expect(Array.from(filledTable().all(), ({ rank }) => rank)).toEqual([3, 2, 1])
   })
 
   it('counts a replaced request once, and forgets a session with its last request', () => {
-    const table = filled()
+    const table = filledTable()
     table.set({ session: 9, request: 9, rank: 4 })
     expect(table.size).toBe(3)
     expect(table.countOf(9)).toBe(2)
@@ -34,7 +34,7 @@ describe('RequestTable', () => {
     const copy = new RequestTable<Waiter>()
 
     copy.set({ session: 1, request: 1, rank: 9 })
-    copy.install(filled().snapshot())
+    copy.install(filledTable().snapshot())
 
     const ranks: number[] = []
     runToEnd(

@@ -266,7 +266,7 @@ describe('a local cluster whose definition is edited in place', () => {
   }
 
   /** A project with the files that a process leaves when it is killed after one command. */
-  async function killed(): Promise<Project> {
+  async function killedProject(): Promise<Project> {
     const project = newProject()
     const copy = newProject()
     const { copycat } = await add(project, Before, 10)
@@ -288,7 +288,7 @@ describe('a local cluster whose definition is edited in place', () => {
   })
 
   it('keeps what was acknowledged before the process was killed', async () => {
-    const project = await killed()
+    const project = await killedProject()
 
     const { total } = await add(project, Edited, 10)
 

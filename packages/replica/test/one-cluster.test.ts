@@ -9,7 +9,7 @@ const Orders = DistributedMap<string, string>
 const alone = { bootstrap: 'single' } as const
 
 /** A cluster that member 1 has begun alone, and that has grown to three. */
-async function grown(machines: Machines): Promise<[CopycatReplica, CopycatReplica, CopycatReplica]> {
+async function growCluster(machines: Machines): Promise<[CopycatReplica, CopycatReplica, CopycatReplica]> {
   const join = (id: number): Promise<CopycatReplica> => machines.start(id, [memberAt(id), memberAt(1)], { join: true })
   const first = await machines.until(machines.start(1, [memberAt(1)], alone))
   const orders = await first.create('/orders', Orders)
@@ -43,7 +43,7 @@ const problemsOf = async (replica: CopycatReplica): Promise<string[]> =>
 describe('a single-member bootstrap', () => {
   it('warns of the bootstrap, and of its options as long as they lack the other members', async () => {
     await using machines = new Machines([DistributedMap])
-    const [first, second] = await grown(machines)
+    const [first, second] = await growCluster(machines)
     const warning =
       'if member 1 loses its disk, it will start a second cluster: '
       + 'add members 2 and 3 to its options, or set COPYCAT_CLUSTER_ID (option clusterId)'
@@ -64,7 +64,7 @@ describe('a single-member bootstrap', () => {
 
   it.each([1, 9])("is refused on machine %i without bootstrap: 'single'", async (machine) => {
     await using machines = new Machines([DistributedMap])
-    const [first] = await grown(machines)
+    const [first] = await growCluster(machines)
 
     await expect(comeBack(machines, first, {}, machine)).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
@@ -77,7 +77,7 @@ describe('a single-member bootstrap', () => {
     ['in memory', { storage: new Storage({ level: 'MEMORY' }) }],
   ])('returns to the older cluster if nobody has written to the second one %s', async (_, options) => {
     await using machines = new Machines([DistributedMap])
-    const [first, second] = await grown(machines)
+    const [first, second] = await growCluster(machines)
     const back = await comeBack(machines, first, { ...alone, ...options })
     expect(clusterOf(back)).not.toBe(clusterOf(second))
 
@@ -91,7 +91,7 @@ describe('a single-member bootstrap', () => {
 
   it('stops permanently and names both clusters if a client has written to the second one', async () => {
     await using machines = new Machines([DistributedMap])
-    const [first, second] = await grown(machines)
+    const [first, second] = await growCluster(machines)
     const written = await comeBack(machines, first, alone)
 
     const writtenOrders = await written.create('/orders', Orders)
@@ -115,7 +115,7 @@ describe('a single-member bootstrap', () => {
 
   it('has stored why it stops when it notifies the application, which may exit at once (D6)', async () => {
     await using machines = new Machines([DistributedMap])
-    const [first] = await grown(machines)
+    const [first] = await growCluster(machines)
     const back = await comeBack(machines, first, alone)
 
     const orders = await back.create('/orders', Orders)
@@ -136,7 +136,7 @@ describe('a single-member bootstrap', () => {
 
   it('goes on and reports if the second cluster has other members', async () => {
     await using machines = new Machines([DistributedMap])
-    const [first, second] = await grown(machines)
+    const [first, second] = await growCluster(machines)
     const back = await comeBack(machines, first, alone)
     await machines.until(machines.start(4, [memberAt(4), memberAt(1)], { join: true }))
 
@@ -148,7 +148,7 @@ describe('a single-member bootstrap', () => {
 
   it('at a new address is reported by a client that reaches both clusters', async () => {
     await using machines = new Machines([DistributedMap])
-    const [first, second, third] = await grown(machines)
+    const [first, second, third] = await growCluster(machines)
 
     await machines.client([memberAt(2), memberAt(1, 9)])
     const back = await comeBack(machines, first, alone, 9)

@@ -36,7 +36,7 @@ async function openAt(role: string) {
 }
 
 /** The result of a call, and how many syncs it took. */
-async function timed(call: Promise<unknown>): Promise<{ value: unknown; syncs: number }> {
+async function measure(call: Promise<unknown>): Promise<{ value: unknown; syncs: number }> {
   const { context } = time()
   const start = context.monotonic()
   const value = await call
@@ -51,11 +51,11 @@ describe.each(['leader', 'follower'])('A read at the %s', (role) => {
 
     // This write needs a second sync.
     void map.set({ id: 2 }, 8)
-    const sameKey = timed(map.get({ id: 1 }))
-    const wholeMap = timed(map.size())
-    const otherKey = timed(map.has({ id: 3 }))
-    const otherMap = timed(other.size())
-    const path = timed(copycat.exists('/map'))
+    const sameKey = measure(map.get({ id: 1 }))
+    const wholeMap = measure(map.size())
+    const otherKey = measure(map.has({ id: 3 }))
+    const otherMap = measure(other.size())
+    const path = measure(copycat.exists('/map'))
 
     expect(await sameKey).toEqual({ value: 7, syncs: 1 })
     expect(await wholeMap).toEqual({ value: 2, syncs: 2 })

@@ -61,7 +61,12 @@ async function draw(copycat: CopycatReplica): Promise<Record<string, number>> {
   return { token: handle.token, epoch: office.epoch, job: job.id, version, id }
 }
 
-async function watched(copycat: CopycatReplica, path: string, count: number, options: WatchOptions<string>): Promise<string[]> {
+async function collectChanges(
+  copycat: CopycatReplica,
+  path: string,
+  count: number,
+  options: WatchOptions<string>,
+): Promise<string[]> {
   const seen: string[] = []
   for await (const change of (await copycat.create(path, Prices)).watch(options))
     if (seen.push(change.type === 'gap' ? 'gap' : `${change.key}=${change.value}`) === count) break
@@ -149,12 +154,12 @@ describe('after a restore', () => {
     await site.close(site.replicas)
     site.replicas = await site.openThree()
 
-    expect(await watched(site.copycat, '/map', 3, { from: lost, initial: true })).toEqual(['gap', 'apple=2', 'plum=7'])
-    expect(await watched(site.copycat, '/map', 1, { from: kept })).toEqual(['plum=7'])
-    expect(await watched(site.copycat, '/new', 1, { from: 0 })).toEqual(['fig=3'])
+    expect(await collectChanges(site.copycat, '/map', 3, { from: lost, initial: true })).toEqual(['gap', 'apple=2', 'plum=7'])
+    expect(await collectChanges(site.copycat, '/map', 1, { from: kept })).toEqual(['plum=7'])
+    expect(await collectChanges(site.copycat, '/new', 1, { from: 0 })).toEqual(['fig=3'])
 
     await site.restore(backup)
-    expect(await watched(site.copycat, '/map', 1, { from: { version: kept, ordinal: 1 } })).toEqual(['gap'])
+    expect(await collectChanges(site.copycat, '/map', 1, { from: { version: kept, ordinal: 1 } })).toEqual(['gap'])
   })
 })
 

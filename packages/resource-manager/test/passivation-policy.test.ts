@@ -4,7 +4,11 @@ import { PassivationPolicy } from '../src/table/passivation-policy.ts'
 import { Tally } from './notebook.ts'
 
 describe('PassivationPolicy', () => {
-  function world(): { schedule: PassivationPolicy; passivated: Set<ManagedResource>; use: (resource: ManagedResource) => void } {
+  function createPolicy(): {
+    schedule: PassivationPolicy
+    passivated: Set<ManagedResource>
+    use: (resource: ManagedResource) => void
+  } {
     const passivated = new Set<ManagedResource>()
     const schedule: PassivationPolicy = new PassivationPolicy((resource) => {
       passivated.add(resource)
@@ -21,7 +25,7 @@ describe('PassivationPolicy', () => {
     Array.from({ length: count }, (_, number) => new ManagedResource(number, `/${number}`, Tally))
 
   it('passivates a resource when 256 others were created or loaded after it', () => {
-    const { schedule, passivated } = world()
+    const { schedule, passivated } = createPolicy()
     const all = resources(1000)
 
     for (const resource of all) schedule.recordLoad(resource)
@@ -30,7 +34,7 @@ describe('PassivationPolicy', () => {
   })
 
   it('keeps all regularly used resources loaded, after each was passivated once', () => {
-    const { schedule, passivated, use } = world()
+    const { schedule, passivated, use } = createPolicy()
     const all = resources(5000)
 
     for (const resource of all) schedule.recordLoad(resource)
@@ -42,7 +46,7 @@ describe('PassivationPolicy', () => {
   })
 
   it('passivates all but the newest again when each of very many is used once', () => {
-    const { schedule, passivated, use } = world()
+    const { schedule, passivated, use } = createPolicy()
     const all = resources(40_000)
 
     for (const resource of all) schedule.recordLoad(resource)

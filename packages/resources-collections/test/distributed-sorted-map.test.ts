@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { DistributedSortedMap } from '../src/index.ts'
 import type { KeyRange } from '../src/sorted-map/key-range.ts'
 
-async function listed<T>(items: AsyncIterable<T>): Promise<T[]> {
+async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = []
   for await (const item of items) list.push(item)
   return list
@@ -80,9 +80,9 @@ describe('DistributedSortedMap', () => {
           if (kind === 'gap') watcher.client.miss(false)
         } else if (kind === 'read') {
           const expected = (paging.reverse ? model.within(range).reverse() : model.within(range)).slice(0, paging.limit)
-          expect(await listed(map.entries({ ...range, ...paging }))).toEqual(expected)
-          expect(await listed(map.keys({ ...range, ...paging }))).toEqual(expected.map(([key]) => key))
-          expect(await listed(map.values({ ...range, ...paging }))).toEqual(expected.map(([, value]) => value))
+          expect(await collect(map.entries({ ...range, ...paging }))).toEqual(expected)
+          expect(await collect(map.keys({ ...range, ...paging }))).toEqual(expected.map(([key]) => key))
+          expect(await collect(map.values({ ...range, ...paging }))).toEqual(expected.map(([, value]) => value))
         } else if (kind === 'removeAll') expect(await map.deleteAll(some)).toBe(some.filter((key) => model.remove(key)).length)
         else if (kind === 'clear' && range.prefix === '') await expect(map.clear(range)).rejects.toThrow('must not be empty')
         else if (kind === 'clear') {
@@ -92,7 +92,7 @@ describe('DistributedSortedMap', () => {
         await settled()
       }
 
-      expect(await listed(map)).toEqual(model.entries)
+      expect(await collect(map)).toEqual(model.entries)
 
       watcher.client.drain()
       for (const check of finalChecks) await check()
@@ -106,12 +106,12 @@ describe('DistributedSortedMap', () => {
     const many = Array.from({ length: 2_500 }, (_, at) => `logs/${at}`).sort()
 
     await map.setAll(['logs', ...many, 'logs0'].map((key) => [key, 0]))
-    expect(await listed(map.keys({ prefix: 'logs/', reverse: true, pageSize: 1e6 }))).toEqual(many.toReversed())
+    expect(await collect(map.keys({ prefix: 'logs/', reverse: true, pageSize: 1e6 }))).toEqual(many.toReversed())
 
     const { index } = cluster
     await map.clear({ prefix: 'logs/' })
     expect(cluster.index - index).toBe(3)
-    expect(await listed(map.keys())).toEqual(['logs', 'logs0'])
+    expect(await collect(map.keys())).toEqual(['logs', 'logs0'])
   })
 
   it.each(['a/', 'a/'.repeat(20), `a/${'x'.repeat(300)}/`])(
@@ -141,7 +141,7 @@ describe('DistributedSortedMap', () => {
 async function follow(map: DistributedSortedMap<number>, model: Model, prefix: string): Promise<() => Promise<void>> {
   const initial = model.within({ prefix }).map(([key, value]) => ['set', key, value])
   const start = model.changes.length
-  const watching = listed(map.watch({ prefix, initial: true }))
+  const watching = collect(map.watch({ prefix, initial: true }))
   const copy = await map.local({ prefix })
 
   return async () => {

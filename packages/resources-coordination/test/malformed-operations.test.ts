@@ -32,7 +32,10 @@ const tokens = { name: 'n', key: 'k', max: 2, duration: 1_000, life: 100, least:
 
 const tooManyBytes = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]
 
-const permitOperations = (create: () => StateMachine, most: number, resizable: boolean): MalformedOperations => ({
+const permitOperations = (
+  create: () => StateMachine,
+  { most, resizable }: { most: number; resizable: boolean },
+): MalformedOperations => ({
   create,
   before: [
     ...(resizable ? [new SetPermits({ permits: 2, ifUnset: true })] : []),
@@ -61,10 +64,10 @@ const permitOperations = (create: () => StateMachine, most: number, resizable: b
 })
 
 const cases: Readonly<Record<string, MalformedOperations>> = {
-  'a lock': permitOperations(() => DistributedLock.stateMachine(), 1, false),
-  'a read-write lock': permitOperations(() => DistributedReadWriteLock.stateMachine(), 2 ** 32, false),
-  'an election': permitOperations(() => DistributedLeaderElection.stateMachine(), 1, false),
-  'a semaphore': permitOperations(() => DistributedSemaphore.stateMachine(), 2 ** 31, true),
+  'a lock': permitOperations(() => DistributedLock.stateMachine(), { most: 1, resizable: false }),
+  'a read-write lock': permitOperations(() => DistributedReadWriteLock.stateMachine(), { most: 2 ** 32, resizable: false }),
+  'an election': permitOperations(() => DistributedLeaderElection.stateMachine(), { most: 1, resizable: false }),
+  'a semaphore': permitOperations(() => DistributedSemaphore.stateMachine(), { most: 2 ** 31, resizable: true }),
   'a barrier': {
     create: () => DistributedBarrier.stateMachine(),
     before: [new SetParties({ parties: 3, ifUnset: true }), new Arrive(1)],

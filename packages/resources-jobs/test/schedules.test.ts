@@ -8,7 +8,7 @@ import { openShop } from './shop.ts'
 const minute = 60_000
 
 /** A queue at 12:00:30 with a schedule, and a worker that notes the dates that run. */
-async function scheduled(timing: Schedule) {
+async function openWithSchedule(timing: Schedule) {
   const opened = await openShop()
   const { shop, queue } = opened
   const setClock = async (time: string): Promise<void> => {
@@ -32,7 +32,7 @@ describe('a schedule', () => {
   it.each<Schedule>([{ every: minute }, { cron: '* * * * *', timeZone: 'Europe/Lisbon' }])(
     '%j runs once however many instances set it, and the same call writes nothing',
     async (timing) => {
-      const { shop, minutes, ran } = await scheduled(timing)
+      const { shop, minutes, ran } = await openWithSchedule(timing)
       const { queue } = await shop.party()
 
       await minutes(1)
@@ -46,7 +46,7 @@ describe('a schedule', () => {
   )
 
   it('is replaced by another call, repeats no date then, and can be removed', async () => {
-    const { shop, queue, minutes, ran } = await scheduled({ every: minute })
+    const { shop, queue, minutes, ran } = await openWithSchedule({ every: minute })
     await shop.pass(90_000 - minute)
 
     await queue.schedule('report', { cron: '1,3,4 * * * *' }, 'other', { priority: -1 })
@@ -70,7 +70,7 @@ describe('a schedule', () => {
     [false, 1, 2],
     [true, 3, 0],
   ])('with overlap %s adds %i jobs for three dates while none ends, and skips %i', async (overlap, waiting, skipped) => {
-    const { queue, worker, minutes } = await scheduled({ every: minute, overlap })
+    const { queue, worker, minutes } = await openWithSchedule({ every: minute, overlap })
 
     await worker.close()
     await minutes(3)
@@ -80,7 +80,7 @@ describe('a schedule', () => {
   })
 
   it('logs old and new when it is replaced', async () => {
-    const { queue, warnings } = await scheduled({ every: minute })
+    const { queue, warnings } = await openWithSchedule({ every: minute })
 
     await queue.schedule('report', { every: minute }, 'data')
     await queue.schedule('report', { cron: '0 3 * * *' }, 'other')
@@ -122,7 +122,7 @@ describe('a schedule', () => {
   })
 
   it('that may overlap stops at 1,000 jobs that have not ended', async () => {
-    const { shop, queue, worker } = await scheduled({ every: 1_000, overlap: true })
+    const { shop, queue, worker } = await openWithSchedule({ every: 1_000, overlap: true })
 
     await worker.close()
     for (let step = 0; step < 20; step++) await shop.pass(50_500)
@@ -138,7 +138,7 @@ describe('a schedule', () => {
     ['5 * * * *', 'none', '12:10:20', ''],
     ['5 * * * *', 'none', '12:05:20', '12:05'],
   ] as const)('%s with missed: %s, after a jump to %s, runs "%s"', async (cron, missed, time, dates) => {
-    const { setClock, minutes, ran } = await scheduled({ cron, missed })
+    const { setClock, minutes, ran } = await openWithSchedule({ cron, missed })
 
     await setClock(time)
     await minutes(1)
@@ -147,7 +147,7 @@ describe('a schedule', () => {
   })
 
   it('runs no date again when the clock steps back by a few seconds', async () => {
-    const { shop, setClock, minutes, ran } = await scheduled({ every: minute })
+    const { shop, setClock, minutes, ran } = await openWithSchedule({ every: minute })
     await shop.pass(31_000)
 
     await setClock('12:00:55')
@@ -157,7 +157,7 @@ describe('a schedule', () => {
   })
 
   it('does not take its last date for missed when a clock that was behind is corrected', async () => {
-    const { setClock, minutes, ran } = await scheduled({ cron: '1 * * * *' })
+    const { setClock, minutes, ran } = await openWithSchedule({ cron: '1 * * * *' })
 
     await minutes(2)
     await setClock('11:30:00')
@@ -168,7 +168,7 @@ describe('a schedule', () => {
   })
 
   it('goes on when a clock that was ahead is corrected, and runs the dates again that ran early', async () => {
-    const { setClock, minutes, ran } = await scheduled({ every: minute })
+    const { setClock, minutes, ran } = await openWithSchedule({ every: minute })
 
     await minutes(1)
     await setClock('12:06:30')
@@ -182,7 +182,7 @@ describe('a schedule', () => {
   it('runs each date from the moment at which the clock is right, after any jumps and restarts (Z21)', async () => {
     const jumps = fc.array(fc.record({ hours: fc.integer({ min: -3, max: 3 }), seconds: fc.nat(600), lasts: fc.nat(5 * minute) }))
     const property = fc.asyncProperty(jumps, async (wrong) => {
-      const { shop, setClock, minutes, ran } = await scheduled({ every: minute })
+      const { shop, setClock, minutes, ran } = await openWithSchedule({ every: minute })
       const rightTime = Date.parse('2030-01-07T13:00:30Z')
 
       for (const { hours, seconds, lasts } of wrong) {

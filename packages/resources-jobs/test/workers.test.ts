@@ -276,7 +276,7 @@ describe('a worker whose session ends', () => {
 })
 
 describe('a transaction whose session ends', () => {
-  async function transact(outcome: 'unknown' | 'not-applied', completes: boolean) {
+  async function transact(outcome: 'unknown' | 'not-applied', { completes }: { completes: boolean }) {
     const { client, copycat, queue, run } = await withActiveJob()
     client.failNext(expired(outcome))
 
@@ -290,15 +290,21 @@ describe('a transaction whose session ends', () => {
   }
 
   it.each([false, true])('runs again if it has not sent its writes (completes a job: %s)', async (completes) => {
-    expect(await transact('not-applied', completes)).toEqual({ error: undefined, added: 1 })
+    expect(await transact('not-applied', { completes })).toEqual({ error: undefined, added: 1 })
   })
 
   it('fails with its session if it may have taken effect (Z27)', async () => {
-    expect(await transact('unknown', false)).toMatchObject({ error: { code: 'COPYCAT_SESSION_EXPIRED' }, added: 1 })
+    expect(await transact('unknown', { completes: false })).toMatchObject({
+      error: { code: 'COPYCAT_SESSION_EXPIRED' },
+      added: 1,
+    })
   })
 
   it('runs again if it completes a job, takes effect once, and does not claim that it had no effect (Z27)', async () => {
-    expect(await transact('unknown', true)).toMatchObject({ error: { code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' }, added: 1 })
+    expect(await transact('unknown', { completes: true })).toMatchObject({
+      error: { code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' },
+      added: 1,
+    })
   })
 
   it('takes effect once even if the second run would not complete the job (Z27)', async () => {

@@ -2,14 +2,14 @@ import { expect, it } from 'vitest'
 import { forEachInSlices, runToEnd, SnapshotParts, VersionedMap } from '../src/index.ts'
 import { installationOf } from '../src/installation.ts'
 
-function filled(size: number): VersionedMap<string> {
+function filledMap(size: number): VersionedMap<string> {
   const map = new VersionedMap<string>()
   for (let key = 0; key < size; key++) map.set(String(key), 'x'.repeat(100))
   return map
 }
 
 it('a map drops its old entries first, and pauses after each chunk', () => {
-  const chunks = [...new SnapshotParts(filled(5_000)).snapshot()]
+  const chunks = [...new SnapshotParts(filledMap(5_000)).snapshot()]
   const map = new VersionedMap<string>()
 
   map.set('old', 'entry')
@@ -33,7 +33,7 @@ it('a subclass that overrides only install is installed by that method', () => {
   }
 
   const map = new CountedMap()
-  runToEnd(installationOf(map, filled(3).snapshot()))
+  runToEnd(installationOf(map, filledMap(3).snapshot()))
 
   expect(map.installs).toBe(1)
   expect(map.size).toBe(3)

@@ -348,13 +348,13 @@ describe('StreamConnection of a server', () => {
     const greedy = connect('a')
     const second = connect('a')
     const modest = connect('b')
-    const requests = (first: number, count: number): Uint8Array =>
+    const requests = ({ first, count }: { first: number; count: number }): Uint8Array =>
       joined(Array.from({ length: count }, (_, at) => frame(FrameKind.message, 1, new Uint8Array([first + at]))))
 
-    greedy.deliver(requests(0, 4))
-    greedy.deliver(requests(4, 4))
-    second.deliver(requests(8, 1))
-    modest.deliver(requests(0, 2))
+    greedy.deliver(requests({ first: 0, count: 4 }))
+    greedy.deliver(requests({ first: 4, count: 4 }))
+    second.deliver(requests({ first: 8, count: 1 }))
+    modest.deliver(requests({ first: 0, count: 2 }))
     context.runAll()
 
     expect(handled.filter((name) => name.startsWith('a') && name !== 'a8')).toEqual(

@@ -124,7 +124,7 @@ describe('StreamTransport', () => {
 
   it('destroys a stream that opens after the timeout', async () => {
     const hub = new PipeHub()
-    const { transport, open } = gated(hub)
+    const { transport, open } = gatedTransport(hub)
     const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 10 })
     await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' })
 
@@ -137,7 +137,7 @@ describe('StreamTransport', () => {
   it('gives the handshake a timeout of its own, however long the stream took to open', async () => {
     const hub = new PipeHub()
     const context = new VirtualContext()
-    const { transport, open } = gated(hub, { context, insecure: true })
+    const { transport, open } = gatedTransport(hub, { context, insecure: true })
     const failed = vi.fn<(error: unknown) => void>()
     const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 1_000 }).catch(failed)
     context.runFor(900)
@@ -155,7 +155,7 @@ describe('StreamTransport', () => {
 
   it('frees an address that it was binding when it closed', async () => {
     const hub = new PipeHub()
-    const { transport, open } = gated(hub)
+    const { transport, open } = gatedTransport(hub)
     const listening = transport.listen({ host: 'here', port: 7 }, () => {})
     const closing = transport.close()
 
@@ -171,7 +171,7 @@ describe('A subclass of StreamTransport', () => {
   const secrets = { members: ['the secret of the members'] }
   const address = { host: '127.0.0.1', port: 7 }
 
-  async function listening(options: StreamTransportOptions): Promise<{ server: Pipes; client: Pipes }> {
+  async function startListening(options: StreamTransportOptions): Promise<{ server: Pipes; client: Pipes }> {
     const hub = new PipeHub()
     const server = new Pipes(hub, options)
     const client = new Pipes(hub, options)
@@ -182,7 +182,7 @@ describe('A subclass of StreamTransport', () => {
   }
 
   it('lets in no peer of unknown origin unless it reports an identity', async () => {
-    const { server, client } = await listening({})
+    const { server, client } = await startListening({})
     await expect(server.listen({ host: 'public', port: 8 }, () => {})).rejects.toMatchObject({ option: 'secrets' })
     await expect(client.connect(address)).rejects.toThrow('requires a secret')
 
@@ -191,14 +191,14 @@ describe('A subclass of StreamTransport', () => {
   })
 
   it('does not take a listener with the identity of a client for a member', async () => {
-    const { client } = await listening({ insecure: true })
+    const { client } = await startListening({ insecure: true })
     client.reported = { identity: { role: 'client', name: 'shop' } }
 
     await expect(client.connect(address, { memberId: 1 })).rejects.toThrow('has the identity of a client')
   })
 
   it('accepts a secret only if both ends report the same channel binding', async () => {
-    const { server, client } = await listening({ secrets })
+    const { server, client } = await startListening({ secrets })
     server.reported = client.reported = { channelBinding: new Uint8Array(32).fill(1) }
 
     await client.connect(address)
@@ -208,7 +208,7 @@ describe('A subclass of StreamTransport', () => {
   })
 
   it('limits its connections, and frees the place of one that has closed', async () => {
-    const { client } = await listening({ secrets, maxConnections: 1 })
+    const { client } = await startListening({ secrets, maxConnections: 1 })
     const first = await client.connect(address)
 
     await expect(client.connect(address)).rejects.toThrow()
@@ -224,7 +224,7 @@ describe('A subclass of StreamTransport', () => {
   }
 
   it('ends a connection whose stream throws on a write, instead of leaving a gap in its messages', async () => {
-    const { client } = await listening({ insecure: true, heartbeatInterval: Infinity })
+    const { client } = await startListening({ insecure: true, heartbeatInterval: Infinity })
     const connection = await client.connect(address)
 
     throwOnNextWrite(client.dialed[0]!)
@@ -237,7 +237,7 @@ describe('A subclass of StreamTransport', () => {
   })
 
   it('survives an incoming stream that throws on the first write, and frees its place', async () => {
-    const { server, client } = await listening({ secrets, maxConnections: 1 })
+    const { server, client } = await startListening({ secrets, maxConnections: 1 })
     server.onIncoming = throwOnNextWrite
     await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
 
@@ -246,7 +246,7 @@ describe('A subclass of StreamTransport', () => {
   })
 
   it('survives an incoming stream without an address, like that of a socket which was reset', async () => {
-    const { server, client } = await listening({ secrets })
+    const { server, client } = await startListening({ secrets })
     server.onIncoming = (stream) => Object.defineProperty(stream, 'remoteAddress', { value: undefined })
 
     expect((await client.connect(address)).isOpen).toBe(true)
@@ -284,7 +284,7 @@ describe('A subclass of StreamTransport', () => {
 })
 
 /** A transport whose `dial` and `bind` wait until the returned function is called. */
-function gated(hub: PipeHub, options?: StreamTransportOptions): { transport: Pipes; open: () => void } {
+function gatedTransport(hub: PipeHub, options?: StreamTransportOptions): { transport: Pipes; open: () => void } {
   const transport = new Pipes(hub, options)
   let open!: () => void
   transport.gate = new Promise((resolve) => (open = resolve))

@@ -3,7 +3,7 @@ import { silentLogger } from '../src/index.ts'
 import { AbortListeners } from '../src/abort-listeners.ts'
 
 /** Counts the listeners that a signal has. */
-function counted(): { readonly controller: AbortController; listeners: number } {
+function countingSignal(): { readonly controller: AbortController; listeners: number } {
   const counting = { controller: new AbortController(), listeners: 0 }
   const { signal } = counting.controller
   const add = signal.addEventListener.bind(signal)
@@ -24,7 +24,7 @@ function counted(): { readonly controller: AbortController; listeners: number } 
 describe('AbortListeners', () => {
   it('calls each callback once and in order, with a single listener on the signal', () => {
     const aborts = new AbortListeners(silentLogger)
-    const counting = counted()
+    const counting = countingSignal()
     const called: number[] = []
 
     const listeners = Array.from({ length: 100 }, (_, at) => aborts.add(counting.controller.signal, () => called.push(at)))
@@ -38,7 +38,7 @@ describe('AbortListeners', () => {
 
   it('removes its listener when no callback is left, and adds it again for the next', () => {
     const aborts = new AbortListeners(silentLogger)
-    const counting = counted()
+    const counting = countingSignal()
     const first = aborts.add(counting.controller.signal, () => {})
 
     first.close()

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { loggerOf, silentLogger, warningLogger } from '../src/logger.ts'
 import type { Logger } from '../src/logger.ts'
 
-function logged(): { readonly logger: Logger; readonly lines: string[]; readonly clock: { now: number } } {
+function recordingLogger(): { readonly logger: Logger; readonly lines: string[]; readonly clock: { now: number } } {
   const lines: string[] = []
   const clock = { now: 0 }
   return { logger: warningLogger({ now: () => clock.now, emit: (line) => lines.push(line) }), lines, clock }
@@ -46,7 +46,7 @@ describe('loggerOf', () => {
 
 describe('warningLogger', () => {
   it('drops everything below a warning', () => {
-    const { logger, lines } = logged()
+    const { logger, lines } = recordingLogger()
 
     logger.trace('a')
     logger.debug('b')
@@ -56,7 +56,7 @@ describe('warningLogger', () => {
   })
 
   it('writes warnings and errors with their details', () => {
-    const { logger, lines } = logged()
+    const { logger, lines } = recordingLogger()
 
     logger.warn('plain')
     logger.warn('text', 'more')
@@ -66,7 +66,7 @@ describe('warningLogger', () => {
   })
 
   it('writes the stack of an error', () => {
-    const { logger, lines } = logged()
+    const { logger, lines } = recordingLogger()
     const error = new Error('x')
 
     logger.error('failed', error)
@@ -81,14 +81,14 @@ describe('warningLogger', () => {
     ['circular', circular, '{"self":"…"}'],
     ['with a bigint', { a: 1n }, '{"a":"1"}'],
   ])('shows details that are %s', (_what, details, shown) => {
-    const { logger, lines } = logged()
+    const { logger, lines } = recordingLogger()
     logger.error('failed', details)
 
     expect(lines).toEqual([`failed: ${shown}`])
   })
 
   it('leaves lines out above its rate and reports how many with the next one', () => {
-    const { logger, lines, clock } = logged()
+    const { logger, lines, clock } = recordingLogger()
 
     for (let line = 1; line <= 33; line++) logger.warn(`line ${line}`)
     clock.now = 1_999

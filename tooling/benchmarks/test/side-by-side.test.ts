@@ -3,12 +3,18 @@ import { ratioLine, workLine } from '../src/side-by-side.ts'
 
 describe('ratioLine', () => {
   it('compares the windows of each pair, so that a machine that becomes slower changes no ratio', () => {
-    const pair = (pace: number, ratio: number) =>
+    const pair = ({ pace, ratio }: { pace: number; ratio: number }) =>
       [
         { rate: pace, serverCpu: 1 / pace, clientCpu: 4 / pace },
         { rate: ratio * pace, serverCpu: 2 / pace, clientCpu: 2 / pace },
       ] as const
-    expect(ratioLine('write-1-leader', [pair(4_000, 1.2), pair(1_000, 1.1), pair(100, 0.9)])).toBe(
+    expect(
+      ratioLine('write-1-leader', [
+        pair({ pace: 4_000, ratio: 1.2 }),
+        pair({ pace: 1_000, ratio: 1.1 }),
+        pair({ pace: 100, ratio: 0.9 }),
+      ]),
+    ).toBe(
       'write-1-leader: 1.10 times the other build (0.90 to 1.20 in 3 pairs of windows), '
         + '1,100 to 1,000 ops/s; CPU of an operation 2.00 times in the servers, 0.50 in the clients',
     )

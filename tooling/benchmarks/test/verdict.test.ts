@@ -76,7 +76,7 @@ describe('targetOf', () => {
 
 describe('summarize', () => {
   it('takes latencies from the median window and CPU from all', () => {
-    const window = (operations: number, p50: number): Parameters<typeof summarize>[2][number] => ({
+    const window = ({ operations, p50 }: { operations: number; p50: number }): Parameters<typeof summarize>[2][number] => ({
       operations,
       started: operations,
       duration: 1000,
@@ -88,7 +88,13 @@ describe('summarize', () => {
 
     const row = rows[0]!
 
-    expect(summarize('copycat', row, [window(3000, 1), window(1000, 3), window(2000, 2)])).toEqual({
+    expect(
+      summarize('copycat', row, [
+        window({ operations: 3000, p50: 1 }),
+        window({ operations: 1000, p50: 3 }),
+        window({ operations: 2000, p50: 2 }),
+      ]),
+    ).toEqual({
       system: 'copycat',
       row,
       min: 1000,

@@ -19,7 +19,7 @@ const rules = example('alerts.example.yml')
 const patiently = { timeout: 120_000, interval: 500 }
 
 /** Members, and a Prometheus that scrapes them. Members that are not initial members have the last ids. */
-async function watched(initialMembers: number, others = 0) {
+async function startMonitored({ initialMembers, others = 0 }: { initialMembers: number; others?: number }) {
   const cluster = await CommandCluster.create(initialMembers, others)
   onTestFinished(() => cluster[Symbol.asyncDispose]())
 
@@ -111,7 +111,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire before the bootstrap, without a majority, and when everything is down', async () => {
-    const { prometheus, serve, kill, ready, stage } = await watched(3)
+    const { prometheus, serve, kill, ready, stage } = await startMonitored({ initialMembers: 3 })
     await stage(['CopycatNoCluster', 'CopycatMemberNotReady'], () => serve(1))
     for (const id of [2, 3]) serve(id)
     await ready()
@@ -127,7 +127,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire when one of two clusters is down', async () => {
-    const { cluster, prometheus, serve, kill, ready, stage } = await watched(1, 1)
+    const { cluster, prometheus, serve, kill, ready, stage } = await startMonitored({ initialMembers: 1, others: 1 })
 
     for (const id of [1, 2]) serve(id, [], cluster.entryOf(id))
     await ready(2)
@@ -137,7 +137,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('are not critical while a member waits to join, nor when members are removed on purpose', async () => {
-    const { cluster, prometheus, serve, embed, ready } = await watched(3, 2)
+    const { cluster, prometheus, serve, embed, ready } = await startMonitored({ initialMembers: 3, others: 2 })
     for (const id of [1, 2, 3]) embed(id, { electionTimeout: 2_000 })
     await ready()
     await expect.poll(() => prometheus.query('ALERTS{severity="critical"}'), patiently).toEqual([])
@@ -160,7 +160,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire for a certificate that ends, until it is renewed', async () => {
-    const { cluster, prometheus, serve, ready, stage } = await watched(1)
+    const { cluster, prometheus, serve, ready, stage } = await startMonitored({ initialMembers: 1 })
     const authority = new TestAuthority()
     const file = (name: string): string => join(cluster.directory, name)
     const issue = (lifetime: number): void => {
@@ -186,7 +186,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire for other versions, changing leaders, a broken disk, and a member that lags', async () => {
-    const { cluster, embed, damage, kill, ready, client, stage } = await watched(3)
+    const { cluster, embed, damage, kill, ready, client, stage } = await startMonitored({ initialMembers: 3 })
     for (const id of [1, 2, 3]) embed(id, { electionTimeout: 2_000 })
     await ready()
 
@@ -210,7 +210,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire for slow handlers and a slow disk', async () => {
-    const { embed, damage, ready, client, stage } = await watched(1)
+    const { embed, damage, ready, client, stage } = await startMonitored({ initialMembers: 1 })
     embed(1, { electionTimeout: 3_000 })
     await ready()
     const slowClient = await client()
@@ -222,7 +222,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
   })
 
   it('fire for queues, a limited client and full memory, and the dashboard shows them', async () => {
-    const { cluster, prometheus, embed, ready, client, stage } = await watched(2)
+    const { cluster, prometheus, embed, ready, client, stage } = await startMonitored({ initialMembers: 2 })
     for (const id of [1, 2]) embed(id, { electionTimeout: 2_000, maxMemoryBytes: 16 * 2 ** 20 })
     await ready()
 

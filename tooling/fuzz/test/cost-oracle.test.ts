@@ -6,7 +6,7 @@ const never = (): number => {
 }
 
 /** An oracle that has seen inputs of 1000 bytes, which took 1 ms each. */
-function experienced(): CostOracle {
+function trainedOracle(): CostOracle {
   const oracle = new CostOracle()
 
   for (let i = 0; i < 62; i++) expect(oracle.judge('a', 1000, 1, never)).toBeUndefined()
@@ -17,7 +17,7 @@ describe('CostOracle', () => {
   it('finds an input that always takes more than 50 times the median of its size', () => {
     const times = [90, 51, 60, 70, 80]
 
-    expect(experienced().judge('a', 900, 100, () => times.pop()!)).toBe(
+    expect(trainedOracle().judge('a', 900, 100, () => times.pop()!)).toBe(
       'an input of 900 bytes took 51.00 ms, others of its size 1.0000 ms',
     )
     expect(times).toEqual([])
@@ -25,11 +25,11 @@ describe('CostOracle', () => {
 
   it('accepts an input whose fastest repetition is not too slow', () => {
     const times = [90, 50, 60, 70, 80]
-    expect(experienced().judge('a', 900, 100, () => times.pop()!)).toBeUndefined()
+    expect(trainedOracle().judge('a', 900, 100, () => times.pop()!)).toBeUndefined()
   })
 
   it('does not repeat ordinary inputs, or compare inputs of other sizes or targets', () => {
-    const oracle = experienced()
+    const oracle = trainedOracle()
 
     expect(oracle.judge('a', 1000, 50, never)).toBeUndefined()
     expect(oracle.judge('a', 10_000, 1000, never)).toBeUndefined()

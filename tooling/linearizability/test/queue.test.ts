@@ -16,7 +16,15 @@ interface Drawn {
  * Histories of a queue in which each item is enqueued once.
  * @param span the time in which all calls happen. The shorter it is, the more operations overlap.
  */
-function queueHistories(count: number, span: number, lostPercent: number): fc.Arbitrary<History<QueueInput, QueueOutput>> {
+function queueHistories({
+  count,
+  span,
+  lostPercent,
+}: {
+  count: number
+  span: number
+  lostPercent: number
+}): fc.Arbitrary<History<QueueInput, QueueOutput>> {
   const drawn: fc.Arbitrary<Drawn> = fc.record({
     isPut: fc.integer({ min: 0, max: 9 }).map((digit) => digit < 6),
     call: fc.integer({ min: 0, max: span }),
@@ -60,7 +68,7 @@ describe('a queue in which each item is enqueued once', () => {
       { minLength: 1, maxLength: 4 },
     )
 
-    const property = fc.property(queueHistories(8, 20, 20), changes, ({ operations }, changed) => {
+    const property = fc.property(queueHistories({ count: 8, span: 20, lostPercent: 20 }), changes, ({ operations }, changed) => {
       const history = new History(changed.reduce(withChange, operations))
       const result = check(history, queueModel())
 
@@ -77,14 +85,14 @@ describe('a queue in which each item is enqueued once', () => {
 
   it('is checked in few steps when two dozen operations overlap', () => {
     fc.assert(
-      fc.property(queueHistories(24, 12, 0), (history) => {
+      fc.property(queueHistories({ count: 24, span: 12, lostPercent: 0 }), (history) => {
         const result = check(history, queueModel(), { maxSteps: 20_000 })
         expect(result.verdict, report(result)).toBe('linearizable')
       }),
       { numRuns: 100, seed: 1 },
     )
     fc.assert(
-      fc.property(queueHistories(24, 12, 8), (history) => {
+      fc.property(queueHistories({ count: 24, span: 12, lostPercent: 8 }), (history) => {
         const result = check(history, queueModel(), { maxSteps: 300_000 })
         expect(result.verdict, report(result)).toBe('linearizable')
       }),

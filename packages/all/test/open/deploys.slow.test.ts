@@ -24,7 +24,7 @@ it(
       programs.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^placed (\S+) (\d) (\S{36})$/gm), (match) => match.slice(1)))
     const member = (id: number): Program => running.get(id)!.program
 
-    async function start(id: number, release: number): Promise<void> {
+    async function start(id: number, { release }: { release: number }): Promise<void> {
       const program = project.run('orders.mjs', { ...deployed(ports, id), RELEASE: String(release) })
 
       all.push(program)
@@ -33,9 +33,9 @@ it(
       await expect.poll(() => placed([program]).length, patiently).toBeGreaterThan(5)
     }
 
-    async function deploy(id: number, release: number): Promise<void> {
+    async function deploy(id: number, { release }: { release: number }): Promise<void> {
       await member(id).kill('SIGTERM')
-      await start(id, release)
+      await start(id, { release })
     }
 
     async function lead(id: number): Promise<void> {
@@ -59,31 +59,31 @@ it(
       await expect.poll(() => placed().length, patiently).toBeGreaterThan(before + 20)
 
       await member(id).kill('SIGKILL')
-      await start(id, running.get(id)!.release)
+      await start(id, { release: running.get(id)!.release })
     }
 
-    await Promise.all([1, 2, 3].map((id) => start(id, 1)))
+    await Promise.all([1, 2, 3].map((id) => start(id, { release: 1 })))
 
     // A rolling deploy with an edited handler.
-    await deploy(3, 2)
+    await deploy(3, { release: 2 })
     await killLeader(3)
-    await deploy(2, 2)
-    await deploy(1, 2)
+    await deploy(2, { release: 2 })
+    await deploy(1, { release: 2 })
 
     // A release with a migration is rolled back before it has led. It is down for the election, which it might win.
     await lead(1)
-    await deploy(3, 3)
+    await deploy(3, { release: 3 })
 
     await member(3).kill('SIGTERM')
     await member(1).kill('SIGKILL')
-    await Promise.all([start(1, 2), start(3, 2)])
+    await Promise.all([start(1, { release: 2 }), start(3, { release: 2 })])
     expect(await member(1).ask('total')).toMatchObject({ hasCents: false })
 
     // The same release is deployed for good.
-    await deploy(3, 3)
-    await deploy(2, 3)
+    await deploy(3, { release: 3 })
+    await deploy(2, { release: 3 })
     await killLeader(3)
-    await deploy(1, 3)
+    await deploy(1, { release: 3 })
 
     await Promise.all([1, 2, 3].map((id) => member(id).ask('stop')))
     const rows = new Map<string, Order>()

@@ -13,7 +13,12 @@ function openAll(project: Project, ports: readonly number[], ids: readonly numbe
 }
 
 /** Starts members that must not open, and waits until each has said why. */
-async function refused(project: Project, ports: readonly number[], ids: readonly number[], env: object): Promise<Program[]> {
+async function expectRefused(
+  project: Project,
+  ports: readonly number[],
+  ids: readonly number[],
+  env: object,
+): Promise<Program[]> {
   const programs = ids.map((id) => project.start({ ...deployed(ports, id), ...env }))
 
   for (const program of programs) await program.prints(refusal)
@@ -65,7 +70,7 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
 
     await killAll(old)
     for (const id of [1, 2, 3]) project.loseDisk(id)
-    await killAll(await refused(project, ports, [1, 2, 3], pinned))
+    await killAll(await expectRefused(project, ports, [1, 2, 3], pinned))
 
     const [other] = await openAll(project, ports, [1, 2, 3])
     expect(await other!.ask('clusterId')).not.toBe(pinned.COPYCAT_CLUSTER_ID)
@@ -90,7 +95,7 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     await killAll(initial)
     for (const id of [1, 2, 3]) project.loseDisk(id)
 
-    const back = await refused(project, ports.slice(0, 3), [1, 2, 3], pinned)
+    const back = await expectRefused(project, ports.slice(0, 3), [1, 2, 3], pinned)
     for (const { child } of later) child.kill('SIGCONT')
     for (const program of back) await program.prints(/^ready$/m)
     for (const program of back) {
@@ -109,7 +114,7 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     await first!.ask('put', 'order', 'paid')
     await first!.kill('SIGKILL')
     project.loseDisk(1)
-    await refused(project, [newPort!], [1], pinned)
+    await expectRefused(project, [newPort!], [1], pinned)
     const client = await project.open({ ...deployed([newPort!, ...ports.slice(1)]), ...pinned })
 
     expect(await client.ask('get', 'order')).toBe('paid')

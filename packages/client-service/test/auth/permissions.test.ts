@@ -29,15 +29,15 @@ it('a permission for one resource does not show the paths that begin like its ow
   })
 
   const caller = permissions.of({ role: 'client', name: 'web' }, 'host:1')
-  const allows = (path: string, lists: boolean): boolean => {
+  const allows = (path: string, { lists }: { lists: boolean }): boolean => {
     const runtime = { accessOf: () => ({ access: 'read', path, lists }) as const }
     return caller.refusalOf(runtime, new Uint8Array(0), 0, 0, 1) === undefined
   }
 
-  expect(allows('/carts', false)).toBe(true)
-  expect(allows('/carts', true)).toBe(false)
-  expect(allows('/orders/', true)).toBe(true)
-  expect(allows('/orders', true)).toBe(false)
+  expect(allows('/carts', { lists: false })).toBe(true)
+  expect(allows('/carts', { lists: true })).toBe(false)
+  expect(allows('/orders/', { lists: true })).toBe(true)
+  expect(allows('/orders', { lists: true })).toBe(false)
 })
 
 it('a flood of refused calls makes few and short audit events, which count the rest and hide no other client', () => {

@@ -16,7 +16,17 @@ import type { ReplicatedLog } from '../../src/interfaces/replicated-log.ts'
 import { fake } from '../fake.ts'
 
 /** A frame of so many commands, each with so many bytes. */
-function frameOf(session: number, firstSequence: number, count: number, payloadBytes: number): Uint8Array {
+function frameOf({
+  session,
+  firstSequence,
+  count,
+  payloadBytes,
+}: {
+  session: number
+  firstSequence: number
+  count: number
+  payloadBytes: number
+}): Uint8Array {
   const size = recordHeaderBytes + payloadBytes
   const frame = new Uint8Array(commandFrameHeaderBytes + count * size)
   frame.set(encodeCommandFrameHeader({ session, firstSequence, count }))
@@ -48,7 +58,7 @@ describe('a frame of commands for a defined resource', () => {
     })
     const gate = { checkReserve: () => {}, growthCheck: () => undefined }
     const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared })
-    const frame = frameOf(1, 1, 3, 1)
+    const frame = frameOf({ session: 1, firstSequence: 1, count: 3, payloadBytes: 1 })
 
     return {
       seen,
@@ -65,12 +75,12 @@ describe('a frame of commands for a defined resource', () => {
   it('restores nothing for a client of a cluster without permissions, which may use everything but is no administrator', () => {
     const permissions = new Permissions({ memberId: 1, context: new SystemContext(), permissions: [] })
     const client = permissions.of({ role: 'client', name: 'web' }, 'host:1')
-    const refuses = (caller: Caller, needsAdmin: boolean): boolean =>
+    const refuses = (caller: Caller, { needsAdmin }: { needsAdmin: boolean }): boolean =>
       isRefused(check(() => undefined, 0, needsAdmin).run(caller).body, 0)
 
-    expect(refuses(client, true)).toBe(true)
-    expect(refuses(client, false)).toBe(false)
-    expect(refuses(memberCaller, true)).toBe(false)
+    expect(refuses(client, { needsAdmin: true })).toBe(true)
+    expect(refuses(client, { needsAdmin: false })).toBe(false)
+    expect(refuses(memberCaller, { needsAdmin: true })).toBe(false)
   })
 
   it('gives up its earlier outcomes if an unexpected error keeps them from being logged', () => {
@@ -92,7 +102,7 @@ describe('a frame of commands that takes more than a block', () => {
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
     })
     const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}))
-    const frame = frameOf(1, 1, 16_000, 1)
+    const frame = frameOf({ session: 1, firstSequence: 1, count: 16_000, payloadBytes: 1 })
 
     const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)

@@ -12,7 +12,7 @@ class Fixture {
   readonly lines: string[] = []
   readonly admission: Admission
 
-  constructor(maxPendingCommands: number, maxWaitingBytes: number) {
+  constructor({ maxPendingCommands, maxWaitingBytes }: { maxPendingCommands: number; maxWaitingBytes: number }) {
     const warn = (line: string): void => void this.lines.push(line)
     this.admission = new Admission(
       { monotonic: () => this.now },
@@ -37,7 +37,7 @@ class Fixture {
 
 describe('Admission', () => {
   it('admits commands up to the limit, and more as soon as some are applied', () => {
-    const fixture = new Fixture(40, 1_000)
+    const fixture = new Fixture({ maxPendingCommands: 40, maxWaitingBytes: 1_000 })
     for (let session = 1; session <= 4; session++) expect(fixture.offer(session, 10, 1)).toBe(true)
     expect(fixture.offer(5, 1, 1)).toBe(false)
 
@@ -47,7 +47,7 @@ describe('Admission', () => {
   })
 
   it('admits bytes up to the limit', () => {
-    const fixture = new Fixture(1_000, 40)
+    const fixture = new Fixture({ maxPendingCommands: 1_000, maxWaitingBytes: 40 })
     for (let session = 1; session <= 4; session++) expect(fixture.offer(session, 1, 10)).toBe(true)
     expect(fixture.offer(5, 1, 1)).toBe(false)
 
@@ -56,7 +56,7 @@ describe('Admission', () => {
   })
 
   it('lets one session take up a quarter, however large its first frame is', () => {
-    const fixture = new Fixture(40, 1_000)
+    const fixture = new Fixture({ maxPendingCommands: 40, maxWaitingBytes: 1_000 })
     expect(fixture.offer(1, 10, 1)).toBe(true)
     expect(fixture.offer(1, 1, 1)).toBe(false)
 
@@ -66,12 +66,12 @@ describe('Admission', () => {
   })
 
   it('lets one client take up half, however many sessions it has', () => {
-    const fixture = new Fixture(40, 1_000)
+    const fixture = new Fixture({ maxPendingCommands: 40, maxWaitingBytes: 1_000 })
     expect([100, 101, 102, 1].map((session) => fixture.offer(session, 10, 1))).toEqual([true, true, false, true])
   })
 
   it('reports an overload until a second after the last rejection, and logs at most every ten seconds', () => {
-    const fixture = new Fixture(1, 1_000)
+    const fixture = new Fixture({ maxPendingCommands: 1, maxWaitingBytes: 1_000 })
     expect(fixture.admission.refusingSince).toBeUndefined()
 
     fixture.offer(1, 1, 1)
@@ -89,7 +89,7 @@ describe('Admission', () => {
   })
 
   it('resets its counts when a term begins', () => {
-    const fixture = new Fixture(1, 1_000)
+    const fixture = new Fixture({ maxPendingCommands: 1, maxWaitingBytes: 1_000 })
 
     fixture.offer(1, 1, 1)
     fixture.admission.clear()

@@ -55,7 +55,7 @@ class Fixture {
   readonly turns: (() => void)[] = []
   readonly delivery: EventDelivery
 
-  constructor(count: number, maxBindings: number = 1_000_000) {
+  constructor({ count, maxBindings = 1_000_000 }: { count: number; maxBindings?: number }) {
     for (let id = 1; id <= count; id++) this.sessions.set(id, new Session(id, String(id), 1_000))
     const registry = {
       get: (id: number) => this.sessions.get(id),
@@ -72,7 +72,7 @@ class Fixture {
 
 describe('EventDelivery', () => {
   it('sends the events that a client has missed, then new ones', () => {
-    const fixture = new Fixture(1)
+    const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
 
     for (const index of [3, 3, 5, 9]) fixture.publish(1, index)
@@ -85,7 +85,7 @@ describe('EventDelivery', () => {
   })
 
   it('repeats no event that the client has, even if this server is behind (X11)', () => {
-    const fixture = new Fixture(1)
+    const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
 
     fixture.publish(1, 3)
@@ -98,7 +98,7 @@ describe('EventDelivery', () => {
   })
 
   it('goes on from a snapshot: it sends new events, and notifies sessions that ended before', () => {
-    const fixture = new Fixture(2)
+    const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
 
     for (const session of [1, 2, 50]) fixture.delivery.bind(session, 1, 0, wire.connection)
@@ -111,7 +111,7 @@ describe('EventDelivery', () => {
   })
 
   it('waits for a session that is not applied here yet', () => {
-    const fixture = new Fixture(0)
+    const fixture = new Fixture({ count: 0 })
     const wire = new Wire('a')
 
     fixture.delivery.bind(7, 1, 0, wire.connection)
@@ -123,7 +123,7 @@ describe('EventDelivery', () => {
   })
 
   it('uses the latest binding of a session, and ignores an older one that arrives late (X9)', () => {
-    const fixture = new Fixture(1)
+    const fixture = new Fixture({ count: 1 })
     const old = new Wire('old')
     const present = new Wire('present')
 
@@ -147,7 +147,7 @@ describe('EventDelivery', () => {
   })
 
   it('delays only the sessions of a congested connection, and resumes where it stopped', () => {
-    const fixture = new Fixture(3)
+    const fixture = new Fixture({ count: 3 })
     const slow = new Wire('slow')
     const quick = new Wire('quick')
 
@@ -168,7 +168,7 @@ describe('EventDelivery', () => {
   })
 
   it('a client that was too slow is notified of the gap, then goes on after it (K5)', () => {
-    const fixture = new Fixture(1)
+    const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
 
     fixture.delivery.bind(1, 1, 0, wire.connection)
@@ -181,7 +181,7 @@ describe('EventDelivery', () => {
   })
 
   it('serves the sessions of one connection in turn, with messages of limited size', () => {
-    const fixture = new Fixture(2)
+    const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
 
     fixture.delivery.bind(1, 1, 0, wire.connection)
@@ -195,7 +195,7 @@ describe('EventDelivery', () => {
   })
 
   it('sends to ten thousand sessions in several turns', () => {
-    const fixture = new Fixture(10_000)
+    const fixture = new Fixture({ count: 10_000 })
     const wires = Array.from({ length: 100 }, (_, at) => new Wire(String(at)))
 
     for (const id of fixture.sessions.keys()) fixture.delivery.bind(id, 1, 0, wires[id % 100]!.connection)
@@ -209,7 +209,7 @@ describe('EventDelivery', () => {
   })
 
   it('notifies a client whose session the cluster has ended, and sends it no more', () => {
-    const fixture = new Fixture(2)
+    const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
 
     fixture.delivery.bind(1, 1, 0, wire.connection)
@@ -223,7 +223,7 @@ describe('EventDelivery', () => {
   })
 
   it('drops the bindings of unknown sessions to make room for existing ones', () => {
-    const fixture = new Fixture(1, 2)
+    const fixture = new Fixture({ count: 1, maxBindings: 2 })
     const wire = new Wire('a')
 
     for (const unknown of [50, 51]) fixture.delivery.bind(unknown, 2, 0, wire.connection)
@@ -235,7 +235,7 @@ describe('EventDelivery', () => {
   })
 
   it('still applies the end of a session if the notice is too large for its connection', () => {
-    const fixture = new Fixture(1)
+    const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a', 10)
 
     fixture.delivery.bind(1, 1, 0, wire.connection)
@@ -245,7 +245,7 @@ describe('EventDelivery', () => {
   })
 
   it('binds no more sessions than it may', () => {
-    const fixture = new Fixture(3, 2)
+    const fixture = new Fixture({ count: 3, maxBindings: 2 })
     const wire = new Wire('a')
 
     for (const id of [1, 2, 3]) fixture.delivery.bind(id, 1, 0, wire.connection)

@@ -9,7 +9,7 @@ class Push extends Command<number> {
 }
 
 /** Collects the items of a snapshot in a field. @param clearsFirst false: an unfinished installation leaves items there. */
-function runWith(clearsFirst: boolean): void {
+function runWith({ clearsFirst }: { clearsFirst: boolean }): void {
   class Stack extends StateMachine {
     items: number[] = []
     incoming: number[] = []
@@ -45,6 +45,6 @@ function runWith(clearsFirst: boolean): void {
 }
 
 it('finds a state machine that keeps something of an unfinished installation', () => {
-  expect(() => runWith(true)).not.toThrow()
-  expect(() => runWith(false)).toThrow('a replica that aborted an installation')
+  expect(() => runWith({ clearsFirst: true })).not.toThrow()
+  expect(() => runWith({ clearsFirst: false })).toThrow('a replica that aborted an installation')
 })

@@ -5,7 +5,7 @@ import { SessionEvents } from '../../src/sessions/session-events.ts'
 const event = Uint8Array.of(1)
 const roomy = { maxEventsPerSession: 1_000, maxEventBytes: 1_000_000 }
 
-function filled(indexes: readonly number[], limits: typeof roomy = roomy): SessionEvents {
+function filledEvents(indexes: readonly number[], limits: typeof roomy = roomy): SessionEvents {
   const events = new SessionEvents()
   for (const index of indexes) events.publish(index, event, limits)
   return events
@@ -19,27 +19,27 @@ function chain(events: SessionEvents, cursor: number = 0): readonly (readonly [n
 
 describe('SessionEvents', () => {
   it('keeps a batch for each index, linked to the previous one', () => {
-    expect(chain(filled([3, 3, 7, 9]))).toEqual([
+    expect(chain(filledEvents([3, 3, 7, 9]))).toEqual([
       [3, 0, 2],
       [7, 3, 1],
       [9, 7, 1],
     ])
-    expect(chain(filled([3, 3, 7, 9]), 3)).toEqual([
+    expect(chain(filledEvents([3, 3, 7, 9]), 3)).toEqual([
       [7, 3, 1],
       [9, 7, 1],
     ])
-    expect(chain(filled([3, 3, 7, 9]), 9)).toEqual([])
+    expect(chain(filledEvents([3, 3, 7, 9]), 9)).toEqual([])
   })
 
   it('returns at most the given number of bytes at a time, and at least one batch', () => {
-    const events = filled([3, 7, 9])
+    const events = filledEvents([3, 7, 9])
 
     expect(events.batchesAfter(0, 1).map(({ index }) => index)).toEqual([3])
     expect(events.batchesAfter(3, (2 * events.bytes) / 3).map(({ index }) => index)).toEqual([7, 9])
   })
 
   it('keeps what was not acknowledged, and remembers what came before it (X10)', () => {
-    const events = filled([3, 7, 9])
+    const events = filledEvents([3, 7, 9])
     events.acknowledge(8)
     expect(chain(events)).toEqual([[9, 7, 1]])
     expect(events.acknowledged).toBe(8)
@@ -53,7 +53,7 @@ describe('SessionEvents', () => {
   })
 
   it('drops the oldest batches beyond its limits, and reports the last dropped index', () => {
-    const events = filled([3, 3, 7, 9, 9], { maxEventsPerSession: 3, maxEventBytes: 1_000 })
+    const events = filledEvents([3, 3, 7, 9, 9], { maxEventsPerSession: 3, maxEventBytes: 1_000 })
 
     expect(chain(events)).toEqual([
       [7, 3, 1],
@@ -64,7 +64,7 @@ describe('SessionEvents', () => {
   })
 
   it('drops all events of an entry that exceeds the limit by itself', () => {
-    const events = filled([3, 7, 7, 7, 7, 9], { maxEventsPerSession: 2, maxEventBytes: 1_000 })
+    const events = filledEvents([3, 7, 7, 7, 7, 9], { maxEventsPerSession: 2, maxEventBytes: 1_000 })
 
     expect(chain(events)).toEqual([[9, 7, 1]])
     expect(events).toMatchObject({ lostThrough: 7, lastIndex: 9, count: 1 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { filled, Machine } from './machine.ts'
 
 /** A disk whose hooks record their calls. */
-async function recorded(): Promise<{ machine: Machine; received: string[] }> {
+async function recordingDisk(): Promise<{ machine: Machine; received: string[] }> {
   const machine = new Machine(1)
   await machine.durableFile('data/file', filled(4, 1))
 
@@ -24,7 +24,7 @@ async function recorded(): Promise<{ machine: Machine; received: string[] }> {
 
 describe('SimDisk: hooks', () => {
   it('report writes, and when they become durable', async () => {
-    const { machine, received } = await recorded()
+    const { machine, received } = await recordingDisk()
     const file = await machine.done(machine.fileSystem.open('data/file'))
 
     file.write(filled(3, 2), 4)
@@ -37,7 +37,7 @@ describe('SimDisk: hooks', () => {
   })
 
   it('report which writes a failed sync leaves undecided', async () => {
-    const { machine, received } = await recorded()
+    const { machine, received } = await recordingDisk()
     const file = await machine.done(machine.fileSystem.open('data/file'))
 
     file.write(filled(3, 2), 4)
@@ -48,7 +48,7 @@ describe('SimDisk: hooks', () => {
   })
 
   it('report names when they become durable', async () => {
-    const { machine, received } = await recorded()
+    const { machine, received } = await recordingDisk()
     const { fileSystem } = machine
 
     await machine.done(fileSystem.open('data/new', { create: true }))
@@ -61,7 +61,7 @@ describe('SimDisk: hooks', () => {
   })
 
   it('report corruption, and when everything must be read again', async () => {
-    const { machine, received } = await recorded()
+    const { machine, received } = await recordingDisk()
 
     machine.disk.rot('data/file', 1, 2)
     machine.disk.powerLoss()

@@ -42,10 +42,13 @@ function synced(log: Log): Promise<void> {
  * One of three members, whose log has `entries` entries. Each one was synced before the next was written. Also an atlas that
  * knows it.
  */
-async function memberWith(
-  entries: number,
+async function memberWith({
+  entries,
   seed = 1,
-): Promise<{ machine: Machine; atlas: FaultAtlas; segments: readonly string[] }> {
+}: {
+  entries: number
+  seed?: number
+}): Promise<{ machine: Machine; atlas: FaultAtlas; segments: readonly string[] }> {
   const machine = new Machine(seed)
   const { log } = await openMember(machine)
   for (let index = 1; index <= entries; index++) {
@@ -95,7 +98,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
   })
 
   it('refuses an older or empty disk for the other members', async () => {
-    const { machine, atlas } = await memberWith(1)
+    const { machine, atlas } = await memberWith({ entries: 1 })
 
     atlas.corrupt(2)
     const snapshot = machine.disk.snapshot()
@@ -107,7 +110,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
   })
 
   it('counts an empty disk as corruption', async () => {
-    const { machine, atlas } = await memberWith(1)
+    const { machine, atlas } = await memberWith({ entries: 1 })
 
     machine.process.kill()
 
@@ -125,7 +128,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
 
 describe('FaultAtlas: which bytes may be corrupt', () => {
   it('allows corruption of blocks that a mark in the same segment covers, but not to the last ones', async () => {
-    const { machine, segments } = await memberWith(4)
+    const { machine, segments } = await memberWith({ entries: 4 })
 
     // The fourth block says that the third one is synced. Nothing says that the fourth one is.
     expect([0, 1, 2, 3].map((block) => machine.disk.rot(segments[0]!, offsetOf(block) + 70, 1))).toEqual([
@@ -135,16 +138,16 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
       false,
     ])
 
-    const other = await memberWith(4, 2)
+    const other = await memberWith({ entries: 4, seed: 2 })
     expect(other.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 1)).toBe(true)
 
-    const third = await memberWith(4, 3)
+    const third = await memberWith({ entries: 4, seed: 3 })
     expect(third.machine.disk.rot(segments[0]!, offsetOf(3) + 70, 1)).toBe(false)
     expect(third.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 264)).toBe(false)
   })
 
   it('allows corruption of the last block once the mark of an idle writer covers it, but not to that mark', async () => {
-    const { machine, atlas, segments } = await memberWith(4)
+    const { machine, atlas, segments } = await memberWith({ entries: 4 })
 
     await machine.pass(3_000_000)
 
@@ -175,7 +178,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
   })
 
   it('allows corruption of the header of a segment, to the identity, and to one or both copies of term and vote', async () => {
-    const { atlas, segments } = await memberWith(4)
+    const { atlas, segments } = await memberWith({ entries: 4 })
     expect(atlas.mayCorrupt(1, segments[0]!, 100, 4)).toBe(true)
     expect(atlas.mayCorrupt(1, 'data/identity', 3, 1)).toBe(true)
 
@@ -194,7 +197,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
   })
 
   it('allows to lose a segment only from the middle of the log', async () => {
-    const { atlas, segments } = await memberWith(16)
+    const { atlas, segments } = await memberWith({ entries: 16 })
 
     expect(segments.length).toBeGreaterThan(2)
     expect(segments.map((path) => atlas.mayLose(1, path))).toEqual(segments.map((_, at) => at > 0 && at < segments.length - 1))
@@ -206,7 +209,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     let rotten = 0
 
     for (let seed = 1; seed <= 60; seed++) {
-      const { machine, segments } = await memberWith(1 + (seed % 14), seed)
+      const { machine, segments } = await memberWith({ entries: 1 + (seed % 14), seed })
       const path = ['data/identity', 'data/meta', ...segments][seed % (2 + segments.length)]!
       const length = path === 'data/meta' ? metaBytes : 1 + (seed % 5)
       const offset = path === 'data/meta' ? 0 : (seed * 37) % machine.disk.durableFile(path)!.length
@@ -224,7 +227,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     let pending = 0
 
     for (let seed = 1; seed <= 40; seed++) {
-      const { machine } = await memberWith(6, seed)
+      const { machine } = await memberWith({ entries: 6, seed })
       machine.restart()
       const { log } = await openMember(machine)
       machine.disk.change({ misdirectedWrite: 300_000 })
@@ -247,7 +250,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
 
 describe('a repaired disk', () => {
   it('has its corrupt and lost files again, and may be corrupt again', async () => {
-    const { machine, atlas, segments } = await memberWith(30)
+    const { machine, atlas, segments } = await memberWith({ entries: 30 })
     const before = contentOf(machine)
 
     machine.process.kill()
@@ -269,7 +272,7 @@ describe('a repaired disk', () => {
   })
 
   it('stays corrupt if a corrupt range was written again', async () => {
-    const { machine, atlas, segments } = await memberWith(30)
+    const { machine, atlas, segments } = await memberWith({ entries: 30 })
     expect(machine.disk.rot(segments[0]!, 0, 100)).toBe(true)
 
     const file = await machine.done(machine.fileSystem.open(segments[0]!))
@@ -280,7 +283,7 @@ describe('a repaired disk', () => {
   })
 
   it('stays corrupt if it was replaced by an older disk', async () => {
-    const { machine, atlas, segments } = await memberWith(30)
+    const { machine, atlas, segments } = await memberWith({ entries: 30 })
     const snapshot = machine.disk.snapshot()
 
     machine.process.kill()

@@ -9,7 +9,7 @@ import { arrivals, body, World } from './world.ts'
 async function story(
   seed: number,
   depth: Depth,
-  isWatched = false,
+  { isWatched = false } = {},
 ): Promise<{ digest: string; counts: object; events: NetworkEvent[] }> {
   const world = new World(seed, {
     chaos: { lossPerMille: 100, duplicatePerMille: 200, replayPerMille: 200, reorderPerMille: 100 },
@@ -39,7 +39,7 @@ describe.each(['message', 'stream'] as const)('a run at %s depth', (depth) => {
   it('is equal for equal seeds, with or without an observer, and different for different seeds', async () => {
     const first = await story(11, depth)
 
-    const second = await story(11, depth, true)
+    const second = await story(11, depth, { isWatched: true })
 
     expect(second.digest).toBe(first.digest)
     expect(second.counts).toEqual(first.counts)

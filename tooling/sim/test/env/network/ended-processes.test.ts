@@ -8,7 +8,7 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('resets its connections when it is killed', async () => {
     const world = new World(1)
     const { near } = await world.pair(depth)
-    const reason = closing(near)
+    const reason = watchClose(near)
 
     world.kill('server-2', 'reset')
     await world.run(30)
@@ -33,7 +33,7 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('sends nothing when the power fails, so that the heartbeat must notice (T2)', async () => {
     const world = new World(3)
     const { near } = await world.pair(depth)
-    const reason = closing(near)
+    const reason = watchClose(near)
 
     world.kill('server-2', 'silent')
     await world.run(2000)
@@ -140,7 +140,7 @@ describe('the end of a process, at message depth', () => {
     for (let calls = 1; calls <= 12; calls++) {
       const world = new World(calls)
       const { near, far } = await world.pair()
-      const reason = closing(near)
+      const reason = watchClose(near)
 
       let answers = 0
       near.handle(2, () => (answers += 1))
@@ -186,7 +186,7 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
   })
 })
 
-function closing(connection: Connection): () => CloseReason | undefined {
+function watchClose(connection: Connection): () => CloseReason | undefined {
   let closed: CloseReason | undefined
   connection.onClose((reason) => (closed = reason))
   return () => closed

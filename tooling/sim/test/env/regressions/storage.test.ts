@@ -20,7 +20,7 @@ async function open(machine: Machine, cacheBytes: number = 1_000_000): Promise<{
   return { member, log: await machine.done(member.openLog()) }
 }
 
-function block(machine: Machine, firstIndex: number, term: number, text: string): Block {
+function block(machine: Machine, { firstIndex, term, text }: { firstIndex: number; term: number; text: string }): Block {
   const body = new Uint8Array(4 + text.length)
   new DataView(body.buffer).setUint32(0, text.length, true)
   body.set(new TextEncoder().encode(text), 4)
@@ -47,7 +47,7 @@ describe('storage bugs that the simulator found', () => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
 
-    log.append(block(machine, 1, 1, 'written, not synced'))
+    log.append(block(machine, { firstIndex: 1, term: 1, text: 'written, not synced' }))
     await machine.pass(1)
     machine.restart()
 
@@ -75,7 +75,7 @@ describe('storage bugs that the simulator found', () => {
     const machine = new Machine(seed)
     const { member, log } = await open(machine)
 
-    log.append(block(machine, 1, 1, 'entry'))
+    log.append(block(machine, { firstIndex: 1, term: 1, text: 'entry' }))
     await synced(machine, log)
     await machine.done(
       new Promise<void>((resolve) => {
@@ -102,7 +102,7 @@ describe('storage bugs that the simulator found', () => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
 
-    for (let index = 1; index <= 20; index++) log.append(block(machine, index, 1, `entry ${index}`))
+    for (let index = 1; index <= 20; index++) log.append(block(machine, { firstIndex: index, term: 1, text: `entry ${index}` }))
     await synced(machine, log)
     log.truncate(15)
     await machine.pass(200 * seed)
@@ -119,12 +119,12 @@ describe('storage bugs that the simulator found', () => {
 
     // The cache is so small that all synced entries are read from the disk.
     const { log } = await open(machine, 0)
-    for (let index = 1; index <= 10; index++) log.append(block(machine, index, 1, `old ${index}`))
+    for (let index = 1; index <= 10; index++) log.append(block(machine, { firstIndex: index, term: 1, text: `old ${index}` }))
     log.sync(() => {})
     await machine.pass(40)
 
     log.truncate(5)
-    for (let index = 5; index <= 10; index++) log.append(block(machine, index, 2, `new ${index}`))
+    for (let index = 5; index <= 10; index++) log.append(block(machine, { firstIndex: index, term: 2, text: `new ${index}` }))
     for (let wait = 0; wait < 30; wait++) {
       await machine.pass(100)
       expect((await machine.done(log.read(7, 1))).map(textOf)).toEqual(['new 7'])
@@ -136,7 +136,9 @@ describe('storage bugs that the simulator found', () => {
     const { log } = await open(machine)
 
     // The length makes the mark end at the end of a sector, so that no later write includes it.
-    log.append(block(machine, 1, 1, 'x'.repeat(2 * 512 - 64 - segmentHeaderBytes - blockHeaderBytes - 4)))
+    log.append(
+      block(machine, { firstIndex: 1, term: 1, text: 'x'.repeat(2 * 512 - 64 - segmentHeaderBytes - blockHeaderBytes - 4) }),
+    )
     await synced(machine, log)
     machine.disk.change({ syncError: 1_000_000 })
     await machine.pass(2_000_000)
@@ -145,7 +147,7 @@ describe('storage bugs that the simulator found', () => {
     machine.restart()
 
     const again = (await open(machine)).log
-    again.append(block(machine, 2, 1, 'acknowledged'))
+    again.append(block(machine, { firstIndex: 2, term: 1, text: 'acknowledged' }))
     await synced(machine, again)
     machine.powerCycle()
 
@@ -156,7 +158,7 @@ describe('storage bugs that the simulator found', () => {
     const machine = new Machine(1)
     const { log } = await open(machine)
 
-    log.append(block(machine, 1, 1, 'old'))
+    log.append(block(machine, { firstIndex: 1, term: 1, text: 'old' }))
     await synced(machine, log)
 
     let store: (() => void) | undefined
@@ -168,7 +170,7 @@ describe('storage bugs that the simulator found', () => {
     )
 
     log.truncate(1)
-    log.append(block(machine, 1, 2, 'new'))
+    log.append(block(machine, { firstIndex: 1, term: 2, text: 'new' }))
 
     let isSynced = false
     log.sync(() => {

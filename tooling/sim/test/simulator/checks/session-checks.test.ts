@@ -13,21 +13,22 @@ describe('the checks of sessions', () => {
     origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
   })
   const renewal = sessionBlock(5, 1, { kind: 'keepAlive', session: 4, acknowledgedSequence: 0, eventIndex: 0 })
-  const expiry = (lastRenewal: number, index = 6): Block => sessionBlock(index, 1, { kind: 'expire', session: 4, lastRenewal })
+  const expiry = ({ lastRenewal, index = 6 }: { lastRenewal: number; index?: number }): Block =>
+    sessionBlock(index, 1, { kind: 'expire', session: 4, lastRenewal })
 
   it('report the end of a session that was renewed after the renewal which the expiry names (I40)', () => {
-    const applied = (cluster: WatchedCluster, lastRenewal: number, isOpen: boolean): void => {
+    const applyExpiry = (cluster: WatchedCluster, lastRenewal: number, { isOpen }: { isOpen: boolean }): void => {
       const one = cluster.server(1)
-      for (const block of [registered, renewal, expiry(lastRenewal)]) cluster.replicate(block)
+      for (const block of [registered, renewal, expiry({ lastRenewal })]) cluster.replicate(block)
       one.sessions.add(4)
       one.applies(registered, 13).applies(renewal, 14)
       if (!isOpen) one.sessions.delete(4)
-      one.applies(expiry(lastRenewal), 15)
+      one.applies(expiry({ lastRenewal }), 15)
     }
 
-    expect(violationAfter((cluster) => applied(cluster, 4, false))).toBe('I40')
-    expect(violationAfter((cluster) => applied(cluster, 4, true))).toBeUndefined()
-    expect(violationAfter((cluster) => applied(cluster, 5, false))).toBeUndefined()
+    expect(violationAfter((cluster) => applyExpiry(cluster, 4, { isOpen: false }))).toBe('I40')
+    expect(violationAfter((cluster) => applyExpiry(cluster, 4, { isOpen: true }))).toBeUndefined()
+    expect(violationAfter((cluster) => applyExpiry(cluster, 5, { isOpen: false }))).toBeUndefined()
   })
 
   it('a client that registers again renews its session (I39, I40)', () => {
@@ -39,17 +40,17 @@ describe('the checks of sessions', () => {
       origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
     })
 
-    const applied = (cluster: WatchedCluster, isOpen: boolean): void => {
+    const applyExpiry = (cluster: WatchedCluster, { isOpen }: { isOpen: boolean }): void => {
       const one = cluster.server(1)
-      for (const block of [registered, again, expiry(4)]) cluster.replicate(block)
+      for (const block of [registered, again, expiry({ lastRenewal: 4 })]) cluster.replicate(block)
       one.sessions.add(4)
       one.applies(registered, 13).applies(again, 14)
       if (!isOpen) one.sessions.delete(4)
-      one.applies(expiry(4), 15)
+      one.applies(expiry({ lastRenewal: 4 }), 15)
     }
 
-    expect(violationAfter((cluster) => applied(cluster, true))).toBeUndefined()
-    expect(violationAfter((cluster) => applied(cluster, false))).toBe('I40')
+    expect(violationAfter((cluster) => applyExpiry(cluster, { isOpen: true }))).toBeUndefined()
+    expect(violationAfter((cluster) => applyExpiry(cluster, { isOpen: false }))).toBe('I40')
   })
 
   it('report a session that still exists after another one has replaced it (I39)', () => {
@@ -61,7 +62,7 @@ describe('the checks of sessions', () => {
       origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
     })
 
-    const replaced = (cluster: WatchedCluster, isOpen: boolean): void => {
+    const applyReplacement = (cluster: WatchedCluster, { isOpen }: { isOpen: boolean }): void => {
       const one = cluster.server(1)
       for (const block of [registered, successor]) cluster.replicate(block)
       one.sessions.add(4)
@@ -70,8 +71,8 @@ describe('the checks of sessions', () => {
       one.applies(successor, 14)
     }
 
-    expect(violationAfter((cluster) => replaced(cluster, false))).toBeUndefined()
-    expect(violationAfter((cluster) => replaced(cluster, true))).toBe('I39')
+    expect(violationAfter((cluster) => applyReplacement(cluster, { isOpen: false }))).toBeUndefined()
+    expect(violationAfter((cluster) => applyReplacement(cluster, { isOpen: true }))).toBe('I39')
   })
 
   it('report a server that keeps a session which an operator has ended, or ends it at another entry (I39)', () => {
@@ -100,18 +101,18 @@ describe('the checks of sessions', () => {
   })
 
   it('report a leader that ends a session after a pause, before it has heard another server (I40)', () => {
-    const ends = (cluster: WatchedCluster, isHeard: boolean, role: Role = 'leader'): void => {
+    const ends = (cluster: WatchedCluster, { isHeard, role = 'leader' }: { isHeard: boolean; role?: Role }): void => {
       const one = cluster.server(1).is({ lastApplied: 3 })
       cluster.now += 600
       one.process.resumedAt = cluster.now
       if (isHeard) one.receives(2, acknowledgement(1, 3))
       one.core.role = role
-      one.writes([expiry(0, 4)])
+      one.writes([expiry({ lastRenewal: 0, index: 4 })])
     }
 
-    expect(violationAfter((cluster) => ends(cluster, false))).toBe('I40')
-    expect(violationAfter((cluster) => ends(cluster, true))).toBeUndefined()
+    expect(violationAfter((cluster) => ends(cluster, { isHeard: false }))).toBe('I40')
+    expect(violationAfter((cluster) => ends(cluster, { isHeard: true }))).toBeUndefined()
     // A leader that was replaced meanwhile copies the decision of its successor.
-    expect(violationAfter((cluster) => ends(cluster, false, 'follower'))).toBeUndefined()
+    expect(violationAfter((cluster) => ends(cluster, { isHeard: false, role: 'follower' }))).toBeUndefined()
   })
 })

@@ -4,7 +4,7 @@ import type { SimServer } from '../../../src/simulator/cluster/sim-server.ts'
 import { Supervisor } from '../../../src/simulator/cluster/supervisor.ts'
 
 /** Restarts a server while clients may still start, or may not. @returns the steps that the supervisor takes. */
-async function restarted(mayStart: boolean): Promise<string[]> {
+async function restartServer({ mayStart }: { mayStart: boolean }): Promise<string[]> {
   const done: string[] = []
   const scheduler = new Scheduler()
   const supervisor = new Supervisor(scheduler, SeededRandom.of(1, 'supervisor'), new FaultAtlas(3), {
@@ -28,10 +28,10 @@ async function restarted(mayStart: boolean): Promise<string[]> {
 
 describe('Supervisor', () => {
   it('repairs the disk before it starts the server', async () => {
-    expect(await restarted(true)).toEqual(['repaired', 'started'])
+    expect(await restartServer({ mayStart: true })).toEqual(['repaired', 'started'])
   })
 
   it('does not repair a disk near the end of a run, when the server could not catch up any more', async () => {
-    expect(await restarted(false)).toEqual(['started'])
+    expect(await restartServer({ mayStart: false })).toEqual(['started'])
   })
 })
