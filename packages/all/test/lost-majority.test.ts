@@ -4,22 +4,22 @@ import { TestCluster } from '@copycat/testing'
 import { CopycatError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 
-/** What becomes of each call: `open`, `ok`, or the code and outcome of its error. */
+/** What becomes of each call: `pending`, `ok`, or the code and outcome of its error. */
 function watch(calls: Readonly<Record<string, PromiseLike<unknown>>>): Record<string, string> {
-  const fates: Record<string, string> = {}
+  const statuses: Record<string, string> = {}
   for (const [name, call] of Object.entries(calls)) {
-    fates[name] = 'open'
+    statuses[name] = 'pending'
     call.then(
       () => {
-        fates[name] = 'ok'
+        statuses[name] = 'ok'
       },
       (error: unknown) => {
-        fates[name] = CopycatError.is(error) ? `${error.code.slice(8)} ${error.outcome}` : String(error)
+        statuses[name] = CopycatError.is(error) ? `${error.code.replace('COPYCAT_', '')} ${error.outcome}` : String(error)
       },
     )
   }
 
-  return fates
+  return statuses
 }
 
 describe('Without any member', () => {
@@ -102,7 +102,7 @@ describe('Without a majority', () => {
       get: 'TIMEOUT not-applied',
       quick: 'TIMEOUT unknown',
       tryLock: 'TIMEOUT unknown',
-      onChange: 'open',
+      onChange: 'pending',
       // The lock was lost with the session lease, so there is nothing to wait for.
       release: 'ok',
     })
@@ -110,7 +110,7 @@ describe('Without a majority', () => {
       lock: 'TIMEOUT unknown',
       take: 'TIMEOUT not-applied',
       campaign: 'TIMEOUT unknown',
-      patient: 'open',
+      patient: 'pending',
     })
 
     const late = watch({ release: lost.release(), dispose: lost[Symbol.asyncDispose]() })

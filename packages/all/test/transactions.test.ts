@@ -6,9 +6,9 @@ import { openShops } from './shop.ts'
 describe('A transaction', () => {
   it('changes several resources with one log entry, and returns what its function returns (Z13)', async () => {
     const [{ cluster, copycat, stock, orders, revenue, mails }] = await openShops()
-
     await stock.set('apples', 2)
     const { index } = cluster
+
     const left = await copycat.transaction(async (t) => {
       expectTypeOf(t.on(stock)).toEqualTypeOf<MapView<string, number>>()
 
@@ -21,12 +21,10 @@ describe('A transaction', () => {
 
     expect(left).toBe(1)
     expect(cluster.index).toBe(index + 1)
-    expect(await Promise.all([stock.get('apples'), orders.get(1), revenue.get(), mails.peek()])).toEqual([
-      1,
-      'apples',
-      3n,
-      'thanks',
-    ])
+    expect(await stock.get('apples')).toBe(1)
+    expect(await orders.get(1)).toBe('apples')
+    expect(await revenue.get()).toBe(3n)
+    expect(await mails.peek()).toBe('thanks')
   })
 
   it('has no effect if its function ends before one of its reads', async () => {
@@ -62,8 +60,8 @@ describe('A transaction', () => {
     ['another key was written', (view) => view.get('apples'), 'pears', 1],
   ])('runs again only if its reads are outdated: %s', async (_, read, key, expected) => {
     const [{ copycat, stock, revenue }, other] = await openShops()
-
     await stock.set('apples', 1)
+
     let runs = 0
     await copycat.transaction(async (t) => {
       await read(t.on(stock))
@@ -77,8 +75,8 @@ describe('A transaction', () => {
 
   it('sees its own writes in a map, through all instances, and keeps their options', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
-
     await stock.setAll(Object.entries({ a: 1, b: 2, c: 3 }))
+
     await copycat.transaction(async (t) => {
       const view = t.on(stock)
 
@@ -103,8 +101,8 @@ describe('A transaction', () => {
     const set = await copycat.create('/set', DistributedSet<string>)
     const tags = await copycat.create('/tags', DistributedMultiMap<string, number>)
     const motto = await copycat.create('/motto', DistributedAtomicValue<string>)
-
     await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.add('a', 1), revenue.set(5)])
+
     await copycat.transaction(async (t) => {
       t.on(set).delete('renewed')
       expect(await t.on(set).has('renewed')).toBe(false)
@@ -126,14 +124,16 @@ describe('A transaction', () => {
 
     expect(await set.has('renewed')).toBe(true)
     expect(await set.has('kept')).toBe(false)
-    expect(await Promise.all([tags.get('a'), motto.get(), revenue.get(), mails.size()])).toEqual([[2], 'not undefined', 62n, 2])
+    expect(await tags.get('a')).toEqual([2])
+    expect(await motto.get()).toBe('not undefined')
+    expect(await revenue.get()).toBe(62n)
+    expect(await mails.size()).toBe(2)
   })
 
   it('stores a result, offers an item and publishes a message in one step', async () => {
     const [{ cluster, copycat, orders, mails }] = await openShops()
     const topic = await copycat.create('/sent', DistributedTopic<string>)
     const received: string[] = []
-
     await topic.onMessage((message) => void received.push(message))
     const taken = mails.take()
     const { index } = cluster
@@ -179,9 +179,9 @@ describe('A transaction', () => {
 
   it('is logged with the same bytes as in earlier versions', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
-
     await stock.set('a', 1)
     const commands = vi.spyOn(cluster, 'command')
+
     await copycat.transaction(async (t) => t.on(stock).set('b', (await t.on(stock).get('a'))!))
 
     const parts = [

@@ -111,19 +111,28 @@ describe('the commands for jobs', () => {
     expect(await codeOf('retry', '/mails', ids[2], '--all')).toBe(2)
   })
 
-  it('retry all failed jobs, and clean only when that is confirmed', async () => {
-    const one = await openFailed()
-    const other = await openFailed()
+  it('retry all failed jobs, or those with a name', async () => {
+    const { run, mails } = await openFailed()
 
-    expect(await one.run('jobs', 'retry', '/mails', '--all', '--name', 'to bob')).toBe('Retried 1 job.\n')
-    expect(await one.run('jobs', 'retry', '/mails', '--all')).toBe('Retried 2 jobs.\n')
-    expect(await one.mails.counts()).toMatchObject({ waiting: 3, failed: 0 })
+    expect(await run('jobs', 'retry', '/mails', '--all', '--name', 'to bob')).toBe('Retried 1 job.\n')
+    expect(await run('jobs', 'retry', '/mails', '--all')).toBe('Retried 2 jobs.\n')
+    expect(await mails.counts()).toMatchObject({ waiting: 3, failed: 0 })
+  })
 
-    expect(await one.run('jobs', 'clean', '/mails', 'waiting', '--name', 'to ada', '--yes')).toBe('Cancelled 1 job.\n')
-    expect(await other.run('jobs', 'clean', '/mails', 'failed', '--age', '1h', '--yes')).toBe('Removed 0 jobs.\n')
-    expect(await other.fail('jobs', 'clean', '/mails', 'failed')).toContain('This permanently removes 3 failed jobs in /mails.')
-    expect(await other.run('jobs', 'clean', '/mails', 'failed', '--yes')).toBe('Removed 3 jobs.\n')
-    expect(await other.mails.counts()).toMatchObject({ waiting: 0, failed: 0 })
+  it('clean waiting jobs by cancelling them', async () => {
+    const { run, mails } = await openFailed()
+    await mails.retryAll()
+
+    expect(await run('jobs', 'clean', '/mails', 'waiting', '--name', 'to ada', '--yes')).toBe('Cancelled 1 job.\n')
+  })
+
+  it('clean failed jobs only if that is confirmed, and spare recent ones on request', async () => {
+    const { run, fail, mails } = await openFailed()
+
+    expect(await run('jobs', 'clean', '/mails', 'failed', '--age', '1h', '--yes')).toBe('Removed 0 jobs.\n')
+    expect(await fail('jobs', 'clean', '/mails', 'failed')).toContain('This permanently removes 3 failed jobs in /mails.')
+    expect(await run('jobs', 'clean', '/mails', 'failed', '--yes')).toBe('Removed 3 jobs.\n')
+    expect(await mails.counts()).toMatchObject({ waiting: 0, failed: 0 })
   })
 })
 
@@ -137,7 +146,7 @@ describe('a worker that hangs while its process lives', () => {
     const { id: session } = ill.session
 
     /** Checks that the operator sees who has the work and since when. */
-    const show = async (oldest: string): Promise<void> => {
+    const expectShown = async (oldest: string): Promise<void> => {
       const shown = await opened.run('resources', 'show', '/work')
       expect(shown).toMatch(new RegExp(`^worker +${time} +${session} +payroll-1 `, 'm'))
 
@@ -145,11 +154,11 @@ describe('a worker that hangs while its process lives', () => {
       expect(Math.abs(Date.now() - Date.parse(since!))).toBeLessThan(30_000)
     }
 
-    return { ...opened, ill, session, show }
+    return { ...opened, ill, session, expectShown }
   }
 
   it('is shown with its job, which requeue gives to another', async () => {
-    const { replica, run, fail, ill, session, show } = await openHanging()
+    const { replica, run, fail, ill, session, expectShown } = await openHanging()
     const queue = await replica.create('/work', DistributedJobQueue<string, string>)
     const { id } = await queue.add('pay the salaries')
     const illQueue = await ill.create('/work', DistributedJobQueue<string, string>)
@@ -158,7 +167,7 @@ describe('a worker that hangs while its process lives', () => {
     )
 
     await queue.work(() => 'paid')
-    await show('oldestActiveSince')
+    await expectShown('oldestActiveSince')
     expect(await run('jobs', 'active', '/work')).toMatch(
       new RegExp(`^ *${id} +${time} +1 +${session} +payroll-1 +"pay the salaries"$`, 'm'),
     )

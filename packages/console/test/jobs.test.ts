@@ -11,7 +11,7 @@ const token = 'a token that nobody guesses'
 const clients = { console: ['the secret of the client console'] }
 
 /** A queue with two failed jobs, and a console that a person looks at. It may always read, and write if `mayWrite`. */
-async function open({ manageJobs = true, mayWrite = true }) {
+async function open({ manageJobs = true, mayWrite = true } = {}) {
   const replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: '127.0.0.1', port: 0 }],
@@ -55,8 +55,9 @@ async function open({ manageJobs = true, mayWrite = true }) {
   }
 }
 
-it('lists, retries, cancels and removes jobs, and has a session only while a page is open', async () => {
-  const { replica, mails, ids, list, change, leave } = await open({})
+it('lists failed jobs with their errors, and shortens long data', async () => {
+  const { ids, list } = await open()
+
   const listResponse = await list()
 
   expect(await listResponse.json()).toMatchObject({
@@ -66,21 +67,27 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
     ],
     read: 2,
   })
+})
 
-  const results: unknown[] = []
-  for (const [action, at] of [
-    ['retry', 0],
-    ['retry', 0],
-    ['cancel', 0],
-    ['remove', 1],
-  ] as const) {
-    const changeResponse = await change(action, ids[at])
-    results.push(await changeResponse.json())
+it('retries, cancels and removes jobs, and says whether a job changed', async () => {
+  const { mails, ids, change } = await open()
+  const resultOf = async (action: string, id: unknown): Promise<unknown> => {
+    const response = await change(action, id)
+    return response.json()
   }
 
-  expect(results).toEqual([true, false, true, true])
+  expect(await resultOf('retry', ids[0])).toBe(true)
+  expect(await resultOf('retry', ids[0])).toBe(false)
+  expect(await resultOf('cancel', ids[0])).toBe(true)
+  expect(await resultOf('remove', ids[1])).toBe(true)
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
+})
+
+it('has a session only while a page is open', async () => {
+  const { replica, list, leave } = await open()
   const names = async (): Promise<string[]> => (await replica.server.cluster.sessions()).map(({ name }) => name)
+
+  await list()
   expect(await names()).toContain('copycat console')
 
   await leave()
@@ -89,7 +96,7 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
 })
 
 it('shows only the start of data whose parts refer to each other, and only the length of a huge integer', async () => {
-  const { replica, list, get } = await open({})
+  const { replica, list, get } = await open()
   const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`k${at}`, inner]))
   const queue = await replica.create('/hostile', DistributedJobQueue)
   const ids: number[] = []
@@ -106,7 +113,7 @@ it('shows only the start of data whose parts refer to each other, and only the l
 })
 
 it('escapes control characters, also those that reverse the direction of a text', async () => {
-  const { mails, get } = await open({})
+  const { mails, get } = await open()
   const text = 'a\u202Eb'
   const { id } = await mails.add(text, { name: text, key: text, group: text })
   await mails.schedule(text, { every: 86_400_000 }, text)
@@ -119,7 +126,7 @@ it('escapes control characters, also those that reverse the direction of a text'
 })
 
 it('searches one page in each request, and retries all', async () => {
-  const { mails, get, change } = await open({})
+  const { mails, get, change } = await open()
   const [oldest] = await mails.addBulk(Array.from({ length: 300 }, (_, at) => ({ data: `Customer ${at}.` })))
   const search = 'jobs?path=/mails&state=waiting&search=customer 0.'
   const first = (await get(search)) as { next: number }
@@ -134,17 +141,18 @@ it('searches one page in each request, and retries all', async () => {
 })
 
 it('changes nothing for unauthenticated users, for forms of other pages, and for requests that make no sense', async () => {
-  const { mails, ids, cookie, list, change } = await open({})
-  const answers = [
-    await change('remove', ids[0], { 'x-copycat-console': 'change' }),
-    await change('remove', ids[0], { cookie }),
-    await change('delete', ids[0]),
-    await change('remove', 'first'),
-    await list('path=/letters&state=failed'),
-    await list('path=/mails&state=lost'),
-  ]
+  const { mails, ids, cookie, list, change } = await open()
+  const expectStatus = async (request: Promise<Response>, status: number): Promise<void> => {
+    expect(await request).toHaveProperty('status', status)
+  }
 
-  expect(answers.map(({ status }) => status)).toEqual([401, 403, 400, 400, 400, 400])
+  await expectStatus(change('remove', ids[0], { 'x-copycat-console': 'change' }), 401)
+  await expectStatus(change('remove', ids[0], { cookie }), 403)
+  await expectStatus(change('delete', ids[0]), 400)
+  await expectStatus(change('remove', 'first'), 400)
+  await expectStatus(list('path=/letters&state=failed'), 400)
+  await expectStatus(list('path=/mails&state=lost'), 400)
+
   expect(await mails.counts()).toMatchObject({ failed: 2 })
 })
 

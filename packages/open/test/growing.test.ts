@@ -20,7 +20,8 @@ async function write(copycat: CopycatInstance, value: string): Promise<void> {
 }
 
 async function read(copycat: CopycatInstance): Promise<unknown> {
-  return (await copycat.create('/data', DistributedMap)).get('key')
+  const map = await copycat.create('/data', DistributedMap)
+  return map.get('key')
 }
 
 async function problemsOf(copycat: CopycatInstance): Promise<string[]> {
@@ -28,19 +29,25 @@ async function problemsOf(copycat: CopycatInstance): Promise<string[]> {
 }
 
 /** Starts a cluster on the first box and stores a value. The others join at the same time. */
-async function grow([first, ...others]: readonly Box[]): Promise<{ all: CopycatInstance[]; token: string }> {
+async function grow([first, ...others]: readonly Box[]): Promise<{
+  founder: CopycatInstance
+  all: CopycatInstance[]
+  token: string
+}> {
   const founder = await first!.open({ bootstrap: 'single' })
   await write(founder, 'stored')
+
   const token = await founder.joinToken()
-  return { all: [founder, ...(await Promise.all(others.map((box) => box.open({ join: token }))))], token }
+  const joined = await Promise.all(others.map((box) => box.open({ join: token })))
+  return { founder, all: [founder, ...joined], token }
 }
 
 describe('a member with an address', () => {
   it('starts a cluster without a warning, and later needs only its address and directory', async () => {
     const [box] = await boxes(1)
 
-    const { all } = await grow([box!])
-    await all[0]!.close()
+    const { founder } = await grow([box!])
+    await founder.close()
     const again = await box!.open()
 
     expect(await read(again)).toBe('stored')
@@ -51,8 +58,8 @@ describe('a member with an address', () => {
 
   it('keeps its secret in one private file, and out of the log, a backup and its log lines', { tags: 'posix' }, async () => {
     const both = await boxes(2)
-    const { all, token } = await grow(both)
-    await all[0]!.server!.cluster.backup(join(both[0]!.dataDir, 'backup'))
+    const { founder, token } = await grow(both)
+    await founder.server!.cluster.backup(join(both[0]!.dataDir, 'backup'))
 
     for (const { dataDir, file, lines } of both) {
       const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
@@ -81,8 +88,8 @@ describe('a member with an address', () => {
   it('still counts as empty if its first start ended before the bootstrap, and not if it ended just after', async () => {
     const [box, other] = await boxes(2)
 
-    const { all } = await grow([box!])
-    await all[0]!.close()
+    const { founder } = await grow([box!])
+    await founder.close()
     for (const { dataDir } of [box!, other!])
       writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box!.file, clusterId: undefined }))
 
@@ -134,8 +141,8 @@ describe('a member with an address', () => {
   it('may change its address while it is the only member', async () => {
     const [box, other] = await boxes(2)
 
-    const grown = await grow([box!])
-    await grown.all[0]!.close()
+    const { founder } = await grow([box!])
+    await founder.close()
 
     expect(await read(await box!.open({ address: other!.address }))).toBe('stored')
     expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
@@ -143,9 +150,9 @@ describe('a member with an address', () => {
 
   it('refuses to start as a copy of the only member if it is meant to join that member', async () => {
     const [first, clone] = await boxes(2)
-    const { all, token } = await grow([first!])
+    const { founder, token } = await grow([first!])
 
-    await all[0]!.close()
+    await founder.close()
     cpSync(first!.dataDir, clone!.dataDir, { recursive: true })
 
     await expect(clone!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
@@ -156,18 +163,18 @@ describe('a member with an address', () => {
     const original = await image!.open({ bootstrap: 'single' })
     await original.close()
     cpSync(image!.dataDir, first!.dataDir, { recursive: true })
-    const { all, token } = await grow([first!, second!])
+    const { founder, all, token } = await grow([first!, second!])
     await expect(image!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
     await all[1]!.close()
-    const asReplacement = { join: await all[0]!.joinToken(), address: second!.address }
+    const asReplacement = { join: await founder.joinToken(), address: second!.address }
     await expect(image!.open(asReplacement)).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
   it.each([0, 1])('starts with its old token after the cluster has shrunk to box %i', async (kept) => {
     const both = await boxes(2)
-    const { all } = await grow(both)
-    const token = await all[0]!.joinToken()
+    const { founder, all } = await grow(both)
+    const token = await founder.joinToken()
     await all[kept]!.server!.cluster.remove(2 - kept)
     await expect.poll(() => both[kept]!.file.members.length, eventually).toBe(1)
 
@@ -194,9 +201,9 @@ describe('a member with an address', () => {
 
   it('remembers a move of all members, even if they close as soon as they have opened', async () => {
     const [first, second, ...places] = await boxes(4)
-    const { all } = await grow([first!, second!])
+    const { founder, all } = await grow([first!, second!])
 
-    await all[0]!.server!.cluster.promote(2)
+    await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
     const [one, two] = places.map(({ address }) => address)
 
@@ -213,10 +220,10 @@ describe('a member with an address', () => {
 
   it('reports bootstrap as unsafe once there are other members, until it is restarted without', async () => {
     const [first, second] = await boxes(2)
-    const { all } = await grow([first!, second!])
-    await expect.poll(() => problemsOf(all[0]!), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
+    const { founder } = await grow([first!, second!])
+    await expect.poll(() => problemsOf(founder), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
 
-    await all[0]!.close()
+    await founder.close()
     const again = await first!.open({ bootstrap: 'single' })
     await expect.poll(() => problemsOf(again), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
 
@@ -227,9 +234,9 @@ describe('a member with an address', () => {
 
   it('reports a peer that has started a second cluster with another secret', async () => {
     const [first, second] = await boxes(2)
-    const { all } = await grow([first!, second!])
+    const { founder, all } = await grow([first!, second!])
 
-    await all[0]!.close()
+    await founder.close()
     const reinstalled = await new Box(first!.address).open({ bootstrap: 'single' })
 
     await expect.poll(() => problemsOf(reinstalled), eventually).toContain('COPYCAT_SPLIT_BRAIN')
@@ -254,11 +261,11 @@ describe('a member with an address', () => {
 
   it('founds a new cluster from a backup, for which the old tokens are worthless', { tags: 'heavy' }, async () => {
     const [first, second] = await boxes(2)
-    const { all, token } = await grow([first!])
+    const { founder, token } = await grow([first!])
     const restore = join(first!.dataDir, 'backup')
 
-    await all[0]!.server!.cluster.backup(restore)
-    await all[0]!.close()
+    await founder.server!.cluster.backup(restore)
+    await founder.close()
     const restored = await new Box(first!.address).open({ bootstrap: 'single', restore })
 
     await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
@@ -270,9 +277,9 @@ describe('joining with a token', () => {
   it('gives small ids to machines that join at once, and all three vote', async () => {
     const three = await boxes(3)
 
-    const { all } = await grow(three)
+    const { founder, all } = await grow(three)
 
-    await expect.poll(() => membersOf(all[0]!), eventually).toBe('1 voter, 2 voter, 3 voter')
+    await expect.poll(() => membersOf(founder), eventually).toBe('1 voter, 2 voter, 3 voter')
     expect(await Promise.all(all.map(read))).toEqual(['stored', 'stored', 'stored'])
     await expect.poll(() => three.map(({ file }) => file.members.length), eventually).toEqual([3, 3, 3])
     expect([...three[1]!.warnings, ...three[2]!.warnings]).toEqual([])
@@ -280,10 +287,10 @@ describe('joining with a token', () => {
 
   it('replaces a dead member at its address, even with a token that names no other', { tags: 'heavy' }, async () => {
     const three = await boxes(3)
-    const { all, token } = await grow(three)
+    const { founder, all, token } = await grow(three)
     await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
 
-    await all[0]!.drain()
+    await founder.drain()
     const replacement = await new Box(three[0]!.address).open({ join: token, bootstrap: 'single' })
     expect(replacement.server!.memberId).toBe(1)
     expect(await read(replacement)).toBe('stored')
@@ -292,15 +299,15 @@ describe('joining with a token', () => {
 
   it('only checks the cluster of a token that is left in the settings, and does not undo a removal', async () => {
     const [first, second] = await boxes(2)
-    const { all } = await grow([first!, second!])
+    const { founder, all } = await grow([first!, second!])
     const outdated = encodeJoinToken(first!.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
 
     await all[1]!.close()
     const rejoined = await second!.open({ join: outdated })
     await rejoined.close()
-    await all[0]!.server!.cluster.remove(2)
+    await founder.server!.cluster.remove(2)
 
-    await expect(second!.open({ join: await all[0]!.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+    await expect(second!.open({ join: await founder.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('forgets a removed member, whose machine can join again under a new id', async () => {
@@ -320,7 +327,7 @@ describe('joining with a token', () => {
 
   it('fails with a code for each mistake, leaves no trace, and then succeeds', { tags: 'heavy' }, async () => {
     const [first, second, nobody] = await boxes(3)
-    const { all, token } = await grow([first!])
+    const { founder, token } = await grow([first!])
     const { clusterId, members, secrets } = first!.file
 
     const elsewhere = [{ id: 1, ...parseAddress(nobody!.address) }]
@@ -338,7 +345,7 @@ describe('joining with a token', () => {
     for (const [code, options] of mistakes) {
       await expect(second!.open(options)).rejects.toMatchObject({ code })
       expect(existsSync(join(second!.dataDir, 'member.json'))).toBe(false)
-      expect(membersOf(all[0]!)).toBe('1 voter')
+      expect(membersOf(founder)).toBe('1 voter')
     }
 
     expect((await second!.open({ join: token })).server!.memberId).toBe(2)
@@ -357,8 +364,8 @@ describe('joining with a token', () => {
   it('gives a new id to a machine at the address that a member has only just left', async () => {
     const [first, second] = await boxes(2)
 
-    const grown = await grow([first!])
-    await grown.all[0]!.close()
+    const { founder } = await grow([first!])
+    await founder.close()
     const moved = await first!.open({ address: second!.address })
     const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
 
@@ -379,10 +386,10 @@ describe('joining with a token', () => {
 
   it('says that a majority is missing', { tags: 'heavy' }, async () => {
     const [first, second, third] = await boxes(3)
-    const { all } = await grow([first!, second!])
+    const { founder, all } = await grow([first!, second!])
     const token = await all[1]!.joinToken()
 
-    await all[0]!.close()
+    await founder.close()
 
     await expect(third!.open({ join: token })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
@@ -392,10 +399,10 @@ describe('joining with a token', () => {
 
   it('refuses a directory of another cluster, whether it is running or not, and keeps its data', async () => {
     const [first, second] = await boxes(2)
-    const [{ token }, { all }] = await Promise.all([grow([first!]), grow([second!])])
+    const [{ token }, { founder }] = await Promise.all([grow([first!]), grow([second!])])
     await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
-    await all[0]!.close()
+    await founder.close()
     expect(await read(await second!.open())).toBe('stored')
 
     rmSync(join(second!.dataDir, 'member.json'))
@@ -424,27 +431,29 @@ describe('joinToken', () => {
     const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
     await expect(copy!.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
 
-    const { all, token } = await grow([box!])
+    const { founder, token } = await grow([box!])
     cpSync(join(box!.dataDir, 'member.json'), join(copy!.dataDir, 'member.json'))
     const script = await copy!.open(asScript)
     expect(await script.joinToken()).toBe(token)
 
-    await all[0]!.close()
+    await founder.close()
     await expect(script.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
   })
 
   it('is refused by a development cluster', async () => {
     const [box] = await boxes(1)
-    await expect((await box!.open({ address: undefined })).joinToken()).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
+    const development = await box!.open({ address: undefined })
+
+    await expect(development.joinToken()).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
   })
 })
 
 describe('a member that is still opening', () => {
   it('has a server, which can remove a lost voter by force', async () => {
     const [first, second] = await boxes(2)
-    const { all } = await grow([first!, second!])
+    const { founder, all } = await grow([first!, second!])
 
-    await all[0]!.server!.cluster.promote(2)
+    await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
     const survivor = await first!.open({ waitForCluster: false })
     await survivor.server!.cluster.remove(2, { force: true })

@@ -49,7 +49,7 @@ describe('AdminClient', () => {
     }, 5_000)
   })
 
-  it('lists and ends sessions, and hands leadership over, whichever member it knows', async () => {
+  it('lists and ends sessions', async () => {
     const cluster = await openCluster(3)
     const admin = adminOf(cluster)
     const client = await CopycatClient.open({
@@ -64,16 +64,30 @@ describe('AdminClient', () => {
     expect((await admin.sessions()).map((session) => session.id)).toContain(id)
     expect([await admin.endSession(id), await admin.endSession(id)]).toEqual([true, false])
     await expect(client.exists('/x')).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+  })
 
+  it('transfers leadership, whichever member it knows', async () => {
+    const cluster = await openCluster(3)
+    const admin = adminOf(cluster)
     const leader = cluster.replicas.find(({ server }) => server.state === 'leader')!.server.memberId
     const next = (leader % 3) + 1
+
     expect(await admin.transferLeadership(next)).toBe(next)
     expect(await admin.transferLeadership(leader)).toBe(leader)
 
     // As if the answer had been lost.
     expect(await admin.transferLeadership(leader)).toBe(leader)
+  })
+
+  it('rejects arguments that are not numbers', async () => {
+    const admin = adminOf(await openCluster(3))
+
     for (const call of [admin.transferLeadership(Number.NaN), admin.setClientLimits('web', { maxSessions: Number.NaN })])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+  })
+
+  it('sets the limits of all members, and rejects invalid ones', async () => {
+    const admin = adminOf(await openCluster(3))
 
     await admin.setLimits({ maxSessions: 77 })
     await time().waitFor(async () =>
@@ -91,20 +105,21 @@ describe('AdminClient', () => {
     await admin.join(members[1]!)
     const joined = await joining
     onTestFinished(() => joined.close())
-    const types = async (): Promise<unknown> => (await admin.reports())[0]!.report!.members.map(({ id, type }) => [id, type])
-    expect(await types()).toContainEqual([2, 'learner'])
+
+    const types = async (): Promise<string[]> => {
+      const [first] = await admin.reports()
+      return first!.report!.members.map(({ id, type }) => `${id} ${type}`)
+    }
+    expect(await types()).toContainEqual('2 learner')
 
     await admin.promote(2)
-    expect(await types()).toEqual([
-      [1, 'voter'],
-      [2, 'voter'],
-    ])
+    expect(await types()).toEqual(['1 voter', '2 voter'])
 
     await admin.demote(2)
-    expect(await types()).toContainEqual([2, 'learner'])
+    expect(await types()).toContainEqual('2 learner')
 
     await admin.remove(2)
-    expect(await types()).toEqual([[1, 'voter']])
+    expect(await types()).toEqual(['1 voter'])
   })
 
   it('knows that nothing has happened when no member could be reached', async () => {

@@ -1,5 +1,4 @@
-import { createServer } from 'node:net'
-import type { AddressInfo } from 'node:net'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { CopycatClient, Resource, type ResourceType } from '@copycat/core'
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
@@ -19,23 +18,6 @@ class Registry extends Resource {
   static stateMachine(): ReturnType<typeof DistributedMap.stateMachine> {
     return DistributedMap.stateMachine()
   }
-}
-
-/** Ports that were free a moment ago. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from(
-      { length: count },
-      () =>
-        new Promise<ReturnType<typeof createServer>>((resolve) => {
-          const server = createServer().listen(0, '127.0.0.1', () => resolve(server))
-        }),
-    ),
-  )
-
-  const ports = servers.map((server) => (server.address() as AddressInfo).port)
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
-  return ports
 }
 
 describe('CopycatReplica', () => {

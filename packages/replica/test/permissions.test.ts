@@ -1,4 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { CopycatClient } from '@copycat/core'
 import type { Permission } from '@copycat/raft'
 import { deniedChannel, type DeniedEvent } from '@copycat/client-service'
@@ -50,14 +51,6 @@ async function openCluster(): Promise<readonly CopycatReplica[]> {
   return replicas
 }
 
-async function freePorts(count: number): Promise<number[]> {
-  const transports = Array.from({ length: count }, () => new TcpTransport({ logger: silentLogger }))
-  const servers = await Promise.all(transports.map((each) => each.listen({ host: '127.0.0.1', port: 0 }, () => {})))
-  const ports = servers.map((server) => server.address.port)
-  await Promise.all(transports.map((each) => each.close()))
-  return ports
-}
-
 describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   let replica: CopycatReplica
   let denied: DeniedEvent[]
@@ -84,12 +77,12 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
 
   it('has a whole transaction refused if one part lacks its permission', { tags: 'heavy' }, async () => {
     const adminClient = await connect('admin')
-
     await adminClient.create('/config/web', DistributedMap)
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap)
     const carts = await web.create('/carts', DistributedMap)
     await web.transaction(async (t) => t.on(carts).set('ada', await t.on(config).size()))
+
     const both = web.transaction((t) => [t.on(carts).set('ada', 1), t.on(config).set('limit', 1)])
 
     await expect(both).rejects.toMatchObject(forbidden("may not write '/config/web'"))
@@ -99,7 +92,6 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   it('may do what its permissions list, and gets an error that names what it may not do', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
     const config = await admin.create('/config/web', DistributedMap<string, number>)
-
     await config.set('limit', 5)
     const web = await connect('web')
 
@@ -116,7 +108,6 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     await expect(web.delete('/config/web')).rejects.toMatchObject(forbidden("may not delete '/config/web'"))
     await expect(web.create('/config/other', DistributedMap)).rejects.toMatchObject(forbidden("may not create '/config/other'"))
     await expect(web.exists('/secrets')).rejects.toMatchObject(forbidden("may not read '/secrets'"))
-
     await expect(web.keys()).rejects.toMatchObject(forbidden('may not read'))
     expect(denied.map(({ client, access, path }) => `${client} ${access} ${path}`)).toEqual([
       'web write /config/web',
@@ -134,11 +125,11 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
 
   it('loses only the denied command of many that were sent together', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
-
     await admin.create('/config/web', DistributedMap)
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap<string, number>)
     const carts = await web.create('/carts', DistributedMap<string, number>)
+
     const calls = [carts.set('a', 1), config.set('a', 1), carts.set('b', 2)]
     const outcomes = await Promise.allSettled(calls)
 

@@ -11,15 +11,15 @@ describe('recovery of a session that the cluster has ended', () => {
     const own = await one!.create('/presence', Presence)
     const other = await two!.create('/presence', Presence)
     const reported: string[] = []
-
     const recoveries: SessionRecovery[] = []
     one!.onRecover((recovery) => recoveries.push(recovery))
     const restored = new Promise<void>((resolve) => void own.appear('ada', resolve))
 
     await time().waitFor(async () => expect(await other.present()).toEqual(['ada']))
-    let gapTold!: () => void
-    const goesOn = new Promise<void>((resolve) => {
-      gapTold = resolve
+
+    let onGap!: () => void
+    const gapReported = new Promise<void>((resolve) => {
+      onGap = resolve
     })
 
     // `other` uses another session, so its command could overtake a subscription that is not awaited.
@@ -27,20 +27,21 @@ describe('recovery of a session that the cluster has ended', () => {
       (name) => reported.push(name),
       () => {
         reported.push('gap')
-        gapTold()
+        onGap()
       },
     )
 
     await other.appear('bob', () => undefined)
     await time().waitFor(() => expect(reported).toEqual(['bob']))
+
     const before = one!.session
     expect(await two!.server.cluster.endSession(before.id)).toBe(true)
 
-    await Promise.all([restored, goesOn])
+    await Promise.all([restored, gapReported])
     expect(before.state).toBe('EXPIRED')
     expect(one!.session.state).toBe('CONNECTED')
     expect(one!.isOpen).toBe(true)
-    expect(recoveries.map(({ previous, session }) => [previous, session])).toEqual([[before, one!.session]])
+    expect(recoveries).toEqual([{ previous: before, session: one!.session, missed: expect.anything() }])
     expect(recoveries[0]!.missed.through).toBe(one!.session.id)
     expect((await other.present()).sort()).toEqual(['ada', 'bob'])
 
@@ -64,7 +65,7 @@ describe('recovery of a session that the cluster has ended', () => {
     expect(await one!.health()).toMatchObject({ isLive: true, isReady: true })
   })
 
-  it('closes the client where that is asked for; then health says that only a new replica helps', async () => {
+  it("closes the client if recovery is 'close', and the replica is then no longer live", async () => {
     const {
       replicas: [one],
     } = await openCluster(1, () => [Presence], { recovery: 'close' })

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Resource, ResourceType } from '@copycat/core'
 import { DistributedAtomicLong, DistributedAtomicValue, DistributedIdGenerator } from '@copycat/resources-atomic'
 import {
   DistributedMap,
@@ -47,55 +48,76 @@ async function open() {
   const file = join(folder, 'backup')
   const restore = (path: string, options?: Partial<RestoreResourceOptions>) =>
     restoreResource(replica, { file, path, resources, ...options })
-  return { replica, restore, backup: () => replica.server.cluster.backup(file) }
+  const backup = () => replica.server.cluster.backup(file)
+
+  /** Takes a backup, restores one of its resources at another path, and returns that copy. */
+  async function restoreCopy<R extends Resource>(path: string, type: ResourceType<R>): Promise<R> {
+    await backup()
+    await restore(path, { to: `/new${path}` })
+    return (await replica.get(`/new${path}`, type))!
+  }
+
+  return { replica, restore, backup, restoreCopy }
 }
 
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   const found: T[] = []
   for await (const item of items) found.push(item)
   return found
 }
 
 describe('restoreResource', () => {
-  it('writes back each kind of data, in its order', async () => {
-    const { replica, restore, backup } = await open()
+  it('restores maps in their order', async () => {
+    const { replica, restoreCopy } = await open()
     const entries = Array.from({ length: 700 }, (_, at) => [700 - at, { at }] as const)
-
     const map = await replica.create('/map', DistributedMap)
     await map.setAll(entries)
     const sortedMap = await replica.create('/sorted', DistributedSortedMap)
     await sortedMap.set('a', 1)
 
+    const restoredMap = await restoreCopy('/map', DistributedMap)
+    const restoredSortedMap = await restoreCopy('/sorted', DistributedSortedMap)
+
+    expect(await collect(restoredMap)).toEqual(entries)
+    expect(await collect(restoredSortedMap)).toEqual([['a', 1]])
+  })
+
+  it('restores multimaps and sets', async () => {
+    const { replica, restoreCopy } = await open()
     const multiMap = await replica.create('/multi', DistributedMultiMap)
     await multiMap.replaceValues('a', [1, 2])
     const set = await replica.create('/set', DistributedSet)
     await set.add('a')
 
+    const restoredMultiMap = await restoreCopy('/multi', DistributedMultiMap)
+    const restoredSet = await restoreCopy('/set', DistributedSet)
+
+    expect(await restoredMultiMap.get('a')).toEqual([1, 2])
+    expect(await collect(restoredSet)).toEqual(['a'])
+  })
+
+  it('restores atomic values and counters', async () => {
+    const { replica, restoreCopy } = await open()
     const value = await replica.create('/value', DistributedAtomicValue)
     await value.set('a')
     const counter = await replica.create('/long', DistributedAtomicLong)
     await counter.set(7n)
 
+    const restoredValue = await restoreCopy('/value', DistributedAtomicValue)
+    const restoredCounter = await restoreCopy('/long', DistributedAtomicLong)
+
+    expect(await restoredValue.get()).toBe('a')
+    expect(await restoredCounter.get()).toBe(7n)
+  })
+
+  it('restores the remaining items of a queue in their order', async () => {
+    const { replica, restoreCopy } = await open()
     const queue = await replica.create('/queue', DistributedQueue<string>)
     for (const item of ['polled', 'first', 'second']) await queue.add(item)
     await queue.poll()
-    await backup()
-    for (const path of await replica.keys()) await restore(path, { to: `/new${path}` })
 
-    expect(await all((await replica.get('/new/map', DistributedMap))!)).toEqual(entries)
-    expect(await all((await replica.get('/new/sorted', DistributedSortedMap))!)).toEqual([['a', 1]])
+    const restored = await restoreCopy('/queue', DistributedQueue<string>)
 
-    const restoredMultiMap = await replica.get('/new/multi', DistributedMultiMap)
-    expect(await restoredMultiMap!.get('a')).toEqual([1, 2])
-    expect(await all((await replica.get('/new/set', DistributedSet))!)).toEqual(['a'])
-
-    const restoredValue = await replica.get('/new/value', DistributedAtomicValue)
-    expect(await restoredValue!.get()).toBe('a')
-
-    const restoredCounter = await replica.get('/new/long', DistributedAtomicLong)
-    expect(await restoredCounter!.get()).toBe(7n)
-
-    const restored = (await replica.get('/new/queue', DistributedQueue<string>))!
     expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
   })
 
@@ -116,7 +138,7 @@ describe('restoreResource', () => {
     expect(await restore('/map', { context })).toMatchObject({ type: 'map', commands: 2 })
 
     const restored = (await replica.get('/map', DistributedMap))!
-    await expect.poll(() => all(restored.keys()), { timeout: 10_000 }).toEqual(['lasting'])
+    await expect.poll(() => collect(restored.keys()), { timeout: 10_000 }).toEqual(['lasting'])
   })
 
   it('adds to a resource only if asked to, keeps newer values, and needs no other type of the backup', async () => {
@@ -137,6 +159,6 @@ describe('restoreResource', () => {
     expect(await replica.keys()).toEqual(['/before', '/ids', '/map'])
 
     await restore('/map', { merge: true, resources: [DistributedMap] })
-    expect(Object.fromEntries(await all(map))).toEqual({ a: 'new', b: 'old' })
+    expect(Object.fromEntries(await collect(map))).toEqual({ a: 'new', b: 'old' })
   })
 })

@@ -25,7 +25,7 @@ describe('DistributedAtomicValue', () => {
     expect(await one!.resource.getVersioned()).toBeUndefined()
   })
 
-  it('uses the persistence and ttl of withOptions, and refuses invalid ones', async () => {
+  it('uses the ttl of withOptions, unless a call has its own', async () => {
     const {
       cluster,
       parties: [one, other],
@@ -40,15 +40,16 @@ describe('DistributedAtomicValue', () => {
     one!.client.end('expired')
 
     expect(await other!.resource.withOptions({ consistency: 'SERIALIZABLE' }).get()).toBe('for good')
-    await expect(other!.resource.set('x', { ttl: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'ttl' })
-    await expect(other!.resource.set('x', { persistence: 'SOMETIMES' as never })).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'persistence',
-    })
-    await expect(other!.resource.setIfVersion(-1, 'x')).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'version',
-    })
+  })
+
+  it('rejects an invalid ttl, persistence or version', async () => {
+    const { parties } = await createFixture(DistributedAtomicValue<string>)
+    const value = parties[0]!.resource
+    const invalid = (option: string) => ({ code: 'COPYCAT_CONFIGURATION', option })
+
+    await expect(value.set('x', { ttl: 0 })).rejects.toMatchObject(invalid('ttl'))
+    await expect(value.set('x', { persistence: 'SOMETIMES' as never })).rejects.toMatchObject(invalid('persistence'))
+    await expect(value.setIfVersion(-1, 'x')).rejects.toMatchObject(invalid('version'))
   })
 })
 

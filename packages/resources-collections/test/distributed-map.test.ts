@@ -74,8 +74,14 @@ describe('DistributedMap', () => {
 
   it('rejects a value that cannot be encoded, and changes nothing', async () => {
     const map = await newMap<string, unknown>()
+
     const put = map.set('key', () => {})
     await expect(put).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+    expect(await map.isEmpty()).toBe(true)
+  })
+
+  it('rejects a missing version, and changes nothing', async () => {
+    const map = await newMap<string, unknown>()
 
     // The result for a key without a value.
     const version = (await map.getVersioned('key'))?.version as number
@@ -214,7 +220,7 @@ describe('DistributedMap', () => {
   })
 })
 
-type Model = { model: Map<string, [unknown, unknown]> }['model']
+type Model = Map<string, [key: unknown, value: unknown]>
 type Real = DistributedMap<unknown, unknown>
 
 const serializer = new Serializer()

@@ -65,7 +65,7 @@ write('app/node_modules/units/package.json', {
 
 write('app/node_modules/units/units.js', decorated('Meter', 6))
 
-async function failure(manifest: string | object, files: Readonly<Record<string, string>> = {}): Promise<unknown> {
+async function errorOfLoading(manifest: string | object, files: Readonly<Record<string, string>> = {}): Promise<unknown> {
   rmSync(path.join(root, 'broken'), { recursive: true, force: true })
   const folder = `broken/${crypto.randomUUID()}`
   write(`${folder}/package.json`, manifest)
@@ -86,14 +86,8 @@ describe('ManifestTypeResolver', () => {
 
     const serializer = new Serializer().resolve(resolver)
     const instance = (id: number): unknown => serializer.readObject(Uint8Array.of(0xd4, 0x43, 0, 0x91, id))
-    expect([1, 2, 3, 4, 5, 6].map((id) => (instance(id) as object).constructor.name)).toEqual([
-      'Own',
-      'Circle',
-      'Square',
-      'Red',
-      'Blue',
-      'Meter',
-    ])
+    const names = [1, 2, 3, 4, 5, 6].map((id) => (instance(id) as object).constructor.name)
+    expect(names).toEqual(['Own', 'Circle', 'Square', 'Red', 'Blue', 'Meter'])
 
     const shapes = (await import(pathToFileURL(path.join(root, 'app/node_modules/shapes/types.js')).href)) as {
       make: () => object
@@ -110,38 +104,41 @@ describe('ManifestTypeResolver', () => {
     expect(serializer.readObject<object>(Uint8Array.of(0xd4, 0x43, 0, 0x91, 7)).constructor.name).toBe('Point')
   })
 
-  it('reports the package with an invalid manifest or module', async () => {
-    const type = { type: 'module', name: 'faulty' }
+  const listing = (types: unknown): object => ({ type: 'module', name: 'faulty', copycat: { types } })
 
-    expect(await failure('{')).toMatchObject({
-      code: 'COPYCAT_REGISTRATION',
-      message: expect.stringContaining('is not valid JSON'),
-    })
-    expect(await failure('null')).toMatchObject({ message: expect.stringContaining('is not an object') })
-    expect(await failure({ ...type, copycat: { types: './a.js' } })).toMatchObject({
-      message: expect.stringContaining('copycat.types in the package.json of faulty must be a list'),
-    })
+  it.each([
+    ['{', 'is not valid JSON'],
+    ['null', 'is not an object'],
+    [listing('./a.js'), 'copycat.types in the package.json of faulty must be a list'],
+  ])('rejects the manifest %j', async (manifest, reason) => {
+    const error = await errorOfLoading(manifest)
 
-    for (const entry of ['../outside.js', 'fs', './../up.js', '/etc/passwd']) {
-      expect(await failure({ ...type, copycat: { types: [entry] } })).toMatchObject({
-        message: expect.stringContaining('is not a module of this package'),
-      })
-    }
-    expect(await failure({ ...type, copycat: { types: ['./a.js'] } })).toMatchObject({
-      message: 'module ./a.js of package faulty cannot be loaded',
-      cause: expect.any(Error),
-    })
-
-    expect(
-      await failure(
-        { ...type, copycat: { types: ['./a.js'] } },
-        { 'a.js': 'export const one = 1, two = null, three = class {}' },
-      ),
-    ).toMatchObject({ message: expect.stringContaining('exports no class with serializeWith') })
+    expect(error).toMatchObject({ code: 'COPYCAT_REGISTRATION', message: expect.stringContaining(reason) })
   })
 
-  it('finds nothing if nothing is listed, and reports a missing manifest', async () => {
+  it.each(['../outside.js', 'fs', './../up.js', '/etc/passwd'])('rejects %s, which is outside the package', async (entry) => {
+    const error = await errorOfLoading(listing([entry]))
+
+    expect(error).toMatchObject({ message: expect.stringContaining('is not a module of this package') })
+  })
+
+  it('names a module that cannot be loaded', async () => {
+    const error = await errorOfLoading(listing(['./a.js']))
+
+    expect(error).toMatchObject({ message: 'module ./a.js of package faulty cannot be loaded', cause: expect.any(Error) })
+  })
+
+  it('rejects a module that exports no types', async () => {
+    const error = await errorOfLoading(listing(['./a.js']), { 'a.js': 'export const one = 1, two = null, three = class {}' })
+
+    expect(error).toMatchObject({ message: expect.stringContaining('exports no class with serializeWith') })
+  })
+
+  it('finds nothing if nothing is listed', async () => {
     expect((await ManifestTypeResolver.load(path.join(root, 'bare'))).packages).toEqual([])
+  })
+
+  it('reports a missing manifest', async () => {
     await expect(ManifestTypeResolver.load(path.parse(root).root)).rejects.toThrow(/no package\.json/)
   })
 })

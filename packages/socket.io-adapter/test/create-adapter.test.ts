@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { once } from 'node:events'
-import { createServer, type Server as HttpServer } from 'node:http'
+import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { DistributedTopic } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
@@ -13,7 +13,6 @@ import { createAdapter } from '../src/index.ts'
 describe('Socket.IO on three servers', () => {
   let cluster: TestCluster
   const request = new AsyncLocalStorage<string>()
-  const https: HttpServer[] = []
   const servers: Server[] = []
   const clients: Socket[] = []
   const [first, second, third] = [0, 1, 2] as const
@@ -31,7 +30,6 @@ describe('Socket.IO on three servers', () => {
       await once(http, 'listening')
 
       const server = new Server(http, { adapter: await request.run('starter', createAdapter, topic) })
-      https.push(http)
       servers.push(server)
 
       const client = connect(`http://127.0.0.1:${(http.address() as AddressInfo).port}`, { transports: ['websocket'] })
@@ -120,7 +118,9 @@ describe('Socket.IO on three servers', () => {
   })
 
   it('collects the answers of all clients', async () => {
-    expect(new Set((await servers[first]!.timeout(10_000).emitWithAck('question')) as number[])).toEqual(new Set([0, 1, 2]))
+    const answers = (await servers[first]!.timeout(10_000).emitWithAck('question')) as number[]
+
+    expect(new Set(answers)).toEqual(new Set([first, second, third]))
   })
 
   it('lets servers talk to each other', async () => {
@@ -130,7 +130,8 @@ describe('Socket.IO on three servers', () => {
     await expect.poll(() => heard).toEqual([['text', 1]])
 
     for (const at of [second, third]) servers[at]!.on('who', (answer: (at: number) => void) => answer(at))
-    expect(new Set((await servers[first]!.serverSideEmitWithAck('who')) as number[])).toEqual(new Set([1, 2]))
+    const answers = (await servers[first]!.serverSideEmitWithAck('who')) as number[]
+    expect(new Set(answers)).toEqual(new Set([second, third]))
   })
 
   it('delivers 10 000 broadcasts of one turn to all clients, in order', { tags: 'heavy' }, async () => {

@@ -22,7 +22,11 @@ const growing: AtomicObject<CounterInput, CounterOutput> = {
   outputs: fc.option(fc.integer({ min: 0, max: 6 }), { nil: undefined }),
   create() {
     let value = 0
-    return (input) => (value += input.type === 'add' ? input.delta : input.type === 'increment' ? 1 : 0)
+    return (input) => {
+      if (input.type === 'add') value += input.delta
+      if (input.type === 'increment') value += 1
+      return value
+    }
   },
 }
 
@@ -35,33 +39,36 @@ interface Drawn {
   readonly fate: 'ok' | 'lost before' | 'lost after'
 }
 
-/** Many overlapping operations on one counter, a third of them with an unknown outcome. */
-const crowds: fc.Arbitrary<History<CounterInput, CounterOutput>> = fc
-  .array(
-    fc.record<Drawn>({
-      delta: fc.integer({ min: 0, max: 9 }),
-      call: fc.integer({ min: 0, max: 60 }),
-      delay: fc.integer({ min: 0, max: 40 }),
-      rest: fc.integer({ min: 0, max: 40 }),
-      fate: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'lost before', 'lost after'),
-    }),
-    { minLength: 60, maxLength: 60 },
-  )
-  .map((drawn) => {
-    let value = 0
-    const outputs = new Map<Drawn, number>()
-    for (const each of [...drawn].sort((a, b) => a.call + a.delay - b.call - b.delay))
-      if (each.fate !== 'lost before') outputs.set(each, (value += each.delta))
-    return new History(
-      drawn.map((each, client): RecordedOperation<CounterInput, CounterOutput> => {
-        const { delta, call, delay, rest, fate } = each
-        const open = { client, key: 'c', call, input: delta === 0 ? { type: 'get' as const } : { type: 'add' as const, delta } }
-        return fate === 'ok'
-          ? { ...open, outcome: 'ok', return: call + delay + rest, output: outputs.get(each)! }
-          : { ...open, outcome: 'unknown' }
-      }),
-    )
+const drawnOperation = fc.record<Drawn>({
+  delta: fc.integer({ min: 0, max: 9 }),
+  call: fc.integer({ min: 0, max: 60 }),
+  delay: fc.integer({ min: 0, max: 40 }),
+  rest: fc.integer({ min: 0, max: 40 }),
+  fate: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'lost before', 'lost after'),
+})
+
+/** Applies the operations in the order in which they take effect, and returns what their clients saw. */
+function play(drawn: readonly Drawn[]): RecordedOperation<CounterInput, CounterOutput>[] {
+  let value = 0
+  const outputs = new Map<Drawn, number>()
+  for (const each of drawn.toSorted((a, b) => a.call + a.delay - b.call - b.delay)) {
+    if (each.fate === 'lost before') continue
+
+    value += each.delta
+    outputs.set(each, value)
+  }
+
+  return drawn.map((each, client) => {
+    const { delta, call, delay, rest, fate } = each
+    const open = { client, key: 'c', call, input: delta === 0 ? { type: 'get' as const } : { type: 'add' as const, delta } }
+    return fate === 'ok'
+      ? { ...open, outcome: 'ok', return: call + delay + rest, output: outputs.get(each)! }
+      : { ...open, outcome: 'unknown' }
   })
+}
+
+/** Many overlapping operations on one counter, a third of them with an unknown outcome. */
+const crowds = fc.array(drawnOperation, { minLength: 60, maxLength: 60 }).map((drawn) => new History(play(drawn)))
 
 describe('a counter that never decreases', () => {
   it('gets the same verdict as by trying every order', () => {

@@ -38,17 +38,17 @@ function queueHistories({
   return fc.array(drawn, { minLength: count, maxLength: count }).map((each) => new History(play(each)))
 }
 
-function play(each: readonly Drawn[]): RecordedOperation<QueueInput, QueueOutput>[] {
+function play(drawn: readonly Drawn[]): RecordedOperation<QueueInput, QueueOutput>[] {
   const items: number[] = []
   const outputs = new Map<number, QueueOutput>()
-  const order = [...each.keys()].sort((a, b) => each[a]!.call + each[a]!.delay - each[b]!.call - each[b]!.delay)
+  const order = [...drawn.keys()].sort((a, b) => drawn[a]!.call + drawn[a]!.delay - drawn[b]!.call - drawn[b]!.delay)
   for (const at of order) {
-    if (each[at]!.fate === 'lost before') continue
-    if (each[at]!.isPut) items.push(at)
+    if (drawn[at]!.fate === 'lost before') continue
+    if (drawn[at]!.isPut) items.push(at)
     else outputs.set(at, items.shift() ?? null)
   }
 
-  return each.map(({ isPut, call, delay, rest, fate }, at) => {
+  return drawn.map(({ isPut, call, delay, rest, fate }, at) => {
     const open = {
       client: at,
       key: 'q',
@@ -83,21 +83,16 @@ describe('a queue in which each item is enqueued once', () => {
     expect(seen.illegal).toBeGreaterThan(100)
   })
 
-  it('is checked in few steps when two dozen operations overlap', () => {
-    fc.assert(
-      fc.property(queueHistories({ count: 24, span: 12, lostPercent: 0 }), (history) => {
-        const result = check(history, queueModel(), { maxSteps: 20_000 })
-        expect(result.verdict, report(result)).toBe('linearizable')
-      }),
-      { numRuns: 100, seed: 1 },
-    )
-    fc.assert(
-      fc.property(queueHistories({ count: 24, span: 12, lostPercent: 8 }), (history) => {
-        const result = check(history, queueModel(), { maxSteps: 300_000 })
-        expect(result.verdict, report(result)).toBe('linearizable')
-      }),
-      { numRuns: 100, seed: 1 },
-    )
+  it.each([
+    { lostPercent: 0, maxSteps: 20_000 },
+    { lostPercent: 8, maxSteps: 300_000 },
+  ])('is checked in $maxSteps steps if 24 operations overlap and $lostPercent percent are lost', ({ lostPercent, maxSteps }) => {
+    const property = fc.property(queueHistories({ count: 24, span: 12, lostPercent }), (history) => {
+      const result = check(history, queueModel(), { maxSteps })
+      expect(result.verdict, report(result)).toBe('linearizable')
+    })
+
+    fc.assert(property, { numRuns: 100, seed: 1 })
   })
 
   it('is reported with the recorded times and items', () => {
@@ -147,12 +142,10 @@ function withChange(
   const operation = changed[first]!
   const partner = changed[second]!
 
-  if (kind === 'swap')
-    [changed[first], changed[second]] = [
-      { ...operation, output: partner.output },
-      { ...partner, output: operation.output },
-    ]
-  else if (kind === 'peek') changed[first] = { ...operation, input: { type: 'peek' } }
+  if (kind === 'swap') {
+    changed[first] = { ...operation, output: partner.output }
+    changed[second] = { ...partner, output: operation.output }
+  } else if (kind === 'peek') changed[first] = { ...operation, input: { type: 'peek' } }
   else if (kind === 'empty') changed[first] = { ...operation, output: null }
   else if (kind === 'size') changed[first] = { ...operation, input: { type: 'size' }, output: other % 4 }
   else if (kind === 'shrink') changed[first] = { ...operation, return: operation.call + (other % 3) }

@@ -1,20 +1,37 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { ProgramOrder } from '../src/store/program-order.ts'
 
-it('ProgramOrder finds a read that misses an earlier put of its client, whichever is answered first', () => {
-  const order = new ProgramOrder()
+describe('ProgramOrder', () => {
+  // Commands are numbered by their client, and take effect at an index of the log.
+  const command = 2
+  const index = 14
 
-  expect(order.put('a', 1, 10)).toBeUndefined()
-  expect(order.read('a', 1, 10)).toBeUndefined()
-  expect(order.read('a', 1, 12)).toBeUndefined()
+  it('accepts reads that see the earlier put of their client', () => {
+    const order = new ProgramOrder()
 
-  // Asked after command 2, which took effect at 14.
-  expect(order.read('a', 2, 13)).toBeUndefined()
-  expect(order.put('a', 2, 14)).toEqual({ read: 13, put: 14 })
-  expect(order.read('a', 2, 13)).toEqual({ read: 13, put: 14 })
+    expect(order.put('a', command, index)).toBeUndefined()
+    expect(order.read('a', command, index)).toBeUndefined()
+    expect(order.read('a', command, index + 2)).toBeUndefined()
+  })
 
-  // Asked before command 3.
-  expect(order.put('a', 3, 16)).toBeUndefined()
-  expect(order.read('a', 2, 15)).toBeUndefined()
-  expect(order.read('b', 3, 1)).toBeUndefined()
+  it('finds a read that misses an earlier put, whichever is answered first', () => {
+    const order = new ProgramOrder()
+    order.put('a', command - 1, 10)
+    order.read('a', command - 1, 12)
+    const violation = { read: index - 1, put: index }
+
+    expect(order.read('a', command, index - 1)).toBeUndefined()
+    expect(order.put('a', command, index)).toEqual(violation)
+    expect(order.read('a', command, index - 1)).toEqual(violation)
+  })
+
+  it('accepts a read that misses a later put, or a put of another key', () => {
+    const order = new ProgramOrder()
+    order.put('a', command, index)
+    order.read('a', command, index - 1)
+
+    expect(order.put('a', command + 1, index + 2)).toBeUndefined()
+    expect(order.read('a', command, index + 1)).toBeUndefined()
+    expect(order.read('b', command + 1, 1)).toBeUndefined()
+  })
 })

@@ -42,13 +42,7 @@ function synced(log: Log): Promise<void> {
  * One of three members, whose log has `entries` entries. Each one was synced before the next was written. Also an atlas that
  * knows it.
  */
-async function memberWith({
-  entries,
-  seed = 1,
-}: {
-  entries: number
-  seed?: number
-}): Promise<{ machine: Machine; atlas: FaultAtlas; segments: readonly string[] }> {
+async function memberWith({ entries, seed = 1 }: { entries: number; seed?: number }) {
   const machine = new Machine(seed)
   const { log } = await openMember(machine)
   for (let index = 1; index <= entries; index++) {
@@ -61,8 +55,13 @@ async function memberWith({
   return { machine, atlas, segments: segmentPaths(machine.disk, 'data/log') }
 }
 
+const blockBytes = 264
+
 /** Offset of block `number`, counted from 0, in the segments of these tests. */
-const offsetOf = (number: number): number => 512 + number * 264
+const offsetOf = (number: number): number => 512 + number * blockBytes
+
+/** An offset inside the body of a block, just after its header of 64 bytes. */
+const inBodyOf = (number: number): number => offsetOf(number) + 64 + 6
 
 /** Size of the file of term and vote: one slot in each of two pages. */
 const metaBytes = 4_096 + 512
@@ -122,38 +121,36 @@ describe('FaultAtlas: which members may be corrupt', () => {
     const atlas = new FaultAtlas(3, 'unrestricted')
     atlas.corrupt(2)
 
-    expect(atlas.allowsCorruption(1) && atlas.mayCorrupt(1, 'data/meta', 0, 1) && atlas.mayLose(1, 'data/meta')).toBe(true)
+    expect(atlas.allowsCorruption(1)).toBe(true)
+    expect(atlas.mayCorrupt(1, 'data/meta', 0, 1)).toBe(true)
+    expect(atlas.mayLose(1, 'data/meta')).toBe(true)
   })
 })
 
 describe('FaultAtlas: which bytes may be corrupt', () => {
-  it('allows corruption of blocks that a mark in the same segment covers, but not to the last ones', async () => {
+  it('allows corruption of blocks that a mark in the same segment covers, but not of the last ones', async () => {
     const { machine, segments } = await memberWith({ entries: 4 })
 
     // The fourth block says that the third one is synced. Nothing says that the fourth one is.
-    expect([0, 1, 2, 3].map((block) => machine.disk.rot(segments[0]!, offsetOf(block) + 70, 1))).toEqual([
-      true,
-      false,
-      false,
-      false,
-    ])
+    const hasRotted = [0, 1, 2, 3].map((block) => machine.disk.rot(segments[0]!, inBodyOf(block), 1))
+    expect(hasRotted).toEqual([true, false, false, false])
 
     const other = await memberWith({ entries: 4, seed: 2 })
-    expect(other.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 1)).toBe(true)
+    expect(other.machine.disk.rot(segments[0]!, inBodyOf(2), 1)).toBe(true)
 
     const third = await memberWith({ entries: 4, seed: 3 })
-    expect(third.machine.disk.rot(segments[0]!, offsetOf(3) + 70, 1)).toBe(false)
-    expect(third.machine.disk.rot(segments[0]!, offsetOf(2) + 70, 264)).toBe(false)
+    expect(third.machine.disk.rot(segments[0]!, inBodyOf(3), 1)).toBe(false)
+    expect(third.machine.disk.rot(segments[0]!, inBodyOf(2), blockBytes)).toBe(false)
   })
 
-  it('allows corruption of the last block once the mark of an idle writer covers it, but not to that mark', async () => {
+  it('allows corruption of the last block once the mark of an idle writer covers it, but not of that mark', async () => {
     const { machine, atlas, segments } = await memberWith({ entries: 4 })
 
     await machine.pass(3_000_000)
 
-    expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(3) + 70, 1)).toBe(true)
+    expect(atlas.mayCorrupt(1, segments[0]!, inBodyOf(3), 1)).toBe(true)
     expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(4) + 10, 1)).toBe(false)
-    expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(3) + 70, 264)).toBe(false)
+    expect(atlas.mayCorrupt(1, segments[0]!, inBodyOf(3), blockBytes)).toBe(false)
   })
 
   it('allows no corruption of a mark before a block without a mark: recovery would treat both as unfinished writes', async () => {
@@ -173,11 +170,11 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     expect(machine.disk.durableFile(segment!)!.subarray(offsetOf(1), offsetOf(1) + 4)).toEqual(
       machine.disk.durableFile(segment!)!.subarray(offsetOf(0), offsetOf(0) + 4),
     )
-    expect(atlas.mayCorrupt(1, segment!, offsetOf(0) + 70, 1)).toBe(true)
+    expect(atlas.mayCorrupt(1, segment!, inBodyOf(0), 1)).toBe(true)
     expect(atlas.mayCorrupt(1, segment!, offsetOf(1) + 45, 4)).toBe(false)
   })
 
-  it('allows corruption of the header of a segment, to the identity, and to one or both copies of term and vote', async () => {
+  it('allows corruption of the header of a segment, of the identity, and of one or both copies of term and vote', async () => {
     const { atlas, segments } = await memberWith({ entries: 4 })
     expect(atlas.mayCorrupt(1, segments[0]!, 100, 4)).toBe(true)
     expect(atlas.mayCorrupt(1, 'data/identity', 3, 1)).toBe(true)
@@ -201,7 +198,8 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
 
     expect(segments.length).toBeGreaterThan(2)
     expect(segments.map((path) => atlas.mayLose(1, path))).toEqual(segments.map((_, at) => at > 0 && at < segments.length - 1))
-    expect(atlas.mayLose(1, 'data/identity') && atlas.mayLose(1, 'data/meta')).toBe(true)
+    expect(atlas.mayLose(1, 'data/identity')).toBe(true)
+    expect(atlas.mayLose(1, 'data/meta')).toBe(true)
     expect(atlas.mayLose(1, 'data/log/spare.tmp')).toBe(false)
   })
 

@@ -6,6 +6,8 @@ import { commands, type ScriptedServer, type WatchedCluster } from './watched-cl
 
 const size = 104
 const last: LogPosition = { index: 3, term: 1 }
+const correctHash = 12
+const wrongHash = 99
 
 function request({ index, term }: LogPosition): InstallSnapshotRequest {
   return { type: 'InstallSnapshotRequest', term: 1, lastIndex: index, lastTerm: term, size, offset: 0, round: 0 }
@@ -21,7 +23,7 @@ function follower(cluster: WatchedCluster): ScriptedServer {
 describe('the checks of snapshots', () => {
   it('report nothing when a follower installs one and goes on, also after a restart', () => {
     const cluster = correctCluster()
-    const three = follower(cluster).keeps(last).installs(last, 12).resets(last).is({}).sends(1, installed)
+    const three = follower(cluster).keeps(last).installs(last, correctHash).resets(last).is({}).sends(1, installed)
     const next = commands(4, 1, 'd')
 
     cluster.server(1).sends(3, request(last)).core.matches.set(3, 3)
@@ -36,11 +38,13 @@ describe('the checks of snapshots', () => {
   })
 
   it('report a snapshot that no leader has sent (I10)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).votes(1, 1).keeps(last).installs(last, 12))).toBe('I10')
+    expect(violationAfter((cluster) => cluster.server(3).votes(1, 1).keeps(last).installs(last, correctHash))).toBe('I10')
   })
 
   it('report an answer to a snapshot that is not durable (I12)', () => {
-    expect(violationAfter((cluster) => follower(cluster).installs(last, 12).resets(last).sends(1, installed))).toBe('I12')
+    expect(violationAfter((cluster) => follower(cluster).installs(last, correctHash).resets(last).sends(1, installed))).toBe(
+      'I12',
+    )
   })
 
   it('report a log with committed entries that is dropped for an older snapshot (I14)', () => {
@@ -48,29 +52,30 @@ describe('the checks of snapshots', () => {
   })
 
   it('report a server that follows another configuration than its log has (I18)', () => {
-    expect(
-      violationAfter((cluster) => {
-        const { servers } = cluster.server(2).core.configuration
-        cluster.server(2).is({ configuration: { servers, settings: { leases: true } } })
-      }),
-    ).toBe('I18')
+    const violation = violationAfter((cluster) => {
+      const { servers } = cluster.server(2).core.configuration
+      cluster.server(2).is({ configuration: { servers, settings: { leases: true } } })
+    })
+
+    expect(violation).toBe('I18')
   })
 
   it('report a snapshot with another state than the log leads to (I23)', () => {
-    expect(violationAfter((cluster) => follower(cluster).keeps(last).installs(last, 99))).toBe('I23')
-    expect(
-      violationAfter((cluster) => {
-        const two = cluster.server(2).keeps(last)
-        two.stops()
-        two.machine.hash = 99
-        two.starts([1, 1, 1], last)
-      }),
-    ).toBe('I23')
+    expect(violationAfter((cluster) => follower(cluster).keeps(last).installs(last, wrongHash))).toBe('I23')
+
+    const afterRestart = violationAfter((cluster) => {
+      const two = cluster.server(2).keeps(last)
+      two.stops()
+      two.machine.hash = wrongHash
+      two.starts([1, 1, 1], last)
+    })
+    expect(afterRestart).toBe('I23')
   })
 
   it('report a snapshot of entries that are not committed, and one that takes a server back (I24)', () => {
     const other = { index: 3, term: 7 }
-    expect(violationAfter((cluster) => cluster.server(3).receives(1, request(other)).installs(other, 12))).toBe('I24')
+    expect(violationAfter((cluster) => cluster.server(3).receives(1, request(other)).installs(other, correctHash))).toBe('I24')
+
     const older = { index: 1, term: 1 }
     expect(violationAfter((cluster) => cluster.server(2).receives(1, request(older)).installs(older, 11))).toBe('I24')
   })
