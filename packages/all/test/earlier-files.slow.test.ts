@@ -40,8 +40,8 @@ class Site {
       openTimeout: 30_000,
       ...options,
     })
-
     onTestFinished(() => copycat.close())
+
     return copycat
   }
 }

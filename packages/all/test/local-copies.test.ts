@@ -65,8 +65,8 @@ describe('A local copy', () => {
     const [{ copycat }] = await openShops()
     const set = await copycat.create('/set', DistributedSet<string>)
     const value = await copycat.create('/value', DistributedAtomicValue<string>)
-
     const group = await copycat.create('/group', DistributedGroup<string>)
+
     const [first] = await Promise.all([group.join('old'), set.add('old'), value.set('old')])
     const copies = await Promise.all([set.local(), value.local(), group.local()])
     const state = (): unknown => [[...copies[0]], copies[1].get(), copies[2].members().map(({ metadata }) => metadata)]
@@ -93,9 +93,9 @@ describe('A local copy', () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap<unknown, Date[]>)
     const set = await copycat.create('/set', DistributedSet<number[]>)
-
     const value = await copycat.create('/value', DistributedAtomicValue<number[]>)
     const group = await copycat.create('/group', DistributedGroup<number[]>)
+
     const [ofMap, ofSet, ofValue, ofGroup] = await Promise.all([map.local(), set.local(), value.local(), group.local()])
     ofMap.onChange((change) => change.value!.pop())
 

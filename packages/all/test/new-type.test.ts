@@ -133,8 +133,8 @@ describe('a new type in a rolling update', () => {
     const { cluster, client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const lock = await client.create('/lock', DistributedLock)
-
     const counter = await client.create('/counter', DistributedAtomicLong)
+
     const both = () =>
       client.transaction((tx) => {
         tx.on(counter).set(1)

@@ -31,8 +31,8 @@ it.each([
     const limits = await cluster.until(replica.create('/limits', DistributedRateLimiter))
     const orders = await cluster.until(replica.create('/orders', DistributedJobQueue))
     const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
-
     const api = limits.of('api', { max: 100, duration: 600_000, onUnreachable: 'allow' })
+
     await cluster.until(times(40, () => api.take('10.0.0.9')))
 
     for (let first = 0; first < keys; first += 100) {

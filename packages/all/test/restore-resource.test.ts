@@ -18,7 +18,6 @@ async function open(resources: RestoreResourceOptions['resources']) {
     resources,
     logger: silentLogger,
   })
-
   onTestFinished(async () => {
     await replica.close()
     await rm(folder, { recursive: true })

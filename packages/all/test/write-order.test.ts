@@ -20,7 +20,6 @@ async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[
   const long = await copycat.create('/long', all.DistributedAtomicLong)
   const value = await copycat.create('/value', all.DistributedAtomicValue<number>)
   const jobs = await copycat.create('/jobs', all.DistributedJobQueue<number>)
-
   const map = await copycat.create('/map', all.DistributedMap<string, number>)
   const queue = await copycat.create('/queue', all.DistributedQueue<number>)
   const set = await copycat.create('/set', all.DistributedSet<number>)

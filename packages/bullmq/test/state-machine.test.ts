@@ -148,8 +148,8 @@ describe('long work', () => {
 
     queues.add(...many(1_200, () => newJob()))
     const pages: number[] = []
-
     let cursor: commands.CleanCursor | undefined
+
     do {
       const page = queues.send(commands.Clean, { state: 'waiting', olderThan: undefined, limit: 1e6, cursor })
       pages.push(page.ids.length)

@@ -27,7 +27,6 @@ it(
     const env = { ...process.env, COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: join(folder, 'data') }
     const server = spawn(process.execPath, [...main, 'server', '--config', join(folder, 'config')], { env })
     const exited = once(server, 'exit')
-
     onTestFinished(async () => {
       server.kill('SIGKILL')
       await exited

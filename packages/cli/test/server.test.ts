@@ -128,8 +128,8 @@ describe('copycat server', () => {
     const terminalOf = (id: number) =>
       Object.assign(new FakeTerminal({ COPYCAT_MEMBERS: `${id}=127.0.0.1:0` }), { signal: ending.signal })
     const first = terminalOf(1)
-
     const second = terminalOf(2)
+
     const serving = runCli(['server', '--id', '1', '--data-dir', dataDir], first)
     onTestFinished(async () => {
       ending.abort()

@@ -109,8 +109,8 @@ export class LoneLeader {
       recovery: 'close',
       ...options,
     })
-
     onTestFinished(() => client.close())
+
     return client
   }
 

@@ -81,7 +81,6 @@ describe('the view of a cluster', () => {
 
   it('keeps the members in view when none of them answers', () => {
     const before = clusterView([answer(1), answer(2, { state: 'leader' }), answer(3)], 1_000)
-
     const view = clusterView([silence(1), silence(2), silence(3)], 2_000, before)
 
     expect(view).toMatchObject({ term: 4, canWrite: false, commitIndex: 100 })

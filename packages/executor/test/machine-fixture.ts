@@ -91,8 +91,8 @@ export function puppet(register?: (executor: Executor) => void, options: StateMa
   const machine = new Puppet(register)
   const events: unknown[] = []
   const released: number[] = []
-
   const errors: unknown[] = []
+
   const executor = new StateMachineExecutor(machine, {
     serializer,
     onTimerError: (error) => errors.push(error),

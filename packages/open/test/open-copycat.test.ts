@@ -26,7 +26,6 @@ function newProject(): Project {
   const lines: string[] = []
   const opened: CopycatInstance[] = []
   const levels = ['info', 'warn', 'error'].map((level) => [level, (line: string) => void lines.push(`${level} ${line}`)] as const)
-
   onTestFinished(async () => {
     for (const copycat of opened) await copycat.drain({ timeout: 0 })
     rmSync(dataDir, { recursive: true, force: true })

@@ -24,6 +24,7 @@ export class Auction extends StateMachine {
     executor.register(Bid, this.bid)
     executor.register(Highest, () => this.state.highest)
   }
+
   bid({ operation: { amount } }: Commit<Bid>): boolean {
     if (amount <= this.state.highest) return false
 

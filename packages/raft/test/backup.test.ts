@@ -30,8 +30,8 @@ async function copyFile(name: string, from: MemoryFileSystem, to: MemoryFileSyst
 async function disksWithBackup(): Promise<readonly MemoryFileSystem[]> {
   const disks = memoryDisks(3)
   const old = clusterOn(disks)
-
   await old.openAll()
+
   const client = await old.client()
   await client.submit(new Write('page', 'old'))
 
@@ -106,8 +106,8 @@ describe('a backup', () => {
   it('starts a new cluster with everything that was acknowledged before it', async () => {
     const disks = await disksWithBackup()
     const restored = clusterOn(disks, 'backup')
-
     await restored.openAll()
+
     const client = await restored.client()
     expect(await client.submit(new Write('page', 'new'))).toMatch(/^old at/)
 
@@ -128,8 +128,8 @@ describe('a backup', () => {
   ])('is reported if it is ignored: restoring %s over a cluster that began with %s', async (restore, origin, expected) => {
     const disks = (await disksWithBackup()).slice(0, 1)
     const first = clusterOn(disks, origin)
-
     await first.openAll()
+
     await first.server(1).cluster.backup('later')
     await first.close()
 

@@ -143,9 +143,9 @@ describe('events', () => {
 
   it.each(['leader', 'follower'] as const)('reach a session that gets them as it registers, at a %s', async (role) => {
     cluster = new Cluster(memoryDisks(3), () => new Greeter())
-
     await cluster.openAll()
     const client = await cluster.clientAt(role, tuned({ requestTimeout: 600_000 }))
+
     const notes = recordEvents(client)
     await client.submit(new Notes())
 

@@ -116,9 +116,9 @@ it.each([
   [2, /the change is in progress; the disk of member 3 is nearly full \(.* free, .* needed\)/],
 ])('names the full disk of a member that joins %i voters and cannot store the log', async (voters, expected) => {
   cluster = new Cluster(memoryDisks(voters))
-
   await cluster.openAll()
   const client = await cluster.client()
+
   await Promise.all(Array.from({ length: 10_000 }, () => client.submit(new Add(1))))
 
   const fileSystem = new MemoryFileSystem({ capacity: 60_000 })

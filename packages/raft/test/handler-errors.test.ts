@@ -90,8 +90,8 @@ describe('the error of a handler', () => {
   ])('with %s reaches the caller with the code %s', async (what, code, data) => {
     cluster = new Cluster([new MemoryFileSystem()], () => new Thrower())
     await cluster.openAll()
-
     const client = await cluster.client()
+
     for (const operation of [new Throw(what), new Ask(what)]) {
       const error = (await client.submit(operation).catch((reason: unknown) => reason)) as ApplicationError
       expect(error).toBeInstanceOf(ApplicationError)
@@ -104,9 +104,9 @@ describe('the error of a handler', () => {
 describe('whatever a handler throws', () => {
   it.each(Object.keys(strange))('is the result of its operation and stops nobody: %s', async (what) => {
     cluster = new Cluster([new MemoryFileSystem()], () => new Thrower())
-
     await cluster.openAll()
     const client = await cluster.client()
+
     for (const operation of [new Throw(what), new Ask(what)]) {
       const error: unknown = await client.submit(operation, { timeout: 5_000 }).catch((reason: unknown) => reason)
       expect(CopycatError.is(error, 'COPYCAT_TIMEOUT')).toBe(false)
@@ -145,9 +145,9 @@ describe('whatever a handler throws', () => {
     ['follower', Consistency.SERIALIZABLE],
   ] as const)('stops a %s that runs out of stack in a query, and not its process: %s', async (role, consistency) => {
     cluster = new Cluster(memoryDisks(2), () => new Thrower())
-
     await cluster.openAll()
     const client = await cluster.clientAt(role)
+
     const { memberId } = await cluster.leader()
     const server = cluster.allServers.find((candidate) => (candidate.memberId === memberId) === (role === 'leader'))!
 

@@ -33,8 +33,8 @@ describe('a frame of commands that takes more than a block', () => {
   it('is answered in parts, and the client asks again for the rest', async () => {
     const cluster = new Cluster([new MemoryFileSystem()])
     onTestFinished(() => cluster.close())
-
     await cluster.openAll()
+
     const transport = cluster.transport()
     const connection = await transport.connect(cluster.members[0]!)
     const session = await registerRaw(connection)

@@ -13,8 +13,8 @@ const limitsOfAll = (): unknown => cluster.allServers.map((server) => server.clu
 describe('the limits of a cluster', () => {
   it('are those of the options of its first leader, on all members', async () => {
     cluster = new Cluster(memoryDisks(3), undefined, { maxSessions: 2 })
-
     await cluster.openAll()
+
     await cluster.client()
     await cluster.client()
     await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('the cluster has 2 sessions, which is the limit')

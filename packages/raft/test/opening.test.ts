@@ -28,9 +28,9 @@ it('a server that applies its log for longer than openTimeout still opens, and s
   const lines: string[] = []
   const logger = { info: (line: string) => void lines.push(line) }
   cluster = new Cluster([new MemoryFileSystem()], () => new Thinker(), { logger, checkDeterminism: false })
-
   await cluster.openAll()
   const client = await cluster.client()
+
   await Promise.all(Array.from({ length: 600 }, () => client.submit(new Think())))
   await client.close()
   await cluster.server(1).close()
@@ -47,8 +47,8 @@ it('a server that applies its log for longer than openTimeout still opens, and s
 it('a member that the others cannot reach at its address says that it waits for them to connect', async () => {
   const lines: string[] = []
   cluster = new Cluster(memoryDisks(3))
-
   await cluster.openAll()
+
   await cluster.server(3).close()
 
   // It listens elsewhere, as a replaced pod does while the others still have its old address in their DNS cache.
@@ -77,7 +77,6 @@ it('a server uses the serializer that it is given', async () => {
   const serializer = new Serializer().register(Money)
   cluster = new Cluster([new MemoryFileSystem()], () => new Till(), { serializer })
   await cluster.openAll()
-
   const client = await cluster.client({ serializer })
 
   expect(await client.submit(new Pay())).toStrictEqual(new Money())

@@ -223,8 +223,8 @@ describe('the survivor of two voters', () => {
   it('removes the other by force while it is still opening, even before it has read its log', async () => {
     const fileSystem = new MemoryFileSystem()
     cluster = new Cluster([fileSystem, new MemoryFileSystem()])
-
     await cluster.openAll()
+
     await cluster.closeServers()
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
     const shared = { transport: cluster.transport(), context: cluster.time.context, logger: silentLogger }

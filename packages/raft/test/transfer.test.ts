@@ -161,9 +161,9 @@ describe('drain', () => {
     const lines: string[] = []
     const fileSystems = memoryDisks(3)
     cluster = new Cluster(fileSystems, undefined, { logger: { info: (line) => void lines.push(line) } })
-
     await cluster.openAll()
     const leader = await cluster.leader()
+
     await leader.drain()
     expect(lines.filter((line) => line.includes('audit'))).toEqual([])
 

@@ -62,9 +62,9 @@ export async function openCluster(
       }),
     ),
   )
-
   onTestFinished(async () => {
     await Promise.all(replicas.map((replica) => replica.close()))
   })
+
   return { network, members, replicas }
 }

@@ -22,18 +22,19 @@ class Registry extends Resource {
 
 describe('CopycatReplica', () => {
   it('forms a cluster in which every replica sees what another wrote', async () => {
-    const {
-      replicas: [one, two, three],
-    } = await openCluster(3)
-    const users = await one!.create('/users', DistributedMap<string, { name: string }>)
+    const { replicas } = await openCluster(3)
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const three = replicas[2]!
+    const users = await one.create('/users', DistributedMap<string, { name: string }>)
     expect(await users.set('ada', { name: 'Ada' })).toBeUndefined()
 
-    const same = await two!.get('/users', DistributedMap<string, { name: string }>)
+    const same = await two.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
     expect(await same!.getAndSet('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
     expect(await users.get('ada')).toEqual({ name: 'Ada Lovelace' })
-    expect(await three!.keys('/')).toEqual(['/users'])
-    expect(await three!.exists('/users')).toBe(true)
+    expect(await three.keys('/')).toEqual(['/users'])
+    expect(await three.exists('/users')).toBe(true)
 
     const leaders = [one, two, three].map((replica) => replica!.server.leader)
     expect(new Set(leaders).size).toBe(1)
@@ -55,16 +56,16 @@ describe('CopycatReplica', () => {
   })
 
   it('keeps instances of a deleted resource unusable on every replica', async () => {
-    const {
-      replicas: [one, two],
-    } = await openCluster(3)
-    const old = await one!.create('/a', DistributedMap<string, number>)
-    const other = await two!.create('/a', DistributedMap<string, number>)
+    const { replicas } = await openCluster(3)
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const old = await one.create('/a', DistributedMap<string, number>)
+    const other = await two.create('/a', DistributedMap<string, number>)
 
     await old.set('key', 1)
-    expect(await two!.delete('/a')).toBe(true)
+    expect(await two.delete('/a')).toBe(true)
 
-    const fresh = await one!.create('/a', DistributedMap<string, number>)
+    const fresh = await one.create('/a', DistributedMap<string, number>)
     expect(await fresh.get('key')).toBeUndefined()
     for (const dead of [old, other]) {
       await expect(dead.set('key', 2)).rejects.toMatchObject({ name: 'ResourceDeletedError', outcome: 'not-applied', path: '/a' })
@@ -141,13 +142,13 @@ describe('CopycatReplica', () => {
   })
 
   it('names both types when the path holds another one', async () => {
-    const {
-      replicas: [one, two],
-    } = await openCluster(2, () => [DistributedMap, Registry])
+    const { replicas } = await openCluster(2, () => [DistributedMap, Registry])
+    const one = replicas[0]!
+    const two = replicas[1]!
 
-    await one!.create('/a', DistributedMap)
+    await one.create('/a', DistributedMap)
 
-    await expect(two!.create('/a', Registry)).rejects.toMatchObject({
+    await expect(two.create('/a', Registry)).rejects.toMatchObject({
       name: 'ResourceTypeError',
       requested: 'registry',
       actual: 'map',
@@ -157,9 +158,10 @@ describe('CopycatReplica', () => {
   it('creates no resource of a type that one voter does not know', async () => {
     const typesOf = (memberId: number): ResourceType[] => (memberId === 3 ? [DistributedMap] : [DistributedMap, Registry])
 
-    const {
-      replicas: [one, two, three],
-    } = await openCluster(3, typesOf)
+    const { replicas } = await openCluster(3, typesOf)
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const three = replicas[2]!
 
     for (const replica of [one, two, three]) {
       const created = replica!.create('/a', Registry).then((registry) => registry.waitUntilCreated({ timeout: 600 }))
@@ -169,9 +171,9 @@ describe('CopycatReplica', () => {
         outcome: 'not-applied',
       })
     }
-    expect(await one!.exists('/a')).toBe(false)
+    expect(await one.exists('/a')).toBe(false)
 
-    await one!.create('/a', DistributedMap)
+    await one.create('/a', DistributedMap)
   })
 
   it('serves clients of its transport', async () => {
@@ -210,7 +212,6 @@ describe('CopycatReplica', () => {
         }),
       ),
     )
-
     onTestFinished(async () => {
       await Promise.all(replicas.map((replica) => replica.close()))
     })
@@ -300,17 +301,16 @@ describe('CopycatReplica', () => {
   })
 
   it('runs as a cluster of one', async () => {
-    const {
-      replicas: [replica],
-    } = await openCluster(1)
-    const map = await replica!.create('/a', DistributedMap<string, number>)
+    const { replicas } = await openCluster(1)
+    const replica = replicas[0]!
+    const map = await replica.create('/a', DistributedMap<string, number>)
 
     await map.set('a', 1)
 
     expect(await map.get('a')).toBe(1)
-    expect(replica!.isOpen).toBe(true)
-    expect(replica!.server.memberId).toBe(1)
-    expect(replica!.session.id).toBeGreaterThan(0)
+    expect(replica.isOpen).toBe(true)
+    expect(replica.server.memberId).toBe(1)
+    expect(replica.session.id).toBeGreaterThan(0)
   })
 
   it('is built by the builder with the same options, then opened', async () => {
@@ -333,17 +333,16 @@ describe('CopycatReplica', () => {
   })
 
   it('refuses calls after it was closed, and can be closed twice', async () => {
-    const {
-      replicas: [replica],
-    } = await openCluster(1)
-    const map = await replica!.create('/a', DistributedMap<string, number>)
+    const { replicas } = await openCluster(1)
+    const replica = replicas[0]!
+    const map = await replica.create('/a', DistributedMap<string, number>)
 
-    await Promise.all([replica!.close(), replica!.close()])
+    await Promise.all([replica.close(), replica.close()])
 
-    expect(replica!.isOpen).toBe(false)
-    await expect(replica!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+    expect(replica.isOpen).toBe(false)
+    await expect(replica.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect(map.set('a', 1)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    await expect(replica!.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+    await expect(replica.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
   it('reports whether it can write, and if not, why and since when', async () => {
@@ -371,13 +370,13 @@ describe('CopycatReplica', () => {
   })
 
   it('reports since when its session has been in doubt', async () => {
-    const {
-      replicas: [one, two],
-    } = await openCluster(2, undefined, { sessionTimeout: 2_000 })
-    await two!.close()
+    const { replicas } = await openCluster(2, undefined, { sessionTimeout: 2_000 })
+    const one = replicas[0]!
+    const two = replicas[1]!
+    await two.close()
 
     const age = async (): Promise<number> => {
-      const { problems } = await one!.health()
+      const { problems } = await one.health()
       return time().context.wall() - (problems.find(({ code }) => code === 'COPYCAT_SESSION_SUSPENDED')?.since ?? Infinity)
     }
 
@@ -400,28 +399,28 @@ describe('CopycatReplica', () => {
   })
 
   it('lets calls in flight settle when it is drained, and refuses new ones', async () => {
-    const {
-      replicas: [one, two],
-    } = await openCluster(3)
-    const map = await one!.create('/a', DistributedMap<number, number>)
+    const { replicas } = await openCluster(3)
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const map = await one.create('/a', DistributedMap<number, number>)
     const writes = Promise.all(Array.from({ length: 20 }, (_, key) => map.set(key, key)))
-    const drained = one!.drain()
+    const drained = one.drain()
 
-    await expect(one!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+    await expect(one.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
 
     await writes
     await drained
-    const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
+    const mapOnTwo = await two.get('/a', DistributedMap<number, number>)
     expect(await mapOnTwo!.size()).toBe(20)
-    await expect(two!.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
+    await expect(two.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
   })
 
   it('lets the application finish its work when it is drained, with all calls that the work needs', async () => {
-    const {
-      replicas: [one, two],
-    } = await openCluster(3, () => [DistributedMap, DistributedJobQueue])
-    const queue = await one!.create('/jobs', DistributedJobQueue<number>)
-    const results = await one!.create('/done', DistributedMap)
+    const { replicas } = await openCluster(3, () => [DistributedMap, DistributedJobQueue])
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const queue = await one.create('/jobs', DistributedJobQueue<number>)
+    const results = await one.create('/done', DistributedMap)
 
     for (const job of [1, 2]) await queue.add(job)
     const watch = results.watch()
@@ -431,12 +430,12 @@ describe('CopycatReplica', () => {
     await new Promise<void>((resolve, reject) => {
       const handler = async ({ data }: { readonly data: number }): Promise<void> => {
         jobs.push(data)
-        resolve(one!.drain())
+        resolve(one.drain())
         await time().sleep(100)
 
-        expect(one!.isOpen).toBe(false)
+        expect(one.isOpen).toBe(false)
 
-        const done = await one!.create('/done', DistributedMap<number, boolean>)
+        const done = await one.create('/done', DistributedMap<number, boolean>)
         await done.set(data, true)
       }
       queue.work(handler).catch(reject)
@@ -445,7 +444,7 @@ describe('CopycatReplica', () => {
     expect(await change).toEqual({ done: true, value: undefined })
     expect(jobs).toEqual([1])
 
-    const queueOnTwo = await two!.create('/jobs', DistributedJobQueue)
+    const queueOnTwo = await two.create('/jobs', DistributedJobQueue)
     expect(await queueOnTwo.counts()).toMatchObject({
       completed: 1,
       waiting: 1,
@@ -500,14 +499,15 @@ describe('CopycatReplica', () => {
   })
 
   it('closes without a majority', async () => {
-    const {
-      replicas: [one, two, three],
-    } = await openCluster(3)
+    const { replicas } = await openCluster(3)
+    const one = replicas[0]!
+    const two = replicas[1]!
+    const three = replicas[2]!
 
-    await Promise.all([two!.close(), three!.close()])
-    await one!.close()
+    await Promise.all([two.close(), three.close()])
+    await one.close()
 
-    expect(one!.isOpen).toBe(false)
+    expect(one.isOpen).toBe(false)
   })
 
   it.each<[string, Partial<Record<keyof CopycatReplicaOptions, unknown>>]>([
@@ -546,8 +546,8 @@ describe('CopycatReplica', () => {
     const network = new LocalNetwork()
     const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const lines: string[] = []
-
     const warnings: string[] = []
+
     const logger = { info: (line: string) => void lines.push(line), warn: (line: string) => void warnings.push(line) }
     const replica = new CopycatReplica({ ...replicaOptions(network, members, 1), logger })
     const begun = time().context.wall()

@@ -29,9 +29,8 @@ describe('events of resources', () => {
   })
 
   it('errors of their listeners go to a diagnostics channel and disturb nothing else (X16)', async () => {
-    const {
-      replicas: [one],
-    } = await openCluster(1)
+    const { replicas } = await openCluster(1)
+    const one = replicas[0]!
     const reported: string[] = []
     const listen = (failure: unknown): void => void reported.push(((failure as ListenerFailure).error as Error).message)
 
@@ -42,15 +41,15 @@ describe('events of resources', () => {
       throw new Error(message)
     }
 
-    const map = await one!.create('/users', DistributedMap<string, number>)
+    const map = await one.create('/users', DistributedMap<string, number>)
     await map.onChange(fail('change'))
 
     const changes: unknown[] = []
     await map.onChange(({ value }) => changes.push(value))
-    one!.session.onStateChange(fail('session'))
-    one!.server.onStateChange(fail('server'))
+    one.session.onStateChange(fail('session'))
+    one.server.onStateChange(fail('server'))
     await map.set('ada', 1)
-    await one!.close()
+    await one.close()
 
     expect(changes).toEqual([1])
     expect(new Set(reported)).toEqual(new Set(['change', 'session', 'server']))

@@ -44,10 +44,10 @@ async function openCluster(): Promise<readonly CopycatReplica[]> {
       }),
     ),
   )
-
   onTestFinished(async () => {
     await Promise.all(replicas.map((replica) => replica.close()))
   })
+
   return replicas
 }
 

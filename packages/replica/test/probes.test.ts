@@ -43,13 +43,12 @@ it('a replica is live and not ready while it opens, and neither when its opening
 })
 
 it('a replica is ready until it closes', async () => {
-  const {
-    replicas: [replica],
-  } = await openCluster(1, undefined, { context })
-  const ask = await serveProbes(replica!)
+  const { replicas } = await openCluster(1, undefined, { context })
+  const replica = replicas[0]!
+  const ask = await serveProbes(replica)
   await expect.poll(ask).toEqual({ live: 200, ready: 200, codes: ['COPYCAT_NOT_DURABLE'] })
 
-  await replica!.close()
+  await replica.close()
   expect(await ask()).toEqual({ live: 503, ready: 503, codes: ['COPYCAT_CLOSED'] })
 })
 

@@ -39,7 +39,6 @@ async function open() {
     resources,
     logger: silentLogger,
   })
-
   onTestFinished(async () => {
     await replica.close()
     await rm(folder, { recursive: true })

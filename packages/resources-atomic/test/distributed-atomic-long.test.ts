@@ -60,15 +60,14 @@ describe('DistributedAtomicLong', () => {
   })
 
   it('accepts safe integers, and refuses numbers that are not exact', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedAtomicLong)
+    const { parties } = await createFixture(DistributedAtomicLong)
+    const one = parties[0]!
 
-    await one!.resource.set(2 ** 53 - 1)
+    await one.resource.set(2 ** 53 - 1)
 
-    expect(await one!.resource.increment(1)).toBe(2n ** 53n)
+    expect(await one.resource.increment(1)).toBe(2n ** 53n)
     for (const value of [1.5, 2 ** 53, NaN, 2n ** 63n]) {
-      await expect(one!.resource.set(value)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'value' })
+      await expect(one.resource.set(value)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'value' })
     }
   })
 })

@@ -17,29 +17,27 @@ describe('DistributedAtomicValue', () => {
   })
 
   it('rejects an update with the error of its function', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedAtomicValue<number>)
+    const { parties } = await createFixture(DistributedAtomicValue<number>)
+    const one = parties[0]!
 
-    await expect(one!.resource.update(() => Promise.reject(new Error('no')))).rejects.toThrow('no')
-    expect(await one!.resource.getVersioned()).toBeUndefined()
+    await expect(one.resource.update(() => Promise.reject(new Error('no')))).rejects.toThrow('no')
+    expect(await one.resource.getVersioned()).toBeUndefined()
   })
 
   it('uses the ttl of withOptions, unless a call has its own', async () => {
-    const {
-      cluster,
-      parties: [one, other],
-    } = await createFixture(DistributedAtomicValue<string>)
+    const { cluster, parties } = await createFixture(DistributedAtomicValue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
 
-    await one!.resource.withOptions({ ttl: 10 }).set('short')
+    await one.resource.withOptions({ ttl: 10 }).set('short')
     cluster.advance(10)
-    expect(await one!.resource.get()).toBeUndefined()
+    expect(await one.resource.get()).toBeUndefined()
 
-    await one!.resource.withOptions({ ttl: 10 }).set('for good', { ttl: Infinity, persistence: 'PERSISTENT' })
+    await one.resource.withOptions({ ttl: 10 }).set('for good', { ttl: Infinity, persistence: 'PERSISTENT' })
     cluster.advance(1000)
-    one!.client.end('expired')
+    one.client.end('expired')
 
-    expect(await other!.resource.withOptions({ consistency: 'SERIALIZABLE' }).get()).toBe('for good')
+    expect(await other.resource.withOptions({ consistency: 'SERIALIZABLE' }).get()).toBe('for good')
   })
 
   it('rejects an invalid ttl, persistence or version', async () => {

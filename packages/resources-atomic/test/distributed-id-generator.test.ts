@@ -12,48 +12,46 @@ describe('DistributedIdGenerator', () => {
   it('returns no id twice, and ascending ids to each instance', () => givesNoIdTwice())
 
   it('discards its fetched ids when the generator is deleted, because a new one may return them again', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedIdGenerator)
-    const first = await one!.resource.nextId()
+    const { parties } = await createFixture(DistributedIdGenerator)
+    const one = parties[0]!
+    const other = parties[1]!
+    const first = await one.resource.nextId()
 
-    await other!.copycat.delete('/it')
-    const again = await new ResourceClient(other!.client, new Serializer()).create('/it', DistributedIdGenerator)
+    await other.copycat.delete('/it')
+    const again = await new ResourceClient(other.client, new Serializer()).create('/it', DistributedIdGenerator)
 
     expect(await again.nextId()).toBe(first + 3)
-    await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied' })
+    await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied' })
   })
 
   it('discards its fetched ids when it may have missed the event of a deletion', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedIdGenerator)
+    const { parties } = await createFixture(DistributedIdGenerator)
+    const one = parties[0]!
+    const other = parties[1]!
 
-    await one!.resource.nextId()
-    one!.client.miss(true)
-    await other!.copycat.delete('/it')
-    one!.client.miss(false)
+    await one.resource.nextId()
+    one.client.miss(true)
+    await other.copycat.delete('/it')
+    one.client.miss(false)
 
-    await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
+    await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
   it('returns an id to a call that shares a fetch, although the call that started the fetch is aborted', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedIdGenerator)
+    const { parties } = await createFixture(DistributedIdGenerator)
+    const one = parties[0]!
 
-    one!.client.failNext(new AbortedError('on purpose', { outcome: 'unknown' }))
-    const [first, second] = await Promise.allSettled([one!.resource.nextId(), one!.resource.nextId()])
+    one.client.failNext(new AbortedError('on purpose', { outcome: 'unknown' }))
+    const [first, second] = await Promise.allSettled([one.resource.nextId(), one.resource.nextId()])
 
     expect(first).toMatchObject({ status: 'rejected', reason: { code: 'COPYCAT_ABORTED' } })
     expect(second.status).toBe('fulfilled')
   })
 
   it('rejects a call by its own signal while another call fetches a block', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedIdGenerator)
-    const { client, resource } = one!
+    const { parties } = await createFixture(DistributedIdGenerator)
+    const one = parties[0]!
+    const { client, resource } = one
 
     // This client gets no answers.
     client.submitCommand = (_write, _decode, options?: CallOptions) =>
@@ -70,27 +68,25 @@ describe('DistributedIdGenerator', () => {
   })
 
   it('fetches blocks for many calls at once, and rejects a call if it cannot fetch one', async () => {
-    const {
-      cluster,
-      parties: [one],
-    } = await createFixture(DistributedIdGenerator)
+    const { cluster, parties } = await createFixture(DistributedIdGenerator)
+    const one = parties[0]!
     const before = cluster.index
-    const ids = await Promise.all(Array.from({ length: 250 }, () => one!.resource.nextId()))
+    const ids = await Promise.all(Array.from({ length: 250 }, () => one.resource.nextId()))
 
     expect(ids).toEqual(Array.from({ length: 250 }, (_, at) => before + at + 1))
     expect(cluster.index - before).toBe(3)
-    await expect(one!.resource.nextId({ blockSize: 1_025 })).rejects.toThrow('from 1 to 1024')
-    await expect(one!.resource.nextId({ blockSize: 0 })).rejects.toMatchObject({
+    await expect(one.resource.nextId({ blockSize: 1_025 })).rejects.toThrow('from 1 to 1024')
+    await expect(one.resource.nextId({ blockSize: 0 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'blockSize',
     })
 
-    one!.client.end('expired')
-    await Promise.all(Array.from({ length: 50 }, () => one!.resource.nextId()))
-    await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+    one.client.end('expired')
+    await Promise.all(Array.from({ length: 50 }, () => one.resource.nextId()))
+    await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
 
-    one!.client.recover()
-    expect(await one!.resource.nextId()).toBe(before + 301)
+    one.client.recover()
+    expect(await one.resource.nextId()).toBe(before + 301)
   })
 })
 

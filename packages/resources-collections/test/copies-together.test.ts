@@ -21,8 +21,8 @@ async function openBank() {
   const open = ({ copycat }: typeof reader) =>
     Promise.all([copycat.create('/a', DistributedMap<string, unknown>), copycat.create('/b', DistributedMap<string, unknown>)])
   const [a, b] = await open(reader)
-
   const theirs = await open(other)
+
   const move = (toA: number, more: (t: Parameters<Parameters<typeof other.copycat.transaction>[0]>[0]) => void = () => {}) =>
     other.copycat.transaction((t) => {
       t.on(theirs[0]).set('money', toA)

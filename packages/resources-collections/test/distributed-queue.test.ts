@@ -25,14 +25,14 @@ describe('DistributedQueue', () => {
   })
 
   it('gives the item to the next waiter if the first one cancels while it is notified', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedQueue<string>)
+    const { parties } = await createFixture(DistributedQueue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
     const leaving = new AbortController()
 
-    await other!.resource.add('a')
-    const first = one!.resource.take({ signal: leaving.signal })
-    const second = other!.resource.take()
+    await other.resource.add('a')
+    const first = one.resource.take({ signal: leaving.signal })
+    const second = other.resource.take()
     leaving.abort()
 
     await expect(first).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied' })
@@ -40,49 +40,48 @@ describe('DistributedQueue', () => {
   })
 
   it('passes an item on when the session of its notified waiter ends', async () => {
-    const {
-      parties: [dead, other],
-    } = await createFixture(HangingQueue)
-    await dead!.resource.hang()
+    const { parties } = await createFixture(HangingQueue)
+    const dead = parties[0]!
+    const other = parties[1]!
+    await dead.resource.hang()
 
     const taken: number[] = []
-    void other!.resource.take().then((item) => taken.push(item))
-    await other!.resource.add(7)
+    void other.resource.take().then((item) => taken.push(item))
+    await other.resource.add(7)
     await settled()
     expect(taken).toEqual([])
 
-    dead!.client.end('expired')
+    dead.client.end('expired')
     await settled()
     expect(taken).toEqual([7])
   })
 
   it('gives the item to the next waiter if the command of the first one is refused', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedQueue<string>)
-    const first = one!.resource.take()
-    const second = other!.resource.take()
+    const { parties } = await createFixture(DistributedQueue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
+    const first = one.resource.take()
+    const second = other.resource.take()
     await settled()
 
-    one!.client.failNext(new OverloadedError('on purpose'))
+    one.client.failNext(new OverloadedError('on purpose'))
     const refused = expect(first).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
-    await other!.resource.add('a')
+    await other.resource.add('a')
     await refused
 
     expect(await second).toBe('a')
   })
 
   it('waits again if another client polls the item first, for what is left of the timeout', async () => {
-    const {
-      cluster,
-      parties: [one, other],
-    } = await createFixture(DistributedQueue<string>)
+    const { cluster, parties } = await createFixture(DistributedQueue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
     let error: unknown
 
-    one!.resource.take({ timeout: 100 }).catch((reason: unknown) => (error = reason))
+    one.resource.take({ timeout: 100 }).catch((reason: unknown) => (error = reason))
     await settled()
     cluster.advance(60)
-    expect(await Promise.all([other!.resource.add('a'), other!.resource.poll()])).toEqual([undefined, 'a'])
+    expect(await Promise.all([other.resource.add('a'), other.resource.poll()])).toEqual([undefined, 'a'])
 
     await settled()
     cluster.advance(39)
@@ -95,32 +94,32 @@ describe('DistributedQueue', () => {
   })
 
   it('says that the outcome is unknown if the answer with the item is lost, and does not deliver it again', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedQueue<string>)
-    const failed = expect(one!.resource.take()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
+    const { parties } = await createFixture(DistributedQueue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
+    const failed = expect(one.resource.take()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
     await settled()
 
-    one!.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
-    await other!.resource.add('a')
+    one.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
+    await other.resource.add('a')
     await failed
 
-    expect(await other!.resource.size()).toBe(0)
+    expect(await other.resource.size()).toBe(0)
   })
 
   it('ends the waiting of a client that drains, and leaves the next item to others', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedQueue<string>)
-    const taken = one!.resource.take()
+    const { parties } = await createFixture(DistributedQueue<string>)
+    const one = parties[0]!
+    const other = parties[1]!
+    const taken = one.resource.take()
     await settled()
 
-    one!.client.drain()
-    for (const call of [taken, one!.resource.take()])
+    one.client.drain()
+    for (const call of [taken, one.resource.take()])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
 
-    await other!.resource.add('a')
-    expect(await other!.resource.take()).toBe('a')
+    await other.resource.add('a')
+    expect(await other.resource.take()).toBe('a')
   })
 
   it('can be emptied while the disks are nearly full, but lets no client wait for an item', async () => {
@@ -165,20 +164,19 @@ describe('the state machine of a queue', () => {
   })
 
   it('waits without the default timeout of calls, and sends nothing for an aborted call', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedQueue<number>)
+    const { parties } = await createFixture(DistributedQueue<number>)
+    const one = parties[0]!
     const limits: unknown[] = []
 
-    const submit = one!.client.submitCommand.bind(one!.client)
-    one!.client.submitCommand = (write, decode, options?: OperationOptions) => {
+    const submit = one.client.submitCommand.bind(one.client)
+    one.client.submitCommand = (write, decode, options?: OperationOptions) => {
       limits.push(options)
       return submit(write, decode)
     }
     const { signal } = new AbortController()
 
     for (const options of [{}, { signal, timeout: 300 }])
-      void one!.resource
+      void one.resource
         .withOptions({ timeout: 200 })
         .take(options)
         .catch(() => undefined)

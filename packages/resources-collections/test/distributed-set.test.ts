@@ -88,11 +88,10 @@ describe('DistributedSet', () => {
   })
 
   it('refuses a value that cannot be serialized', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedSet<unknown>)
+    const { parties } = await createFixture(DistributedSet<unknown>)
+    const one = parties[0]!
 
-    await expect(one!.resource.add(() => 0)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
-    await expect(one!.resource.has(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+    await expect(one.resource.add(() => 0)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+    await expect(one.resource.has(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })
 })

@@ -7,11 +7,9 @@ describe('DistributedMap, computed', () => {
   const never = new Promise<never>(() => undefined)
 
   it('ends at its timeout or signal, also during the callback, and then writes nothing', async () => {
-    const {
-      cluster,
-      parties: [one],
-    } = await createFixture(DistributedMap<string, number>)
-    const map = one!.resource
+    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
+    const one = parties[0]!
+    const map = one.resource
 
     await map.set('there', 1)
     const controller = new AbortController()
@@ -37,10 +35,9 @@ describe('DistributedMap, computed', () => {
   })
 
   it('calls the callback only if there is a value, or only if there is none', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedMap<string, number>)
-    const map = one!.resource
+    const { parties } = await createFixture(DistributedMap<string, number>)
+    const one = parties[0]!
+    const map = one.resource
 
     expect(await map.updateIfPresent('a', (value) => value + 1)).toBeUndefined()
     expect(await map.computeIfAbsent('a', () => 5)).toBe(5)
@@ -53,10 +50,9 @@ describe('DistributedMap, computed', () => {
   })
 
   it('treats a stored undefined as a value', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedMap<string, number | null | undefined>)
-    const map = one!.resource
+    const { parties } = await createFixture(DistributedMap<string, number | null | undefined>)
+    const one = parties[0]!
+    const map = one.resource
 
     await map.set('a', undefined)
     expect(await map.updateIfPresent('a', () => 1)).toBe(1)
@@ -228,18 +224,18 @@ describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) 
   })
 
   it('keeps its owner', async () => {
-    const {
-      parties: [owner, other],
-    } = await createFixture(DistributedMap<string, number>)
+    const { parties } = await createFixture(DistributedMap<string, number>)
+    const owner = parties[0]!
+    const other = parties[1]!
 
-    await owner!.resource.set('a', 1, { persistence: 'EPHEMERAL' })
-    await other!.resource[method]('a', () => 2)
-    other!.client.end('closed')
-    other!.client.recover()
-    expect(await other!.resource.get('a')).toBe(2)
+    await owner.resource.set('a', 1, { persistence: 'EPHEMERAL' })
+    await other.resource[method]('a', () => 2)
+    other.client.end('closed')
+    other.client.recover()
+    expect(await other.resource.get('a')).toBe(2)
 
-    owner!.client.end('closed')
-    expect(await other!.resource.get('a')).toBeUndefined()
+    owner.client.end('closed')
+    expect(await other.resource.get('a')).toBeUndefined()
   })
 })
 

@@ -84,46 +84,46 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('runs the job of the leader once at a time, and elects the candidate again only after the job has ended', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const jobs: { readonly signal: AbortSignal; readonly end: () => void }[] = []
     const job = (_epoch: number, signal: AbortSignal): Promise<void> =>
       new Promise((end) => {
         jobs.push({ signal, end })
       })
 
-    await one!.resource.onElection(job)
+    await one.resource.onElection(job)
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([false])
 
-    one!.client.suspend()
+    one.client.suspend()
     await settled()
 
-    one!.client.end('expired')
-    one!.client.recover()
+    one.client.end('expired')
+    one.client.recover()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true])
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
 
     jobs[0]!.end()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, false])
-    expect(await other!.resource.leader()).toMatchObject({ session: one!.client.session })
+    expect(await other.resource.leader()).toMatchObject({ session: one.client.session })
 
-    await one!.resource.resign()
+    await one.resource.resign()
     await settled()
     expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, true])
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
   })
 
   it('does not register a candidate again whose listener was closed while it was busy', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
 
     let end = (): void => undefined
-    const candidacy = await one!.resource.onElection(
+    const candidacy = await one.resource.onElection(
       () =>
         new Promise<void>((resolve) => {
           end = resolve
@@ -135,102 +135,99 @@ describe('DistributedLeaderElection', () => {
     end()
     await settled()
 
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
   })
 
   it('removes a candidate whose listener is closed, whether it waits or leads', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const won: string[] = []
-    const first = await one!.resource.onElection(() => won.push('first'))
-    const second = await one!.resource.onElection(() => won.push('second'))
+    const first = await one.resource.onElection(() => won.push('first'))
+    const second = await one.resource.onElection(() => won.push('second'))
 
-    await other!.resource.onElection(() => won.push('third'))
+    await other.resource.onElection(() => won.push('third'))
     second.close()
     await settled()
     first.close()
     await settled()
 
     expect(won).toEqual(['first', 'third'])
-    await expect(one!.resource.resign()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
+    await expect(one.resource.resign()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
   })
 
   it('reports a lost leadership before another candidate is elected, and keeps the candidate', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const reported: string[] = []
-    one!.resource.onLoss((epoch) => reported.push(`lost ${epoch > 0}`))
+    one.resource.onLoss((epoch) => reported.push(`lost ${epoch > 0}`))
 
-    await one!.resource.onElection(() => reported.push('one'))
+    await one.resource.onElection(() => reported.push('one'))
     await settled()
-    await other!.resource.onElection(() => reported.push('other'))
-    one!.client.suspend()
+    await other.resource.onElection(() => reported.push('other'))
+    one.client.suspend()
     expect(reported).toEqual(['one', 'lost true'])
 
     await settled()
     expect(reported).toEqual(['one', 'lost true', 'other'])
 
-    await other!.resource.resign()
+    await other.resource.resign()
     await settled()
     expect(reported).toEqual(['one', 'lost true', 'other', 'one'])
   })
 
   it('keeps its candidates in a new session, after all others', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const reported: string[] = []
 
-    await one!.resource.onElection(() => reported.push('one'))
-    await other!.resource.onElection(() => reported.push('other'))
+    await one.resource.onElection(() => reported.push('one'))
+    await other.resource.onElection(() => reported.push('other'))
     await settled()
-    one!.client.end('expired')
+    one.client.end('expired')
     await settled()
 
-    one!.client.recover()
+    one.client.recover()
     await settled()
-    other!.client.end('closed')
+    other.client.end('closed')
     await settled()
     expect(reported).toEqual(['one', 'other', 'one'])
 
-    const leader = await one!.resource.leader()
-    expect(leader?.session).toBe(one!.client.session)
+    const leader = await one.resource.leader()
+    expect(leader?.session).toBe(one.client.session)
   })
 
   it('keeps its candidates in a new session although the cluster is overloaded at first', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
     let won = 0
 
-    await one!.resource.onElection(() => won++)
+    await one.resource.onElection(() => won++)
     await settled()
-    one!.client.end('expired')
+    one.client.end('expired')
     await settled()
 
-    one!.client.failNext(new OverloadedError('on purpose'))
-    one!.client.recover()
+    one.client.failNext(new OverloadedError('on purpose'))
+    one.client.recover()
     await settled()
 
     expect(won).toBe(2)
   })
 
   it('keeps its candidates in a new session although the cluster is over quota for a while', async () => {
-    const {
-      cluster,
-      parties: [one],
-    } = await createFixture(DistributedLeaderElection)
+    const { cluster, parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
     let won = 0
 
-    await one!.resource.onElection(() => won++)
+    await one.resource.onElection(() => won++)
     await settled()
-    one!.client.end('expired')
+    one.client.end('expired')
     await settled()
 
-    one!.client.failNext(new QuotaError('on purpose'))
-    one!.client.recover()
+    one.client.failNext(new QuotaError('on purpose'))
+    one.client.recover()
     await settled()
     cluster.advance(1_000)
     await settled()
@@ -239,51 +236,52 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('does not register a candidate again that was closed while the cluster was overloaded', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
-    const candidacy = await one!.resource.onElection(() => undefined)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
+    const candidacy = await one.resource.onElection(() => undefined)
     await settled()
 
-    one!.client.end('expired')
+    one.client.end('expired')
     await settled()
 
-    one!.client.failNext(new OverloadedError('on purpose'))
-    one!.client.recover()
+    one.client.failNext(new OverloadedError('on purpose'))
+    one.client.recover()
     candidacy.close()
     await settled()
 
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
   })
 
   it('keeps a leader that has missed events, and registers it only once', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const reported: string[] = []
 
-    await one!.resource.onElection(() => reported.push('one'))
+    await one.resource.onElection(() => reported.push('one'))
     await settled()
 
-    await other!.resource.onElection(() => reported.push('other'))
-    one!.client.miss(true)
-    one!.client.miss(false)
-    other!.client.miss(true)
-    other!.client.miss(false)
+    await other.resource.onElection(() => reported.push('other'))
+    one.client.miss(true)
+    one.client.miss(false)
+    other.client.miss(true)
+    other.client.miss(false)
     await settled()
 
-    await one!.resource.resign()
+    await one.resource.resign()
     await settled()
-    await other!.resource.resign()
+    await other.resource.resign()
     await settled()
 
     expect(reported).toEqual(['one', 'other', 'one'])
   })
 
   it('calls onDelete of each candidate once, also if it missed the event, but not of a closed one', async () => {
-    const {
-      parties: [one, other, third],
-    } = await createFixture(DistributedLeaderElection, 3)
+    const { parties } = await createFixture(DistributedLeaderElection, 3)
+    const one = parties[0]!
+    const other = parties[1]!
+    const third = parties[2]!
     const reported: string[] = []
     const stand = (party: typeof one, name: string): Promise<Listener> =>
       party!.resource.onElection(() => reported.push(`${name} won`), { onDelete: () => reported.push(`${name} ended`) })
@@ -296,15 +294,15 @@ describe('DistributedLeaderElection', () => {
     withdrawn.close()
     await settled()
 
-    third!.client.miss(true)
-    await other!.copycat.delete('/it', { force: true })
+    third.client.miss(true)
+    await other.copycat.delete('/it', { force: true })
     await settled()
     expect([...reported].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
 
-    third!.client.miss(false)
+    third.client.miss(false)
     await settled()
 
-    for (const { client } of [one!, other!, third!]) client.miss(false)
+    for (const { client } of [one, other, third]) client.miss(false)
     await settled()
     expect(reported.slice(3)).toEqual(['missing ended'])
     await expect(stand(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
@@ -312,38 +310,38 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('does not register a candidate again while its client drains', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
 
-    await one!.resource.onElection(() => undefined)
+    await one.resource.onElection(() => undefined)
     await settled()
-    drain(one!.client)
-    await one!.resource.resign()
+    drain(one.client)
+    await one.resource.resign()
     await settled()
 
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
   })
 
   it('returns a leadership with epoch and signal, which ends with its block', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
     const controller = new AbortController()
 
     {
-      await using leadership = await one!.resource.campaign()
-      expect(await other!.resource.isLeader(leadership.epoch)).toBe(true)
+      await using leadership = await one.resource.campaign()
+      expect(await other.resource.isLeader(leadership.epoch)).toBe(true)
 
-      const waiting = other!.resource.campaign({ signal: controller.signal })
+      const waiting = other.resource.campaign({ signal: controller.signal })
       controller.abort()
       await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     }
     await settled()
-    expect(await other!.resource.leader()).toBeUndefined()
+    expect(await other.resource.leader()).toBeUndefined()
 
-    const leadership = await other!.resource.campaign()
-    other!.client.end('expired')
+    const leadership = await other.resource.campaign()
+    other.client.end('expired')
     expect(() => leadership.epoch).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
     expect(leadership.signal.aborted).toBe(true)
   })
@@ -403,32 +401,32 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('signals the listener to stop when the client drains, and says when it has stopped', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLeaderElection)
-    const { election, errors } = await withLog(one!.client)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = parties[1]!
+    const { election, errors } = await withLog(one.client)
     let finish = (): void => undefined
 
     await election.onElection(async (_epoch, signal) => {
       await delay(60_000, undefined, { signal }).catch((error: Error) => {
-        expect(one!.client.hasWork).toBe(true)
+        expect(one.client.hasWork).toBe(true)
         return new Promise((_resolve, reject) => {
           finish = () => reject(error)
         })
       })
     })
 
-    const waiting = one!.resource.campaign()
+    const waiting = one.resource.campaign()
     await settled()
 
-    one!.client.drain()
+    one.client.drain()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    expect((await other!.resource.campaign()).signal.aborted).toBe(false)
-    expect(one!.client.hasWork).toBe(true)
+    expect((await other.resource.campaign()).signal.aborted).toBe(false)
+    expect(one.client.hasWork).toBe(true)
 
     finish()
     await settled()
-    expect(one!.client.hasWork).toBe(false)
+    expect(one.client.hasWork).toBe(false)
     expect(errors).toEqual([])
   })
 
@@ -438,10 +436,9 @@ describe('DistributedLeaderElection', () => {
     ['a call of a closed client', () => Promise.reject(new ClosedError('the client is closed')), 0],
     ['another error', () => Promise.reject(new Error('on purpose')), 1],
   ])('when the leadership is over and the listener ends with %s', async (_, end, logged) => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLeaderElection)
-    const { election, errors } = await withLog(one!.client)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const { election, errors } = await withLog(one.client)
 
     await election.onElection(async (_epoch, signal) => {
       await new Promise((resolve) => signal.addEventListener('abort', resolve))
@@ -455,15 +452,14 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('registers a candidate again that lost its leadership before its listener was called', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLeaderElection)
-    const other = await new ResourceClient(one!.client, new Serializer()).create('/other', DistributedLeaderElection)
+    const { parties } = await createFixture(DistributedLeaderElection)
+    const one = parties[0]!
+    const other = await new ResourceClient(one.client, new Serializer()).create('/other', DistributedLeaderElection)
     const reported: string[] = []
 
     await Promise.all([
-      one!.resource.onElection(() => {
-        if (reported.length === 0) one!.client.suspend()
+      one.resource.onElection(() => {
+        if (reported.length === 0) one.client.suspend()
         reported.push('one')
       }),
       other.onElection(() => reported.push('other')),

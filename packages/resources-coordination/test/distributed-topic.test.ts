@@ -51,15 +51,14 @@ describe('DistributedTopic', () => {
   })
 
   it('keeps the order of the messages of one session, which gets them too', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedTopic<{ n: number }>)
+    const { parties } = await createFixture(DistributedTopic<{ n: number }>)
+    const one = parties[0]!
     const received: number[] = []
 
-    await one!.resource.onMessage(({ n }) => received.push(n))
-    await Promise.all(Array.from({ length: 100 }, (_, n) => one!.resource.publish({ n })))
+    await one.resource.onMessage(({ n }) => received.push(n))
+    await Promise.all(Array.from({ length: 100 }, (_, n) => one.resource.publish({ n })))
 
     expect(received).toEqual(Array.from({ length: 100 }, (_, n) => n))
-    await expect(one!.resource.publish((() => 0) as never)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+    await expect(one.resource.publish((() => 0) as never)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })
 })

@@ -73,17 +73,17 @@ describe('DistributedCountDownLatch', () => {
   })
 
   it('resolves a wait that has missed the event', async () => {
-    const {
-      parties: [waiter, other],
-    } = await createFixture(DistributedCountDownLatch)
+    const { parties } = await createFixture(DistributedCountDownLatch)
+    const waiter = parties[0]!
+    const other = parties[1]!
 
-    await waiter!.resource.trySetCount(1)
-    const waiting = waiter!.resource.await()
+    await waiter.resource.trySetCount(1)
+    const waiting = waiter.resource.await()
     await settled()
 
-    waiter!.client.miss(true)
-    await other!.resource.countDown()
-    waiter!.client.miss(false)
+    waiter.client.miss(true)
+    await other.resource.countDown()
+    waiter.client.miss(false)
 
     await expect(waiting).resolves.toBe(undefined)
   })
@@ -92,37 +92,37 @@ describe('DistributedCountDownLatch', () => {
 describe('DistributedBarrier', () => {
   it('does not let a party that has missed events arrive twice', async () => {
     for (let hops = 0; hops < 10; hops++) {
-      const {
-        parties: [waiter, other],
-      } = await createFixture(DistributedBarrier)
-      await waiter!.resource.initialize(2)
+      const { parties } = await createFixture(DistributedBarrier)
+      const waiter = parties[0]!
+      const other = parties[1]!
+      await waiter.resource.initialize(2)
 
-      const first = waiter!.resource.await()
+      const first = waiter.resource.await()
       await settled()
-      waiter!.client.miss(false)
+      waiter.client.miss(false)
 
       // The last party arrives while the first one checks its request.
       for (let hop = 0; hop < hops; hop++) await Promise.resolve()
-      expect(await Promise.all([first, other!.resource.await()])).toEqual([1, 1])
+      expect(await Promise.all([first, other.resource.await()])).toEqual([1, 1])
 
       await settled()
-      expect(await other!.resource.waiting()).toBe(0)
+      expect(await other.resource.waiting()).toBe(0)
     }
   })
 
   it('rejects with an unknown outcome if it is deleted after a round whose event was missed', async () => {
-    const {
-      parties: [waiter, other],
-    } = await createFixture(DistributedBarrier)
-    await waiter!.resource.initialize(2)
+    const { parties } = await createFixture(DistributedBarrier)
+    const waiter = parties[0]!
+    const other = parties[1]!
+    await waiter.resource.initialize(2)
 
-    const waiting = waiter!.resource.await()
+    const waiting = waiter.resource.await()
     await settled()
-    waiter!.client.miss(true)
-    expect(await other!.resource.await()).toBe(1)
+    waiter.client.miss(true)
+    expect(await other.resource.await()).toBe(1)
 
-    await other!.copycat.delete('/it')
-    waiter!.client.miss(false)
+    await other.copycat.delete('/it')
+    waiter.client.miss(false)
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
   })
 
@@ -167,32 +167,32 @@ describe('DistributedBarrier', () => {
   })
 
   it('keeps the first number of parties, and refuses arrivals before it is set', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedBarrier)
+    const { parties } = await createFixture(DistributedBarrier)
+    const one = parties[0]!
+    const other = parties[1]!
 
-    await expect(one!.resource.await()).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
-    expect(await one!.resource.parties()).toBe(0)
-    expect(await one!.resource.initialize(2)).toBe(2)
-    expect(await other!.resource.initialize(5)).toBe(2)
+    await expect(one.resource.await()).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
+    expect(await one.resource.parties()).toBe(0)
+    expect(await one.resource.initialize(2)).toBe(2)
+    expect(await other.resource.initialize(5)).toBe(2)
     expect(takeWarnings()).toEqual([expect.stringMatching(/has 2 parties.*setParties\(5\)/)])
-    expect(await Promise.all([one!.resource.await(), other!.resource.await()])).toEqual([1, 1])
-    expect(await Promise.all([one!.resource.await(), other!.resource.await()])).toEqual([2, 2])
+    expect(await Promise.all([one.resource.await(), other.resource.await()])).toEqual([1, 1])
+    expect(await Promise.all([one.resource.await(), other.resource.await()])).toEqual([2, 2])
   })
 
   it('takes another number of parties in the middle of a round', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedBarrier)
-    await one!.resource.initialize(2)
-    await one!.resource.setParties(3)
+    const { parties } = await createFixture(DistributedBarrier)
+    const one = parties[0]!
+    const other = parties[1]!
+    await one.resource.initialize(2)
+    await one.resource.setParties(3)
 
-    const passing = Promise.all([one!.resource.await(), other!.resource.await()])
+    const passing = Promise.all([one.resource.await(), other.resource.await()])
     await settled()
-    expect(await one!.resource.waiting()).toBe(2)
+    expect(await one.resource.waiting()).toBe(2)
 
-    await one!.resource.setParties(2)
-    expect(await one!.resource.waiting()).toBe(0)
+    await one.resource.setParties(2)
+    expect(await one.resource.waiting()).toBe(0)
     expect(await passing).toEqual([1, 1])
   })
 })
@@ -248,17 +248,17 @@ describe('DistributedGroup', () => {
   })
 
   it('keeps a member that has missed events, and only once', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedGroup<string>)
+    const { parties } = await createFixture(DistributedGroup<string>)
+    const one = parties[0]!
+    const other = parties[1]!
     const reported: string[] = []
-    const membership = await one!.resource.join('here')
+    const membership = await one.resource.join('here')
 
-    await one!.resource.onLeave(({ metadata }) => reported.push(metadata), { onGap: () => reported.push('gap') })
-    one!.client.miss(true)
-    one!.client.miss(false)
+    await one.resource.onLeave(({ metadata }) => reported.push(metadata), { onGap: () => reported.push('gap') })
+    one.client.miss(true)
+    one.client.miss(false)
     await settled()
-    expect(await other!.resource.members()).toHaveLength(1)
+    expect(await other.resource.members()).toHaveLength(1)
 
     await membership.leave()
     await settled()
@@ -266,80 +266,80 @@ describe('DistributedGroup', () => {
   })
 
   it('removes a member whose join failed, and keeps one while the cluster is overloaded', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedGroup<string>)
-    one!.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
-    await expect(one!.resource.join('ghost')).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+    const { parties } = await createFixture(DistributedGroup<string>)
+    const one = parties[0]!
+    const other = parties[1]!
+    one.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
+    await expect(one.resource.join('ghost')).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
     await settled()
-    expect(await other!.resource.members()).toEqual([])
+    expect(await other.resource.members()).toEqual([])
 
-    const membership = await one!.resource.join('one')
-    one!.client.end('expired')
-    one!.client.failNext(new OverloadedError('on purpose'))
-    one!.client.recover()
+    const membership = await one.resource.join('one')
+    one.client.end('expired')
+    one.client.failNext(new OverloadedError('on purpose'))
+    one.client.recover()
     await settled()
-    expect(await other!.resource.members()).toEqual([{ id: membership.id, session: one!.client.session, metadata: 'one' }])
+    expect(await other.resource.members()).toEqual([{ id: membership.id, session: one.client.session, metadata: 'one' }])
 
-    one!.client.end('expired')
+    one.client.end('expired')
     await membership.leave()
   })
 
   it('adds a member again in a new session although the cluster is over quota for a while', async () => {
-    const {
-      cluster,
-      parties: [one, other],
-    } = await createFixture(DistributedGroup<string>)
+    const { cluster, parties } = await createFixture(DistributedGroup<string>)
+    const one = parties[0]!
+    const other = parties[1]!
 
-    await one!.resource.join('one')
-    one!.client.end('expired')
-    one!.client.failNext(new QuotaError('on purpose'))
-    one!.client.recover()
+    await one.resource.join('one')
+    one.client.end('expired')
+    one.client.failNext(new QuotaError('on purpose'))
+    one.client.recover()
     await settled()
-    expect(await other!.resource.members()).toEqual([])
+    expect(await other.resource.members()).toEqual([])
 
     cluster.advance(1_000)
     await settled()
-    expect(await other!.resource.members()).toHaveLength(1)
+    expect(await other.resource.members()).toHaveLength(1)
   })
 
   it('does not add a member again that leaves while the cluster is overloaded', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedGroup<string>)
-    const membership = await one!.resource.join('one')
+    const { parties } = await createFixture(DistributedGroup<string>)
+    const one = parties[0]!
+    const other = parties[1]!
+    const membership = await one.resource.join('one')
 
-    one!.client.end('expired')
-    one!.client.failNext(new OverloadedError('on purpose'))
-    one!.client.recover()
+    one.client.end('expired')
+    one.client.failNext(new OverloadedError('on purpose'))
+    one.client.recover()
     await membership.leave()
     await settled()
 
-    expect(await other!.resource.members()).toEqual([])
+    expect(await other.resource.members()).toEqual([])
   })
 
   it('calls onDelete of each member once, also if it missed the event, but not of one that has left', async () => {
-    const {
-      parties: [one, other, third],
-    } = await createFixture(DistributedGroup<string>, 3)
+    const { parties } = await createFixture(DistributedGroup<string>, 3)
+    const one = parties[0]!
+    const other = parties[1]!
+    const third = parties[2]!
     const reported: string[] = []
     const join = (party: typeof one, name: string): Promise<GroupMembership> =>
       party!.resource.join(name, { onDelete: () => reported.push(name) })
 
     await join(one, 'one')
     await join(other, 'other')
-    await other!.resource.onJoin(() => undefined, { onDelete: () => reported.push('listener') })
+    await other.resource.onJoin(() => undefined, { onDelete: () => reported.push('listener') })
     await join(third, 'missing')
 
     const leaver = await join(one, 'left')
     await leaver.leave()
-    third!.client.miss(true)
-    await other!.copycat.delete('/it')
+    third.client.miss(true)
+    await other.copycat.delete('/it')
     await settled()
     expect([...reported].sort()).toEqual(['listener', 'one', 'other'])
 
-    for (const { client } of [one!, other!, third!]) client.miss(false)
+    for (const { client } of [one, other, third]) client.miss(false)
     await settled()
     expect(reported.slice(3)).toEqual(['missing'])
     await expect(join(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
@@ -347,14 +347,14 @@ describe('DistributedGroup', () => {
   })
 
   it('is left at the end of a block', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedGroup<string>)
+    const { parties } = await createFixture(DistributedGroup<string>)
+    const one = parties[0]!
+    const other = parties[1]!
 
     {
-      await using membership = await one!.resource.join('here')
-      expect((await other!.resource.oldest())?.id).toBe(membership.id)
+      await using membership = await one.resource.join('here')
+      expect((await other.resource.oldest())?.id).toBe(membership.id)
     }
-    expect(await other!.resource.members()).toEqual([])
+    expect(await other.resource.members()).toEqual([])
   })
 })

@@ -34,24 +34,23 @@ function holdCommands(client: StateMachineClient): () => void {
 
 describe('DistributedLock', () => {
   it('is not reentrant', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    expect(await one!.resource.tryLock()).toBeUndefined()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const handle = await one.resource.lock()
+    expect(await one.resource.tryLock()).toBeUndefined()
 
-    const second = one!.resource.lock()
+    const second = one.resource.lock()
     await handle.release()
     await handle.release()
     expect((await second).token).toBeGreaterThan(handle.signal.aborted ? 0 : Infinity)
   })
 
   it('is not granted twice if two resource clients use one session (Z3)', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const beside = await new ResourceClient(one!.client, new Serializer()).create('/it', DistributedLock)
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const beside = await new ResourceClient(one.client, new Serializer()).create('/it', DistributedLock)
+    const handle = await one.resource.lock()
     const { token } = handle
 
     expect(await beside.tryLock()).toBeUndefined()
@@ -60,44 +59,44 @@ describe('DistributedLock', () => {
     await settled()
     await handle.release()
     expect((await next).token).toBeGreaterThan(token)
-    expect(await other!.resource.isLocked()).toBe(true)
+    expect(await other.resource.isLocked()).toBe(true)
   })
 
   it('can be unlocked only by the instance that holds it', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    await expect(one!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    await expect(one.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
 
-    await one!.resource.lock()
-    expect(await other!.resource.isLocked()).toBe(true)
-    await expect(other!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
+    await one.resource.lock()
+    expect(await other.resource.isLocked()).toBe(true)
+    await expect(other.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
 
-    await one!.resource.unlock()
-    await expect(one!.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
-    expect(await other!.resource.isLocked()).toBe(false)
+    await one.resource.unlock()
+    await expect(one.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD' })
+    expect(await other.resource.isLocked()).toBe(false)
   })
 
   it('is released at the end of a block', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
 
     {
-      await using handle = await one!.resource.lock()
+      await using handle = await one.resource.lock()
       expect(handle.token).toBeGreaterThan(0)
     }
-    expect(await other!.resource.tryLock()).toBeDefined()
+    expect(await other.resource.tryLock()).toBeDefined()
   })
 
   it('ends a lock before the cluster can grant the lock again, and releases it if the session is alive (Z4)', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    const next = other!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
+    const next = other.resource.lock()
 
-    one!.client.suspend()
+    one.client.suspend()
 
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     expect(() => handle.token).toThrow('may have been lost')
@@ -107,32 +106,31 @@ describe('DistributedLock', () => {
   })
 
   it('checks the clock when the token is read, not only the signal', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLock)
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
     let isValid = true
 
-    Object.defineProperty(one!.client, 'lease', {
+    Object.defineProperty(one.client, 'lease', {
       value: { signal: new AbortController().signal, isValid: () => isValid, hold: () => ({ close() {} }) },
     })
 
-    const handle = await one!.resource.lock()
+    const handle = await one.resource.lock()
     isValid = false
     expect(() => handle.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
     expect(handle.signal.aborted).toBe(true)
-    await expect(one!.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
+    await expect(one.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
 
     isValid = true
-    expect(await one!.resource.tryLock()).toBeDefined()
+    expect(await one.resource.tryLock()).toBeDefined()
   })
 
   it('releases a lock that was granted after the call was aborted', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
     const controller = new AbortController()
-    const waiting = other!.resource.lock({ signal: controller.signal })
+    const waiting = other.resource.lock({ signal: controller.signal })
     await settled()
 
     const releasing = handle.release()
@@ -141,84 +139,84 @@ describe('DistributedLock', () => {
 
     await releasing
     await settled()
-    expect(await one!.resource.isLocked()).toBe(false)
-    await expect(other!.resource.lock({ signal: controller.signal })).rejects.toMatchObject({
+    expect(await one.resource.isLocked()).toBe(false)
+    await expect(other.resource.lock({ signal: controller.signal })).rejects.toMatchObject({
       code: 'COPYCAT_ABORTED',
       outcome: 'not-applied',
     })
   })
 
   it('is released although the cluster is overloaded at first or the signal of the client has fired', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
     const overloaded = new OverloadedError('on purpose')
-    const handle = await one!.resource.lock()
+    const handle = await one.resource.lock()
 
-    one!.client.failNext(overloaded)
+    one.client.failNext(overloaded)
     await handle.release()
 
-    const lapsed = await one!.resource.lock()
-    one!.client.failNext(overloaded)
-    one!.client.suspend()
+    const lapsed = await one.resource.lock()
+    one.client.failNext(overloaded)
+    one.client.suspend()
     await settled()
     expect(lapsed.signal.aborted).toBe(true)
 
-    const held = await other!.resource.lock()
+    const held = await other.resource.lock()
 
     // This signal applies to all calls of the client. It must not prevent the client from ending its request.
     const controller = new AbortController()
-    const waiting = one!.resource.withOptions({ signal: controller.signal }).lock()
+    const waiting = one.resource.withOptions({ signal: controller.signal }).lock()
     controller.abort()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
 
     await held.release()
     await settled()
-    expect(await other!.resource.isLocked()).toBe(false)
+    expect(await other.resource.isLocked()).toBe(false)
   })
 
   it('keeps a request whose session could not be checked, and removes one that could not be repeated', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await other!.resource.lock()
-    const waiting = one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await other.resource.lock()
+    const waiting = one.resource.lock()
     await settled()
 
-    one!.client.failNext(new OverloadedError('on purpose'))
-    one!.client.suspend()
+    one.client.failNext(new OverloadedError('on purpose'))
+    one.client.suspend()
     await settled()
 
     await handle.release()
     const nextPermit = await waiting
     await nextPermit.release()
 
-    const again = await other!.resource.lock()
-    const failing = one!.resource.lock()
+    const again = await other.resource.lock()
+    const failing = one.resource.lock()
     await settled()
-    one!.client.miss(true)
-    one!.client.miss(false)
+    one.client.miss(true)
+    one.client.miss(false)
 
     // The check of the request gets an answer, but the repeated request fails.
     await Promise.resolve()
-    one!.client.failNext(new TimeoutError('on purpose', { outcome: 'not-applied' }))
+    one.client.failNext(new TimeoutError('on purpose', { outcome: 'not-applied' }))
     await expect(failing).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
     await settled()
     await again.release()
-    expect(await other!.resource.isLocked()).toBe(false)
+    expect(await other.resource.isLocked()).toBe(false)
   })
 
   it('checks a request only after the cluster has answered it', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    const arrive = holdCommands(other!.client)
-    const waiting = other!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
+    const arrive = holdCommands(other.client)
+    const waiting = other.resource.lock()
 
-    other!.client.miss(false)
-    other!.client.suspend()
+    other.client.miss(false)
+    other.client.suspend()
     await settled()
 
     arrive()
@@ -229,16 +227,15 @@ describe('DistributedLock', () => {
   })
 
   it('removes a request that was repeated while its wait ended', async () => {
-    const {
-      cluster,
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    const waiting = other!.resource.tryLock({ timeout: 100 })
+    const { cluster, parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
+    const waiting = other.resource.tryLock({ timeout: 100 })
     await settled()
 
-    const arrive = holdCommands(other!.client)
-    other!.client.miss(false)
+    const arrive = holdCommands(other.client)
+    other.client.miss(false)
     await settled()
     cluster.advance(100)
     expect(await waiting).toBeUndefined()
@@ -247,20 +244,20 @@ describe('DistributedLock', () => {
     await settled()
     await handle.release()
     await settled()
-    expect(await one!.resource.isLocked()).toBe(false)
+    expect(await one.resource.isLocked()).toBe(false)
   })
 
   it('keeps a request in its place while its session is in doubt, and rejects it when the session has ended', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    const first = other!.resource.lock()
-    const second = other!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
+    const first = other.resource.lock()
+    const second = other.resource.lock()
 
-    other!.client.suspend()
+    other.client.suspend()
     await settled()
-    other!.client.suspend()
+    other.client.suspend()
     await settled()
     await handle.release()
 
@@ -269,9 +266,9 @@ describe('DistributedLock', () => {
     const secondPermit = await second
     await secondPermit.release()
 
-    const again = await one!.resource.lock()
-    const third = other!.resource.lock()
-    other!.client.end('expired')
+    const again = await one.resource.lock()
+    const third = other.resource.lock()
+    other.client.end('expired')
 
     await expect(third).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
 
@@ -279,40 +276,40 @@ describe('DistributedLock', () => {
   })
 
   it('finds a grant whose event was lost, and otherwise keeps its place', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
-    const waiting = other!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
+    const waiting = other.resource.lock()
     await settled()
 
-    other!.client.miss(true)
-    other!.client.miss(false)
+    other.client.miss(true)
+    other.client.miss(false)
     await settled()
 
-    other!.client.miss(true)
+    other.client.miss(true)
     await handle.release()
-    other!.client.miss(false)
+    other.client.miss(false)
 
     expect((await waiting).token).toBeGreaterThan(0)
   })
 
   it('can be deleted while it is held only by force, which ends handles and waits', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
 
-    const waiting = other!.resource.lock()
+    const waiting = other.resource.lock()
     await settled()
-    await expect(other!.copycat.delete('/it')).rejects.toMatchObject({
+    await expect(other.copycat.delete('/it')).rejects.toMatchObject({
       code: 'COPYCAT_RESOURCE_HELD',
       outcome: 'not-applied',
       path: '/it',
     })
     expect(handle.signal.aborted).toBe(false)
 
-    await other!.copycat.delete('/it', { force: true })
+    await other.copycat.delete('/it', { force: true })
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', path: '/it' })
 
     await settled()
@@ -322,29 +319,29 @@ describe('DistributedLock', () => {
   })
 
   it('ends a lock whose client has missed the deletion', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
 
-    one!.client.miss(true)
-    one!.client.miss(false)
+    one.client.miss(true)
+    one.client.miss(false)
     await settled()
     expect(handle.signal.aborted).toBe(false)
 
-    one!.client.miss(true)
-    await other!.copycat.delete('/it', { force: true })
-    one!.client.miss(false)
+    one.client.miss(true)
+    await other.copycat.delete('/it', { force: true })
+    one.client.miss(false)
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
 
   it('can be deleted by its path: by force while it is held, and without force when it is free', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const copycat = new ResourceClient(other!.client, new Serializer())
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const copycat = new ResourceClient(other.client, new Serializer())
+    const handle = await one.resource.lock()
 
     const refused = copycat.delete('/it', { force: false })
     await expect(refused).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD', path: '/it' })
@@ -363,14 +360,14 @@ describe('DistributedLock', () => {
   })
 
   it('grants 3,000 waiting requests in their order', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedLock)
-    const handle = await one!.resource.lock()
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
+    const other = parties[1]!
+    const handle = await one.resource.lock()
 
     const order: number[] = []
     const waiters = Array.from({ length: 3_000 }, async (_, at) => {
-      const own = await other!.resource.lock()
+      const own = await other.resource.lock()
       order.push(at)
       if (at < 2_999) await own.release()
     })
@@ -383,18 +380,17 @@ describe('DistributedLock', () => {
   })
 
   it('refuses reads with SERIALIZABLE', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLock)
+    const { parties } = await createFixture(DistributedLock)
+    const one = parties[0]!
 
-    expect(await one!.resource.isLocked({ consistency: 'LINEARIZABLE_LEASE' })).toBe(false)
-    await expect(one!.resource.isLocked({ consistency: 'SERIALIZABLE' as never })).rejects.toMatchObject({
+    expect(await one.resource.isLocked({ consistency: 'LINEARIZABLE_LEASE' })).toBe(false)
+    await expect(one.resource.isLocked({ consistency: 'SERIALIZABLE' as never })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
     })
-    expect(() => one!.resource.withOptions({ consistency: 'SERIALIZABLE' })).toThrow(
+    expect(() => one.resource.withOptions({ consistency: 'SERIALIZABLE' })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }),
     )
-    await expect(one!.resource.tryLock({ timeout: -1 })).rejects.toMatchObject({
+    await expect(one.resource.tryLock({ timeout: -1 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'timeout',
     })
@@ -403,49 +399,47 @@ describe('DistributedLock', () => {
 
 describe('DistributedSemaphore', () => {
   it('is not initialized by adding 0 permits', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedSemaphore)
+    const { parties } = await createFixture(DistributedSemaphore)
+    const one = parties[0]!
 
-    expect(await one!.resource.addPermits(0)).toBe(0)
-    expect(await one!.resource.initialize(3)).toBe(3)
+    expect(await one.resource.addPermits(0)).toBe(0)
+    expect(await one.resource.initialize(3)).toBe(3)
   })
 
   it('warns of another number of permits than it has, and names the call that changes it', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedSemaphore)
+    const { parties } = await createFixture(DistributedSemaphore)
+    const one = parties[0]!
 
-    await Promise.all([one!.resource.initialize(3), one!.resource.initialize(3)])
+    await Promise.all([one.resource.initialize(3), one.resource.initialize(3)])
     expect(takeWarnings()).toEqual([])
-    expect(await one!.resource.initialize(10)).toBe(3)
+    expect(await one.resource.initialize(10)).toBe(3)
     expect(takeWarnings()).toEqual([expect.stringMatching(/has 3 permits.*setPermits\(10\)/)])
 
-    await one!.resource.setPermits(0)
-    expect(await one!.resource.initialize(10)).toBe(0)
+    await one.resource.setPermits(0)
+    expect(await one.resource.initialize(10)).toBe(0)
     expect(takeWarnings()).toEqual([expect.stringContaining('has 0 permits')])
   })
 
   it('keeps its initial number of permits, plus those that are added', async () => {
-    const {
-      parties: [one, other],
-    } = await createFixture(DistributedSemaphore)
-    const waiting = one!.resource.acquire(2)
+    const { parties } = await createFixture(DistributedSemaphore)
+    const one = parties[0]!
+    const other = parties[1]!
+    const waiting = one.resource.acquire(2)
 
-    expect(await other!.resource.initialize(1)).toBe(1)
-    expect(await other!.resource.initialize(9)).toBe(1)
+    expect(await other.resource.initialize(1)).toBe(1)
+    expect(await other.resource.initialize(9)).toBe(1)
     expect(takeWarnings()).toHaveLength(1)
-    expect(await other!.resource.addPermits(2)).toBe(3)
+    expect(await other.resource.addPermits(2)).toBe(3)
 
     const handle = await waiting
-    expect(await other!.resource.availablePermits()).toBe(1)
-    expect(await other!.resource.addPermits(-2)).toBe(1)
-    expect(await other!.resource.availablePermits()).toBe(0)
+    expect(await other.resource.availablePermits()).toBe(1)
+    expect(await other.resource.addPermits(-2)).toBe(1)
+    expect(await other.resource.availablePermits()).toBe(0)
 
     await handle.release()
-    expect(await other!.resource.availablePermits()).toBe(1)
-    await expect(other!.resource.addPermits(-2)).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
-    await expect(other!.resource.acquire(0)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'permits' })
+    expect(await other.resource.availablePermits()).toBe(1)
+    await expect(other.resource.addPermits(-2)).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
+    await expect(other.resource.acquire(0)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'permits' })
   })
 })
 

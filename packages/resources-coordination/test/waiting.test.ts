@@ -9,15 +9,15 @@ const timeout = 1_000
 
 describe('a wait with a timeout', () => {
   it('for a lock rejects with TimeoutError, and the next request gets the lock', async () => {
-    const {
-      cluster,
-      parties: [one, two, three],
-    } = await createFixture(DistributedLock, 3)
-    const handle = await one!.resource.lock()
+    const { cluster, parties } = await createFixture(DistributedLock, 3)
+    const one = parties[0]!
+    const two = parties[1]!
+    const three = parties[2]!
+    const handle = await one.resource.lock()
     const { token } = handle
 
-    const late = expect(two!.resource.lock({ timeout })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
-    const patient = three!.resource.lock({ timeout: 2 * timeout })
+    const late = expect(two.resource.lock({ timeout })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
+    const patient = three.resource.lock({ timeout: 2 * timeout })
     await settled()
 
     cluster.advance(timeout)
@@ -28,25 +28,23 @@ describe('a wait with a timeout', () => {
   })
 
   it('that succeeds leaves no timer behind', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLock, 1)
+    const { parties } = await createFixture(DistributedLock, 1)
+    const one = parties[0]!
     const timers: boolean[] = []
-    one!.client.after = () => {
+    one.client.after = () => {
       const at = timers.push(true) - 1
       return { cancel: () => void (timers[at] = false) }
     }
 
-    await one!.resource.lock({ timeout })
+    await one.resource.lock({ timeout })
 
     expect(timers).toEqual([false])
   })
 
   it('is refused for an invalid timeout', async () => {
-    const {
-      parties: [one],
-    } = await createFixture(DistributedLock, 1)
-    await expect(one!.resource.lock({ timeout: Number.NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    const { parties } = await createFixture(DistributedLock, 1)
+    const one = parties[0]!
+    await expect(one.resource.lock({ timeout: Number.NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('sends its request with its own timeout, not with the default one', async () => {
@@ -101,34 +99,34 @@ describe('a wait with a timeout', () => {
 })
 
 it('a wait that ends with its session has an unknown outcome, because the lock may have been granted (X2)', async () => {
-  const {
-    parties: [one, two],
-  } = await createFixture(DistributedLock)
-  const handle = await one!.resource.lock()
-  const late = expect(two!.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'unknown' })
+  const { parties } = await createFixture(DistributedLock)
+  const one = parties[0]!
+  const two = parties[1]!
+  const handle = await one.resource.lock()
+  const late = expect(two.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'unknown' })
   await settled()
 
-  two!.client.miss(true)
+  two.client.miss(true)
   await handle.release()
-  two!.client.end('expired')
+  two.client.end('expired')
   await late
 })
 
 it('a wait for a deleted lock has an unknown outcome if the event of a grant was missed', async () => {
-  const {
-    parties: [one, other],
-  } = await createFixture(DistributedLock)
-  const handle = await other!.resource.lock()
-  const waiting = one!.resource.lock()
+  const { parties } = await createFixture(DistributedLock)
+  const one = parties[0]!
+  const other = parties[1]!
+  const handle = await other.resource.lock()
+  const waiting = one.resource.lock()
   await settled()
 
-  one!.client.miss(true)
+  one.client.miss(true)
   await handle.release()
 
   // The check of the request arrives after the event of the deletion.
-  one!.client.failNext(new OverloadedError('on purpose'))
-  one!.client.miss(false)
-  const deleting = other!.copycat.delete('/it', { force: true })
+  one.client.failNext(new OverloadedError('on purpose'))
+  one.client.miss(false)
+  const deleting = other.copycat.delete('/it', { force: true })
 
   await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
 

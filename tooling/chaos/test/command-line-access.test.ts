@@ -16,9 +16,9 @@ it('the command copycat proves who it is, and trusts only the certificates that 
   const authority = new TestAuthority()
   const { key, cert } = authority.issue('members', '127.0.0.1')
   const members = await file('members.secret', 'the secret that all members have\n')
-
   const web = await file('web.secret', 'the secret of the web servers\n')
   const ca = await file('ca.crt', authority.ca)
+
   const config = await file(
     'copycat.json',
     JSON.stringify({

@@ -28,8 +28,8 @@ async function demand(clients: number): Promise<{ refusals: readonly (string | u
   const leaderId = await cluster.leader()
   const leader = cluster.members.find(({ id }) => id === leaderId)!
   const refusals: (string | undefined)[] = []
-
   let sentBytes = 0
+
   for (let name = 1; name <= clients; name++) {
     const client = await GreedyClient.open(await transport.connect(leader), name)
     const command = name % 4 === 0 ? new Complain(20_000) : new Fill(100_000)

@@ -104,8 +104,8 @@ function busiestGroup(attempts: readonly Attempt[]): number {
     return group === undefined ? [] : [[start, 1, group] as const, [end, -1, group] as const]
   })
   const running = new Map<string, number>()
-
   let most = 0
+
   for (const [, change, group] of changes.sort((a, b) => (a[0] === b[0] ? a[1] - b[1] : a[0] - b[0]))) {
     running.set(group, (running.get(group) ?? 0) + change)
     most = Math.max(most, running.get(group)!)

@@ -31,8 +31,8 @@ it(`${kills} SIGKILLs of random replicas, then of all at once: every unique key 
   cluster = await ProcessCluster.start()
   let stopped = false
   const acknowledged: string[] = []
-
   const unexpected: string[] = []
+
   const writers = await Promise.all(
     [0, 1, 2].map(async (at) => {
       const client = await CopycatClient.open({ members: cluster!.addresses, transport: new TcpTransport() })

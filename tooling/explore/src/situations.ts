@@ -155,8 +155,8 @@ export class Situations {
   #explore(situation: Situation): Situation {
     const { state, inbox } = situation
     const moves: Move[] = []
-
     const answers: Delivery[] = []
+
     for (const event of this.#events(state, inbox)) {
       const reaction = this.#react(state, event)
       if (reaction === null) continue

@@ -152,9 +152,9 @@ export class Search<State, Input, Output> {
     const { events } = this.#at
     const urgent = calls[0]!
     const enablers: number[] = []
-
     const others: number[] = []
     let isHopeless = true
+
     const sort = (entry: number): boolean => {
       const state = this.#at.stepTo(entry)
       const isEnabler = state !== illegal && this.#at.stepTo(urgent, state) !== illegal

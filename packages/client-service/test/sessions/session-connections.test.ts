@@ -13,8 +13,8 @@ function memberWith(...bindings: number[]) {
   const sessions = [1, 2, 3, 4].map((id) => fake<Session>({ id, isConnected: true }))
   const bound = new Set(bindings)
   const logged: string[] = []
-
   const reports: ConnectionReport[] = []
+
   const leader = { isServing: true }
   const connections = new SessionConnections(
     fake<SessionRegistry>({ all: () => sessions.values(), get: (id) => sessions[id - 1], isConnectionWatched: (id) => id < 4 }),

@@ -55,8 +55,8 @@ async function startInstance(memberId: number): Promise<Instance> {
   const settings = await replica.create('/settings', DistributedMap<string, number>)
   await settings.setAll([['free shipping from', 50]])
   const orders = await replica.create('/orders', DistributedMap<string, string>)
-
   const mails = await replica.create('/mails', DistributedJobQueue<Mail, string>)
+
   await mails.work(sendMail, { concurrency: 8 })
   await mails.schedule('weekly digest', { cron: '0 8 * * MON', timeZone: 'Europe/Lisbon' }, { to: 'subscribers@example.org' })
   await mails.schedule('stock report', { every: 3_600_000 }, { to: 'warehouse@example.org' })

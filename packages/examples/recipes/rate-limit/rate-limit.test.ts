@@ -13,8 +13,8 @@ async function startInstance(cluster: TestCluster): Promise<string> {
     .use(rateLimit(limits.of('api', { max: 3, duration: 10_000 })))
     .get('/', (_, response) => void response.send('welcome'))
     .listen(0, '127.0.0.1')
-
   onTestFinished(() => void server.close())
+
   await once(server, 'listening')
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
@@ -22,8 +22,8 @@ async function startInstance(cluster: TestCluster): Promise<string> {
 it('allows a number of requests per window over all instances, and says when to come back', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedRateLimiter] })
   const one = await startInstance(cluster)
-
   const other = await startInstance(cluster)
+
   for (const url of [one, other, one]) expect((await fetch(url)).status).toBe(200)
 
   const refused = await fetch(other)

@@ -53,10 +53,12 @@ const brokenMachines: Readonly<Record<string, () => StateMachine>> = {
       override snapshot(): Iterable<Uint8Array> {
         return Object.assign(this.lateChunks(), { stateHash: 0 })
       }
+
       *lateChunks(): Generator<Uint8Array> {
         yield new Uint8Array(0)
         yield* this.values.snapshot()
       }
+
       override install(chunks: Iterable<Uint8Array>): void {
         super.install([...chunks].filter((chunk) => chunk.length > 0))
       }
@@ -77,6 +79,7 @@ const brokenMachines: Readonly<Record<string, () => StateMachine>> = {
         this.count = () => (puts += 1)
         super.configure(executor)
       }
+
       override put(commit: Commit<Put>): number | undefined {
         return (super.put(commit) ?? 0) + this.count()
       }
@@ -101,6 +104,7 @@ const brokenMachines: Readonly<Record<string, () => StateMachine>> = {
       override remove(commit: Commit<Remove>): number | undefined {
         return this.snapshots > 0 ? undefined : super.remove(commit)
       }
+
       override snapshot(): Iterable<Uint8Array> {
         this.snapshots += 1
         return super.snapshot()

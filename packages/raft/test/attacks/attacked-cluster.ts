@@ -52,11 +52,11 @@ export class AttackedCluster {
           logger: silentLogger,
           ...serverOptions,
         })
-
         onTestFinished(async () => {
           await server.close()
           await transport.close()
         })
+
         return server
       }),
     )

@@ -69,8 +69,8 @@ describe('A client that repeats its commands', () => {
       longest = Math.max(longest, (user + system) / 1_000)
       before = process.cpuUsage()
     }, 1)
-
     onTestFinished(() => clearInterval(ticker))
+
     await Promise.allSettled(Array.from({ length: 1_000 }, () => send('fetch', 101)))
     await attacked.add()
 

@@ -26,8 +26,8 @@ async function openWithTimer({ size, delay }: { size: number; delay: number }) {
   const cluster = new Cluster(memoryDisks(size), () => new Alarm())
   onTestFinished(() => cluster.close())
   await cluster.openAll()
-
   const client = await cluster.client()
+
   await client.submit(new Wait())
   await client.close()
   await cluster.time.sleep(500)

@@ -61,9 +61,9 @@ function start(blocks: readonly Block[], { cost = () => 0, diskFrom = Infinity, 
   const warnings: string[] = []
   const turns: (() => void)[] = []
   const reads: (() => void)[] = []
-
   let now = 0
   let turn = 0
+
   const system = new SystemContext()
   const context: Context = {
     monotonic: () => now,

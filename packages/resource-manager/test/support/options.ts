@@ -51,7 +51,6 @@ export function describeOptions(here: string, exported: object, samples: OptionS
       }
 
       const rule = expect.stringContaining('known options: ') as string
-
       const message = expect.stringContaining(` ${method}()`) as string
 
       await expectRefusal({ timeOut: 300 }, { option: 'timeOut', value: 300, rule, message })

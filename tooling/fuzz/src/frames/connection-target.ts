@@ -60,15 +60,18 @@ class PlainStream implements ByteStream {
   write(): boolean {
     return true
   }
+
   onDrain(): void {}
   onData(callback: (chunk: Uint8Array) => void): void {
     this.data = callback
   }
+
   pause(): void {}
   resume(): void {}
   onClose(callback: (reason: CloseReason) => void): void {
     this.#close = callback
   }
+
   end(): void {}
   destroy(error?: Error): void {
     this.error = error

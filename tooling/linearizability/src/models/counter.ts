@@ -56,8 +56,8 @@ function simplifyCounter(
   const foundBy = (operations: readonly RecordedOperation<CounterInput, CounterOutput>[]): Float64Array =>
     Float64Array.from(operations, ({ input, output }) => output! - amountOf(input)).sort()
   const foundByAdditions = foundBy(seen.filter(isAddition))
-
   const foundByOthers = foundBy(seen.filter((operation) => !isAddition(operation)))
+
   const step: Model<number, CounterInput, CounterOutput>['step'] = (state, input, output) => {
     const next = stepCounter(state, input, output)
     if (next === undefined || next === state || (output !== unknownOutput && output !== undefined)) return next

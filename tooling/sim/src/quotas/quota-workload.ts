@@ -97,8 +97,8 @@ export class QuotaWorkload implements Workload {
     const { name } = world
     const actor: Actor = { world, name, random: this.random, resources, session: client.session }
     const opened = new Map<Round, Flood>()
-
     let quiet: DistributedMap<number, number> | undefined
+
     while (world.mayStart) {
       quiet ??= await this.calls.create('/quiet', DistributedMap<number, number>, actor)
       if (quiet === undefined) continue

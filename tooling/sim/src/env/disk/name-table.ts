@@ -74,8 +74,8 @@ export class NameTable {
   capture(path: string): readonly NameChange[] {
     const directory = path === '.' || path === '/' ? '' : path
     const taken: NameChange[] = []
-
     const paths = new Set<string>()
+
     for (let at = this.unsynced.length - 1; at >= 0; at--) {
       const change = this.unsynced[at]!
       const touched = change.to === undefined ? [change.path] : [change.path, change.to]

@@ -19,8 +19,8 @@ export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
   const random = SeededRandom.of(seed, 'plan', 'quiet')
   const plan: PlannedFault[] = []
   let at = 0
-
   let offset = 0
+
   const setClocks = (to: number): void => {
     for (let target = 0; target < servers; target++)
       plan.push({ at, fault: 'wallJump', target, strength: noJump + to - offset, duration: 0 })

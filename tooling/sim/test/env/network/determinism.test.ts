@@ -38,7 +38,6 @@ async function story(
 describe.each(['message', 'stream'] as const)('a run at %s depth', (depth) => {
   it('is equal for equal seeds, with or without an observer, and different for different seeds', async () => {
     const first = await story(11, depth)
-
     const second = await story(11, depth, { isWatched: true })
 
     expect(second.digest).toBe(first.digest)
