@@ -117,11 +117,12 @@ describe('the context of a request is collected', () => {
       return worker
     },
     'closed its listeners': async () => {
-      const listeners = [
-        client.onStateChange(ignore),
-        await (await create('/topic', DistributedTopic)).onMessage(ignore, { onGap: ignore, onDecodeError: ignore }),
-        await (await create('/election', DistributedLeaderElection)).onElection(ignore),
-      ]
+      const listeners = [client.onStateChange(ignore)]
+      const topic = await create('/topic', DistributedTopic)
+      listeners.push(await topic.onMessage(ignore, { onGap: ignore, onDecodeError: ignore }))
+      const election = await create('/election', DistributedLeaderElection)
+      listeners.push(await election.onElection(ignore))
+
       for (const listener of listeners) listener.close()
       return listeners
     },

@@ -28,7 +28,8 @@ async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
 
 describe('An unreadable value', () => {
   const values = [new Invoice(), 'fine']
-  let [older, newer] = [] as unknown as [Shop, Shop]
+  let older: Shop
+  let newer: Shop
   let reports: DecodeFailure[]
   let received: unknown[]
   const options = { onDecodeError: (value: DecodeFailure): void => void reports.push(value) }

@@ -45,8 +45,11 @@ export class Box {
   }
 }
 
-export async function boxes(count: number): Promise<Box[]> {
-  return (await freePorts(count)).map((port) => new Box(`127.0.0.1:${port}`))
+type Boxes = { 1: [Box]; 2: [Box, Box]; 3: [Box, Box, Box]; 4: [Box, Box, Box, Box] }
+
+export async function boxes<Count extends keyof Boxes>(count: Count): Promise<Boxes[Count]> {
+  const ports = await freePorts(count)
+  return ports.map((port) => new Box(`127.0.0.1:${port}`)) as Boxes[Count]
 }
 
 /** The members as this instance knows them, such as `1 voter, 2 learner`. */

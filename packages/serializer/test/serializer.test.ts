@@ -189,7 +189,8 @@ describe('Serializer', () => {
     'Object.assign(new RangeError("too far"), { stack: "", code: 7 })',
   ])('writes %s of another realm as that of its own', (code) => {
     const serializer = new Serializer()
-    const [foreign, own] = [runInNewContext(code), runInThisContext(code)] as unknown[]
+    const foreign: unknown = runInNewContext(code)
+    const own: unknown = runInThisContext(code)
 
     expect(serializer.copy(foreign)).toStrictEqual(serializer.copy(own))
     expect(serializer.readObject(serializer.encodeLenient({ foreign }))).toStrictEqual({ foreign: serializer.copy(own) })
