@@ -58,26 +58,26 @@ async function outcomeOf(box: Box, options: Options): Promise<string> {
 /** Returns a stopped box that holds this, while the rest of its cluster is running. */
 async function prepare(holding: (typeof holdings)[number]): Promise<{ box: Box; token: string; founder: CopycatInstance }> {
   const [first, second, third] = await boxes(3)
-  const founder = await first!.open({ bootstrap: 'single' })
+  const founder = await first.open({ bootstrap: 'single' })
   await write(founder, 'own')
   const token = await founder.joinToken()
-  if (holding === 'nothing') return { box: second!, token, founder }
-  if (holding === 'a lone founder') return founder.close().then(() => ({ box: first!, token, founder }))
+  if (holding === 'nothing') return { box: second, token, founder }
+  if (holding === 'a lone founder') return founder.close().then(() => ({ box: first, token, founder }))
 
-  await second!.open({ join: token })
-  const member = await third!.open({ join: token })
+  await second.open({ join: token })
+  const member = await third.open({ join: token })
   await expect.poll(() => membersOf(member), { timeout: 20_000 }).toBe('1 voter, 2 voter, 3 voter')
 
   if (holding === 'a removed member') await founder.server!.cluster.remove(3)
   await member.close()
-  return { box: third!, token, founder }
+  return { box: third, token, founder }
 }
 
 it.each(holdings)('a directory that holds %s has a stated outcome for each start', { timeout: 180_000 }, async (holding) => {
   const { box, token, founder } = await prepare(holding)
   const [otherBox, spare] = await boxes(2)
-  const other = await otherBox!.open({ bootstrap: 'single' })
-  const restore = join(spare!.dataDir, 'backup')
+  const other = await otherBox.open({ bootstrap: 'single' })
+  const restore = join(spare.dataDir, 'backup')
 
   await write(other, 'backup')
   await other.server!.cluster.backup(restore)
@@ -88,7 +88,7 @@ it.each(holdings)('a directory that holds %s has a stated outcome for each start
     token: { join: token },
     foreign: { join: await other.joinToken() },
     restore: { restore },
-    address: { address: spare!.address },
+    address: { address: spare.address },
   }
 
   for (const [start, row] of Object.entries(outcomes)) {

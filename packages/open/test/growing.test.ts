@@ -46,20 +46,20 @@ describe('a member with an address', () => {
   it('starts a cluster without a warning, and later needs only its address and directory', async () => {
     const [box] = await boxes(1)
 
-    const { founder } = await grow([box!])
+    const { founder } = await grow([box])
     await founder.close()
-    const again = await box!.open()
+    const again = await box.open()
 
     expect(await read(again)).toBe('stored')
     expect(await problemsOf(again)).toEqual([])
-    expect(box!.warnings).toEqual([])
-    expect(box!.file.clusterId).toBe(again.server!.status.clusterId)
+    expect(box.warnings).toEqual([])
+    expect(box.file.clusterId).toBe(again.server!.status.clusterId)
   })
 
   it('keeps its secret in one private file, and out of the log, a backup and its log lines', { tags: 'posix' }, async () => {
     const both = await boxes(2)
     const { founder, token } = await grow(both)
-    await founder.server!.cluster.backup(join(both[0]!.dataDir, 'backup'))
+    await founder.server!.cluster.backup(join(both[0].dataDir, 'backup'))
 
     for (const { dataDir, file, lines } of both) {
       const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
@@ -81,54 +81,54 @@ describe('a member with an address', () => {
   ] as const)('names %s and leaves an empty directory alone, given %j', async (option, options) => {
     const [box] = await boxes(1)
 
-    await expect(box!.open(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
-    expect(readdirSync(box!.dataDir)).toEqual([])
+    await expect(box.open(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
+    expect(readdirSync(box.dataDir)).toEqual([])
   })
 
   it('still counts as empty if its first start ended before the bootstrap, and not if it ended just after', async () => {
     const [box, other] = await boxes(2)
 
-    const { founder } = await grow([box!])
+    const { founder } = await grow([box])
     await founder.close()
-    for (const { dataDir } of [box!, other!])
-      writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box!.file, clusterId: undefined }))
+    for (const { dataDir } of [box, other])
+      writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box.file, clusterId: undefined }))
 
-    await expect(other!.open()).rejects.toMatchObject({ option: 'bootstrap' })
-    expect(await read(await box!.open())).toBe('stored')
+    await expect(other.open()).rejects.toMatchObject({ option: 'bootstrap' })
+    expect(await read(await box.open())).toBe('stored')
   })
 
   it('does not take a directory that it cannot read for an empty one', { tags: 'posix' }, async () => {
     const [box] = await boxes(1)
 
     // Unlike missing permissions, a loop also stops root.
-    const dataDir = join(box!.dataDir, 'loop')
+    const dataDir = join(box.dataDir, 'loop')
 
     symlinkSync(dataDir, dataDir)
 
-    await expect(box!.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
+    await expect(box.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
   })
 
   it('does not quote a damaged file', async () => {
     const [box] = await boxes(1)
-    writeFileSync(join(box!.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)
+    writeFileSync(join(box.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)
 
-    await expect(box!.open({ bootstrap: 'single' })).rejects.toThrow(/^\S+member\.json is damaged\. Check/)
+    await expect(box.open({ bootstrap: 'single' })).rejects.toThrow(/^\S+member\.json is damaged\. Check/)
   })
 
   it('is returned again by a second call, which need not repeat how it was set up', async () => {
     const [box] = await boxes(1)
 
-    const [first, second] = await Promise.all([box!.open({ bootstrap: 'single' }), box!.open({ bootstrap: 'single' })])
+    const [first, second] = await Promise.all([box.open({ bootstrap: 'single' }), box.open({ bootstrap: 'single' })])
 
     expect(second).toBe(first)
-    expect(await box!.open()).toBe(first)
+    expect(await box.open()).toBe(first)
   })
 
   it('does not write its file again for a second process, because the first may be completing it', async () => {
     const [box] = await boxes(1)
-    const given = readSettings({ address: box!.address, dataDir: box!.dataDir, bootstrap: 'single' }, {})
+    const given = readSettings({ address: box.address, dataDir: box.dataDir, bootstrap: 'single' }, {})
     const ports = { secrets: undefined, createTransport: () => expect.unreachable() }
-    const fileId = (): bigint => statSync(join(box!.dataDir, 'member.json'), { bigint: true }).ino
+    const fileId = (): bigint => statSync(join(box.dataDir, 'member.json'), { bigint: true }).ino
 
     const first = await memberSettings(given, ports)
     const idBefore = fileId()
@@ -141,34 +141,34 @@ describe('a member with an address', () => {
   it('may change its address while it is the only member', async () => {
     const [box, other] = await boxes(2)
 
-    const { founder } = await grow([box!])
+    const { founder } = await grow([box])
     await founder.close()
 
-    expect(await read(await box!.open({ address: other!.address }))).toBe('stored')
-    expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
+    expect(await read(await box.open({ address: other.address }))).toBe('stored')
+    expect(box.file.members).toEqual([{ id: 1, ...parseAddress(other.address) }])
   })
 
   it('refuses to start as a copy of the only member if it is meant to join that member', async () => {
     const [first, clone] = await boxes(2)
-    const { founder, token } = await grow([first!])
+    const { founder, token } = await grow([first])
 
     await founder.close()
-    cpSync(first!.dataDir, clone!.dataDir, { recursive: true })
+    cpSync(first.dataDir, clone.dataDir, { recursive: true })
 
-    await expect(clone!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    await expect(clone.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
   it('refuses a token as an image that was started before, even at an address in that token', async () => {
     const [first, second, image] = await boxes(3)
-    const original = await image!.open({ bootstrap: 'single' })
+    const original = await image.open({ bootstrap: 'single' })
     await original.close()
-    cpSync(image!.dataDir, first!.dataDir, { recursive: true })
-    const { founder, all, token } = await grow([first!, second!])
-    await expect(image!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    cpSync(image.dataDir, first.dataDir, { recursive: true })
+    const { founder, all, token } = await grow([first, second])
+    await expect(image.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
     await all[1]!.close()
-    const asReplacement = { join: await founder.joinToken(), address: second!.address }
-    await expect(image!.open(asReplacement)).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    const asReplacement = { join: await founder.joinToken(), address: second.address }
+    await expect(image.open(asReplacement)).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
   it.each([0, 1])('starts with its old token after the cluster has shrunk to box %i', async (kept) => {
@@ -185,23 +185,23 @@ describe('a member with an address', () => {
 
   it('refuses to start as a clone, and moves with the member list from its error', async () => {
     const [first, second, clone] = await boxes(3)
-    const { all } = await grow([first!, second!])
+    const { all } = await grow([first, second])
     await all[1]!.close()
-    cpSync(second!.dataDir, clone!.dataDir, { recursive: true })
+    cpSync(second.dataDir, clone.dataDir, { recursive: true })
 
-    const error = (await clone!.open().catch((thrown: unknown) => thrown)) as Error
+    const error = (await clone.open().catch((thrown: unknown) => thrown)) as Error
     expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'address' })
-    await expect(clone!.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
+    await expect(clone.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
 
-    const reopened = await clone!.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })
+    const reopened = await clone.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })
     await reopened.close()
-    expect(await read(await clone!.open())).toBe('stored')
-    await expect.poll(() => first!.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone!.address) })
+    expect(await read(await clone.open())).toBe('stored')
+    await expect.poll(() => first.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone.address) })
   })
 
   it('remembers a move of all members, even if they close as soon as they have opened', async () => {
     const [first, second, ...places] = await boxes(4)
-    const { founder, all } = await grow([first!, second!])
+    const { founder, all } = await grow([first, second])
 
     await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
@@ -209,67 +209,67 @@ describe('a member with an address', () => {
 
     // One process cannot open the same list twice, so the second list has a spare entry.
     const moved = await Promise.all([
-      first!.open({ address: one, members: `${one},${two}` }),
-      second!.open({ address: two, members: `${one},${two},127.0.0.1:1` }),
+      first.open({ address: one, members: `${one},${two}` }),
+      second.open({ address: two, members: `${one},${two},127.0.0.1:1` }),
     ])
     await Promise.all(moved.map((copycat) => copycat.close()))
-    const again = await Promise.all([first!.open({ address: one }), second!.open({ address: two })])
+    const again = await Promise.all([first.open({ address: one }), second.open({ address: two })])
 
     expect(await Promise.all(again.map(read))).toEqual(['stored', 'stored'])
   })
 
   it('reports bootstrap as unsafe once there are other members, until it is restarted without', async () => {
     const [first, second] = await boxes(2)
-    const { founder } = await grow([first!, second!])
+    const { founder } = await grow([first, second])
     await expect.poll(() => problemsOf(founder), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
 
     await founder.close()
-    const again = await first!.open({ bootstrap: 'single' })
+    const again = await first.open({ bootstrap: 'single' })
     await expect.poll(() => problemsOf(again), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
 
     await again.close()
-    const safe = await first!.open()
+    const safe = await first.open()
     await expect.poll(() => problemsOf(safe), eventually).toEqual([])
   })
 
   it('reports a peer that has started a second cluster with another secret', async () => {
     const [first, second] = await boxes(2)
-    const { founder, all } = await grow([first!, second!])
+    const { founder, all } = await grow([first, second])
 
     await founder.close()
-    const reinstalled = await new Box(first!.address).open({ bootstrap: 'single' })
+    const reinstalled = await new Box(first.address).open({ bootstrap: 'single' })
 
     await expect.poll(() => problemsOf(reinstalled), eventually).toContain('COPYCAT_SPLIT_BRAIN')
     await expect.poll(() => problemsOf(all[1]!), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
-    expect(second!.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
+    expect(second.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
   })
 
   it('stores an explicit list of secrets, but only once it has opened with them', async () => {
     const [first, second] = await boxes(2)
-    const founder = await first!.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
+    const founder = await first.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
 
-    const joined = await second!.open({ join: await founder.joinToken() })
+    const joined = await second.open({ join: await founder.joinToken() })
     await joined.close()
-    await expect(second!.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
-    expect(second!.file.secrets).toEqual([oldSecret, newSecret])
+    await expect(second.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
+    expect(second.file.secrets).toEqual([oldSecret, newSecret])
 
-    const rotated = await second!.open({ secrets: { members: [newSecret, oldSecret] } })
+    const rotated = await second.open({ secrets: { members: [newSecret, oldSecret] } })
     await rotated.close()
-    await second!.open()
-    expect(second!.file.secrets).toEqual([newSecret, oldSecret])
+    await second.open()
+    expect(second.file.secrets).toEqual([newSecret, oldSecret])
   })
 
   it('founds a new cluster from a backup, for which the old tokens are worthless', { tags: 'heavy' }, async () => {
     const [first, second] = await boxes(2)
-    const { founder, token } = await grow([first!])
-    const restore = join(first!.dataDir, 'backup')
+    const { founder, token } = await grow([first])
+    const restore = join(first.dataDir, 'backup')
 
     await founder.server!.cluster.backup(restore)
     await founder.close()
-    const restored = await new Box(first!.address).open({ bootstrap: 'single', restore })
+    const restored = await new Box(first.address).open({ bootstrap: 'single', restore })
 
-    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
-    expect(await read(await second!.open({ join: await restored.joinToken() }))).toBe('stored')
+    await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
+    expect(await read(await second.open({ join: await restored.joinToken() }))).toBe('stored')
   })
 })
 
@@ -282,7 +282,7 @@ describe('joining with a token', () => {
     await expect.poll(() => membersOf(founder), eventually).toBe('1 voter, 2 voter, 3 voter')
     expect(await Promise.all(all.map(read))).toEqual(['stored', 'stored', 'stored'])
     await expect.poll(() => three.map(({ file }) => file.members.length), eventually).toEqual([3, 3, 3])
-    expect([...three[1]!.warnings, ...three[2]!.warnings]).toEqual([])
+    expect([...three[1].warnings, ...three[2].warnings]).toEqual([])
   })
 
   it('replaces a dead member at its address, even with a token that names no other', { tags: 'heavy' }, async () => {
@@ -291,7 +291,7 @@ describe('joining with a token', () => {
     await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
 
     await founder.drain()
-    const replacement = await new Box(three[0]!.address).open({ join: token, bootstrap: 'single' })
+    const replacement = await new Box(three[0].address).open({ join: token, bootstrap: 'single' })
     expect(replacement.server!.memberId).toBe(1)
     expect(await read(replacement)).toBe('stored')
     await expect.poll(() => membersOf(replacement), eventually).toBe('1 voter, 2 voter, 3 voter')
@@ -299,25 +299,25 @@ describe('joining with a token', () => {
 
   it('only checks the cluster of a token that is left in the settings, and does not undo a removal', async () => {
     const [first, second] = await boxes(2)
-    const { founder, all } = await grow([first!, second!])
-    const outdated = encodeJoinToken(first!.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
+    const { founder, all } = await grow([first, second])
+    const outdated = encodeJoinToken(first.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
 
     await all[1]!.close()
-    const rejoined = await second!.open({ join: outdated })
+    const rejoined = await second.open({ join: outdated })
     await rejoined.close()
     await founder.server!.cluster.remove(2)
 
-    await expect(second!.open({ join: await founder.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+    await expect(second.open({ join: await founder.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('forgets a removed member, whose machine can join again under a new id', async () => {
     const [first, second] = await boxes(2)
-    const { all, token } = await grow([first!, second!])
+    const { all, token } = await grow([first, second])
 
     await Promise.all(all.map((copycat) => copycat.close()))
-    const founder = await first!.open()
+    const founder = await first.open()
     await founder.server!.cluster.remove(2)
-    const again = new Box(second!.address)
+    const again = new Box(second.address)
     await again.open({ join: token })
 
     await expect.poll(() => problemsOf(founder), eventually).toEqual([])
@@ -327,10 +327,10 @@ describe('joining with a token', () => {
 
   it('fails with a code for each mistake, leaves no trace, and then succeeds', { tags: 'heavy' }, async () => {
     const [first, second, nobody] = await boxes(3)
-    const { founder, token } = await grow([first!])
-    const { clusterId, members, secrets } = first!.file
+    const { founder, token } = await grow([first])
+    const { clusterId, members, secrets } = first.file
 
-    const elsewhere = [{ id: 1, ...parseAddress(nobody!.address) }]
+    const elsewhere = [{ id: 1, ...parseAddress(nobody.address) }]
     const mistakes = [
       ['COPYCAT_INVALID_TOKEN', { join: token.slice(0, -1) }],
       ['COPYCAT_INVALID_TOKEN', { join: encodeJoinToken('a'.repeat(32), members, secrets) }],
@@ -338,24 +338,24 @@ describe('joining with a token', () => {
       ['COPYCAT_TRANSPORT_CONNECT_FAILED', { join: encodeJoinToken(clusterId!, elsewhere, secrets) }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: encodeJoinToken(clusterId!, [{ id: 1, host: 'box1', port: 5001 }], secrets) }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: 'box2:5001' }],
-      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: first!.address, listen: second!.address }],
-      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: nobody!.address, listen: second!.address }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: first.address, listen: second.address }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: nobody.address, listen: second.address }],
     ] as const
 
     for (const [code, options] of mistakes) {
-      await expect(second!.open(options)).rejects.toMatchObject({ code })
-      expect(existsSync(join(second!.dataDir, 'member.json'))).toBe(false)
+      await expect(second.open(options)).rejects.toMatchObject({ code })
+      expect(existsSync(join(second.dataDir, 'member.json'))).toBe(false)
       expect(membersOf(founder)).toBe('1 voter')
     }
 
-    expect((await second!.open({ join: token })).server!.memberId).toBe(2)
+    expect((await second.open({ join: token })).server!.memberId).toBe(2)
   })
 
   it("refuses an address that leads to a running member, and leaves that member's place alone", async () => {
     const [first, second, third] = await boxes(3)
-    const { all, token } = await grow([first!, second!])
+    const { all, token } = await grow([first, second])
 
-    await expect(third!.open({ join: token, address: second!.address, listen: third!.address })).rejects.toMatchObject({
+    await expect(third.open({ join: token, address: second.address, listen: third.address })).rejects.toMatchObject({
       code: 'COPYCAT_UNREACHABLE_ADDRESS',
     })
     expect(await read(all[1]!)).toBe('stored')
@@ -364,10 +364,10 @@ describe('joining with a token', () => {
   it('gives a new id to a machine at the address that a member has only just left', async () => {
     const [first, second] = await boxes(2)
 
-    const { founder } = await grow([first!])
+    const { founder } = await grow([first])
     await founder.close()
-    const moved = await first!.open({ address: second!.address })
-    const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
+    const moved = await first.open({ address: second.address })
+    const joined = await new Box(first.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
 
     expect(joined.server!.memberId).toBe(2)
     expect(await read(joined)).toBe('stored')
@@ -375,23 +375,23 @@ describe('joining with a token', () => {
 
   it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
     const [first, second] = await boxes(2)
-    const { token } = await grow([first!])
+    const { token } = await grow([first])
 
-    await expect(second!.open({ bootstrap: 'single', address: first!.address })).rejects.toMatchObject({
+    await expect(second.open({ bootstrap: 'single', address: first.address })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE',
     })
-    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
-    expect(membersOf(await second!.open({ bootstrap: 'single' }))).toBe('1 voter')
+    await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    expect(membersOf(await second.open({ bootstrap: 'single' }))).toBe('1 voter')
   })
 
   it('says that a majority is missing', { tags: 'heavy' }, async () => {
     const [first, second, third] = await boxes(3)
-    const { founder, all } = await grow([first!, second!])
+    const { founder, all } = await grow([first, second])
     const token = await all[1]!.joinToken()
 
     await founder.close()
 
-    await expect(third!.open({ join: token })).rejects.toMatchObject({
+    await expect(third.open({ join: token })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
       message: expect.stringContaining('without a majority'),
     })
@@ -399,15 +399,15 @@ describe('joining with a token', () => {
 
   it('refuses a directory of another cluster, whether it is running or not, and keeps its data', async () => {
     const [first, second] = await boxes(2)
-    const [{ token }, { founder }] = await Promise.all([grow([first!]), grow([second!])])
-    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    const [{ token }, { founder }] = await Promise.all([grow([first]), grow([second])])
+    await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
     await founder.close()
-    expect(await read(await second!.open())).toBe('stored')
+    expect(await read(await second.open())).toBe('stored')
 
-    rmSync(join(second!.dataDir, 'member.json'))
-    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
-    await expect(second!.open({ bootstrap: 'single' })).rejects.toMatchObject({ option: 'COPYCAT_MEMBERS' })
+    rmSync(join(second.dataDir, 'member.json'))
+    await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    await expect(second.open({ bootstrap: 'single' })).rejects.toMatchObject({ option: 'COPYCAT_MEMBERS' })
   })
 })
 
@@ -415,25 +415,25 @@ describe('joinToken', () => {
   it("works in a client that has the members' secret, and in no other", async () => {
     const [first, second] = await boxes(2)
     const secrets = { members: [oldSecret], clients: { web: [newSecret] } }
-    const founder = await first!.open({ bootstrap: 'single', secrets, permissions: [{ client: 'web', access: ['admin'] }] })
-    const asClient = { members: first!.address, address: undefined, dataDir: undefined }
-    const web = await second!.open({ ...asClient, client: 'web', secret: newSecret })
+    const founder = await first.open({ bootstrap: 'single', secrets, permissions: [{ client: 'web', access: ['admin'] }] })
+    const asClient = { members: first.address, address: undefined, dataDir: undefined }
+    const web = await second.open({ ...asClient, client: 'web', secret: newSecret })
 
     await expect(web.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
 
     await web.close()
-    const client = await second!.open({ ...asClient, secret: oldSecret })
+    const client = await second.open({ ...asClient, secret: oldSecret })
     expect(await client.joinToken()).toBe(await founder.joinToken())
   })
 
   it("works in a script that only knows a member's directory, and fails at once if no member runs", async () => {
     const [box, copy] = await boxes(2)
     const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
-    await expect(copy!.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
+    await expect(copy.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
 
-    const { founder, token } = await grow([box!])
-    cpSync(join(box!.dataDir, 'member.json'), join(copy!.dataDir, 'member.json'))
-    const script = await copy!.open(asScript)
+    const { founder, token } = await grow([box])
+    cpSync(join(box.dataDir, 'member.json'), join(copy.dataDir, 'member.json'))
+    const script = await copy.open(asScript)
     expect(await script.joinToken()).toBe(token)
 
     await founder.close()
@@ -442,7 +442,7 @@ describe('joinToken', () => {
 
   it('is refused by a development cluster', async () => {
     const [box] = await boxes(1)
-    const development = await box!.open({ address: undefined })
+    const development = await box.open({ address: undefined })
 
     await expect(development.joinToken()).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
   })
@@ -451,14 +451,14 @@ describe('joinToken', () => {
 describe('a member that is still opening', () => {
   it('has a server, which can remove a lost voter by force', async () => {
     const [first, second] = await boxes(2)
-    const { founder, all } = await grow([first!, second!])
+    const { founder, all } = await grow([first, second])
 
     await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
-    const survivor = await first!.open({ waitForCluster: false })
+    const survivor = await first.open({ waitForCluster: false })
     await survivor.server!.cluster.remove(2, { force: true })
 
     expect(await read(survivor)).toBe('stored')
-    expect(first!.file.members).toHaveLength(1)
+    expect(first.file.members).toHaveLength(1)
   })
 })

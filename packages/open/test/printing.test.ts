@@ -67,9 +67,9 @@ async function leaksOf(objects: Record<string, unknown>): Promise<string[]> {
 describe('no secret shows when printing', () => {
   it('a member, a client, or what they hand out', { tags: 'heavy' }, async () => {
     const [first, second, third] = await boxes(3)
-    const founder = await first!.open({ bootstrap: 'single', secret, tls })
-    const joined = await second!.open({ join: await founder.joinToken(), tls })
-    const client = await third!.open({ members: first!.address, address: undefined, dataDir: undefined, secrets, tls })
+    const founder = await first.open({ bootstrap: 'single', secret, tls })
+    const joined = await second.open({ join: await founder.joinToken(), tls })
+    const client = await third.open({ members: first.address, address: undefined, dataDir: undefined, secrets, tls })
     const map = await client.create('/map', DistributedMap)
     await using admin = new AdminClient(client.connection)
 
@@ -104,19 +104,19 @@ describe('no secret shows when printing', () => {
 
   it('an error of opening', async () => {
     const [first, second] = await boxes(2)
-    await first!.open({ bootstrap: 'single' })
-    const join = encodeJoinToken('a'.repeat(32), [{ id: 1, ...parseAddress(first!.address) }], [secret])
+    await first.open({ bootstrap: 'single' })
+    const join = encodeJoinToken('a'.repeat(32), [{ id: 1, ...parseAddress(first.address) }], [secret])
     const inWorker = { ...replicaOptions, thread: 'worker' } as const
     const mistakes: Record<string, () => Promise<unknown>> = {
-      wrongSecret: () => second!.open({ join }),
-      otherCluster: () => first!.open({ join }),
-      cutToken: () => second!.open({ join: join.slice(0, -1) }),
-      tokenWithRestore: () => second!.open({ join, restore: 'backup' }),
-      tokenAsAddress: () => second!.open({ address: join }),
+      wrongSecret: () => second.open({ join }),
+      otherCluster: () => first.open({ join }),
+      cutToken: () => second.open({ join: join.slice(0, -1) }),
+      tokenWithRestore: () => second.open({ join, restore: 'backup' }),
+      tokenAsAddress: () => second.open({ address: join }),
       tokenAsOptions: () => openCopycat(join as never),
       misspelled: () => openCopycat({ secert: secret } as never),
-      twoSecrets: () => second!.open({ bootstrap: 'single', secret, secrets }),
-      portInUse: () => second!.open({ bootstrap: 'single', secret, tls, address: first!.address }),
+      twoSecrets: () => second.open({ bootstrap: 'single', secret, secrets }),
+      portInUse: () => second.open({ bootstrap: 'single', secret, tls, address: first.address }),
       referenceWithoutWorker: () => CopycatReplica.open({ ...replicaOptions, transport: reference as never }),
       incompleteReference: () => CopycatReplica.open({ ...inWorker, transport: { options: { secrets } } as never }),
       referenceWithCode: () =>

@@ -1,4 +1,4 @@
-import { type Identity, MemoryFileSystem, Storage } from '@copycat/storage'
+import { type Identity, type MemoryFileSystem, Storage } from '@copycat/storage'
 import { bootstrapWith } from '@copycat/storage/internal'
 import type { Address, Connection, ConnectOptions } from '@copycat/transport'
 import { LocalTransport } from '@copycat/transport-local'

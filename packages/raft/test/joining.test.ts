@@ -1,4 +1,4 @@
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { type MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster, memoryDisks } from './cluster.ts'

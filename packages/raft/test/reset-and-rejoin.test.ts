@@ -1,5 +1,5 @@
 import type { RaftServer } from '@copycat/raft'
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { type MemoryFileSystem, Storage } from '@copycat/storage'
 import { type LoggerTarget, silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster, memoryDisks } from './cluster.ts'

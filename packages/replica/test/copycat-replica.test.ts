@@ -36,7 +36,7 @@ describe('CopycatReplica', () => {
     expect(await three.keys('/')).toEqual(['/users'])
     expect(await three.exists('/users')).toBe(true)
 
-    const leaders = [one, two, three].map((replica) => replica!.server.leader)
+    const leaders = [one, two, three].map((replica) => replica.server.leader)
     expect(new Set(leaders).size).toBe(1)
   })
 
@@ -164,7 +164,7 @@ describe('CopycatReplica', () => {
     const three = replicas[2]!
 
     for (const replica of [one, two, three]) {
-      const created = replica!.create('/a', Registry).then((registry) => registry.waitUntilCreated({ timeout: 600 }))
+      const created = replica.create('/a', Registry).then((registry) => registry.waitUntilCreated({ timeout: 600 }))
       await expect(created).rejects.toMatchObject({
         // The others wait for an update of member 3. That one would wait for itself.
         code: replica === three ? 'COPYCAT_UNKNOWN_RESOURCE' : 'COPYCAT_TIMEOUT',

@@ -197,7 +197,8 @@ export async function behavesAsAMap(
 ): Promise<void> {
   const property = fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
     const real = await createFixture(DistributedMap<string, number>, 3)
-    const [{ resource: map }, , { resource: listening }] = [real.parties[0]!, real.parties[1]!, real.parties[2]!]
+    const map = real.parties[0]!.resource
+    const listening = real.parties[2]!.resource
     const model = new Model()
     const all: Change[] = []
     const ofA: Change[] = []

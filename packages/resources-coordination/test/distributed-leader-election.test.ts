@@ -284,7 +284,7 @@ describe('DistributedLeaderElection', () => {
     const third = parties[2]!
     const reported: string[] = []
     const stand = (party: typeof one, name: string): Promise<Listener> =>
-      party!.resource.onElection(() => reported.push(`${name} won`), { onDelete: () => reported.push(`${name} ended`) })
+      party.resource.onElection(() => reported.push(`${name} won`), { onDelete: () => reported.push(`${name} ended`) })
 
     await stand(one, 'leader')
     await stand(other, 'waiting')

@@ -325,7 +325,7 @@ describe('DistributedGroup', () => {
     const third = parties[2]!
     const reported: string[] = []
     const join = (party: typeof one, name: string): Promise<GroupMembership> =>
-      party!.resource.join(name, { onDelete: () => reported.push(name) })
+      party.resource.join(name, { onDelete: () => reported.push(name) })
 
     await join(one, 'one')
     await join(other, 'other')

@@ -24,7 +24,8 @@ describe('TcpTransport', () => {
     const lines: string[] = []
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2 })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
-    const [first] = [await transport.connect(server.address), await transport.connect(server.address)]
+    const first = await transport.connect(server.address)
+    await transport.connect(server.address)
 
     await ended(await rawSocket(server.address))
     expect(lines).toEqual([expect.stringContaining('2 connections are already open')])

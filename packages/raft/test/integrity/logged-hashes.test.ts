@@ -1,5 +1,5 @@
 import type { RaftClient } from '@copycat/client'
-import { MemoryFileSystem } from '@copycat/storage'
+import type { MemoryFileSystem } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftServer, RaftServerOptions } from '../../src/index.ts'

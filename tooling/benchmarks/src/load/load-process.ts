@@ -29,10 +29,11 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
       return {}
     case 'run':
       return { result: await runWindow(opened(), request.window) }
-    case 'embed':
-      const embedded = await import('./stores/embedded-store.ts')
-      stores.push(await embedded.openEmbeddedStore(request.options))
+    case 'embed': {
+      const { openEmbeddedStore } = await import('./stores/embedded-store.ts')
+      stores.push(await openEmbeddedStore(request.options))
       return {}
+    }
     case 'prepareTraffic':
       await prepareTraffic(opened()[0]!, request.seed)
       return {}
@@ -43,11 +44,12 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
     case 'close':
       await Promise.all(stores.splice(0).map((store) => store.close()))
       return {}
-    case 'startMember':
+    case 'startMember': {
       watchSyncs()
-      const members = await import('./member.ts')
-      member = await members.openMember(request.options)
+      const { openMember } = await import('./member.ts')
+      member = await openMember(request.options)
       return {}
+    }
     case 'status':
       return { status: await member!.status() }
     case 'startCounting':
