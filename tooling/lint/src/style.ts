@@ -2,7 +2,7 @@ import js from '@eslint/js'
 import stylistic from '@stylistic/eslint-plugin'
 import type { Linter } from 'eslint'
 import typescript from 'typescript-eslint'
-import { restrictedEverywhere } from './syntax.ts'
+import { restrictedEverywhere, restrictedInTests } from './syntax.ts'
 
 /** Common mistakes, sizes, and the form of imports and exports. */
 export const style: Linter.Config[] = [
@@ -33,6 +33,7 @@ export const style: Linter.Config[] = [
       'no-unused-private-class-members': 'off',
     },
   },
+  { files: ['packages/*/test/**/*.ts', 'tooling/**/*.ts'], rules: { 'no-restricted-syntax': ['error', ...restrictedInTests] } },
   { files: ['**/*.cjs'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {
     files: ['packages/*/src/**/*.ts'],

@@ -14,6 +14,19 @@ export const restrictedEverywhere: readonly RestrictedSyntax[] = [
   },
 ]
 
+/** Syntax that packs several steps of a test or a tool into one statement. */
+export const restrictedInTests: readonly RestrictedSyntax[] = [
+  ...restrictedEverywhere,
+  {
+    selector: 'AwaitExpression > CallExpression > MemberExpression.callee > AwaitExpression.object',
+    message: 'Give the inner result a name, in a statement of its own.',
+  },
+  {
+    selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement))',
+    message: 'Declare each variable in a statement of its own.',
+  },
+]
+
 /** Syntax that the sources of published packages must not use. */
 export const restrictedInProducts: readonly RestrictedSyntax[] = [
   ...restrictedEverywhere,
