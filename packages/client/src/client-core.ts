@@ -55,6 +55,11 @@ export class ClientCore {
   private lastRequest = 0
   private readonly sessionManager: SessionManager
   private serving: Connection | undefined
+  /**
+   * Whether calls are held back until the client has a valid session lease again. None of them has been sent, and all were made
+   * after the last lease had ended, so they may be sent in the next session.
+   */
+  private isDeferringCalls = false
   private opening: Opening | undefined
   /** Whether the session has expired and the recovery strategy chose `close`, so that no new session is registered. */
   private hasGivenUp = false
@@ -123,6 +128,9 @@ export class ClientCore {
       acknowledgedSequence: () => this.commands.acknowledgedSequence,
       onRecovered: (previous, session) => this.handleRecovery(previous.view, session.view),
       onExpired: (error) => this.expire(error),
+    })
+    this.sessionManager.states.add((state) => {
+      if (state === 'CONNECTED') this.sendDeferredCalls()
     })
   }
 
@@ -335,10 +343,37 @@ export class ClientCore {
     return new Promise<R>((resolve, reject) => {
       const operation = new PendingOperation(decode, resolve, reject)
       operation.scope = scope
+      this.deferCallsIfOverdue()
+
       const refusal = this.refusal(options.whileDraining)
       if (refusal === undefined) operation.begin(options, this.limits, add)
       else operation.reject(refusal)
     })
+  }
+
+  /**
+   * After a pause of the process, the session may be gone, and a call sent in it would fail with an unknown outcome. So we ask
+   * the cluster first. A call that may rely on the session, because it follows a pending call or a lost lock, must fail with it.
+   */
+  private deferCallsIfOverdue(): void {
+    const { current, commands, queries } = this
+    if (!commands.isIdle || !queries.isIdle) return
+    if (current?.state !== 'SUSPENDED' || current.hasLostHolds || this.isDeferringCalls) return
+
+    cover('raft-client.calls-deferred')
+    this.isDeferringCalls = true
+    commands.pause()
+    queries.pause()
+
+    // The answer to an ordinary keep-alive may wait for the leader's next heartbeat.
+    void this.sessionManager.renewNow(true)
+  }
+
+  private sendDeferredCalls(): void {
+    if (!this.isDeferringCalls) return
+
+    this.isDeferringCalls = false
+    if (this.serving !== undefined) this.resume(this.serving)
   }
 
   private refusal(whileDraining = false): CopycatError | undefined {
@@ -408,6 +443,8 @@ export class ClientCore {
       return
     }
 
+    if (this.isDeferringCalls) return
+
     this.commands.resume(current.id, connection)
     this.queries.resume(current.id, connection)
     this.opening?.succeed()
@@ -431,12 +468,19 @@ export class ClientCore {
     this.draining.forgetWork()
 
     const action = decideRecovery(this.options, { session: current.view, error })
+    // A client that is closing registers no new session.
+    const keepsCalls = this.isDeferringCalls && action === 'recover' && !this.isStopping
+
     this.pause()
     if (action === 'close') {
       this.hasGivenUp = true
       this.sessionManager.stop()
       this.connection.stop()
       this.opening?.fail(error)
+    } else if (keepsCalls) {
+      this.sessionManager.prepareNext()
+      commands.prepareNextSession()
+      queries.prepareNextSession()
     } else {
       // Do this before `current.end`, because its state listeners may already submit calls for the next session.
       this.sessionManager.prepareNext()
@@ -445,10 +489,12 @@ export class ClientCore {
     }
 
     current.end('EXPIRED')
-    const reason = (outcome: 'unknown' | 'not-applied'): CopycatError =>
-      new SessionExpiredError(error.message, { outcome, cause: error })
-    queries.failAll(reason)
-    commands.failAll(reason)
+    if (!keepsCalls) {
+      const reason = (outcome: 'unknown' | 'not-applied'): CopycatError =>
+        new SessionExpiredError(error.message, { outcome, cause: error })
+      queries.failAll(reason)
+      commands.failAll(reason)
+    }
 
     if (action === 'close') {
       this.limits.deadlines.stop()

@@ -4,6 +4,7 @@ import {
   type Context,
   type CopycatError,
   type Listener,
+  listenerOf,
   type Listeners,
   type SessionId,
   type Timer,
@@ -144,6 +145,9 @@ export class SessionTracker implements RaftSessionSource {
   readonly view: RaftSession
   readonly id: SessionId
   readonly timeout: number
+  /** Whether the application held a lock or the like (see `SessionLease.hold`) when the session was last suspended. */
+  hasLostHolds = false
+  private readonly holds = new Set<Listener>()
   private readonly events: SessionEventSource
   private readonly context: Context
   private readonly listeners: Listeners<SessionState>
@@ -218,6 +222,7 @@ export class SessionTracker implements RaftSessionSource {
     if (suspensionReason === undefined) return
 
     cover('raft-session.suspended')
+    this.hasLostHolds = this.holds.size > 0
     this.change('SUSPENDED', new SessionSuspendedError(`the cluster may have ended session ${this.id}: ${suspensionReason}`))
   }
 
@@ -279,7 +284,22 @@ export class SessionTracker implements RaftSessionSource {
   }
 
   private newLease(): SessionLease {
-    return new SessionLease(() => this.assess(), this.addHold)
+    return new SessionLease(
+      () => this.assess(),
+      () => this.hold(),
+    )
+  }
+
+  private hold(): Listener {
+    const hold = this.addHold()
+    this.holds.add(hold)
+
+    return listenerOf(() => {
+      // The lease may have run out unnoticed, while this was still held.
+      this.assess()
+      this.holds.delete(hold)
+      hold.close()
+    })
   }
 
   private watch(): void {

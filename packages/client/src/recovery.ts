@@ -3,7 +3,8 @@ import type { RaftSession } from './raft-session.ts'
 
 /**
  * What a client does when the cluster has ended its session. `close`: every later call fails. `recover`: the client registers
- * another session. Calls that are in flight or wait fail either way, because they belong to the old session.
+ * another session. Calls that are in flight or wait fail either way, because they belong to the old session. The exception is
+ * a client that was idle and held no lock when its session became overdue: it sends its next calls in the new session.
  * @inline
  */
 export type RecoveryAction = 'close' | 'recover'

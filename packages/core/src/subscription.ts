@@ -1,5 +1,5 @@
 import type { Command } from '@copycat/protocol'
-import { bindAsyncContext, checkOptions, CopycatError, type Listener, listenerOf, Listeners, type Timer } from '@copycat/utils'
+import { bindAsyncContext, checkOptions, CopycatError, type Listener, listenerOf, Listeners, type SessionId, type Timer } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
 import { deletion } from './events/deletion.ts'
 import { isOnTopic } from './events/event-type.ts'
@@ -37,6 +37,8 @@ export class Subscription {
   private readonly callback: (event: unknown) => void
   private readonly options: Pick<ListenerOptions, 'onGap' | 'onDelete'>
   private id = 0
+  /** The client's session at the last gap, or at the start. */
+  private session: SessionId
   private isClosed = false
   /**
    * Whether the initial `subscribe` is over: the cluster has confirmed it, or it was skipped because the resource does not exist
@@ -62,6 +64,7 @@ export class Subscription {
     this.topic = topic
     this.callback = callback
     this.options = options
+    this.session = ports.context.client.sessionId
   }
 
   /** Resolves when the cluster has the subscription. `callback` receives everything that is published after that. */
@@ -78,7 +81,7 @@ export class Subscription {
       onGap: onGap && bindAsyncContext(onGap),
       onDelete: onDelete && bindAsyncContext(onDelete),
     })
-    subscription.gaps = ports.context.onGap(() => subscription.renew())
+    subscription.gaps = ports.context.onGap(() => subscription.handleGap())
 
     try {
       await subscription.subscribe({ timeout, ...(signal === undefined ? {} : { signal }) })
@@ -100,6 +103,15 @@ export class Subscription {
     }
 
     return this.ports.send(new Subscribe({ id: this.id, topic: this.topic }), this.startDelivery(), options)
+  }
+
+  private handleGap(): void {
+    const { sessionId } = this.ports.context.client
+    const isNewSession = sessionId !== this.session
+    this.session = sessionId
+
+    // A first `subscribe` that has waited for this session has missed nothing.
+    if (this.isKnown || !isNewSession) this.renew()
   }
 
   /**

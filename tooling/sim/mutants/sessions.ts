@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.ts'
+import type { Edit, Mutant } from './mutant.ts'
 
 /** Code that gives the commands that were sent new numbers, from `next` on. */
 const renumber = (next: string): string => `
@@ -8,6 +8,18 @@ const renumber = (next: string): string => `
     frame.writeHeaders(this.session, this.acknowledgedSequence)
     this.nextSequence += frame.operations.length
   }`
+
+const renumberInNewSession: Edit = {
+  file: 'client/src/operations/command-sender.ts',
+  replace: 'protected sendAgain(connection: Connection): void {',
+  by: `
+    private numberedFor = 0
+    protected sendAgain(connection: Connection): void {
+      if (this.numberedFor !== this.session) {
+        ${renumber('1')}
+      }
+      this.numberedFor = this.session`,
+}
 
 /** Bugs of client sessions: commands that must take effect once, their results, and events. */
 export const sessions: readonly Mutant[] = [
@@ -281,17 +293,19 @@ export const sessions: readonly Mutant[] = [
         replace: 'commands.failAll(reason)',
         by: "if (action === 'close') commands.failAll(reason)",
       },
-      {
-        file: 'client/src/operations/command-sender.ts',
-        replace: 'protected sendAgain(connection: Connection): void {',
-        by: `
-          private numberedFor = 0
-          protected sendAgain(connection: Connection): void {
-            if (this.numberedFor !== this.session) {
-              ${renumber('1')}
-            }
-            this.numberedFor = this.session`,
-      },
+      renumberInNewSession,
+    ],
+  },
+  {
+    name: 'X7-overdue',
+    row: 'X7',
+    bug: 'A client whose session is overdue keeps its commands for the next session, even those that it has already sent.',
+    caughtBy: [],
+    test: { file: 'client/test/after-a-pause.test.ts', title: 'never moves a command that was sent' },
+    edits: [
+      { file: 'client/src/client-core.ts', replace: 'if (!commands.isIdle || !queries.isIdle) return', by: '' },
+      { file: 'client/src/client-core.ts', replace: 'commands.prepareNextSession()', by: '' },
+      renumberInNewSession,
     ],
   },
   {

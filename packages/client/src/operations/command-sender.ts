@@ -10,7 +10,7 @@ import {
   type ResultsHeader,
 } from '@copycat/protocol/wire'
 import { type Connection, retainBytes } from '@copycat/transport'
-import { CopycatError, copyError } from '@copycat/utils'
+import { assert, CopycatError, copyError } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { Frame, maxFrameBytes } from './frame.ts'
 import { readClocks } from '../clock-reading.ts'
@@ -142,6 +142,12 @@ export class CommandSender extends Sender<Frame> {
   /** Whether anybody still waits for a command. Unlike `isIdle`, this ignores commands that were cancelled in flight. */
   get hasUnsettled(): boolean {
     return this.waitingCount > 0 || this.sent.some(({ operations }) => operations.some(({ isSettled }) => !isSettled))
+  }
+
+  /** Keeps the waiting commands for the next session, whose sequence numbers start again. */
+  prepareNextSession(): void {
+    assert(!this.isAwaitingAnswers, 'a command that was sent never moves to another session')
+    this.nextSequence = 1
   }
 
   /** Rejects every command that is in flight or waits. */

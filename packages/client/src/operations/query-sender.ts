@@ -123,6 +123,11 @@ export class QuerySender extends Sender<QueryFrame> {
     return this.sent.size > 0
   }
 
+  /** Keeps the waiting queries for the next session, which inherits only {@link seen}. */
+  prepareNextSession(): void {
+    this.answeredIndex = 0
+  }
+
   /** Rejects every query that is in flight or waits. A query never has an effect, so the outcome is always `not-applied`. */
   failAll(error: (outcome: 'unknown' | 'not-applied') => CopycatError): void {
     this.pause()
