@@ -71,7 +71,7 @@ export class Draining {
     return this.closing.signal
   }
 
-  /** Tells handlers to stop. Fires shortly before the drain times out, and at {@link end}. */
+  /** Tells handlers to stop. Fires when the drain finds no work or is about to time out, and at {@link end}. */
   get stopping(): AbortSignal {
     return this.stop.signal
   }
@@ -124,8 +124,10 @@ export class Draining {
     this.begin()
 
     await this.waitUntil(end, (now) => {
-      if (now >= end - Math.min(stopNotice, timeout / 2)) this.stop.abort()
-      const hasWork = this.work.count + this.lastingWork.count > 0
+      // Once calls are refused, a new handler could not do its work, so none may start.
+      if (!this.hasWork || now >= end - Math.min(stopNotice, timeout / 2)) this.stop.abort()
+
+      const { hasWork } = this
       this.isRefusing ||= !hasWork
       // A timeout of 0 asks not to wait.
       if (hasWork && now >= end && timeout > 0 && isOpen()) logger.warn(timeoutWarning(timeout))
@@ -138,6 +140,10 @@ export class Draining {
     const { context, drainTimeout } = this.ports
     this.end()
     return this.waitUntil(context.monotonic() + drainTimeout, areFinished)
+  }
+
+  private get hasWork(): boolean {
+    return this.work.count + this.lastingWork.count > 0
   }
 
   /** Resolves when `isDone` says so, at the monotonic time `end`, or when the cluster does not answer. */
@@ -166,7 +172,7 @@ export class Draining {
 
 function timeoutWarning(timeout: number): string {
   return (
-    `the drain timed out after ${Math.round(timeout)} ms with work still in progress, so a job may run again. `
-    + 'Make handlers stop when their signal fires, or give the drain more time'
+    `the drain timed out after ${Math.round(timeout)} ms with work still in progress, so a job may run again, `
+    + 'or a callback may continue without its lock. Make handlers stop when their signal fires, or give the drain more time'
   )
 }

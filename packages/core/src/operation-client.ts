@@ -111,7 +111,7 @@ export interface OperationClient {
   readonly isOpen: boolean
   /**
    * Tells running handlers to stop. Fires 2 seconds before a drain times out, but not before half of the drain's timeout has
-   * passed. Also fires when the client is closed or fails permanently.
+   * passed. Also fires when a drain finds no more work, and when the client is closed or fails permanently.
    */
   readonly stopping: AbortSignal
   /** Whether the client is closed or has failed permanently. It then rejects all calls and registers no new session. */

@@ -1,7 +1,7 @@
-import type { CallOptions, ReadOptions, WriteOptions } from '@copycat/core'
+import { type CallOptions, LockLostError, type ReadOptions, type WriteOptions } from '@copycat/core'
 import { callRules, checkArgumentCount, opaqueText } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkCallback, checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
+import { checkCallback, checkOptions, ClosedError, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import { NotHeldError } from './errors.ts'
 import { Permits } from './permits/permit-operations.ts'
 import { LockStateMachine } from './permits/lock-state-machine.ts'
@@ -75,18 +75,38 @@ export class DistributedLock extends PermitResource {
    * Acquires the lock, calls `fn`, and releases the lock when `fn` has returned or thrown, as an `await using` block does.
    * Resolves with the result of `fn`. Losing the lock does not stop `fn` or reject this call, so `fn` should use the `signal` and
    * `token` of its handle.
+   *
+   * A drain waits for `fn`. Shortly before the drain times out, the signal fires, but the lock and its token stay valid until
+   * `fn` has finished or the client closes.
    * @param options limit the wait for the lock, not the time that `fn` takes.
-   * @throws what `fn` throws; and as {@link lock}, in which case `fn` is not called.
+   * @throws what `fn` throws; and as {@link lock}, or {ClosedError} at the end of a drain, without calling `fn`.
    */
   async withLock<T>(fn: (handle: LockHandle) => T | Promise<T>, options?: AcquireOptions): Promise<T> {
     checkCallback('withLock(fn)', fn)
     checkOptions(options, callRules, 'withLock(options)')
 
-    const handle = await this.lock(options)
+    const context = this['~context']
+    const { stopping, isClosed } = context.client
+    // A closed client rejects the request itself, and knows the reason.
+    if (stopping.aborted && !isClosed) throw this.closingError()
+
+    const handle = (await this.keep('forever', options))!
+    if (stopping.aborted) {
+      await handle[Symbol.asyncDispose]()
+      throw this.closingError()
+    }
+
+    const endWork = this.beginWork()
+    const stopNotice = context.onAbort(stopping, () =>
+      handle.interrupt(new LockLostError(`the lock '${this.path}' is about to be lost, because the client is closing`)),
+    )
+
     try {
       return await fn(handle)
     } finally {
+      stopNotice.close()
       await handle[Symbol.asyncDispose]()
+      endWork()
     }
   }
 
@@ -136,7 +156,12 @@ export class DistributedLock extends PermitResource {
     return available === 0
   }
 
-  private async keep(wait: Wait, options: AcquireOptions | undefined): Promise<LockHandle | undefined> {
+  private closingError(): ClosedError {
+    const message = `the client is closing, so withLock on ${this.path} did not start its callback`
+    return new ClosedError(message, { outcome: 'not-applied' })
+  }
+
+  private async keep(wait: Wait, options: AcquireOptions | undefined): Promise<LeasedLockHandle | undefined> {
     // Do not record a handle in `lost` if it had already ended before this call began to wait: `unlock` is unambiguous then.
     const past = this.handle?.isOver === true ? this.handle : undefined
     const handle = await this.obtain(1, wait, { ...options, operation: wait === 'forever' ? 'lock' : 'tryLock' })
