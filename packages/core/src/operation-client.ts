@@ -145,7 +145,10 @@ export interface OperationClient {
   onGap(callback: () => void): Listener
 }
 
-/** Options for listening to a resource. Without a `timeout`, registering waits until the cluster can be reached. */
+/**
+ * Options for listening to a resource. Without a `timeout`, registering waits until the cluster can be reached. `signal` and
+ * `timeout` cover only the registering: to stop listening, close the listener.
+ */
 export interface ListenerOptions extends CallOptions, DecodeErrorOptions {
   /**
    * Called when events may be missing, because this client had too many unacknowledged events and the cluster dropped some,

@@ -41,7 +41,7 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
    * The watch yields `{ type: 'gap' }` where changes may be missing. The map keeps about its last thousand changes, starting when
    * it gets its first listener. If the missing changes are not among them, there is a gap after a `from` that is too old, after
    * the end of a session, and when the reader is too slow. When the application drains or closes its client, the watch ends
-   * without an error.
+   * without an error. So it does after `return()`, even while it is waiting for a change.
    * @throws {ResourceDeletedError} after the last change, if the map is deleted; {SessionExpiredError} or {ClosedError} if the
    * client has lost its session and does not get a new one.
    */

@@ -37,6 +37,7 @@ import {
   type Listener,
   type LogIndex,
 } from '@copycat/utils'
+import { makeInterruptible } from './interruptible.ts'
 import { collectionSource } from './local-collections.ts'
 import { decodeOptionals } from './map-codecs.ts'
 import {
@@ -415,16 +416,20 @@ export abstract class MapResource<K, V> extends Resource {
   protected readonly query: SendQuery = (query, decode, options) => this.submitDecoded(query, decode, options)
 
   /** Watches the selected keys. The caller has validated `options`. */
-  protected async *changesOf(
+  protected changesOf(selection: Selection, options: WatchOptions<K>): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
+    const callerSignal = options.signal ?? this.callDefaults.signal
+    return makeInterruptible(callerSignal, (signal) => this.readChanges(selection, { ...options, signal }))
+  }
+
+  private async *readChanges(
     { topic, key = '', includes, state }: Selection,
-    options: WatchOptions<K>,
+    options: WatchOptions<K> & { readonly signal: AbortSignal },
   ): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     const { signal } = options
-    const withSignal = signal === undefined ? {} : { signal }
-    const reading: ReadOptions = { ...upToDate, timeout: Infinity, ...withSignal }
+    const reading: ReadOptions = { ...upToDate, timeout: Infinity, signal }
 
     try {
-      if (this.isCreationPending) await this.waitUntilCreated(withSignal)
+      if (this.isCreationPending) await this.waitUntilCreated({ signal })
     } catch (error) {
       if (this.isClosing && CopycatError.is(error, 'COPYCAT_CLOSED')) return
       throw error
@@ -434,7 +439,7 @@ export abstract class MapResource<K, V> extends Resource {
       const handleChange = (change: PublishedChange): void => {
         if (includes(change)) onChange(change)
       }
-      return retryInNewSession(() => this.subscribe(changed, topic, handleChange, { onGap, onDelete, ...withSignal }))
+      return retryInNewSession(() => this.subscribe(changed, topic, handleChange, { onGap, onDelete, signal }))
     }
 
     const changes: WatchPorts['changes'] = (from, onReceived) =>

@@ -296,8 +296,8 @@ export class MapWatch {
 
   private waitForMore(): Promise<void> {
     this.shown = undefined
-    // The application may have begun to close its client while the watch asked the cluster.
-    if (this.ports.isClosing()) return Promise.resolve()
+    // The application may have begun to close its client, or ended the watch, while the watch asked the cluster.
+    if (this.ports.isClosing() || this.options.signal?.aborted === true) return Promise.resolve()
 
     return new Promise((resolve) => {
       this.wake = resolve
