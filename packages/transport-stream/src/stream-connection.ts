@@ -20,8 +20,11 @@ import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
  */
 const maxWriteBytes = 262_144
 
-/** This many further bytes of an incomplete message count as progress. A short message that arrives in pieces never does. */
+/** This many further bytes of a long message count as progress. */
 const progressBytes = 4096
+
+/** Shorter messages report no progress. A leader whose link can't deliver even those in time is better replaced. */
+const minLongMessageBytes = 65_536
 
 const noBytes = new Uint8Array()
 
@@ -304,8 +307,8 @@ export class StreamConnection extends BaseConnection {
   }
 
   #reportProgress(): void {
-    const { partialBytes } = this.#decoder
-    if (partialBytes - this.#reportedBytes < progressBytes) return
+    const { partialBytes, announcedBytes } = this.#decoder
+    if (announcedBytes < minLongMessageBytes || partialBytes - this.#reportedBytes < progressBytes) return
 
     this.#reportedBytes = partialBytes
     this.#progressCallback?.()

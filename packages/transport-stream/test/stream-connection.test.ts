@@ -26,7 +26,8 @@ const preface: Preface = {
 describe('StreamConnection progress', () => {
   it.each([
     [3_000, 0],
-    [12_000, 4],
+    [65_000, 0],
+    [65_536, 28],
   ])('of two messages of %i bytes that arrive in pieces is reported %i times', (size, expected) => {
     const { context, wire, connection } = single()
     let reports = 0

@@ -103,7 +103,7 @@ export interface Connection {
   /**
    * Sets the callback for when another part of a long message has arrived, and the rest is still to come. A follower uses it to
    * tell a slow link from a silent leader. Without this method, a message that takes longer than an election timeout to arrive
-   * can cause an election.
+   * can cause an election. Report only messages of 64 KiB or more, so that a leader with a very slow link is still replaced.
    */
   onProgress?(callback: () => void): void
 

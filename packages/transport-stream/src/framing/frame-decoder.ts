@@ -62,6 +62,11 @@ export class FrameDecoder {
     return this.partialLength
   }
 
+  /** The size that the frames of the incomplete batch will have, or 0 if no header has announced one. */
+  get announcedBytes(): number {
+    return this.partial === undefined ? 0 : this.partialTotal - this.headerBytes
+  }
+
   /** Bytes of memory allocated for the incomplete batch. */
   get heldBytes(): number {
     return this.partial?.length ?? 0
