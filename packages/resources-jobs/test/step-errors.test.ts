@@ -104,7 +104,10 @@ describe("a step's error", () => {
       await sleep('wait', 1_000)
     })
 
-    expect(job).toMatchObject({ ...failedWith(/followed by 'invoice'.*instanceof/), calls: 'charge,invoice' })
+    expect(job).toMatchObject({
+      ...failedWith(/followed by 'invoice'.*class and its nested fields.*instanceof/),
+      calls: 'charge,invoice',
+    })
   })
 
   it('is not followed by a step that starts together with its replay', async () => {

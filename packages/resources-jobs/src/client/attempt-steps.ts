@@ -99,7 +99,9 @@ export class AttemptSteps {
     if (unmet === undefined) return
 
     const [next, name] = unmet
-    const advice = 'A stored error has no class, so test its name or code instead of using instanceof'
+    const advice =
+      'A likely cause is that a stored error loses its class and its nested fields, which breaks tests such as instanceof and '
+      + 'error.response.status. Catch the error inside the step, and return a value to decide by'
     this.fail(name, `failed earlier and was followed by '${next}', but the handler now takes another path. ${advice}`)
   }
 

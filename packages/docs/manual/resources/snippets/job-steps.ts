@@ -73,3 +73,27 @@ await bills.add('ada@example.org', { attempts: 3 })
 await cluster.advance(10_000)
 assert.equal(declines, 3)
 assert.equal(subjects.at(-1), 'Your invoice')
+
+class CardDeclinedError extends Error {}
+const renewals = await copycat.create('/renewals', DistributedJobQueue<string>)
+const chargeRenewal = (_customer: string): Promise<void> => Promise.reject(new CardDeclinedError())
+
+// #region declined
+await renewals.work(async (job) => {
+  const { declined } = await job.step('charge', async () => {
+    try {
+      await chargeRenewal(job.data)
+      return { declined: false }
+    } catch (error) {
+      if (error instanceof CardDeclinedError) return { declined: true }
+      throw error // Any other failure is retried.
+    }
+  })
+
+  if (declined) await job.step('remind', () => sendMail(job.data, 'Please update your card'))
+})
+// #endregion declined
+
+await renewals.add('ada@example.org')
+await cluster.advance(1_000)
+assert.equal(subjects.at(-1), 'Please update your card')
