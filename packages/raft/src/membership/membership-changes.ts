@@ -21,6 +21,7 @@ import {
 import {
   areSame,
   isCandidate,
+  votersOf,
   withoutMember,
   withoutSecondVoter,
   withPromotionDeferred,
@@ -197,13 +198,36 @@ export class MembershipChanges {
 
     if (!areSame(goal, servers)) {
       const isPromotion = request.type === 'role' && request.role === 'voter'
-      const outcome = this.change(isPromotion ? goal : withoutSecondVoter(goal, configuration.servers))
+      const next = isPromotion ? goal : withoutSecondVoter(goal, configuration.servers)
+      const obstacle = this.missingMajorityOf(next)
+      if (obstacle !== undefined) return { isDone: false, reason: obstacle }
+
+      const outcome = this.change(next)
       return { isDone: false, reason: outcome === 'started' ? 'the change has started' : 'another change is in progress' }
     }
 
     const applied = this.view.state.configuration?.configuration
     if (applied !== undefined && !isChanging(applied) && areSame(goal, applied.servers)) return { isDone: true }
     return { isDone: false, reason: this.unavailableReason() }
+  }
+
+  /**
+   * A change that takes a vote away can't finish without a majority of the remaining voters. It waits outside the log, because
+   * once logged, it would take effect whenever they return, long after its caller has given up.
+   * @returns why the change to `goal` has to wait, if it does.
+   */
+  private missingMajorityOf(goal: readonly Server[]): string | undefined {
+    const { core, peers } = this.view
+    const remaining = votersOf(goal)
+    const present = votersOf(core.configuration.servers).filter(({ targetRole }) => targetRole === undefined)
+    const takesVote = present.some(({ id }) => !remaining.some((voter) => voter.id === id))
+    if (!takesVote) return undefined
+
+    const missing = remaining.filter(({ id, incarnation }) => id !== core.id && !peers.isReached(incarnation))
+    if (missing.length < remaining.length / 2) return undefined
+
+    const reasons = missing.map(({ id }) => `member ${id} cannot be reached: ${peers.reasonFor(id)}`)
+    return ['the change has not started, because the remaining voters would have no majority', ...reasons].join('; ')
   }
 
   /** @returns the servers that the request asks for, or why it has to wait. */
