@@ -146,6 +146,23 @@ describe('the commands for resources', () => {
     expect(await fail('resources', 'release', '/lock', '--yes')).toContain('Nobody holds /lock.')
   })
 
+  it('release only the chosen session if several hold keys of a lock', async () => {
+    const { replica, run, fail } = await openReplica()
+    const transport = new TcpTransport()
+    onTestFinished(() => transport.close())
+    await using stuck = await CopycatClient.open({ members: [replica.server.address], transport })
+    const orders = await replica.create('/orders', DistributedLock)
+    const stuckOrders = await stuck.create('/orders', DistributedLock)
+    await orders.forKey('healthy').lock()
+    await stuckOrders.forKey('stuck').lock()
+
+    expect(await fail('resources', 'release', '/orders', '--yes')).toContain('Choose one with --session')
+
+    await run('resources', 'release', '/orders', '--yes', '--session', String(stuck.session.id))
+    expect(await orders.forKey('stuck').isLocked()).toBe(false)
+    expect(await orders.forKey('healthy').isLocked()).toBe(true)
+  })
+
   it('list a sorted map in order, with values that they cannot decode, and remove these', async () => {
     class Invoice {
       total = 1

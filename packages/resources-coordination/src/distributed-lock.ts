@@ -1,13 +1,24 @@
 import { type CallOptions, LockLostError, type ReadOptions, type WriteOptions } from '@copycat/core'
 import { callRules, checkArgumentCount, opaqueText } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkCallback, checkOptions, ClosedError, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
+import {
+  checkCallback,
+  checkOptions,
+  ClosedError,
+  ConfigurationError,
+  formatValue,
+  type InstanceTest,
+  shareClass,
+} from '@copycat/utils'
 import { NotHeldError } from './errors.ts'
 import { Permits } from './permits/permit-operations.ts'
 import { LockStateMachine } from './permits/lock-state-machine.ts'
 import type { LockHandle, LeasedLockHandle } from './permits/lock-handle.ts'
 import { type AcquireOptions, PermitResource, tryRules, type Wait } from './permits/permit-resource.ts'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
+
+/** Characters of a key that an error quotes. */
+const maxQuotedKeyLength = 200
 
 /**
  * A mutual exclusion lock. It is granted in FIFO order. When the holder's session ends, the next request gets it.
@@ -29,6 +40,8 @@ export class DistributedLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLock')
 
   static readonly type = 'lock'
+  /** The argument of {@link forKey}, for errors. */
+  private keyName: string | undefined
   private handle: LeasedLockHandle | undefined
   /** Handles whose lock was lost, and whose tasks may not have noticed. The next {@link unlock} may come from such a task. */
   private lost: LeasedLockHandle[] = []
@@ -50,12 +63,14 @@ export class DistributedLock extends PermitResource {
 
     const lock = this.withOptions({})
     lock.key = opaqueText(this.serializer.encode(key))
+    lock.keyName = key
     return lock
   }
 
   override withOptions(options: ReadOptions & WriteOptions): this {
     const lock = super.withOptions(options)
     lock.key = this.key
+    lock.keyName = this.keyName
     return lock
   }
 
@@ -162,9 +177,12 @@ export class DistributedLock extends PermitResource {
   }
 
   private async keep(wait: Wait, options: AcquireOptions | undefined): Promise<LeasedLockHandle | undefined> {
+    const method = wait === 'forever' ? 'lock' : 'tryLock'
+    const operation = this.keyName === undefined ? method : `${method} of key ${formatValue(this.keyName, maxQuotedKeyLength)}`
+
     // Do not record a handle in `lost` if it had already ended before this call began to wait: `unlock` is unambiguous then.
     const past = this.handle?.isOver === true ? this.handle : undefined
-    const handle = await this.obtain(1, wait, { ...options, operation: wait === 'forever' ? 'lock' : 'tryLock' })
+    const handle = await this.obtain(1, wait, { ...options, operation })
     if (handle === undefined) return undefined
 
     const { handle: before } = this

@@ -36,6 +36,18 @@ async function expectNothingLeft(use: (fixture: ResourceFixture<DistributedLock>
 describe('the lock of a key', () => {
   it('is granted in the order of the requests, with aborted calls and lost sessions', () => behavesAsAList(keyedLock))
 
+  it('names its key in a timeout', async () => {
+    const { cluster, parties } = await createFixture(DistributedLock)
+    const lock = parties[0]!.resource.forKey('order-17').withOptions({})
+    await lock.lock()
+
+    const waiting = lock.withLock(() => undefined, { timeout: 100 })
+    await settled()
+    cluster.advance(100)
+
+    await expect(waiting).rejects.toThrow('lock of key "order-17" on /it: the request is still waiting')
+  })
+
   it('is independent of other keys and of the lock without a key', async () => {
     const [one, other] = (await createFixture(DistributedLock)).parties
     const keys = ['a', 'b', '', '\ud800', '\ud801', 'é'.repeat(20_000)]

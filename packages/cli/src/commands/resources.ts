@@ -74,8 +74,8 @@ export function addResources(program: Command, cli: Cli): void {
 
   resources
     .command('release <path>')
-    .description('Releases a lock, a semaphore or an election by ending the sessions that hold them.')
-    .option('--session <id>', 'only this session, if there are several holders', parseId)
+    .description("Releases a lock, a semaphore or an election by ending its holder's session.")
+    .option('--session <id>', 'the session to end; required if there are several holders', parseId)
     .option('--yes', 'do not ask for confirmation')
     .action((path: string, options: { session?: number; yes?: boolean }) => release(cli, path, options))
 }
@@ -97,7 +97,7 @@ async function fetchStatus(cli: Cli, path: string): Promise<ResourceStatus> {
 }
 
 /**
- * Releases a lock by ending its holders' sessions. That is safe, because every holder must handle session loss: its signal fires,
+ * Releases a lock by ending its holder's session. That is safe, because every holder must handle session loss: its signal fires,
  * and it gets a new session.
  */
 async function release(cli: Cli, path: string, { session, yes }: { session?: number; yes?: boolean }): Promise<void> {
@@ -111,26 +111,31 @@ async function release(cli: Cli, path: string, { session, yes }: { session?: num
     throw new CommandFailure(`A worker keeps its jobs when its session ends. Use \`copycat jobs requeue ${path} ID\`.`)
 
   const seen = await fetchHolders()
-  if (seen.length === 0)
+  const [holder] = seen
+  if (holder === undefined)
     throw new CommandFailure(`${session === undefined ? 'Nobody holds' : `Session ${session} does not hold`} ${path}.`)
 
+  // The others may hold other keys or permits, and be working well.
+  if (seen.length > 1)
+    throw new CommandFailure(
+      `Several sessions hold ${path}, so nothing was changed. Choose one with --session: `
+        + `\`copycat resources show ${path}\` lists those that have held it longest.`,
+    )
+
   const warning =
-    `This ends ${seen.map(holderText).join(' and ')}. The client also loses its other locks and its ephemeral values. `
+    `This ends ${holderText(holder)}. The client also loses its other locks and its ephemeral values. `
     + 'If it is still working under the lock, only fencing tokens keep it from doing harm.'
   await cli.confirm(warning, yes)
 
   // Check again: while the prompt was open, the lock may have passed to another client, which must not be affected.
-  const ended = (await fetchHolders()).filter((user) =>
-    seen.some((other) => other.session === user.session && other.since === user.since),
-  )
+  const ended = (await fetchHolders()).filter((user) => user.session === holder.session && user.since === holder.since)
   if (ended.length === 0) throw new CommandFailure(`${path} was released in the meantime. Nothing was changed.`)
 
-  for (const user of ended)
-    await cli.useAdmin((admin) => cli.change(`session ${user.session} to end`, admin.endSession(user.session)))
+  await cli.useAdmin((admin) => cli.change(`session ${holder.session} to end`, admin.endSession(holder.session)))
 
   const { users = [] } = await fetchStatus(cli, path)
-  const lines = ended.map((user) => `Ended ${holderText(user)}.\n`).join('')
-  cli.print({ ended, users }, users.length === 0 ? `${lines}${path} is free.\n` : `${lines}\n${userTable(users)}`)
+  const line = `Ended ${holderText(holder)}.\n`
+  cli.print({ ended, users }, users.length === 0 ? `${line}${path} is free.\n` : `${line}\n${userTable(users)}`)
 }
 
 function holderText({ session, origin }: ResourceUserStatus): string {
