@@ -160,7 +160,7 @@ export interface ListenerOptions extends CallOptions, DecodeErrorOptions {
   readonly onGap?: (() => void) | undefined
   /**
    * Called when the resource was deleted. The listener is closed then.
-   * @default nothing; calls on the resource fail then
+   * @default logs a warning
    */
   readonly onDelete?: (() => void) | undefined
 }

@@ -1,5 +1,14 @@
 import type { Command } from '@copycat/protocol'
-import { bindAsyncContext, checkOptions, CopycatError, type Listener, listenerOf, Listeners, type SessionId, type Timer } from '@copycat/utils'
+import {
+  bindAsyncContext,
+  checkOptions,
+  CopycatError,
+  type Listener,
+  listenerOf,
+  Listeners,
+  type SessionId,
+  type Timer,
+} from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
 import { deletion } from './events/deletion.ts'
 import { isOnTopic } from './events/event-type.ts'
@@ -209,7 +218,12 @@ export class Subscription {
 
     // The cluster has removed the subscription with the resource.
     this.abandon(true)
-    this.notify(this.options.onDelete)
+    this.notify(this.options.onDelete ?? (() => this.warnOfDeletion()))
+  }
+
+  private warnOfDeletion(): void {
+    const { logger, path } = this.ports.context
+    logger.warn(`'${path}' was deleted, so a listener on it was closed. If it is restored, open it again or restart this process`)
   }
 
   /**

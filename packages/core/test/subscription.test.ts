@@ -26,6 +26,16 @@ describe('a subscription', () => {
     expect(received).toEqual(['jam'])
   })
 
+  it('warns when its resource is deleted, unless it has onDelete', async () => {
+    const { client, shelf } = await startListening()
+    void shelf.onAdded('', () => undefined)
+    await client.answer('subscribe')
+
+    client.publish(id, deletion.of(null))
+
+    expect(client.logged).toEqual([expect.stringContaining('was deleted, so a listener on it was closed')])
+  })
+
   it('delivers the events on its topic, and those without one', async () => {
     const { client, received } = await startListening('food')
     client.publish(id, ['added', 'jam', 'food'], ['added', 'saw', 'tools'], ['added', 'oil', ['tools', 'food']], added.of('bag'))

@@ -48,7 +48,7 @@ export interface LocalOptions extends CallOptions, DecodeErrorOptions {
   readonly maxAge?: number | undefined
   /**
    * Called when the resource was deleted. The copy is then closed.
-   * @default nothing
+   * @default logs a warning
    */
   readonly onDelete?: (() => void) | undefined
 }
@@ -388,7 +388,17 @@ export class CopySync<K, V> implements GroupedCopy {
     if (this.endReason !== undefined) return
 
     this.close(new ResourceDeletedError(this.context.path))
-    this.deletions.notify()
+    if (this.deletions.size > 0) this.deletions.notify()
+    else this.warnOfDeletion()
+  }
+
+  private warnOfDeletion(): void {
+    // Until then, the caller of `open` gets the error.
+    if (!this.isOpen) return
+
+    const { logger, path } = this.context
+    const advice = 'If it is restored, open it again or restart this process'
+    logger.warn(`'${path}' was deleted, so its local copy no longer updates. ${advice}`)
   }
 
   /** Background loop: periodically confirms that the copy is up to date, and reloads it after a gap. It never rejects. */

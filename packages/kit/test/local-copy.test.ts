@@ -205,6 +205,14 @@ describe('a local copy', () => {
     await expect(copy.refresh()).rejects.toThrow(ResourceDeletedError)
   })
 
+  it('warns of the deletion of its resource if it has no onDelete', async () => {
+    const { client } = await open([])
+
+    client.publish(id, deletion.of(null))
+
+    expect(client.logged).toEqual([expect.stringContaining('was deleted, so its local copy no longer updates')])
+  })
+
   it('leaves no subscription if its first state cannot be read', async () => {
     const { client, prices } = await open([])
     const second = watch(prices.local())

@@ -45,9 +45,13 @@ export abstract class CoordinationResource extends Resource {
     )
   }
 
-  /** Calls the `onDelete` option, if there is one. An error that it throws is logged. */
+  /** Calls the `onDelete` option, or warns if there is none. An error that it throws is logged. */
   protected notifyDeleted(callback: ListenerOptions['onDelete']): void {
-    if (callback === undefined) return
+    if (callback === undefined) {
+      const advice = 'If it is created again, open it again or restart this process'
+      this.logger.warn(`'${this.path}' was deleted, so this client no longer takes part in it. ${advice}`)
+      return
+    }
 
     const listeners = new Listeners<void>(this.logger)
     listeners.add(callback)
