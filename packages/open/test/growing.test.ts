@@ -108,6 +108,16 @@ describe('a member with an address', () => {
     await expect(box.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
   })
 
+  it('names its file if that is missing', async () => {
+    const [box] = await boxes(1)
+    const copycat = await box.open({ bootstrap: 'single' })
+    await copycat.close()
+
+    rmSync(join(box.dataDir, 'member.json'))
+
+    await expect(box.open()).rejects.toThrow(/^\S+member\.json is missing/)
+  })
+
   it('does not quote a damaged file', async () => {
     const [box] = await boxes(1)
     writeFileSync(join(box.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)

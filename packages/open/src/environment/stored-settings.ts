@@ -225,7 +225,7 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
 }
 
 async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
-  const { bootstrap, sources } = given
+  const { bootstrap } = given
   const token = tokenOf(given)
 
   // Read the id first: a process that is setting up the directory right now writes the member's file before it bootstraps.
@@ -233,8 +233,7 @@ async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
   if (clusterId !== undefined) {
     if (readMemberFile(directory) !== undefined) return
     if (token !== undefined && token.clusterId !== clusterId) throw otherCluster(directory, clusterId, token)
-    const rule = `must list the members, because the member in ${directory} was not set up with ${sources.address}`
-    throw new ConfigurationError(sources.members, undefined, rule)
+    throw missingMemberFile(given, directory)
   }
 
   if (token !== undefined && given.restore !== undefined) throw restoreWithToken(given)
@@ -245,6 +244,15 @@ async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
     `${directory} holds no member. If it should, check that its volume is mounted. Otherwise, set join (COPYCAT_JOIN) to a join `
     + "token, or start a new cluster by setting bootstrap (COPYCAT_BOOTSTRAP) to 'single' for one start"
   throw new ConfigurationError('bootstrap', undefined, 'or join must be set for an empty data directory', message)
+}
+
+/** The file was lost, or the member was set up with a member list and never had one. */
+function missingMemberFile({ sources }: Settings, directory: string): ConfigurationError {
+  const message =
+    `${memberFilePath(directory)} is missing, but the directory holds a member's data. If the file was lost, move the directory `
+    + 'aside and join again, or for the only member, save its data with `copycat recover`. '
+    + `If the member was set up with a member list, set ${sources.members}`
+  return new ConfigurationError(sources.members, undefined, 'must list the members if there is no member.json', message)
 }
 
 /** The token would win, and the member would open with the very data that the backup is meant to replace. */

@@ -133,6 +133,8 @@ async function moveFolder(
   const from = `${directory}/${folder}`
   const to = `${quarantineFolder(directory)}/${folder}`
   await makeDirectoryDurably(fileSystem, to)
+  // The loss of this folder may be the very reason for the quarantine, and a missing folder cannot be synced.
+  await makeDirectoryDurably(fileSystem, from)
 
   for (const name of await fileSystem.list(from)) {
     if (parse(name) === undefined) await fileSystem.unlink(`${from}/${name}`)
