@@ -211,15 +211,16 @@ export class ClientCore {
   /**
    * Submits a command whose payload is written by `write`, straight into the frame.
    * @param decode receives a view of the result, and must copy what it keeps.
+   * @param options with `isRelease`, the command is accepted even if the queue is full.
    * @param scope what the operation touches. A query waits only for the commands whose scope overlaps its own.
    */
   submitCommand<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
-    options: SubmitOptions = {},
+    options: SubmitOptions & { readonly isRelease?: boolean } = {},
     scope?: OperationScope,
   ): Promise<R> {
-    return this.enqueue(decode, options, scope, (operation) => this.commands.add(operation, write))
+    return this.enqueue(decode, options, scope, (operation) => this.commands.add(operation, write, options.isRelease))
   }
 
   /** Submits a query in the same way as {@link submitCommand}. */

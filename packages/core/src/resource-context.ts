@@ -33,6 +33,9 @@ const unlimited: OperationOptions = Object.freeze({ timeout: Infinity })
 
 const unlimitedWhileDraining: OperationOptions = Object.freeze({ ...unlimited, whileDraining: true })
 
+/** `isRelease` exempts a command from the client's queue limit. It is not a public option, because that would undo the limit. */
+const releaseOptions = Object.freeze({ ...unlimitedWhileDraining, isRelease: true })
+
 const always = (): boolean => true
 
 /** What a {@link ResourceContext} is constructed from. */
@@ -159,7 +162,7 @@ export class ResourceContext {
    * that was withdrawn in the meantime must not arrive later.
    * @param whileDraining whether the operation is sent while the client drains. New requests must not be.
    */
-  async submitWithRetry<R>(
+  submitWithRetry<R>(
     isQuery: boolean,
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
@@ -167,19 +170,7 @@ export class ResourceContext {
     whileDraining: boolean = isQuery,
   ): Promise<R> {
     const options = whileDraining ? unlimitedWhileDraining : unlimited
-    for (;;) {
-      try {
-        return await this.send(isQuery ? ManagerTag.query : ManagerTag.command, write, decode, options)
-      } catch (error) {
-        // A release is allowed even over the memory quota. It can only hit the quota on unacknowledged results, and that
-        // quota frees up when the client acknowledges them, so retry.
-        const isPassing = CopycatError.is(error, 'COPYCAT_QUOTA') && whileDraining && !isQuery
-        if (!isPassing && !CopycatError.is(error, 'COPYCAT_OVERLOADED')) throw error
-
-        await this.client.backoff()
-        if (!isWanted()) throw error
-      }
-    }
+    return this.sendWithRetry(isQuery, write, decode, isWanted, options)
   }
 
   /**
@@ -218,7 +209,7 @@ export class ResourceContext {
           }
 
           if (signal?.aborted === true) abort()
-          this.submitWithRetry(false, write, () => undefined, always, true).then(
+          this.sendWithRetry(false, write, () => undefined, always, releaseOptions).then(
             () => settle(resolve),
             (error: Error) => settle(() => reject(error)),
           )
@@ -326,6 +317,28 @@ export class ResourceContext {
   private get uncreated(): PendingCreation | undefined {
     const { creation } = this
     return typeof creation === 'number' || creation.id !== undefined ? undefined : creation
+  }
+
+  private async sendWithRetry<R>(
+    isQuery: boolean,
+    write: (out: BufferOutput) => void,
+    decode: (bytes: Uint8Array | undefined) => R,
+    isWanted: () => boolean,
+    options: OperationOptions,
+  ): Promise<R> {
+    for (;;) {
+      try {
+        return await this.send(isQuery ? ManagerTag.query : ManagerTag.command, write, decode, options)
+      } catch (error) {
+        // A release is allowed even over the memory quota. It can only hit the quota on unacknowledged results, and that
+        // quota frees up when the client acknowledges them, so retry.
+        const isPassing = CopycatError.is(error, 'COPYCAT_QUOTA') && options.whileDraining === true && !isQuery
+        if (!isPassing && !CopycatError.is(error, 'COPYCAT_OVERLOADED')) throw error
+
+        await this.client.backoff()
+        if (!isWanted()) throw error
+      }
+    }
   }
 
   private send<R>(

@@ -107,7 +107,7 @@ describe('submitRelease', () => {
     expect(call.error).toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
 
     await client.fail('withdraw', refusal('COPYCAT_QUOTA'))
-    expect((await client.next('withdraw')).options).toEqual({ timeout: Infinity, whileDraining: true })
+    expect((await client.next('withdraw')).options).toEqual({ timeout: Infinity, whileDraining: true, isRelease: true })
   })
 
   it('sends the release even if the signal has fired', async () => {

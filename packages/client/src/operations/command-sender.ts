@@ -80,10 +80,11 @@ export class CommandSender extends Sender<Frame> {
 
   /**
    * Adds a command.
+   * @param isRelease exempts it from the queue's limit. A refused release would only be retried, while others wait for it.
    * @throws {OverloadedError}, or what `write` throws.
    */
-  add(operation: PendingOperation, write: (out: BufferOutput) => void): void {
-    this.admit(operation, this.open?.bytes ?? 0)
+  add(operation: PendingOperation, write: (out: BufferOutput) => void, isRelease: boolean = false): void {
+    if (!isRelease) this.admit(operation, this.open?.bytes ?? 0)
 
     if (this.open !== undefined && (buggify('command-sender.frame-of-one') || this.open.isFull)) this.closeFrames()
     this.open ??= new Frame(this.lastBytes, this.lastOrder + 1)
