@@ -20,6 +20,9 @@ const minDuration = 100
 /** Upper bound of `max`, low enough that sums of token counts stay safe integers. */
 const maxTokens = 2 ** 40
 
+/** Limits that an instance remembers. Their names may come from requests, so they must not fill the memory. */
+const maxCachedLimits = 1_000
+
 const limitRules: OptionRules<RateLimitOptions> = Object.freeze({
   max: true,
   duration: true,
@@ -54,6 +57,8 @@ export class DistributedRateLimiter extends Resource {
 
   static readonly type = 'rate-limiter'
   static readonly evictsOverQuota = true
+  /** The limits by name and options, the least recently used first. */
+  private readonly limits = new Map<string, RateLimit>()
 
   /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
@@ -61,7 +66,9 @@ export class DistributedRateLimiter extends Resource {
   }
 
   /**
-   * Returns the limit with this name. Sends nothing. Call it once and keep the limit, because it holds the blocks of tokens.
+   * Returns the limit with this name. Sends nothing. The same name and options give the same object, which holds the blocks of
+   * tokens, as long as it is among the last 1,000 that this instance has returned.
+   *
    * Limits with the same name share their counts. If their options differ, as in a rolling update, each applies its own.
    * @throws {ConfigurationError}
    */
@@ -72,7 +79,19 @@ export class DistributedRateLimiter extends Resource {
     checkInteger('max', copy.max, 1, maxTokens)
     checkInteger('duration', copy.duration, minDuration, maxDuration)
 
-    return new LocalRateLimit(name, copy, {
+    const { limits } = this
+    const id = JSON.stringify([name, copy.max, copy.duration, copy.onUnreachable, copy.unreachableTimeout])
+    const limit = limits.get(id) ?? this.createLimit(name, copy)
+
+    limits.delete(id)
+    limits.set(id, limit)
+    if (limits.size > maxCachedLimits) limits.delete(limits.keys().next().value!)
+
+    return limit
+  }
+
+  private createLimit(name: string, options: RateLimitOptions): RateLimit {
+    return new LocalRateLimit(name, options, {
       context: this['~context'],
       submit: (command, callOptions) => this.submit(command, callOptions),
       withinLimit: (callOptions, run) => this.withinLimit({ ...callOptions, operation: 'take' }, run),

@@ -30,6 +30,31 @@ async function allowedOf(limit: RateLimit, calls: number): Promise<number> {
 describe('DistributedRateLimiter', () => {
   it('lets no window see more than max, through stalls, late answers and lost sessions (Z30)', () => staysWithinLimit())
 
+  it('returns the same limit only for the same name and options', async () => {
+    const { one, resource } = await open()
+    const options = { duration: 10_000, max: 100 }
+
+    expect(resource.of('api', options)).toBe(one)
+    expect(resource.of('logins', options)).not.toBe(one)
+    for (const change of [{ max: 5 }, { duration: 500 }, { onUnreachable: 'deny' }, { unreachableTimeout: 5 }] as const)
+      expect(resource.of('api', { ...options, ...change })).not.toBe(one)
+  })
+
+  it('forgets the least recently used limits in a flood of names', async () => {
+    const { resource } = await open()
+    const limitOf = (name: string): RateLimit => resource.of(name, { max: 5, duration: 10_000 })
+    const busy = limitOf('busy')
+    const idle = limitOf('idle')
+
+    for (let tenant = 0; tenant < 1_000; tenant++) {
+      limitOf(`tenant ${tenant}`)
+      limitOf('busy')
+    }
+
+    expect(limitOf('busy')).toBe(busy)
+    expect(limitOf('idle')).not.toBe(idle)
+  })
+
   it('counts each key of each limit over all instances, and says when to try again', async () => {
     const { one, other, resource, pass } = await open({ max: 3 })
     expect(await one.take('ada', { cost: 2 })).toEqual({ allowed: true, remaining: 1, retryAfter: 0, isUnreachable: false })
