@@ -71,6 +71,8 @@ import type {
 } from './job-types.ts'
 import { JobQueueStateMachine } from './server/job-queue-state-machine.ts'
 
+const defaultPageLength = 100
+
 const checkState = /* @__PURE__ */ oneOf(jobStates)
 
 /**
@@ -206,25 +208,31 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkState('list(state)', state)
     checkOptions(options, listRules, 'list(options)')
 
-    const { after = 0, limit = 100, reverse = false, ...readOptions } = options
+    const { after = 0, limit = defaultPageLength, reverse = false, ...readOptions } = options
     const { jobs, hasMore } = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
     return { jobs: jobs.map((job) => infoOf(this['~context'], job)), next: hasMore ? jobs.at(-1)!.job.position : undefined }
   }
 
   /**
-   * Iterates over the jobs in one state, fetching one page at a time with {@link list}. It sees changes that happen in the
-   * meantime.
+   * Iterates over the jobs in one state, fetching one page at a time like {@link list}. It sees changes that happen in the
+   * meantime, but stops at the position that was last at the start, so it also ends if retried jobs fail again.
    */
   async *jobs(state: JobState, options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
     checkState('jobs(state)', state)
     checkOptions(options, listRules, 'jobs(options)')
 
-    let page = await this.list(state, options)
-    yield* page.jobs
+    const { after: start = 0, limit = defaultPageLength, reverse = false, ...readOptions } = options
+    const newest = await this.submit(new ListJobs({ state, after: 0, limit: 1, reverse: true, isBrief: true }), readOptions)
+    const last = newest.jobs[0]?.job.position ?? 0
 
-    while (page.next !== undefined) {
-      page = await this.list(state, { ...options, after: page.next })
-      yield* page.jobs
+    let after = start
+    while (reverse || after < last) {
+      const page = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
+      const included = page.jobs.filter(({ job }) => job.position <= last)
+      yield* included.map((job) => infoOf<T, R>(this['~context'], job))
+
+      if (!page.hasMore) return
+      after = page.jobs.at(-1)!.job.position
     }
   }
 
