@@ -11,7 +11,7 @@ export { allResources } from './all-resources.ts'
 export { openCopycat } from './open-copycat.ts'
 export type { CopycatInstance, OpenCopycatOptions, TransportFactory, TransportSettings } from '@copycat/open'
 export { RaftClient } from '@copycat/client'
-export type { RaftClientOptions, RaftSession, SessionLease, SessionState } from '@copycat/client'
+export type { ClientStall, RaftClientOptions, RaftSession, SessionLease, SessionRecovery, SessionState } from '@copycat/client'
 export {
   CopycatClient,
   EventType,
@@ -75,7 +75,20 @@ export {
   SessionExpiredError,
   TooLargeError,
 } from '@copycat/protocol'
-export type { Member, MemberAddress } from '@copycat/protocol'
+export type {
+  ClientOrigin,
+  ClusterMember,
+  Health,
+  HealthProblem,
+  Member,
+  MemberAddress,
+  MemoryStatus,
+  ResourceSize,
+  RevisionStatus,
+  RevisionUpgrade,
+  SessionOrigin,
+  SessionStatus,
+} from '@copycat/protocol'
 export {
   auditChannel,
   CopycatReplica,
@@ -88,9 +101,17 @@ export {
 } from '@copycat/replica'
 export type {
   AuditEvent,
+  BackupStatus,
+  Cluster,
+  ClusterLimits,
   CopycatReplicaOptions,
   DeniedEvent,
+  MemberChange,
+  ProbeHandler,
   ReplicaServer,
+  RestoredResource,
+  ServerState,
+  ServerStatus,
   SignalDrainOptions,
   ThreadOptions,
   WorkerReplicaOptions,
@@ -148,10 +169,12 @@ export type {
   AddedJob,
   Job,
   JobCounts,
+  JobError,
   JobFilter,
   JobHandler,
   JobInfo,
   JobOptions,
+  JobPage,
   JobQueueSettings,
   JobState,
   JobWorker,

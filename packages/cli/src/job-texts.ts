@@ -1,6 +1,5 @@
 import type { SessionOrigin } from '@copycat/protocol'
-import type { JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
-import type { JobError } from '@copycat/resources-jobs/internal'
+import type { JobError, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
 import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
 import { formatValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'

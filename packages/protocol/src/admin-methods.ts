@@ -194,10 +194,7 @@ export interface MemoryStatus {
   readonly resources: readonly ResourceSize[]
 }
 
-/**
- * The memory of one resource.
- * @inline
- */
+/** The memory of one resource. */
 export interface ResourceSize {
   /**
    * The path of the resource. `''` stands for the table of all resources, which includes the passivated ones. While that table is

@@ -51,6 +51,7 @@ export type {
   MemoryStatus,
   ReadableSnapshot,
   ResourceListOptions,
+  ResourceSize,
   ResourceStatus,
   ResourceUser,
   ResourceUserStatus,

@@ -10,6 +10,7 @@ export type { Permission } from '@copycat/client-service'
 export type { DrainOptions, ServerState, ServerStatus } from './admin/server-status.ts'
 export { LeadershipTransferError } from './base/errors.ts'
 export type { MemberChange } from './membership/member-listeners.ts'
+export type { BackupStatus } from './recovery/backup-status.ts'
 
 // What no program that uses this package can do without. Under pnpm, a program can import only what it has installed itself.
 export { Command, Query, ScheduledCommand } from '@copycat/protocol'

@@ -19,13 +19,18 @@ export { drainOnSignals } from './drain-on-signals.ts'
 export type { SignalDrainOptions } from './drain-on-signals.ts'
 export type { CopycatReplicaOptions, WorkerReplicaOptions } from './options.ts'
 export { livenessHandler, readinessHandler } from './probes.ts'
+export type { ProbeHandler } from './probes.ts'
 export type { ReplicaServer } from './replica-server.ts'
 export type { ThreadOptions } from './thread/server-thread.ts'
 export { restoreResource } from './restore-resource.ts'
-export type { RestoreResourceOptions } from './restore-resource.ts'
+export type { RestoredResource, RestoreResourceOptions } from './restore-resource.ts'
 
 // What no program that uses this package can do without. Under pnpm, a program can import only what it has installed itself.
 export { Storage } from '@copycat/storage'
+
+// What a replica's `server` returns. A program that emits declarations must be able to name these.
+export type { BackupStatus, Cluster, MemberChange, ServerState, ServerStatus } from '@copycat/raft'
+export type { ClusterLimits } from '@copycat/raft-types'
 
 // The diagnostics channels from which an application can keep an audit log.
 export { auditChannel, deniedChannel } from '@copycat/raft'

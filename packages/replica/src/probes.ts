@@ -9,7 +9,6 @@ export interface ProbeResponse {
 /**
  * Answers an HTTP request with status 200 or 503, and with the health as JSON. The endpoint is unauthenticated, so problems come
  * without their messages, which name addresses, paths and clients.
- * @inline
  */
 export type ProbeHandler = (request: unknown, response: ProbeResponse) => void
 

@@ -33,10 +33,7 @@ export interface RestoreResourceOptions {
   readonly context?: Context
 }
 
-/**
- * What {@link restoreResource} has done.
- * @inline
- */
+/** What {@link restoreResource} has done. */
 export interface RestoredResource {
   /** The name of the resource's type, such as `map`. */
   readonly type: string

@@ -2,7 +2,6 @@
 
 // The `copycat` command and the console search and display jobs in the same way.
 export { containsText, errorChainOf, framesOf, titleOf } from './job-search.ts'
-export type { JobError, JobPage } from './job-types.ts'
 
 // `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'

@@ -265,10 +265,7 @@ export interface JobWorker extends AsyncDisposable {
   close(options?: WorkerCloseOptions): Promise<void>
 }
 
-/**
- * What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name.
- * @inline
- */
+/** What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name. */
 export interface JobError {
   readonly name: string
   readonly message: string
@@ -327,10 +324,7 @@ export interface JobListOptions extends ReadOptions {
   readonly reverse?: boolean | undefined
 }
 
-/**
- * A page of jobs.
- * @inline
- */
+/** A page of jobs. */
 export interface JobPage<T, R> {
   readonly jobs: JobInfo<T, R>[]
   /** The option `after` for the next page. Undefined: this page is the last one. */

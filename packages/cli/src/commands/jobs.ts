@@ -1,6 +1,6 @@
 import type { SessionOrigin } from '@copycat/protocol'
-import { DistributedJobQueue, type JobFilter, type JobState } from '@copycat/resources-jobs'
-import { containsText, type JobPage } from '@copycat/resources-jobs/internal'
+import { DistributedJobQueue, type JobFilter, type JobPage, type JobState } from '@copycat/resources-jobs'
+import { containsText } from '@copycat/resources-jobs/internal'
 import { CopycatError, type SessionId } from '@copycat/utils'
 import { Argument, type Command } from 'commander'
 import { parseDuration, parseId } from '../arguments.ts'
