@@ -61,11 +61,29 @@ async function runFile(run: Run, file: string): Promise<FileResult> {
     cwd: run.checkout,
     env,
     stdio: 'ignore',
+    detached: true,
   })
 
+  // A failed test can leave a child behind that spins for ever. So vitest has its own process group, which Ctrl+C doesn't reach.
+  const interrupt = (): void => {
+    killGroup(vitest.pid!)
+    process.exit(130)
+  }
+  process.once('SIGINT', interrupt)
   await once(vitest, 'exit')
+  process.off('SIGINT', interrupt)
+  killGroup(vitest.pid!)
+
   const report = existsSync(output) ? (JSON.parse(await readFile(output, 'utf8')) as { testResults: FileResult[] }) : undefined
   return report?.testResults[0] ?? { status: 'failed', message: 'vitest has written no report', assertionResults: [] }
+}
+
+function killGroup(leader: number): void {
+  try {
+    process.kill(-leader, 'SIGKILL')
+  } catch {
+    // No process of the group is left.
+  }
 }
 
 /** Why a test is expected to fail or to be skipped, if it is. */
