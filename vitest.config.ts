@@ -1,7 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import path from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { tagsOf, vitestConfig } from '@copycat-tooling/vitest-config'
 import { loadConfigFromFile } from 'vite'
 import type { Reporter } from 'vitest/node'
@@ -20,16 +19,23 @@ function projectOf(folder: string, { mode }: ConfigEnv): TestProjectConfiguratio
 
 /**
  * Each project of vitest transforms and loads all the sources that its tests import, which is most of the repository. So for
- * `npm test`, the packages that use the default settings form a single project. The tests of our tooling are left to CI.
+ * `npm test`, all packages that don't isolate their test files form a single project. The tests of our tooling are left to CI.
  */
 async function fastProjects(env: ConfigEnv): Promise<TestProjectConfiguration[]> {
-  const fast = folders.filter((folder) => folder.startsWith('packages/'))
-  const loaded = await Promise.all(fast.map((folder) => loadConfigFromFile(env, configOf(folder))))
-  const plain = fast.filter((_, at) => isDeepStrictEqual(loaded[at]?.config.test, vitestConfig().test))
-  return [
-    { ...vitestConfig({ name: 'shared', include: plain.map((folder) => `${folder}/test/**/*.test.ts`) }), mode: env.mode },
-    ...fast.filter((folder) => !plain.includes(folder)).map((folder) => projectOf(folder, env)),
-  ]
+  const isolated: TestProjectConfiguration[] = []
+  const sharedFiles: string[] = []
+
+  for (const folder of folders.filter((name) => name.startsWith('packages/'))) {
+    const loaded = await loadConfigFromFile(env, configOf(folder))
+    const { isolate, include = [] } = loaded?.config.test ?? {}
+
+    if (isolate === true) isolated.push(projectOf(folder, env))
+    else sharedFiles.push(...include.map((pattern) => `${folder}/${pattern}`))
+  }
+
+  // Some of these packages need a process instead of a thread.
+  const shared = vitestConfig({ name: 'shared', include: sharedFiles, pool: 'forks' })
+  return [{ ...shared, mode: env.mode }, ...isolated]
 }
 
 /** Says why tests were skipped, and makes the totals the last line of the output. */
