@@ -65,7 +65,7 @@ describe('Keys that a writer has chosen to collide', () => {
   })
 })
 
-it('the local copy of a large group lists the oldest member first', async () => {
+it('the local copy of a large group lists the oldest member first', { tags: 'heavy' }, async () => {
   const [{ copycat }] = await openShops()
   const group = await copycat.create('/group', DistributedGroup<number>)
   const order = Array.from({ length: 4_200 }, (_, at) => at)

@@ -41,20 +41,24 @@ describe('a crashed worker', () => {
     },
   )
 
-  it.each([[[1]], [[1, 2, 3]]])('gets no jobs after members %j restart, not even those that fell due meanwhile', async (ids) => {
-    const { cluster, ran, work, addFour } = await open(ids.length)
-    await cluster.until((await work(cluster.replica(1))).add(0, { delay: 20_000, atMostOnce: true }))
+  it.each([[[1]], [[1, 2, 3]]])(
+    'gets no jobs after members %j restart, not even those that fell due meanwhile',
+    { tags: 'heavy' },
+    async (ids) => {
+      const { cluster, ran, work, addFour } = await open(ids.length)
+      await cluster.until((await work(cluster.replica(1))).add(0, { delay: 20_000, atMostOnce: true }))
 
-    for (const id of ids.toReversed()) await cluster.kill(id)
-    await cluster.advance(60_000)
-    await cluster.restart(...ids)
+      for (const id of ids.toReversed()) await cluster.kill(id)
+      await cluster.advance(60_000)
+      await cluster.restart(...ids)
 
-    const queue = await work(cluster.replica(1))
-    await cluster.advance(1_500)
-    await addFour(queue)
+      const queue = await work(cluster.replica(1))
+      await cluster.advance(1_500)
+      await addFour(queue)
 
-    expect(ran).toEqual([0, 1, 2, 3, 4])
-  })
+      expect(ran).toEqual([0, 1, 2, 3, 4])
+    },
+  )
 })
 
 it('a worker that has outlived a restart of the cluster gets jobs again', async () => {

@@ -33,7 +33,7 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     expect(received).toEqual({ messages: 200_250, gaps: 8 * 250 })
   })
 
-  it('end at 16 MiB in all resources together, however many sessions get them', async () => {
+  it('end at 16 MiB in all resources together, however many sessions get them', { tags: 'heavy' }, async () => {
     const shops = await openShops()
     const { copycat } = shops[0]
     const maps = await Promise.all(numbers(20).map((at) => copycat.create(`/map/${at}`, DistributedMap)))

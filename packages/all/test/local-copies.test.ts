@@ -30,7 +30,7 @@ describe('A local copy', () => {
     expect(reported.map(String)).toEqual(['update,a,3,1', 'delete,b,,2', 'set,c,4,', 'expire,a,,3'])
   })
 
-  it('decodes a large map page by page, so that it does not block the process', async () => {
+  it('decodes a large map page by page, so that it does not block the process', { tags: 'heavy' }, async () => {
     const [{ cluster, stock }] = await openShops()
 
     await stock.setAll(Array.from({ length: 5_000 }, (_, at) => [`key ${at}`, at]))

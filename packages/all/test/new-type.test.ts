@@ -78,7 +78,7 @@ describe('a new type in a rolling update', () => {
     },
   )
 
-  it('starts workers, listeners, candidates and local copies when the last member has the type', async () => {
+  it('starts workers, listeners, candidates and local copies when the last member has the type', { tags: 'heavy' }, async () => {
     const { cluster, client, finishUpdate } = await open()
     const { jobs, news, settings, copy, seen } = await cluster.until(startUp(client))
     expect(() => copy.get('color')).toThrow(expect.objectContaining(refused))
@@ -91,33 +91,37 @@ describe('a new type in a rolling update', () => {
     expect(seen.sort()).toEqual(['copy color', 'elected', 'gap', 'job a', 'message b'])
   })
 
-  it('gives a copy the state that a faster client has written, and keeps waiting through a new session', async () => {
-    const { cluster, update } = await open()
-    const client = await cluster.client({ recovery: 'recover', sessionTimeout: 2_000 })
-    const { copy, jobs, seen } = await cluster.until(startUp(client))
-    const { id } = client.session
+  it(
+    'gives a copy the state that a faster client has written, and keeps waiting through a new session',
+    { tags: 'heavy' },
+    async () => {
+      const { cluster, update } = await open()
+      const client = await cluster.client({ recovery: 'recover', sessionTimeout: 2_000 })
+      const { copy, jobs, seen } = await cluster.until(startUp(client))
+      const { id } = client.session
 
-    cluster.pause(client)
-    await update([2, 3])
-    await cluster.until(
-      cluster
-        .replica(1)
-        .create('/settings', Settings)
-        .then((settings) => settings.set('color', 'blue')),
-    )
-    await cluster.advance(10_000)
+      cluster.pause(client)
+      await update([2, 3])
+      await cluster.until(
+        cluster
+          .replica(1)
+          .create('/settings', Settings)
+          .then((settings) => settings.set('color', 'blue')),
+      )
+      await cluster.advance(10_000)
 
-    cluster.resume(client)
-    await cluster.advance(5_000)
-    await cluster.until(jobs.add('a'))
-    await cluster.advance(100)
+      cluster.resume(client)
+      await cluster.advance(5_000)
+      await cluster.until(jobs.add('a'))
+      await cluster.advance(100)
 
-    expect(client.session.id).not.toBe(id)
-    expect(copy.get('color')).toBe('blue')
-    expect(seen).toEqual(expect.arrayContaining(['copy color', 'elected', 'job a']))
-  })
+      expect(client.session.id).not.toBe(id)
+      expect(copy.get('color')).toBe('blue')
+      expect(seen).toEqual(expect.arrayContaining(['copy color', 'elected', 'job a']))
+    },
+  )
 
-  it('lets a watch and a take wait for the resource', async () => {
+  it('lets a watch and a take wait for the resource', { tags: 'heavy' }, async () => {
     const { cluster, client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const queue = await client.create('/q', DistributedQueue<string>)
@@ -129,7 +133,7 @@ describe('a new type in a rolling update', () => {
     expect(await cluster.until(results)).toMatchObject([{ value: { key: 'color' } }, 'item'])
   })
 
-  it('refuses calls and whole transactions with the remedy, and writes nothing while it waits', async () => {
+  it('refuses calls and whole transactions with the remedy, and writes nothing while it waits', { tags: 'heavy' }, async () => {
     const { cluster, client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const lock = await client.create('/lock', DistributedLock)
@@ -166,7 +170,7 @@ describe('a new type in a rolling update', () => {
     expect(await settings.get('color')).toBe('blue')
   })
 
-  it('repeatedly reports a type that no member has, and stays ready', async () => {
+  it('repeatedly reports a type that no member has, and stays ready', { tags: 'heavy' }, async () => {
     const { cluster, client, logged } = await open([])
     const settings = await client.create('/settings', Settings)
 
@@ -183,7 +187,7 @@ describe('a new type in a rolling update', () => {
     await expect(cluster.replica(1).create('/settings', Settings)).rejects.toMatchObject(refused)
   })
 
-  it('survives a rollback, which stores nothing, and goes on with the next update', async () => {
+  it('survives a rollback, which stores nothing, and goes on with the next update', { tags: 'heavy' }, async () => {
     const { cluster, client, update } = await open([1, 2])
     const settings = await client.create('/settings', Settings)
 

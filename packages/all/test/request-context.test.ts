@@ -168,17 +168,13 @@ describe('the context of a request is collected', () => {
     return kept.length === 1 && context.deref() === undefined
   }
 
-  it.each(Object.entries(requests))(
-    'after the request %s',
-    async (_name, work) => {
-      client = closedAtEnd(await openClient(replica))
-      expect(await isCollected(work)).toBe(true)
-    },
-    30_000,
-  )
+  it.each(Object.entries(requests))('after the request %s', { tags: 'heavy' }, async (_name, work) => {
+    client = closedAtEnd(await openClient(replica))
+    expect(await isCollected(work)).toBe(true)
+  })
 
-  it('but not while a listener that it has registered is open', async () => {
+  it('but not while a listener that it has registered is open', { tags: 'heavy' }, async () => {
     client = closedAtEnd(await openClient(replica))
     expect(await isCollected(async () => client.onStateChange(ignore))).toBe(false)
-  }, 30_000)
+  })
 })

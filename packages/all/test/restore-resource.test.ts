@@ -30,34 +30,38 @@ async function open(resources: RestoreResourceOptions['resources']) {
 }
 
 describe('restoreResource', () => {
-  it('writes back a defined resource with its version and timers, without its definition, and only to a free path', async () => {
-    const Shelf = defineResource({
-      name: 'shelf',
-      version: 2,
-      migrations: { 2: (c) => void (c.state.expired = -1) },
-      state: { expired: 0, books: table<{ title: string }>() },
-      timers: { expire: (c) => void (c.state.expired += 1) },
-      commands: {
-        fill(c) {
-          for (let at = 0; at < 2_000; at++) c.state.books.set(String(at), { title: `book ${at}` })
-          c.timers.expire.set('later', { after: hour })
-          c.timers.expire.set('with the session', { after: hour, orSessionEnd: true })
+  it(
+    'writes back a defined resource with its version and timers, without its definition, and only to a free path',
+    { tags: 'heavy' },
+    async () => {
+      const Shelf = defineResource({
+        name: 'shelf',
+        version: 2,
+        migrations: { 2: (c) => void (c.state.expired = -1) },
+        state: { expired: 0, books: table<{ title: string }>() },
+        timers: { expire: (c) => void (c.state.expired += 1) },
+        commands: {
+          fill(c) {
+            for (let at = 0; at < 2_000; at++) c.state.books.set(String(at), { title: `book ${at}` })
+            c.timers.expire.set('later', { after: hour })
+            c.timers.expire.set('with the session', { after: hour, orSessionEnd: true })
+          },
         },
-      },
-      queries: { read: (c) => [c.state.expired, c.state.books.size, c.state.books.get('1999')] },
-    })
-    const { replica, restore, backup } = await open([Shelf])
+        queries: { read: (c) => [c.state.expired, c.state.books.size, c.state.books.get('1999')] },
+      })
+      const { replica, restore, backup } = await open([Shelf])
 
-    const shelf = await replica.create('/shelf', Shelf)
-    await shelf.fill()
-    await backup()
-    await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
-    expect((await restore('/shelf', { to: '/copy' })).commands).toBeGreaterThan(1)
+      const shelf = await replica.create('/shelf', Shelf)
+      await shelf.fill()
+      await backup()
+      await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
+      expect((await restore('/shelf', { to: '/copy' })).commands).toBeGreaterThan(1)
 
-    const copy = await replica.create('/copy', Shelf)
-    await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
-    expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
-  })
+      const copy = await replica.create('/copy', Shelf)
+      await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
+      expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
+    },
+  )
 
   it('writes back a defined resource in the middle of a migration, which then goes on from its cursor', async () => {
     const definition = { name: 'log', state: { lines: table<number>() }, commands: {} }

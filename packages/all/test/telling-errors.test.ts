@@ -32,7 +32,7 @@ async function theCaller(call: () => Promise<unknown>): Promise<Error> {
   throw new Error('the call has succeeded')
 }
 
-it('a time-out names the operation, the path and the reason, and has the caller in its stack', async () => {
+it('a time-out names the operation, the path and the reason, and has the caller in its stack', { tags: 'heavy' }, async () => {
   const { cluster, client, map, queue, lock, election, warnings } = await open(3)
 
   expect(warnings.filter((line) => !line.includes('bootstrapped the new cluster'))).toEqual([])

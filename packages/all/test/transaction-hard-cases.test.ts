@@ -132,7 +132,7 @@ describe('A handler that throws keeps its changes', () => {
     expect(await shop.revenue.get()).toBe(2n ** 63n - 1n)
   })
 
-  it('so a corrupt entry takes effect as a whole or not at all, and stops no server', async () => {
+  it('so a corrupt entry takes effect as a whole or not at all, and stops no server', { tags: 'heavy' }, async () => {
     const [shop] = await openShops()
     const { cluster, client, stock, revenue, mails } = shop
     const entry = await entryOf(shop, async (t) => {

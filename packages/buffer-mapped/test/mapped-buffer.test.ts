@@ -106,9 +106,12 @@ describe('MappedBuffer', () => {
     expect([newFile.descriptors(), mapped()]).toEqual(before)
   })
 
-  it('flush and growth notice a file that another program has shortened, and close the buffer (D18)', async () => {
-    const path = newFile()
-    const output = await inProcess(`
+  it(
+    'flush and growth notice a file that another program has shortened, and close the buffer (D18)',
+    { tags: 'heavy' },
+    async () => {
+      const path = newFile()
+      const output = await inProcess(`
       for (const notice of [b => b.flush(), b => b.writeUint8(1, 500_000), b => b.sync()]) {
         const buffer = MappedBuffer.allocate('${path}', 100_000)
         fs.truncateSync('${path}', 5000)
@@ -116,12 +119,13 @@ describe('MappedBuffer', () => {
         try { buffer.readUint8(90_000) } catch (error) { console.log(error.code) }
       }`)
 
-    expect(output.split('\n')).toEqual(
-      Array.from({ length: 3 }, () => ['COPYCAT_BUFFER_FILE true', 'COPYCAT_BUFFER_RELEASED']).flat(),
-    )
-  })
+      expect(output.split('\n')).toEqual(
+        Array.from({ length: 3 }, () => ['COPYCAT_BUFFER_FILE true', 'COPYCAT_BUFFER_RELEASED']).flat(),
+      )
+    },
+  )
 
-  it('a view that still exists after close reads zeros and cannot reach the file', async () => {
+  it('a view that still exists after close reads zeros and cannot reach the file', { tags: 'heavy' }, async () => {
     const path = newFile()
 
     const output = await inProcess(`
@@ -134,7 +138,7 @@ describe('MappedBuffer', () => {
     expect(output).toBe('false 7')
   })
 
-  it('keeps its bytes in the file when its process ends without flush', async () => {
+  it('keeps its bytes in the file when its process ends without flush', { tags: 'heavy' }, async () => {
     const path = newFile()
 
     await inProcess(`

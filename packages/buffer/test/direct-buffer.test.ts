@@ -23,17 +23,21 @@ async function inWorker(shared: SharedArrayBuffer, growTo: number): Promise<Answ
 }
 
 describe('DirectBuffer', () => {
-  it('is shared with a worker thread: each thread sees the writes of the other, also after it has grown', async () => {
-    const buffer = DirectBuffer.allocate(64, 1024 * 1024).writeString('from the main thread')
+  it(
+    'is shared with a worker thread: each thread sees the writes of the other, also after it has grown',
+    { tags: 'heavy' },
+    async () => {
+      const buffer = DirectBuffer.allocate(64, 1024 * 1024).writeString('from the main thread')
 
-    const answer = await inWorker(buffer.shared, 100_000)
+      const answer = await inWorker(buffer.shared, 100_000)
 
-    expect(answer.read).toBe('from the main thread')
-    expect(answer.capacity).toBeGreaterThan(100_000)
-    expect(buffer.capacity).toBe(answer.capacity)
-    expect(buffer.readString(100_000)).toBe('from the worker')
-    expect(buffer.position).toBe(21)
-  }, 30_000)
+      expect(answer.read).toBe('from the main thread')
+      expect(answer.capacity).toBeGreaterThan(100_000)
+      expect(buffer.capacity).toBe(answer.capacity)
+      expect(buffer.readString(100_000)).toBe('from the worker')
+      expect(buffer.position).toBe(21)
+    },
+  )
 
   it('finds bytes that another thread has added, also through views', () => {
     const buffer = DirectBuffer.allocate(16, 4096)

@@ -79,7 +79,7 @@ describe('queues and workers', () => {
     }
   })
 
-  it('the job of a worker that has died goes to another one when its lock has ended', async () => {
+  it('the job of a worker that has died goes to another one when its lock has ended', { tags: 'heavy' }, async () => {
     const cluster = await openCluster()
     const dying = await Application.open(cluster)
     const other = await Application.open(cluster)
@@ -92,7 +92,7 @@ describe('queues and workers', () => {
     expect(job).toMatchObject({ stalledCounter: 1, attemptsStarted: 2 })
   })
 
-  it('lists, cleans and obliterates more jobs than fit into a page', async () => {
+  it('lists, cleans and obliterates more jobs than fit into a page', { tags: 'heavy' }, async () => {
     const queue = (await Application.open()).queue()
     const names = Array.from({ length: 1_300 }, (_, at) => `job-${at}`)
 
@@ -189,7 +189,7 @@ describe('queues and workers', () => {
     expect(app.errors).toEqual([])
   })
 
-  it('a worker whose resource was deleted reports that, and does not spin', async () => {
+  it('a worker whose resource was deleted reports that, and does not spin', { tags: 'heavy' }, async () => {
     const cluster = await openCluster()
     const app = await Application.open(cluster)
 
@@ -212,7 +212,7 @@ describe('queues and workers', () => {
     expect(app.errors).toMatchObject([{ message: expect.stringMatching(/return value of job 1 was not stored/) }])
   })
 
-  it('says what is too large, and what needs Redis', async () => {
+  it('says what is too large, and what needs Redis', { tags: 'heavy' }, async () => {
     const queue = (await Application.open()).queue()
     await expect(queue.add('large', 'x'.repeat(5e6))).rejects.toThrow(/the data of a job is 5000002 characters long/)
     await expect(queue.add('bad', {}, { jobId: 'a\0b' })).rejects.toThrow(/must not contain the character U\+0000/)
@@ -309,7 +309,7 @@ it('a scheduler adds one job after another, and removing it removes its next job
   expect(await queue.getDelayedCount()).toBe(0)
 })
 
-it('a listener gets all events of a flow whose job names are megabytes long in all', async () => {
+it('a listener gets all events of a flow whose job names are megabytes long in all', { tags: 'heavy' }, async () => {
   const app = await Application.open()
   const events = app.events()
   await events.waitUntilReady()

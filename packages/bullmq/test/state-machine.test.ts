@@ -114,7 +114,7 @@ describe('a short command', () => {
 })
 
 describe('long work', () => {
-  it('removes a wide flow in slices, also across snapshots, and leaves nothing of it', () => {
+  it('removes a wide flow in slices, also across snapshots, and leaves nothing of it', { tags: 'heavy' }, () => {
     const queues = new Queues()
     queues.add(parentJob('root'), ...many(2_000, () => childOf('root')))
     expect(queues.send(commands.Remove, { id: 'root', withChildren: true })).toBe(1)

@@ -37,7 +37,7 @@ describe('the commands for jobs', () => {
     expect(await fail('jobs', 'failed', '/letters')).toContain('/letters does not exist.')
   })
 
-  it('list retrying jobs with their last errors, which status reports too', async () => {
+  it('list retrying jobs with their last errors, which status reports too', { tags: 'heavy' }, async () => {
     const { run, replica } = await openReplica()
     const mails = await replica.create('/mails', DistributedJobQueue<string>)
 

@@ -34,7 +34,7 @@ describe('copycat members remove', { timeout: 60_000 }, () => {
     expect(await fail('members', 'remove', '7', '--yes')).toContain('has no member 7, so nothing was changed. Its members are 1.')
   })
 
-  it('asks before it removes a running voter, but not a learner or a voter that is down', async () => {
+  it('asks before it removes a running voter, but not a learner or a voter that is down', { tags: 'heavy' }, async () => {
     const { replica, run, fail, env } = await openReplica()
     await join(replica, 2, 'voter')
     const third = await join(replica, 3, 'voter')
@@ -53,19 +53,23 @@ describe('copycat members remove', { timeout: 60_000 }, () => {
   })
 })
 
-it('copycat status waits for a member that takes more than a second to accept a connection', { timeout: 60_000 }, async () => {
-  const { replica, run } = await openReplica()
-  const slow = createServer((near) => {
-    const timer = setTimeout(() => near.pipe(connect(replica.server.address).on('error', () => {})).pipe(near), 1_200)
-    near.on('error', () => {}).on('close', () => clearTimeout(timer))
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void slow.close())
+it(
+  'copycat status waits for a member that takes more than a second to accept a connection',
+  { tags: 'heavy', timeout: 60_000 },
+  async () => {
+    const { replica, run } = await openReplica()
+    const slow = createServer((near) => {
+      const timer = setTimeout(() => near.pipe(connect(replica.server.address).on('error', () => {})).pipe(near), 1_200)
+      near.on('error', () => {}).on('close', () => clearTimeout(timer))
+    }).listen(0, '127.0.0.1')
+    onTestFinished(() => void slow.close())
 
-  await once(slow, 'listening')
-  const output = await run('status', '--members', `127.0.0.1:${(slow.address() as AddressInfo).port}`)
+    await once(slow, 'listening')
+    const output = await run('status', '--members', `127.0.0.1:${(slow.address() as AddressInfo).port}`)
 
-  expect(output).toContain('The cluster can accept writes')
-})
+    expect(output).toContain('The cluster can accept writes')
+  },
+)
 
 it('copycat status fails if the listed addresses belong to two clusters, although each accepts writes', async () => {
   const replicas = [await openReplica(), await openReplica()]

@@ -51,7 +51,7 @@ describe('the commands for resources', () => {
     expect(await fail('get', '/motto')).toContain('/motto does not exist.')
   })
 
-  it('show the memory of resources, and which one is over quota', { timeout: 60_000 }, async () => {
+  it('show the memory of resources, and which one is over quota', { tags: 'heavy', timeout: 60_000 }, async () => {
     const { replica, run } = await openReplica()
     await run('limits', 'set', 'maxStateBytes', String(16 * 2 ** 20))
     const quiet = await replica.create('/quiet', DistributedMap)

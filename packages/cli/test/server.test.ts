@@ -95,7 +95,7 @@ describe('copycat backup', () => {
 })
 
 describe('copycat server', () => {
-  it('begins with a backup, holds the queues of BullMQ, and drains when it is asked to end', async () => {
+  it('begins with a backup, holds the queues of BullMQ, and drains when it is asked to end', { tags: 'heavy' }, async () => {
     const folder = await newFolder()
     const backup = join(folder, 'backup')
     const { run } = await openReplica()
@@ -143,48 +143,52 @@ describe('copycat server', () => {
 })
 
 describe('copycat server with an address', () => {
-  it('starts a cluster that a second server joins by token, and other commands need only a data directory', async () => {
-    const folder = await newFolder()
-    const ports = await freePorts(2)
-    const config = join(folder, 'copycat.json')
-    const secretFile = join(folder, 'secret')
+  it(
+    'starts a cluster that a second server joins by token, and other commands need only a data directory',
+    { tags: 'heavy' },
+    async () => {
+      const folder = await newFolder()
+      const ports = await freePorts(2)
+      const config = join(folder, 'copycat.json')
+      const secretFile = join(folder, 'secret')
 
-    const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
-      const ending = new AbortController()
-      const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
-      const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
-      onTestFinished(async () => {
-        ending.abort()
-        await serving
-      })
+      const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
+        const ending = new AbortController()
+        const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
+        const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
+        onTestFinished(async () => {
+          ending.abort()
+          await serving
+        })
 
-      await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
+        await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
 
-      return terminal
-    }
+        return terminal
+      }
 
-    const run = async (at: number, ...args: string[]): Promise<string> => {
-      const terminal = new FakeTerminal()
-      await runCli([...args, '--data-dir', join(folder, `${at}`)], terminal)
-      return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
-    }
+      const run = async (at: number, ...args: string[]): Promise<string> => {
+        const terminal = new FakeTerminal()
+        await runCli([...args, '--data-dir', join(folder, `${at}`)], terminal)
+        return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
+      }
 
-    await writeFile(secretFile, 'the old secret of the members')
-    await serve(0, '--bootstrap', 'single', '--secret-file', secretFile)
+      await writeFile(secretFile, 'the old secret of the members')
+      await serve(0, '--bootstrap', 'single', '--secret-file', secretFile)
 
-    const token = await run(0, 'token')
-    await writeFile(config, JSON.stringify({ join: token }))
-    expect((await serve(1, '--config', config)).errors).not.toContain(token)
-    expect(await run(1, 'status')).toMatch(/Member 1 is the only voter.* takes `copycat recover`.* 2 \S+ learner .* ready/)
-    expect(await run(1, 'token', '--client', 'web', '--secret-file', secretFile)).toContain('which this process does not have')
+      const token = await run(0, 'token')
+      await writeFile(config, JSON.stringify({ join: token }))
+      expect((await serve(1, '--config', config)).errors).not.toContain(token)
+      expect(await run(1, 'status')).toMatch(/Member 1 is the only voter.* takes `copycat recover`.* 2 \S+ learner .* ready/)
+      expect(await run(1, 'token', '--client', 'web', '--secret-file', secretFile)).toContain('which this process does not have')
 
-    await writeFile(secretFile, 'the old secret of the members,the new secret of the members')
-    await expect.poll(() => readFile(join(folder, '0/member.json'), 'utf8'), { timeout: 20_000 }).toContain('the new secret')
-  })
+      await writeFile(secretFile, 'the old secret of the members,the new secret of the members')
+      await expect.poll(() => readFile(join(folder, '0/member.json'), 'utf8'), { timeout: 20_000 }).toContain('the new secret')
+    },
+  )
 })
 
 describe('copycat server without members', () => {
-  it('runs the local cluster, which other commands find and a second server takes over', async () => {
+  it('runs the local cluster, which other commands find and a second server takes over', { tags: 'heavy' }, async () => {
     const dataDir = await newFolder()
     const serve = (): { terminal: FakeTerminal; stop: () => Promise<number> } => {
       const ending = new AbortController()

@@ -323,7 +323,7 @@ describe('RaftClient under overload', () => {
   it.each([
     ['commands', 'submitCommand'],
     ['queries', 'submitQuery'],
-  ] as const)('limits the bytes of waiting %s, and accepts more when there is space', async (_, submit) => {
+  ] as const)('limits the bytes of waiting %s, and accepts more when there is space', { tags: 'heavy' }, async (_, submit) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
 

@@ -69,7 +69,7 @@ it('lists failed jobs with their errors, and shortens long data', async () => {
   })
 })
 
-it('retries, cancels and removes jobs, and says whether a job changed', async () => {
+it('retries, cancels and removes jobs, and says whether a job changed', { tags: 'heavy' }, async () => {
   const { mails, ids, change } = await open()
   const resultOf = async (action: string, id: unknown): Promise<unknown> => {
     const response = await change(action, id)
@@ -95,22 +95,26 @@ it('has a session only while a page is open', async () => {
   expect((await list()).status).toBe(503)
 })
 
-it('shows only the start of data whose parts refer to each other, and only the length of a huge integer', async () => {
-  const { replica, list, get } = await open()
-  const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`k${at}`, inner]))
-  const queue = await replica.create('/hostile', DistributedJobQueue)
-  const ids: number[] = []
+it(
+  'shows only the start of data whose parts refer to each other, and only the length of a huge integer',
+  { tags: 'heavy' },
+  async () => {
+    const { replica, list, get } = await open()
+    const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`k${at}`, inner]))
+    const queue = await replica.create('/hostile', DistributedJobQueue)
+    const ids: number[] = []
 
-  for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
-  const hostileResponse = await list('path=/hostile&state=waiting')
-  expect(await hostileResponse.json()).toMatchObject({
-    jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
-  })
+    for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
+    const hostileResponse = await list('path=/hostile&state=waiting')
+    expect(await hostileResponse.json()).toMatchObject({
+      jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
+    })
 
-  const page = await get(`job?path=/hostile&id=${ids[0]}`)
-  expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })
-  expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toMatchObject({ jobs: [] })
-})
+    const page = await get(`job?path=/hostile&id=${ids[0]}`)
+    expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })
+    expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toMatchObject({ jobs: [] })
+  },
+)
 
 it('escapes control characters, also those that reverse the direction of a text', async () => {
   const { mails, get } = await open()
@@ -125,7 +129,7 @@ it('escapes control characters, also those that reverse the direction of a text'
   }
 })
 
-it('searches one page in each request, and retries all', async () => {
+it('searches one page in each request, and retries all', { tags: 'heavy' }, async () => {
   const { mails, get, change } = await open()
   const [oldest] = await mails.addBulk(Array.from({ length: 300 }, (_, at) => ({ data: `Customer ${at}.` })))
   const search = 'jobs?path=/mails&state=waiting&search=customer 0.'

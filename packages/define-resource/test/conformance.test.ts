@@ -18,6 +18,7 @@ describe('the seats', () => {
     },
     probes: [Seats.query('held'), Seats.query('owner', '0')],
     logs: runCount(6),
+    entries: runCount(100),
   })
 })
 
@@ -45,5 +46,6 @@ describe('a resource with dates, bytes, a session hook and timers that throw', (
     operation: (random) => Files.command(random.pick(['put', 'removeLater', 'remove']), String(random.integer(1_000) % 5)),
     probes: [Files.query('all')],
     logs: runCount(4),
+    entries: runCount(100),
   })
 })

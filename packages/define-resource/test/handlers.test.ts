@@ -301,7 +301,7 @@ describe('stored values', () => {
     expect(machine.query('rows')).toEqual({ a: { list: [1, 2], at: new Date(5) } })
   })
 
-  it('are installed in slices, and count as memory', () => {
+  it('are installed in slices, and count as memory', { tags: 'heavy' }, () => {
     const machine = machineOf((c) => {
       for (let row = 0; row < 2_000; row++) c.state.rows.set(String(row), 'x'.repeat(500))
       for (let row = 0; row < 2_000; row++) c.timers.ring.set(String(row), { after: 1_000 })

@@ -136,7 +136,7 @@ describe('a migration in slices', () => {
     expect(machine.errors).toEqual([])
   })
 
-  it.each(['query', 'transaction'])('can be started by a %s, and outlives its leader', async (kind) => {
+  it.each(['query', 'transaction'])('can be started by a %s, and outlives its leader', { tags: 'heavy' }, async (kind) => {
     const { cluster, errors } = await openCluster(First)
     const client = await cluster.client()
     const resource = await client.create('/shop', First)
@@ -246,7 +246,7 @@ it.each<[string, unknown]>([
   expect(() => shop(2, { 2: migration as Migration })).toThrow('migrations.2')
 })
 
-it('migrations that are too large only together run one after the other', () => {
+it('migrations that are too large only together run one after the other', { tags: 'heavy' }, () => {
   const large: Migration = (c) => {
     for (let step = 0; step < 51_000; step++) c.state.sum += 1
   }

@@ -12,7 +12,7 @@ const Tickets = defineResource({
   },
 })
 
-it('many calls at once that store much are refused before they pass the quota', async () => {
+it('many calls at once that store much are refused before they pass the quota', { tags: 'heavy' }, async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
   const client = await cluster.client()
   const tickets = await client.create('/tickets', Tickets)
@@ -24,7 +24,7 @@ it('many calls at once that store much are refused before they pass the quota', 
   expect(usedBytes / quotaBytes).toBeLessThan(1)
 })
 
-it('small commands that store much are refused before they pass the quota', async () => {
+it('small commands that store much are refused before they pass the quota', { tags: 'heavy' }, async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
   const client = await cluster.client()
   const tickets = await client.create('/tickets', Tickets)

@@ -31,7 +31,7 @@ describe('the seats in a cluster', () => {
     expect(freed).toEqual(['7B'])
   })
 
-  it('frees the seats of a session that ends, however many, but not one that is booked', async () => {
+  it('frees the seats of a session that ends, however many, but not one that is booked', { tags: 'heavy' }, async () => {
     const { cluster, one, ada, bob, freed } = await twoClients()
 
     await ada.hold({ seats: Array.from({ length: 1_100 }, (_, seat) => String(seat)), ms: 600_000 })
@@ -75,7 +75,7 @@ describe('the seats in a cluster', () => {
 })
 
 describe('the seats in a transaction', () => {
-  it('runs hundreds of commands, each of which sees the one before', async () => {
+  it('runs hundreds of commands, each of which sees the one before', { tags: 'heavy' }, async () => {
     const { two, bob } = await twoClients()
 
     await two.transaction((t) => {
@@ -118,7 +118,7 @@ describe('the seats in a transaction', () => {
     expect(seen).toEqual([['1'], ['1', '2']])
   })
 
-  it('refuses more steps than a member can take at once, in one resource or in several', async () => {
+  it('refuses more steps than a member can take at once, in one resource or in several', { tags: 'heavy' }, async () => {
     const { two } = await twoClients()
     const halls = await Promise.all([1, 2, 3].map((hall) => two.create(`/hall/${hall}`, Seats)))
     const rows = (row: number): string[] => Array.from({ length: 4_000 }, (_, seat) => `${row} ${seat}`)

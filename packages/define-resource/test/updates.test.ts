@@ -138,7 +138,7 @@ describe('a new version', () => {
     expect(await cluster.leader()).toBe(3)
   })
 
-  it('cannot be rolled back after its migration: calls fail and say why, and nothing is lost', async () => {
+  it('cannot be rolled back after its migration: calls fail and say why, and nothing is lost', { tags: 'heavy' }, async () => {
     const { cluster } = await openCluster(Wallet)
     const client = await cluster.client()
     const resource = await client.create('/wallet', Wallet)
@@ -207,29 +207,33 @@ describe('a new version', () => {
 })
 
 describe('members without the definition', () => {
-  it('hand over to the one that has it when a resource is created, and follow it through snapshots and timers', async () => {
-    const { cluster, errors } = await openCluster(OldWallet)
-    await lead(cluster, 1)
-    await cluster.update(3, [OldWallet, Seats])
+  it(
+    'hand over to the one that has it when a resource is created, and follow it through snapshots and timers',
+    { tags: 'heavy' },
+    async () => {
+      const { cluster, errors } = await openCluster(OldWallet)
+      await lead(cluster, 1)
+      await cluster.update(3, [OldWallet, Seats])
 
-    const seats = await cluster.until((await cluster.client()).create('/seats', Seats))
-    await cluster.until(seats.hold({ seats: ['1', 'late'], ms: 30_000 }))
-    expect(await cluster.leader()).toBe(3)
+      const seats = await cluster.until((await cluster.client()).create('/seats', Seats))
+      await cluster.until(seats.hold({ seats: ['1', 'late'], ms: 30_000 }))
+      expect(await cluster.leader()).toBe(3)
 
-    await seats.book({ seat: '1', name: 'Ada' })
-    for (const id of [1, 2]) await cluster.until(cluster.replica(id).server.cluster.backup(`backup-${id}`))
-    await cluster.update(1, [OldWallet])
-    expect(cluster.replica(1).server.status.snapshotIndex).toBeGreaterThan(0)
+      await seats.book({ seat: '1', name: 'Ada' })
+      for (const id of [1, 2]) await cluster.until(cluster.replica(id).server.cluster.backup(`backup-${id}`))
+      await cluster.update(1, [OldWallet])
+      expect(cluster.replica(1).server.status.snapshotIndex).toBeGreaterThan(0)
 
-    // The timer comes due while no member can run it.
-    await cluster.kill(3)
-    await cluster.advance(35_000)
+      // The timer comes due while no member can run it.
+      await cluster.kill(3)
+      await cluster.advance(35_000)
 
-    await cluster.restart(3)
-    await cluster.advance(3_000)
-    expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])
-    expect(errors).toEqual([])
-  })
+      await cluster.restart(3)
+      await cluster.advance(3_000)
+      expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])
+      expect(errors).toEqual([])
+    },
+  )
 })
 
 it('a definition is no reason to warn about edited code after a crash', () => {

@@ -71,7 +71,7 @@ describe('DeterminismGuard', () => {
     expect(executor.releasedTwice).toBe(0)
   })
 
-  it('lets a handler print, also to a pipe, where many stream functions lie between console and guard', () => {
+  it('lets a handler print, also to a pipe, where many stream functions lie between console and guard', { tags: 'heavy' }, () => {
     const program = `import { DeterminismGuard } from ${JSON.stringify(new URL('../src/index.ts', import.meta.url).href)}
       const trap = new DeterminismGuard()
       trap.enter('the handler')

@@ -63,7 +63,7 @@ describe.each([
     expect(await keyv.get('link')).toBeUndefined()
   })
 
-  it('reads, writes and deletes more keys than one batch has', async () => {
+  it('reads, writes and deletes more keys than one batch has', { tags: 'heavy' }, async () => {
     const keyv = new Keyv({ store: store() })
     const entries = Array.from({ length: 1_200 }, (_, at) => ({ key: `key ${at}`, value: at }))
     const keys = entries.map(({ key }) => key)
@@ -130,7 +130,7 @@ describe.each([
 it.each([
   [2_500, 10, 3],
   [100, 100_000, 50],
-])('clears a namespace of %i keys with %i characters in %i commands', async (count, length, commands) => {
+])('clears a namespace of %i keys with %i characters in %i commands', { tags: 'heavy' }, async (count, length, commands) => {
   await map.clear()
   const keyv = new Keyv5({ store: store(), namespace: 'pages' })
   await keyv.setMany(Array.from({ length: count }, (_, at) => ({ key: `${at}`.padEnd(length), value: at })))

@@ -4,7 +4,7 @@ import { Registry } from 'prom-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 
-it('metrics show the jobs in each state, and since when the oldest one waits and runs', async () => {
+it('metrics show the jobs in each state, and since when the oldest one waits and runs', { tags: 'heavy' }, async () => {
   const register = new Registry()
   const listener = collectMetrics({ register })
   onTestFinished(() => listener.close())

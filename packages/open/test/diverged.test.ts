@@ -74,7 +74,7 @@ function removeSnapshots(dataDir: string): void {
 }
 
 describe('a member that led with a corrupted state', { timeout: 60_000 }, () => {
-  it('refuses to restart, and says how to recover', async () => {
+  it('refuses to restart, and says how to recover', { tags: 'heavy' }, async () => {
     const dataDir = await deploySingleMember()
     await addAndStop(dataDir, counterWithFlippedBit)
 
@@ -86,7 +86,7 @@ describe('a member that led with a corrupted state', { timeout: 60_000 }, () => 
     })
   })
 
-  it('recovers with a warning if the operator follows that advice', async () => {
+  it('recovers with a warning if the operator follows that advice', { tags: 'heavy' }, async () => {
     const dataDir = await deploySingleMember()
     await addAndStop(dataDir, counterWithFlippedBit)
     await expect(addAndStop(dataDir, healthyCounter)).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
@@ -108,7 +108,7 @@ it('COPYCAT_IGNORE_HASHES_BEFORE must be a date', async () => {
   await expect(opening).rejects.toThrow(/COPYCAT_IGNORE_HASHES_BEFORE.* must be a date with a time zone/)
 })
 
-it('a local cluster that was killed warns if edited code has changed its past', { timeout: 60_000 }, async () => {
+it('a local cluster that was killed warns if edited code has changed its past', { tags: 'heavy', timeout: 60_000 }, async () => {
   const dataDir = newPath()
   await addAndStop(dataDir, counterAdding(10))
   removeSnapshots(dataDir)

@@ -56,18 +56,22 @@ describe('a member with an address', () => {
     expect(box.file.clusterId).toBe(again.server!.status.clusterId)
   })
 
-  it('keeps its secret in one private file, and out of the log, a backup and its log lines', { tags: 'posix' }, async () => {
-    const both = await boxes(2)
-    const { founder, token } = await grow(both)
-    await founder.server!.cluster.backup(join(both[0].dataDir, 'backup'))
+  it(
+    'keeps its secret in one private file, and out of the log, a backup and its log lines',
+    { tags: ['heavy', 'posix'] },
+    async () => {
+      const both = await boxes(2)
+      const { founder, token } = await grow(both)
+      await founder.server!.cluster.backup(join(both[0].dataDir, 'backup'))
 
-    for (const { dataDir, file, lines } of both) {
-      const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
-      const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(file.secrets[0]!))
-      expect(holders.map((path) => [path, statSync(path).mode & 0o777])).toEqual([[join(dataDir, 'member.json'), 0o600]])
-      expect(lines.filter((line) => line.includes(file.secrets[0]!) || line.includes(token))).toEqual([])
-    }
-  })
+      for (const { dataDir, file, lines } of both) {
+        const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
+        const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(file.secrets[0]!))
+        expect(holders.map((path) => [path, statSync(path).mode & 0o777])).toEqual([[join(dataDir, 'member.json'), 0o600]])
+        expect(lines.filter((line) => line.includes(file.secrets[0]!) || line.includes(token))).toEqual([])
+      }
+    },
+  )
 
   it.each([
     ['bootstrap', {}],

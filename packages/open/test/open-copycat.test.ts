@@ -275,7 +275,7 @@ describe('a local cluster whose definition is edited in place', () => {
     return copy
   }
 
-  it.each(['close', 'drain'] as const)('keeps what was acknowledged before %s()', async (end) => {
+  it.each(['close', 'drain'] as const)('keeps what was acknowledged before %s()', { tags: 'heavy' }, async (end) => {
     const project = newProject()
     const { copycat } = await add(project, Before, 10)
     await copycat[end]()
@@ -286,7 +286,7 @@ describe('a local cluster whose definition is edited in place', () => {
     expect(warningsOf(project)).toEqual([])
   })
 
-  it('keeps what was acknowledged before the process was killed', async () => {
+  it('keeps what was acknowledged before the process was killed', { tags: 'heavy' }, async () => {
     const project = await killedProject()
 
     const { total } = await add(project, Edited, 10)

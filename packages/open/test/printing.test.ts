@@ -102,7 +102,7 @@ describe('no secret shows when printing', () => {
     expect(await leaksOf({ browser, replica, builder })).toEqual([])
   })
 
-  it('an error of opening', async () => {
+  it('an error of opening', { tags: 'heavy' }, async () => {
     const [first, second] = await boxes(2)
     await first.open({ bootstrap: 'single' })
     const join = encodeJoinToken('a'.repeat(32), [{ id: 1, ...parseAddress(first.address) }], [secret])

@@ -100,7 +100,7 @@ describe('a member that comes back elsewhere', () => {
     return server
   }
 
-  it('logs its new address, so that members that it never contacted can find it', async () => {
+  it('logs its new address, so that members that it never contacted can find it', { tags: 'heavy' }, async () => {
     const initialMembers = ['host1', 'host2', 'host3']
     const [first, second, third] = await Promise.all([1, 2, 3].map((id) => open(id, initialMembers)))
     const logged = new Promise<void>((resolve) => {

@@ -72,7 +72,7 @@ class HashedDiary extends StateMachineExecutor {
 }
 
 describe('a backup', () => {
-  it('that is taken under load gives each member of a new cluster the state of that moment', async () => {
+  it('that is taken under load gives each member of a new cluster the state of that moment', { tags: 'heavy' }, async () => {
     const disks = memoryDisks(3)
     const old = clusterOn(disks)
     const runtimes = [1, 2, 3].map(() => new HashedDiary())

@@ -199,7 +199,7 @@ describe("bootstrap: 'majority'", () => {
     })
   })
 
-  it('makes one cluster of members that bootstrapped it with different majorities', async () => {
+  it('makes one cluster of members that bootstrapped it with different majorities', { tags: 'heavy' }, async () => {
     createCluster(5)
 
     // Members 1, 3 and 4 have a majority before them, each another one.

@@ -66,7 +66,7 @@ describe('a clone', () => {
     expect([...dialed].sort()).toEqual(['staging1', 'staging2', 'staging3'])
   })
 
-  it('of one member is rejected while the original answers, also by members that restart', async () => {
+  it('of one member is rejected while the original answers, also by members that restart', { tags: 'heavy' }, async () => {
     const { cluster, openClone, hosts } = await openWithCopies()
     const opening = openClone(3, membersAt('host1', 'host2', 'test')).catch((error: Error) => error.message)
 

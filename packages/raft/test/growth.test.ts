@@ -56,7 +56,7 @@ async function openCluster(capacities: readonly number[]): Promise<RaftServer> {
 }
 
 describe('a cluster whose disks fill up', () => {
-  it('refuses growth, goes on to read and delete, and takes growth again by itself', async () => {
+  it('refuses growth, goes on to read and delete, and takes growth again by itself', { tags: 'heavy' }, async () => {
     const leader = await openCluster([2, 2, 2].map((size) => size * megabyte))
     const client = await cluster.client()
     let key = 0
@@ -86,7 +86,7 @@ describe('a cluster whose disks fill up', () => {
     await cluster.time.waitFor(() => expect(leader.health).toMatchObject({ canWrite: true, problems: [] }))
   })
 
-  it('keeps growing while a majority has space, under a leader that has space too', async () => {
+  it('keeps growing while a majority has space, under a leader that has space too', { tags: 'heavy' }, async () => {
     const leader = await openCluster([Infinity, Infinity, Infinity])
     const client = await cluster.client()
 

@@ -73,7 +73,7 @@ async function writeSteadily(slow: Partial<Delays>, { seconds, bytes }: { second
   return { failures: [...failures], median: latencies[latencies.length >> 1]! }
 }
 
-it('a write takes one and a half syncs', async () => {
+it('a write takes one and a half syncs', { tags: 'heavy' }, async () => {
   const { median } = await writeSteadily({ sync: 195 }, { seconds: 3, bytes: 0 })
   expect(median / 195).toBeCloseTo(1.5, 1)
 })

@@ -92,7 +92,7 @@ describe('members', () => {
     expect(idsAt(1)).toEqual([1, 2])
   })
 
-  it('join again with their old directories: 3, 5, 3, 5, 3 members', async () => {
+  it('join again with their old directories: 3, 5, 3, 5, 3 members', { tags: 'heavy' }, async () => {
     await openCluster(3)
     const first = cluster.server(1)
     const client = await cluster.client()
@@ -291,16 +291,20 @@ describe('members with empty directories', () => {
     await opening
   })
 
-  it('are admitted anew also if they had joined later, whatever their options say of initial members', async () => {
-    await openInMemory()
+  it(
+    'are admitted anew also if they had joined later, whatever their options say of initial members',
+    { tags: 'heavy' },
+    async () => {
+      await openInMemory()
 
-    await cluster.join(4, 1, inMemory())
-    await cluster.server(4).close()
-    const members = [...cluster.members, { id: 4, host: 'host4', port: 5001 }]
-    await cluster.open(4, { ...inMemory(), members })
+      await cluster.join(4, 1, inMemory())
+      await cluster.server(4).close()
+      const members = [...cluster.members, { id: 4, host: 'host4', port: 5001 }]
+      await cluster.open(4, { ...inMemory(), members })
 
-    expect(idsAt(4)).toEqual([1, 2, 3, 4])
-  })
+      expect(idsAt(4)).toEqual([1, 2, 3, 4])
+    },
+  )
 
   it('do not take the place of a member that runs: the error names both addresses (M7)', async () => {
     await openInMemory()

@@ -85,7 +85,7 @@ async function expectNothingLost(three: RaftServer, lines: readonly string[]): P
 }
 
 describe('a member that was restored from an old copy of its directory (D15)', () => {
-  it('loses nothing while a follower that lacks the acknowledged entries is down', async () => {
+  it('loses nothing while a follower that lacks the acknowledged entries is down', { tags: 'heavy' }, async () => {
     const copy = await writeAfterCopy()
     await restore(disks[2]!, copy)
 

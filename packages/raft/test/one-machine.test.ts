@@ -37,7 +37,7 @@ describe('the state machine of the README', () => {
     expect(bob.events).toEqual([{ highest: 5 }])
   })
 
-  it('runs on a cluster', async () => {
+  it('runs on a cluster', { tags: 'heavy' }, async () => {
     const network = new LocalNetwork()
     const members = [1, 2, 3].map((id) => ({ id, host: `server-${id}`, port: 5001 }))
     const servers = await Promise.all(

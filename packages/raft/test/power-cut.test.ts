@@ -50,7 +50,7 @@ describe('a power cut of all members at once', () => {
     expect(found).toBeGreaterThanOrEqual(acknowledged)
   })
 
-  it('loses what was acknowledged where syncs do nothing, so that the test above can fail (D4)', async () => {
+  it('loses what was acknowledged where syncs do nothing, so that the test above can fail (D4)', { tags: 'heavy' }, async () => {
     const disks = [1, 2, 3].map(() => new MemoryFileSystem({ syncIsNoOp: true }))
 
     const outcome = await cutPowerOfAll(disks)

@@ -157,7 +157,7 @@ describe('a third member beside a slow learner, under steady writes', () => {
     await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 15_000)
   })
 
-  it('is promoted if both have syncs of a second', async () => {
+  it('is promoted if both have syncs of a second', { tags: 'heavy' }, async () => {
     await voterAndSlowLearner(1_000)
     const disk = slowDisk()
     await cluster.join(3, 1, { storage: disk.storage })

@@ -46,16 +46,20 @@ function tinyCommands(session: number, firstSequence: number, count: number): Ui
 }
 
 describe('sessions of a cluster', () => {
-  it('accept a burst of tiny commands, because each frame frees the results that it acknowledges', async () => {
-    await openCluster(1)
-    const connection = await cluster.transport().connect(cluster.members[0]!)
-    const id = await registerRaw(connection)
+  it(
+    'accept a burst of tiny commands, because each frame frees the results that it acknowledges',
+    { tags: 'heavy' },
+    async () => {
+      await openCluster(1)
+      const connection = await cluster.transport().connect(cluster.members[0]!)
+      const id = await registerRaw(connection)
 
-    for (const firstSequence of [1, 10_001, 20_001]) {
-      const answer = await connection.request(MessageType.commands, tinyCommands(id, firstSequence, 10_000), { timeout: 5_000 })
-      expect(errorOf(answer)).toBeUndefined()
-    }
-  })
+      for (const firstSequence of [1, 10_001, 20_001]) {
+        const answer = await connection.request(MessageType.commands, tinyCommands(id, firstSequence, 10_000), { timeout: 5_000 })
+        expect(errorOf(answer)).toBeUndefined()
+      }
+    },
+  )
 
   it('are listed by any server, page by page, with what is kept for them and where their clients are', async () => {
     await openCluster(3)

@@ -195,7 +195,7 @@ describe('a leader that cannot read', () => {
     expect(problemOf(leader, 'COPYCAT_DISK_UNREADABLE')).toBeUndefined()
   })
 
-  it('steps down only once a minute if all three members cannot read, and clients are served', async () => {
+  it('steps down only once a minute if all three members cannot read, and clients are served', { tags: 'heavy' }, async () => {
     const { leader, client, bringBack } = await leaveBehind('hang')
     const { term } = leader.status
     const { lease } = client.session

@@ -13,7 +13,7 @@ async function openCluster(size: number) {
 }
 
 describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
-  it('three members keep their leader and their sessions, stay ready, and name the sync time', async () => {
+  it('three members keep their leader and their sessions, stay ready, and name the sync time', { tags: 'heavy' }, async () => {
     const { cluster, syncMillis, leader, client } = await openCluster(3)
     const { term } = leader.status
     const { signal } = client.session.lease

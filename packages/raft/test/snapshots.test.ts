@@ -76,7 +76,7 @@ describe('snapshots', () => {
     await cluster.time.until(() => again.status.lastApplied === cluster.server(2).status.lastApplied)
   })
 
-  it('cover the whole log of a restarted member, also if no client writes afterwards', async () => {
+  it('cover the whole log of a restarted member, also if no client writes afterwards', { tags: 'heavy' }, async () => {
     cluster = new Cluster([new MemoryFileSystem()], () => new FilledDiary())
     const before = await cluster.open(1)
     const client = await cluster.client()

@@ -92,21 +92,25 @@ it('writes a value that needs four election timeouts to reach the followers, wit
   expect(leader.status).toMatchObject({ state: 'leader', term })
 })
 
-it('sends a snapshot only once, although its chunk takes longer than the timeouts for chunks and connections', async () => {
-  const { leader, client } = await start()
-  const away = (leader.memberId % 3) + 1
-  await cluster.server(away).close()
-  for (let count = 0; count < 10; count++) await client.submit(new Store(60_000))
-  await cluster.time.sleep(2_000)
-  expect(leader.status.firstIndex).toBeGreaterThan(1)
+it(
+  'sends a snapshot only once, although its chunk takes longer than the timeouts for chunks and connections',
+  { tags: 'heavy' },
+  async () => {
+    const { leader, client } = await start()
+    const away = (leader.memberId % 3) + 1
+    await cluster.server(away).close()
+    for (let count = 0; count < 10; count++) await client.submit(new Store(60_000))
+    await cluster.time.sleep(2_000)
+    expect(leader.status.firstIndex).toBeGreaterThan(1)
 
-  links.bytesPerMilli = 50
-  links.sentBytes = 0
-  await open(away)
+    links.bytesPerMilli = 50
+    links.sentBytes = 0
+    await open(away)
 
-  expect(links.sentBytes).toBeGreaterThan(600_000)
-  expect(links.sentBytes).toBeLessThan(700_000)
-})
+    expect(links.sentBytes).toBeGreaterThan(600_000)
+    expect(links.sentBytes).toBeLessThan(700_000)
+  },
+)
 
 /** Queues about ten seconds of messages between the members. Each of them is too short to count as progress. */
 async function writeBurst(client: RaftClient): Promise<void> {
@@ -121,14 +125,14 @@ async function writeBurst(client: RaftClient): Promise<void> {
   await Promise.allSettled(writes)
 }
 
-it('sends a backlog of short messages only once, although pings are queued after it', async () => {
+it('sends a backlog of short messages only once, although pings are queued after it', { tags: 'heavy' }, async () => {
   const { client } = await start()
   await writeBurst(client)
 
   expect(links.sentBytes).toBeLessThan(800_000)
 })
 
-it('keeps a session whose renewals arrive, but cannot be confirmed in time', async () => {
+it('keeps a session whose renewals arrive, but cannot be confirmed in time', { tags: 'heavy' }, async () => {
   const { leader, client } = await start()
   const idle = await cluster.client({ transport: new ThinTransport('client'), strategy: () => [leader.address] })
   const { session } = idle

@@ -122,7 +122,7 @@ describe('AdminClient', () => {
     expect(await types()).toEqual(['1 voter'])
   })
 
-  it('knows that nothing has happened when no member could be reached', async () => {
+  it('knows that nothing has happened when no member could be reached', { tags: 'heavy' }, async () => {
     const transport = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
     await using admin = new AdminClient({ members: ['nobody:5001'], transport, timeout: 50 })
 

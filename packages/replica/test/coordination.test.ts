@@ -48,7 +48,7 @@ describe('coordination on a real cluster', () => {
     expect(secondHold.signal.aborted).toBe(true)
   })
 
-  it('elects a leader that the other replicas know of', async () => {
+  it('elects a leader that the other replicas know of', { tags: 'heavy' }, async () => {
     const replicas = await openThreeReplicas()
     const elections = await Promise.all(replicas.map((replica) => replica.create('/leader', DistributedLeaderElection)))
 

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { openCluster } from './clusters.ts'
 
 describe('events of resources', () => {
-  it('reach every replica that listens, before the results of later operations', async () => {
+  it('reach every replica that listens, before the results of later operations', { tags: 'heavy' }, async () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/users', DistributedMap<string, number>)))
     const received: (readonly [string, number | undefined])[][] = []

@@ -64,7 +64,7 @@ describe.each(['leader', 'follower'])('A read at the %s', (role) => {
     expect(await path).toEqual({ value: true, syncs: 0 })
   })
 
-  it('sees every kind of write that was not awaited', async () => {
+  it('sees every kind of write that was not awaited', { tags: 'heavy' }, async () => {
     const { copycat, map } = await openAt(role)
     const sameMap = await copycat.create('/map', DistributedMap<unknown, number>)
     const writes: [() => Promise<unknown>, number | undefined][] = [

@@ -120,7 +120,7 @@ describe('restoreResource', () => {
     expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
   })
 
-  it('skips expired and ephemeral values, and keeps the expiry times of the others', async () => {
+  it('skips expired and ephemeral values, and keeps the expiry times of the others', { tags: 'heavy' }, async () => {
     const { replica, restore, backup } = await open()
     const map = await replica.create('/map', DistributedMap<string, number>)
 

@@ -236,18 +236,22 @@ describe('ReplicatedState', () => {
     fc.assert(property, { numRuns: runCount(200) })
   })
 
-  it('has the same hash whatever the boundaries of the blocks are, also where one session fills a large one', () => {
-    // This command publishes nothing, which would be a further change of the session.
-    const write: Step = { type: 'later', session: 0, page: 'a', delay: 40, acks: 1 }
-    const { blocks } = new History([[{ type: 'register', session: 0 }], Array.from({ length: 3_200 }, () => write)])
-    expect(blocks).toHaveLength(2)
+  it(
+    'has the same hash whatever the boundaries of the blocks are, also where one session fills a large one',
+    { tags: 'heavy' },
+    () => {
+      // This command publishes nothing, which would be a further change of the session.
+      const write: Step = { type: 'later', session: 0, page: 'a', delay: 40, acks: 1 }
+      const { blocks } = new History([[{ type: 'register', session: 0 }], Array.from({ length: 3_200 }, () => write)])
+      expect(blocks).toHaveLength(2)
 
-    const whole = start(new StillContext())
-    apply(whole, blocks)
-    const cut = start()
-    apply(cut, blocks.flatMap(singles))
-    expect(cut.state.hash()).toEqual(whole.state.hash())
-  })
+      const whole = start(new StillContext())
+      apply(whole, blocks)
+      const cut = start()
+      apply(cut, blocks.flatMap(singles))
+      expect(cut.state.hash()).toEqual(whole.state.hash())
+    },
+  )
 
   it('stops at a logged hash that differs from its own, unless that hash has another format', () => {
     const { blocks } = new History([[{ type: 'register', session: 0 }]])

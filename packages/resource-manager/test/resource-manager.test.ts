@@ -324,7 +324,7 @@ describe('ResourceManager', () => {
     expect(manager.nextDue).toBe(Infinity)
   })
 
-  it('lists paths by prefix and in order, also over several pages', async () => {
+  it('lists paths by prefix and in order, also over several pages', { tags: 'heavy' }, async () => {
     const { copycat } = cluster()
     const paths = Array.from({ length: 2100 }, (_, at) => `/many/${at}`)
 

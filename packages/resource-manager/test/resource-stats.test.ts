@@ -48,7 +48,7 @@ describe('the stats of resources', () => {
     expect(journal.restore(sessions, copy, member).manager.measureResources()).toEqual(expected)
   })
 
-  it('are those of the 100 oldest resources, and the state of a passivated one is read once', () => {
+  it('are those of the 100 oldest resources, and the state of a passivated one is read once', { tags: 'heavy' }, () => {
     let calls = 0
     const type = measuredType((lines) => ({ lines, call: ++calls }))
     const journal = new Journal([type], false)

@@ -76,7 +76,7 @@ describe('The local copies of one client', () => {
     expect(totals).toEqual([100, 100, 100])
   })
 
-  it('swap their states together after lost events, even if one takes longer to read', async () => {
+  it('swap their states together after lost events, even if one takes longer to read', { tags: 'heavy' }, async () => {
     const { client, theirs, move, totals, ofA } = await openBank()
 
     await theirs[1].setAll(Array.from({ length: 2_500 }, (_, at) => [String(at), 0]))
@@ -92,7 +92,7 @@ describe('The local copies of one client', () => {
     expect(totals).toEqual([100, 100])
   })
 
-  it('wait for the one that reads its state again, and so do the writes of their client', async () => {
+  it('wait for the one that reads its state again, and so do the writes of their client', { tags: 'heavy' }, async () => {
     const { a, theirs, move, totals, ofA } = await openBank()
 
     for (const from of [0, 6_000]) await theirs[1].setAll(Array.from({ length: 6_000 }, (_, at) => [String(from + at), 0]))

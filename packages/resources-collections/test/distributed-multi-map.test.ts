@@ -19,7 +19,7 @@ interface Pair {
 }
 
 describe('DistributedMultiMap', () => {
-  it('refuses to replace values that are too large for an answer, and keeps them', () => {
+  it('refuses to replace values that are too large for an answer, and keeps them', { tags: 'heavy' }, () => {
     const session = new StateMachineTester(new MultiMapStateMachine()).register()
     const pairs = ['1', '2', '3'].map((value) => `\x01a${value.repeat(6 * 1024 * 1024)}`)
 

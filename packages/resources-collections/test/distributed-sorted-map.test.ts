@@ -64,7 +64,7 @@ const steps = fc.record({
 })
 
 describe('DistributedSortedMap', () => {
-  it('behaves like a sorted array, and so do its watches and copies by prefix', async () => {
+  it('behaves like a sorted array, and so do its watches and copies by prefix', { tags: 'heavy' }, async () => {
     const property = fc.asyncProperty(fc.array(steps, { minLength: 10, maxLength: 30 }), async (script) => {
       const { parties } = await createFixture(DistributedSortedMap<number>)
       const { resource: map } = parties[0]!

@@ -35,7 +35,7 @@ describe('DistributedMap, watched', () => {
     expect(await watch.next()).toEqual({ done: true, value: undefined })
   })
 
-  it('yields the changes of a deleted map that have arrived, and a gap if some are missing', async () => {
+  it('yields the changes of a deleted map that have arrived, and a gap if some are missing', { tags: 'heavy' }, async () => {
     for (const [count, isAll] of [
       [3, true],
       [1_100, false],
@@ -278,7 +278,7 @@ describe('DistributedMap, watched', () => {
     expect(watch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['a', 'b', 'c'])
   })
 
-  it('yields a gap where changes are missing, and the state again if asked for', async () => {
+  it('yields a gap where changes are missing, and the state again if asked for', { tags: 'heavy' }, async () => {
     const { parties } = await createFixture(DistributedMap<string, number>)
     const one = parties[0]!
     const other = parties[1]!
@@ -419,7 +419,7 @@ describe('DistributedMap, watched', () => {
     expect(values).toEqual([0, 1])
   })
 
-  it('waits for a slow reader, and reads the changes that it could not keep from the map', async () => {
+  it('waits for a slow reader, and reads the changes that it could not keep from the map', { tags: 'heavy' }, async () => {
     const { parties } = await createFixture(DistributedMap<string, number>)
     const one = parties[0]!
     const other = parties[1]!

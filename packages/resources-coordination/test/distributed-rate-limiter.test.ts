@@ -28,7 +28,9 @@ async function allowedOf(limit: RateLimit, calls: number): Promise<number> {
 }
 
 describe('DistributedRateLimiter', () => {
-  it('lets no window see more than max, through stalls, late answers and lost sessions (Z30)', () => staysWithinLimit())
+  it('lets no window see more than max, through stalls, late answers and lost sessions (Z30)', { tags: 'heavy' }, () =>
+    staysWithinLimit(),
+  )
 
   it('returns the same limit only for the same name and options', async () => {
     const { one, resource } = await open()

@@ -121,7 +121,7 @@ describe('locks by key leave nothing behind', () => {
     }),
   )
 
-  it('after waits that were aborted, timed out or refused', () =>
+  it('after waits that were aborted, timed out or refused', { tags: 'heavy' }, () =>
     expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
       const handles = await times(100, (at) => one!.resource.forKey(`${at}`).lock())
       const controller = new AbortController()
@@ -141,31 +141,36 @@ describe('locks by key leave nothing behind', () => {
       cluster.advance(50)
       await waits
       for (const handle of handles) await handle.release()
-    }))
+    }),
+  )
 
-  it('after a session expired with more keys than one step releases, each of which goes to its next waiter', () =>
-    expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
-      const count = 1_500
+  it(
+    'after a session expired with more keys than one step releases, each of which goes to its next waiter',
+    { tags: 'heavy' },
+    () =>
+      expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
+        const count = 1_500
 
-      await times(count, (at) => one!.resource.forKey(`${at}`).lock())
-      const lost = times(count, (at) =>
-        one!.resource
-          .forKey(`${at}`)
-          .lock()
-          .catch(() => undefined),
-      )
+        await times(count, (at) => one!.resource.forKey(`${at}`).lock())
+        const lost = times(count, (at) =>
+          one!.resource
+            .forKey(`${at}`)
+            .lock()
+            .catch(() => undefined),
+        )
 
-      let granted = 0
-      const next = times(count, (at) => other!.resource.forKey(`${at}`).withLock(() => (granted += 1)))
-      await settled()
+        let granted = 0
+        const next = times(count, (at) => other!.resource.forKey(`${at}`).withLock(() => (granted += 1)))
+        await settled()
 
-      one!.client.end('expired')
-      one!.client.recover()
-      await settled()
+        one!.client.end('expired')
+        one!.client.recover()
+        await settled()
 
-      expect(granted).toBeLessThan(count)
+        expect(granted).toBeLessThan(count)
 
-      for (let slice = 0; slice < 100; slice++) cluster.advance(1)
-      await Promise.all([lost, next])
-    }))
+        for (let slice = 0; slice < 100; slice++) cluster.advance(1)
+        await Promise.all([lost, next])
+      }),
+  )
 })

@@ -359,7 +359,7 @@ describe('DistributedLock', () => {
     expect(await copycat.delete('/it', { force: true })).toBe(false)
   })
 
-  it('grants 3,000 waiting requests in their order', async () => {
+  it('grants 3,000 waiting requests in their order', { tags: 'heavy' }, async () => {
     const { parties } = await createFixture(DistributedLock)
     const one = parties[0]!
     const other = parties[1]!

@@ -59,7 +59,7 @@ describe('the state machine of a rate limiter', () => {
     expect(keys()).toBe(0)
   })
 
-  it('removes many keys in slices, and then takes no more memory than at first', () => {
+  it('removes many keys in slices, and then takes no more memory than at first', { tags: 'heavy' }, () => {
     const { machine, tester, fill, keys } = open()
     const bytes = memoryOf(Reflect.get(machine, 'table'))
 
@@ -83,7 +83,7 @@ describe('the state machine of a rate limiter', () => {
     expect(keys()).toBe(1)
   })
 
-  it('keeps an account small, and loses no token, whatever times clients ask for', () => {
+  it('keeps an account small, and loses no token, whatever times clients ask for', { tags: 'heavy' }, () => {
     const { take } = open()
     for (let call = 0; call < 1_000; call++) take({ life: 10 * call })
 
@@ -157,7 +157,7 @@ describe('a rate limiter that is over quota', () => {
     expect(keys()).toBe(1_600)
   })
 
-  it('evicts the same keys after a snapshot', () => {
+  it('evicts the same keys after a snapshot', { tags: 'heavy' }, () => {
     const { tester, fill } = open()
 
     fill(1_100, 'old ')

@@ -137,27 +137,31 @@ it('retryAll refuses a filter with a missing value', async () => {
   await expect(queue.retryAll({ name: undefined } as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
 })
 
-it('backoffs that began while the clock was ahead begin again when it is set back, and dates stay', async () => {
-  const { shop, queue } = await openShop()
-  const { cluster } = shop
-  const now = cluster.timeOfDay
+it(
+  'backoffs that began while the clock was ahead begin again when it is set back, and dates stay',
+  { tags: 'heavy' },
+  async () => {
+    const { shop, queue } = await openShop()
+    const { cluster } = shop
+    const now = cluster.timeOfDay
 
-  cluster.setTimeOfDay(now + day)
-  await queue.addBulk(Array.from({ length: 600 }, () => ({ data: 'job', backoff: { delay: 10_000 } })))
+    cluster.setTimeOfDay(now + day)
+    await queue.addBulk(Array.from({ length: 600 }, () => ({ data: 'job', backoff: { delay: 10_000 } })))
 
-  const error = new Error('no')
-  error.stack = ''
-  await queue.work(({ attempt }) => (attempt === 1 ? Promise.reject(error) : undefined), { concurrency: 100 })
-  await queue.add('reminder', { runAt: now + day + 1_000 })
-  await shop.pass(1)
+    const error = new Error('no')
+    error.stack = ''
+    await queue.work(({ attempt }) => (attempt === 1 ? Promise.reject(error) : undefined), { concurrency: 100 })
+    await queue.add('reminder', { runAt: now + day + 1_000 })
+    await shop.pass(1)
 
-  cluster.setTimeOfDay(now)
-  await shop.pass(1)
-  await shop.pass(1)
-  await shop.pass(4_000)
-  expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 600 })
+    cluster.setTimeOfDay(now)
+    await shop.pass(1)
+    await shop.pass(1)
+    await shop.pass(4_000)
+    expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 600 })
 
-  await shop.pass(7_000)
-  await settled()
-  expect(await queue.counts()).toMatchObject({ delayed: 1, completed: 600 })
-})
+    await shop.pass(7_000)
+    await settled()
+    expect(await queue.counts()).toMatchObject({ delayed: 1, completed: 600 })
+  },
+)

@@ -189,7 +189,7 @@ describe('clean and retryAll', () => {
     await expect((await openShop()).queue.clean(filter as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
-  it('retryAll retries each job once, although they fail again at once', async () => {
+  it('retryAll retries each job once, although they fail again at once', { tags: 'heavy' }, async () => {
     const { queue } = await openShop()
     let runs = 0
 

@@ -318,7 +318,7 @@ describe('a queue', () => {
 })
 
 describe('groups', () => {
-  it('the only job of a small group does not wait for the backlog of a large one', async () => {
+  it('the only job of a small group does not wait for the backlog of a large one', { tags: 'heavy' }, async () => {
     const { queue } = await openShop()
 
     await queue.configure({ groupConcurrency: 3 })
@@ -364,7 +364,7 @@ describe('groups', () => {
     expect(started()).toEqual(['old', 'first', 'second'])
   })
 
-  it('a changed limit holds at once, and moves at most 500 jobs in a step', async () => {
+  it('a changed limit holds at once, and moves at most 500 jobs in a step', { tags: 'heavy' }, async () => {
     const { shop, queue, hand } = await openShop()
     for (const from of [0, 900]) await queue.addBulk(Array.from({ length: 900 }, (_, n) => ({ data: `${from + n}`, group: 'g' })))
     await queue.configure({ groupConcurrency: 2 })

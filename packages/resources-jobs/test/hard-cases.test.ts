@@ -133,7 +133,7 @@ describe('A job that kills its process', () => {
 })
 
 describe('Large data', () => {
-  it('is not in the events: the worker reads it', async () => {
+  it('is not in the events: the worker reads it', { tags: 'heavy' }, async () => {
     const { client, queue, hand } = await openShop()
     let eventBytes = 0
     client.onEvent(({ length }) => void (eventBytes += length))
@@ -256,7 +256,7 @@ describe('Lost events, new session', () => {
 })
 
 describe('The end of a session hands its jobs out', () => {
-  it('never to a worker of the same session, even if that takes several steps', async () => {
+  it('never to a worker of the same session, even if that takes several steps', { tags: 'heavy' }, async () => {
     const { shop, client, queue, hand } = await openShop()
 
     await queue.addBulk(Array.from({ length: 900 }, (_, n) => ({ data: String(n) })))

@@ -41,21 +41,25 @@ describe('interrupted jobs', () => {
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
   })
 
-  it('wait a random time from the second interruption on, whose bound doubles up to an hour (Z25)', async () => {
-    const { shop, queue } = await openShop()
+  it(
+    'wait a random time from the second interruption on, whose bound doubles up to an hour (Z25)',
+    { tags: 'heavy' },
+    async () => {
+      const { shop, queue } = await openShop()
 
-    await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
-    await crash(shop, 100)
-
-    expect(await queue.counts()).toMatchObject({ waiting: 100 })
-
-    for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
+      await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
       await crash(shop, 100)
-      const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
-      expect(Math.floor(10 * Math.min(...parts))).toBe(0)
-      expect(Math.ceil(10 * Math.max(...parts))).toBe(10)
-    }
-  })
+
+      expect(await queue.counts()).toMatchObject({ waiting: 100 })
+
+      for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
+        await crash(shop, 100)
+        const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
+        expect(Math.floor(10 * Math.min(...parts))).toBe(0)
+        expect(Math.ceil(10 * Math.max(...parts))).toBe(10)
+      }
+    },
+  )
 
   it('run side by side again after two outages (Z25)', async () => {
     const { shop, queue, hand } = await openShop()

@@ -121,7 +121,7 @@ describe('a schedule', () => {
     expect(ids.map((id) => id === ids[0])).toEqual([true, true, false, true, true, false])
   })
 
-  it('that may overlap stops at 1,000 jobs that have not ended', async () => {
+  it('that may overlap stops at 1,000 jobs that have not ended', { tags: 'heavy' }, async () => {
     const { shop, queue, worker } = await openWithSchedule({ every: 1_000, overlap: true })
 
     await worker.close()

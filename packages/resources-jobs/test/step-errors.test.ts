@@ -141,7 +141,7 @@ const stages = fc.array(fc.constantFrom('fallback', 'parallel', 'settled', 'unca
 const failures = fc.array(fc.boolean(), { minLength: 5, maxLength: 20 })
 const faults = fc.array(fc.constantFrom('none', 'none', 'none', 'deploy', 'crash'), { minLength: 5, maxLength: 20 })
 
-it('no step runs after its fallback, whatever errors, retries, deploys and crashes occur', async () => {
+it('no step runs after its fallback, whatever errors, retries, deploys and crashes occur', { tags: 'heavy' }, async () => {
   const property = fc.asyncProperty(stages, failures, faults, async (kinds, failing, events) => {
     const { shop, queue } = await openShop()
     const replaced = new Set<string>()

@@ -186,7 +186,7 @@ describe('a handler that catches the errors of its steps', () => {
 })
 
 describe('the limits of steps', () => {
-  it('allow 1,000 steps of 1 KB, each of which runs once', async () => {
+  it('allow 1,000 steps of 1 KB, each of which runs once', { tags: 'heavy' }, async () => {
     let runs = 0
     const { queue, id } = await withJob(async ({ step, attempt }) => {
       for (let n = 0; n < 1_000; n++)

@@ -76,7 +76,7 @@ describe('the lock of a worker', () => {
     expect(shop.cluster.index).toBe(before + 1)
   })
 
-  it('does not end between the parts of a transaction (Z23)', async () => {
+  it('does not end between the parts of a transaction (Z23)', { tags: 'heavy' }, async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { worker, runs } = await hand(1_000)
 

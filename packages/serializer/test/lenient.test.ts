@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Serializer } from '../src/index.ts'
@@ -42,7 +43,11 @@ describe.each([false, true])('encodeLenient (keepReferences: %s)', (keepReferenc
   }
 
   it('writes the same bytes as encode for what that accepts', () => {
-    fc.assert(fc.property(anyValue, (value) => void expect(serializer.encodeLenient(value)).toEqual(serializer.encode(value))))
+    const property = fc.property(anyValue, (value) => {
+      expect(serializer.encodeLenient(value)).toEqual(serializer.encode(value))
+    })
+
+    fc.assert(property, { numRuns: runCount(100) })
   })
 
   it.each<[string, unknown, unknown]>([

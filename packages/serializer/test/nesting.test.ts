@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { isDeepStrictEqual } from 'node:util'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
 import fc from 'fast-check'
@@ -106,7 +107,7 @@ describe('nested values', () => {
       expect(isDeepStrictEqual(serializer.readObject(bytes), value)).toBe(true)
     })
 
-    fc.assert(property, { numRuns: 2000 })
+    fc.assert(property, { numRuns: runCount(2000) })
 
     expect(written).toBeGreaterThan(200)
   })

@@ -280,7 +280,7 @@ describe('Serializer', () => {
       expect(isDeepStrictEqual(read, value)).toBe(true)
     })
 
-    fc.assert(property, { numRuns: 300 })
+    fc.assert(property, { numRuns: runCount(300) })
 
     expect(() => serializer.readObject(new Uint8Array(3), 2, 1)).toThrow(SerializationError)
     expect(() => serializer.readObject(new Uint8Array(3), 0, 4)).toThrow(SerializationError)

@@ -18,7 +18,7 @@ class State {
 }
 
 describe('SnapshotParts', () => {
-  it('capture all parts at once, and install each part from its own chunks', () => {
+  it('capture all parts at once, and install each part from its own chunks', { tags: 'heavy' }, () => {
     const state = new State()
     state.numbers = Array.from({ length: 1000 }, (_, at) => at)
 

@@ -23,6 +23,7 @@ async function open(fileSystem: MemoryFileSystem): Promise<void> {
 
 it.each(['EIO: i/o error', 'ENOSPC: no space left on device'])(
   'reports %s with code, outcome, directory and cause, whichever operation fails',
+  { tags: 'heavy' },
   async (message) => {
     for (const isNew of [true, false]) {
       for (let step = 1, isOver = false; !isOver; step++) {

@@ -56,7 +56,7 @@ async function fullMember(faults: MemoryFileSystemFaults): Promise<Member & { re
 }
 
 describe('a full disk (D9)', () => {
-  it('makes the log wait, keeps everything that was acknowledged, and ends by itself', async () => {
+  it('makes the log wait, keeps everything that was acknowledged, and ends by itself', { tags: 'heavy' }, async () => {
     const faults: MemoryFileSystemFaults = {}
     const { member, log } = await fullMember(faults)
     const before = log.syncedIndex

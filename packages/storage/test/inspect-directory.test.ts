@@ -72,7 +72,7 @@ async function corruptEntry(directory: string, index: LogIndex): Promise<{ reado
 }
 
 describe('inspectDirectory', () => {
-  it('reads what a member has stored, and leaves no trace', async () => {
+  it('reads what a member has stored, and leaves no trace', { tags: 'heavy' }, async () => {
     const { directory, member } = await runMember()
 
     await member.close()

@@ -50,7 +50,7 @@ describe('salvageDirectory', () => {
     ['a corrupt snapshot', flip('snapshots', { file: 1, offset: 2_000 }), 5, /is not used/],
     ['a missing log', remove('log'), 2, /everything after entry 2 is lost/],
     ['a missing identity', remove('identity'), 5, /holds no data/],
-  ])('opens a directory with %s', async (_, damage, lastIndex, repair) => {
+  ])('opens a directory with %s', { tags: 'heavy' }, async (_, damage, lastIndex, repair) => {
     const directory = await writeDirectory()
 
     await damage(directory)

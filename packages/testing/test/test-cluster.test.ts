@@ -20,7 +20,7 @@ describe('TestCluster', () => {
     expect(cluster.members).toEqual([1, 2, 3])
   })
 
-  it('has clients that report whether they are healthy, cut off or closed', async () => {
+  it('has clients that report whether they are healthy, cut off or closed', { tags: 'heavy' }, async () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
     expect(await client.health()).toEqual({ isLive: true, isReady: true, canWrite: true, problems: [] })

@@ -89,7 +89,7 @@ describe('long spans of virtual time', () => {
     expect(cluster.replica(1).server.status.term).toEqual(term)
   })
 
-  it('end a time to live on time', async () => {
+  it('end a time to live on time', { tags: 'heavy' }, async () => {
     const cluster = await open({ size: 1 })
     const map = await cluster.replica(1).create('/map', DistributedMap<string, string>)
 
@@ -99,7 +99,7 @@ describe('long spans of virtual time', () => {
     expect(await map.get('key')).toBeUndefined()
   })
 
-  it('end the long timeout of a call on time', async () => {
+  it('end the long timeout of a call on time', { tags: 'heavy' }, async () => {
     const cluster = await open({ size: 1 })
 
     const replicaLock = await cluster.replica(1).create('/lock', DistributedLock)

@@ -54,7 +54,7 @@ describe('Admission', () => {
     expect(dismissed).toEqual(['a', 'b'])
   })
 
-  it('has no limit at Infinity', () => {
+  it('has no limit at Infinity', { tags: 'heavy' }, () => {
     const { admission } = create({ maxConnections: Infinity })
     for (let count = 0; count < 30_000; count++) expect(admission.admit('a', () => {})).toBeDefined()
   })

@@ -37,7 +37,7 @@ describe('PendingRequests', () => {
     fc.assert(property)
   })
 
-  it('accepts many more requests while one stays pending', () => {
+  it('accepts many more requests while one stays pending', { tags: 'heavy' }, () => {
     const pending = new PendingRequests()
     const patient = add(pending)
     for (let count = 0; count < 20_000; count++) expect(pending.take(add(pending))).toBeDefined()

@@ -194,7 +194,7 @@ describe('EventDelivery', () => {
     )
   })
 
-  it('sends to ten thousand sessions in several turns', () => {
+  it('sends to ten thousand sessions in several turns', { tags: 'heavy' }, () => {
     const fixture = new Fixture({ count: 10_000 })
     const wires = Array.from({ length: 100 }, (_, at) => new Wire(String(at)))
 

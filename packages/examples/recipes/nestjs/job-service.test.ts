@@ -17,7 +17,7 @@ class Mails extends JobService<string> {
 
 class AppModule {}
 
-it('works while the application runs, and finishes the jobs in hand at its end', async () => {
+it('works while the application runs, and finishes the jobs in hand at its end', { tags: 'heavy' }, async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedJobQueue] })
   const useFactory = (service: CopycatService): Mails => new Mails(service, '/mails', { concurrency: 2 })
   const providers = [{ provide: Mails, useFactory, inject: [CopycatService] }]

@@ -28,7 +28,7 @@ class LargeCounter extends Counter {
 /** Without heartbeats, only the limits close a connection. */
 const tcp = { maxBufferedBytes: 8 * mebibyte, maxConnections: 60, heartbeatInterval: Infinity }
 
-it('Frames that are announced and never come take little memory: the oldest are evicted', async () => {
+it('Frames that are announced and never come take little memory: the oldest are evicted', { tags: 'heavy' }, async () => {
   const attacked = await AttackedCluster.open(1, { tcp })
   const [server] = attacked.servers
   const connections = await Promise.all(Array.from({ length: 20 }, () => attacked.dial(server!)))
@@ -72,7 +72,7 @@ it('Answers that nobody reads take little memory: the oldest are evicted', async
   await attacked.add()
 }, 60_000)
 
-it('Handshakes that never end keep nobody else from connecting', async () => {
+it('Handshakes that never end keep nobody else from connecting', { tags: 'heavy' }, async () => {
   const attacked = await AttackedCluster.open(1, { tcp })
   const [server] = attacked.servers
   const sockets: Socket[] = []

@@ -44,7 +44,7 @@ describe('Poisoned messages', () => {
     await attacked.add()
   })
 
-  it('of a member are refused too: where they cannot be answered, its connection is closed', async () => {
+  it('of a member are refused too: where they cannot be answered, its connection is closed', { tags: 'heavy' }, async () => {
     const attacked = await AttackedCluster.open(1)
     const [server] = attacked.servers
     const { term } = server!.status

@@ -83,20 +83,24 @@ async function failures(): Promise<unknown[]> {
 }
 
 describe('an edit without a new revision', () => {
-  it('keeps all members from opening if they are deployed at once, and a rollback has every booking (R19)', async () => {
-    await open()
+  it(
+    'keeps all members from opening if they are deployed at once, and a rollback has every booking (R19)',
+    { tags: 'heavy' },
+    async () => {
+      await open()
 
-    const acknowledged = await book('b', { count: 100, seats: (at) => 1 + (at % 10) })
-    await cluster.time.sleep(200)
-    const outcomes = await restart(all, edited)
+      const acknowledged = await book('b', { count: 100, seats: (at) => 1 + (at % 10) })
+      await cluster.time.sleep(200)
+      const outcomes = await restart(all, edited)
 
-    // The first leader stops before it tells the others what is committed, so the last member may be left without a majority.
-    expect(outcomes.filter((code) => code !== 'COPYCAT_TIMEOUT')).toEqual(expect.arrayContaining([diverged, diverged]))
-    expect(outcomes).not.toContain('open')
-    expect(await start(all)).toEqual(['open', 'open', 'open'])
-    expect(await client.submit(new Ids())).toEqual(acknowledged)
-    expect(warnings).toEqual([])
-  })
+      // The first leader stops before it tells the others what is committed, so the last member may be left without a majority.
+      expect(outcomes.filter((code) => code !== 'COPYCAT_TIMEOUT')).toEqual(expect.arrayContaining([diverged, diverged]))
+      expect(outcomes).not.toContain('open')
+      expect(await start(all)).toEqual(['open', 'open', 'open'])
+      expect(await client.submit(new Ids())).toEqual(acknowledged)
+      expect(warnings).toEqual([])
+    },
+  )
 
   it('stops an updated majority in a rolling deploy, and a rollback has all that the old leader acknowledged', async () => {
     await open()
@@ -163,7 +167,7 @@ describe('an edit without a new revision', () => {
     expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server is continuing/)])
   })
 
-  it('is noticed by a rejected write that lies beyond the sample of a large state (R19)', async () => {
+  it('is noticed by a rejected write that lies beyond the sample of a large state (R19)', { tags: 'heavy' }, async () => {
     await open(1)
 
     await Promise.all(Array.from({ length: 5_000 }, (_, at) => client.submit(new Book(`b${at}`, 1))))

@@ -52,27 +52,31 @@ async function fill(client: RaftClient): Promise<unknown> {
 }
 
 describe('a state that fills the memory', { timeout: 60_000 }, () => {
-  it('stops growing at the quota of the smallest member, can be read and deleted, and grows again', async () => {
-    const cluster = await open(100 * budget)
-    await cluster.join(2, 1, { maxMemoryBytes: budget, type: 'learner' })
+  it(
+    'stops growing at the quota of the smallest member, can be read and deleted, and grows again',
+    { tags: 'heavy' },
+    async () => {
+      const cluster = await open(100 * budget)
+      await cluster.join(2, 1, { maxMemoryBytes: budget, type: 'learner' })
 
-    const client = await cluster.client()
-    expect(await fill(client)).toMatchObject({
-      ...refused,
-      message: expect.stringContaining('member 2 has no memory'),
-    })
-    expect(await client.submit(new Size())).toBeGreaterThan(30)
-    for (const server of cluster.servers.values()) {
-      await cluster.time.waitFor(() => expect(server.health.canWrite).toBe(false), 20_000)
-      expect(server.status.memory).toMatchObject({ quotaBytes: budget, smallestMember: 2 })
-    }
+      const client = await cluster.client()
+      expect(await fill(client)).toMatchObject({
+        ...refused,
+        message: expect.stringContaining('member 2 has no memory'),
+      })
+      expect(await client.submit(new Size())).toBeGreaterThan(30)
+      for (const server of cluster.servers.values()) {
+        await cluster.time.waitFor(() => expect(server.health.canWrite).toBe(false), 20_000)
+        expect(server.status.memory).toMatchObject({ quotaBytes: budget, smallestMember: 2 })
+      }
 
-    await client.submit(new Clear())
-    const writable = { canWrite: true, problems: [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP' }] }
-    await cluster.time.waitFor(() => expect(cluster.server(1).health).toMatchObject(writable), 20_000)
+      await client.submit(new Clear())
+      const writable = { canWrite: true, problems: [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP' }] }
+      await cluster.time.waitFor(() => expect(cluster.server(1).health).toMatchObject(writable), 20_000)
 
-    await client.submit(new Note())
-  })
+      await client.submit(new Note())
+    },
+  )
 
   it('stays near the quota when many clients write at the same moment, and nobody is refused too early', async () => {
     const cluster = await open(budget)
@@ -97,7 +101,7 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
     await answer
   })
 
-  it('is announced by health, with the entries that still fit', async () => {
+  it('is announced by health, with the entries that still fit', { tags: 'heavy' }, async () => {
     const cluster = await open(budget)
     const client = await cluster.client()
     const leader = await cluster.leader()

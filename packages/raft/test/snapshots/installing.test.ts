@@ -132,17 +132,21 @@ it('a member without a state lets nobody act for a session whose key was not sho
   connection.close()
 })
 
-it('a member that stops in the middle of an installation installs the stored file at its next start', async () => {
-  const { member, client } = await installing()
-  await client.close()
-  const { snapshotIndex, lastApplied } = member.status
-  expect(lastApplied).toBeLessThan(snapshotIndex)
+it(
+  'a member that stops in the middle of an installation installs the stored file at its next start',
+  { tags: 'heavy' },
+  async () => {
+    const { member, client } = await installing()
+    await client.close()
+    const { snapshotIndex, lastApplied } = member.status
+    expect(lastApplied).toBeLessThan(snapshotIndex)
 
-  await member.close()
-  gate.isOpen = true
-  const again = await cluster.open(member.memberId)
-  expect(again.status).toMatchObject({ snapshotIndex, firstIndex: snapshotIndex + 1 })
+    await member.close()
+    gate.isOpen = true
+    const again = await cluster.open(member.memberId)
+    expect(again.status).toMatchObject({ snapshotIndex, firstIndex: snapshotIndex + 1 })
 
-  const reader = await cluster.client({ strategy: () => [cluster.members[member.memberId - 1]!] })
-  expect(await reader.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
-})
+    const reader = await cluster.client({ strategy: () => [cluster.members[member.memberId - 1]!] })
+    expect(await reader.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
+  },
+)

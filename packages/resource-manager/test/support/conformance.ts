@@ -33,7 +33,7 @@ const hashEvery = 6
  * records under `UPDATE_GOLDEN=1` if there is none for the current revision and hash format.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
-  testContract({ ...options, logs: runCount(options.logs ?? 50) })
+  testContract({ ...options, logs: runCount(options.logs ?? 50), entries: runCount(options.entries ?? 100) })
   if (!updatesGolden) return
   it('adds its golden log', () => {
     const file = logFileOf(options.create)

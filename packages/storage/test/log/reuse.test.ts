@@ -128,37 +128,41 @@ it('a read finishes normally if its segment is removed meanwhile (C5)', async ()
   await member.close()
 })
 
-it.each(['truncate', 'reset'] as const)('on a full disk, a log that waits for space can still %s (D9)', async (change) => {
-  const disk = new MemoryFileSystem()
-  const member = new RecordedMember(disk)
+it.each(['truncate', 'reset'] as const)(
+  'on a full disk, a log that waits for space can still %s (D9)',
+  { tags: 'heavy' },
+  async (change) => {
+    const disk = new MemoryFileSystem()
+    const member = new RecordedMember(disk)
 
-  await member.open()
-  await member.install({ index: 100, term: 1 })
-  member.append(2, [900])
-  await member.sync()
-  disk.faults.capacity = disk.usedBytes
+    await member.open()
+    await member.install({ index: 100, term: 1 })
+    member.append(2, [900])
+    await member.sync()
+    disk.faults.capacity = disk.usedBytes
 
-  const { log } = member
-  const full = new Promise<void>((resolve) => {
-    const fill = (): void => {
-      member.append(2, [900])
-      let isSynced = false
-      log.sync(() => {
-        isSynced = true
-      })
-      setTimeout(() => (isSynced ? fill() : resolve()), 30)
-    }
-    fill()
-  })
+    const { log } = member
+    const full = new Promise<void>((resolve) => {
+      const fill = (): void => {
+        member.append(2, [900])
+        let isSynced = false
+        log.sync(() => {
+          isSynced = true
+        })
+        setTimeout(() => (isSynced ? fill() : resolve()), 30)
+      }
+      fill()
+    })
 
-  await full
-  member.append(2, [900])
-  if (change === 'truncate') member.truncate(101)
-  else log.reset({ index: 200, term: 3 })
-  await new Promise((resolve) => log.sync(resolve))
+    await full
+    member.append(2, [900])
+    if (change === 'truncate') member.truncate(101)
+    else log.reset({ index: 200, term: 3 })
+    await new Promise((resolve) => log.sync(resolve))
 
-  const lastIndex = change === 'truncate' ? 100 : 200
-  expect(log).toMatchObject({ lastIndex, syncedIndex: lastIndex })
+    const lastIndex = change === 'truncate' ? 100 : 200
+    expect(log).toMatchObject({ lastIndex, syncedIndex: lastIndex })
 
-  await member.close()
-})
+    await member.close()
+  },
+)

@@ -93,7 +93,7 @@ it('needs space for all of a snapshot that it receives', async () => {
   expect(member.disk).toMatchObject({ pressure: 'low-space', neededBytes: 200_000 + 2 * 4_096 })
 })
 
-it('keeps all synced entries whenever the power fails while segments change their size', async () => {
+it('keeps all synced entries whenever the power fails while segments change their size', { tags: 'heavy' }, async () => {
   const disk = new MemoryFileSystem()
   const { log, append, compact } = await open(disk)
   const crashPoints: { copy: MemoryFileSystem; syncedIndex: number }[] = []

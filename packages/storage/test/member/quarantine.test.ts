@@ -113,6 +113,7 @@ it('a member whose data nobody else has does not reset', async () => {
 
 it.each([0, 10_000])(
   'a disk with %i free bytes deletes the quarantined files, so that the member can return (D9)',
+  { tags: 'heavy' },
   async (free) => {
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new MemoryFileSystem(faults)

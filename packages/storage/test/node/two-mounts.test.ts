@@ -125,32 +125,36 @@ describe.each([
 })
 
 describe('a member whose lock was taken while it was paused (D19)', () => {
-  it.each(['monotonic', 'wall'] as const)('writes nothing more, even if only its %s clock shows the pause', async (clock) => {
-    const directory = newDirectory()
-    const paused = new Machine({})
-    const first = await openMember(directory, paused)
-    expect(await first.append(1)).toBeUndefined()
+  it.each(['monotonic', 'wall'] as const)(
+    'writes nothing more, even if only its %s clock shows the pause',
+    { tags: 'heavy' },
+    async (clock) => {
+      const directory = newDirectory()
+      const paused = new Machine({})
+      const first = await openMember(directory, paused)
+      expect(await first.append(1)).toBeUndefined()
 
-    const second = await openMember(directory, new Machine({ kernel: 'other' }))
-    expect(await second.append(2)).toBeUndefined()
+      const second = await openMember(directory, new Machine({ kernel: 'other' }))
+      expect(await second.append(2)).toBeUndefined()
 
-    const segment = `${directory}/log/${(await paused.list(`${directory}/log`)).find((name) => name.endsWith('.seg'))}`
-    const files = (): Buffer[] => [segment, `${directory}/meta`, `${directory}/lock`].map((path) => readFileSync(path))
-    const before = files()
-    paused[clock] += 13_000
+      const segment = `${directory}/log/${(await paused.list(`${directory}/log`)).find((name) => name.endsWith('.seg'))}`
+      const files = (): Buffer[] => [segment, `${directory}/meta`, `${directory}/lock`].map((path) => readFileSync(path))
+      const before = files()
+      paused[clock] += 13_000
 
-    const appended = first.append(1)
-    const voted = new Promise((resolve) => first.member.storeHardState({ ...first.member.hardState, currentTerm: 7 }, resolve))
-    expect(files()).toEqual(before)
-    expect((await appended)?.message).toContain('no longer holds the lock')
-    expect(await voted).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+      const appended = first.append(1)
+      const voted = new Promise((resolve) => first.member.storeHardState({ ...first.member.hardState, currentTerm: 7 }, resolve))
+      expect(files()).toEqual(before)
+      expect((await appended)?.message).toContain('no longer holds the lock')
+      expect(await voted).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
 
-    await first.close()
-    await second.close()
-    const { log } = await openMember(directory, new Machine({}))
-    expect(log.lastIndex).toBe(2)
-    expect(log.term(2)).toBe(2)
-  })
+      await first.close()
+      await second.close()
+      const { log } = await openMember(directory, new Machine({}))
+      expect(log.lastIndex).toBe(2)
+      expect(log.term(2)).toBe(2)
+    },
+  )
 
   it('stops at its next touch although it has nothing to write', async () => {
     const directory = newDirectory()
@@ -164,7 +168,7 @@ describe('a member whose lock was taken while it was paused (D19)', () => {
   })
 })
 
-it('a member that was paused carries on if nobody has taken its lock', async () => {
+it('a member that was paused carries on if nobody has taken its lock', { tags: 'heavy' }, async () => {
   const paused = new Machine({})
   const { append } = await openMember(newDirectory(), paused)
 

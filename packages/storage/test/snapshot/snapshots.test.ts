@@ -184,7 +184,7 @@ describe('corruption (S2, S3)', () => {
 describe('receive', () => {
   const position = { index: 300, term: 7 }
 
-  it('goes on where an earlier process stopped, with whole chunks (S6)', async () => {
+  it('goes on where an earlier process stopped, with whole chunks (S6)', { tags: 'heavy' }, async () => {
     const file = await snapshotOfAnother(position)
     for (let seed = 1; seed <= 30; seed++) {
       const disk = new MemoryFileSystem()
