@@ -19,23 +19,27 @@ function projectOf(folder: string, { mode }: ConfigEnv): TestProjectConfiguratio
 
 /**
  * Each project of vitest transforms and loads all the sources that its tests import, which is most of the repository. So for
- * `npm test`, all packages that don't isolate their test files form a single project. The tests of our tooling are left to CI.
+ * `npm test`, packages that don't isolate their test files share a project, one for threads and one for processes. The tests of
+ * our tooling are left to CI.
  */
 async function fastProjects(env: ConfigEnv): Promise<TestProjectConfiguration[]> {
   const isolated: TestProjectConfiguration[] = []
-  const sharedFiles: string[] = []
+  const sharedFiles: Record<'threads' | 'forks', string[]> = { threads: [], forks: [] }
 
   for (const folder of folders.filter((name) => name.startsWith('packages/'))) {
     const loaded = await loadConfigFromFile(env, configOf(folder))
-    const { isolate, include = [] } = loaded?.config.test ?? {}
+    const { isolate, pool, include = [] } = loaded?.config.test ?? {}
+    const files = include.map((pattern) => `${folder}/${pattern}`)
 
     if (isolate === true) isolated.push(projectOf(folder, env))
-    else sharedFiles.push(...include.map((pattern) => `${folder}/${pattern}`))
+    else sharedFiles[pool === 'forks' ? 'forks' : 'threads'].push(...files)
   }
 
-  // Some of these packages need a process instead of a thread.
-  const shared = vitestConfig({ name: 'shared', include: sharedFiles, pool: 'forks' })
-  return [{ ...shared, mode: env.mode }, ...isolated]
+  const shared = Object.entries(sharedFiles).map(([pool, include]) => ({
+    ...vitestConfig({ name: pool, pool, include }),
+    mode: env.mode,
+  }))
+  return [...shared, ...isolated]
 }
 
 /** Says why tests were skipped, and makes the totals the last line of the output. */
