@@ -1,7 +1,7 @@
 // Stores the SHA-256 hash of each file in a folder. Run it with `node indexer.mjs FOLDER`, and stop it with Ctrl+C.
 // If you run several instances, they share the work, and take over from any that crashes.
 import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
+import { createReadStream, existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
 import {
@@ -14,7 +14,10 @@ import {
 } from '@copycat/all'
 
 const folder = process.argv[2]
-if (folder === undefined) throw new Error('name the folder to index, as in: node indexer.mjs ../photos')
+if (folder === undefined || !existsSync(folder)) {
+  console.error('Name an existing folder to index, as in: node indexer.mjs ../photos')
+  process.exit(2)
+}
 
 // A crashed instance's jobs are taken over after both of these have passed. The defaults add up to 35 seconds.
 const sessionTimeout = 2_000
@@ -68,7 +71,13 @@ async function addJobs(paths) {
   const day = 24 * 60 * 60 * 1_000
   const jobs = paths.map((file) => ({ data: file, key: file, keyTtl: day, attempts: 3 }))
 
-  while (jobs.length > 0) await files.addBulk(jobs.splice(0, 500))
+  let newJobs = 0
+  while (jobs.length > 0) {
+    const added = await files.addBulk(jobs.splice(0, 500))
+    newJobs += added.filter((job) => job.isNew).length
+  }
+
+  console.log(`found ${paths.length} files, of which ${newJobs} were new to the queue`)
 }
 
 async function listFiles(directory) {

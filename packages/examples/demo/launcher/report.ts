@@ -40,7 +40,7 @@ export function formatSummary(summary: Summary): string {
     lost: verdict.lost.length,
     'counted twice': verdict.countedTwice,
     ...(verdict.notCounted > 0 && { 'not counted': verdict.notCounted }),
-    'jobs taken over': takenOver,
+    'jobs taken over': takenOver > 0 ? takenOver : '0 (the leader was running none when it was killed)',
     'time without a leader': `${Math.round(leaderlessMillis)} ms`,
   }
 
