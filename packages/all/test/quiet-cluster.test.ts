@@ -77,6 +77,9 @@ describe('a quiet cluster', () => {
     await using cluster = await open()
     const { server } = cluster.replica(await cluster.leader())
     const entriesIn = async (millis: number): Promise<number> => {
+      // The state hash of the last write follows a moment after it.
+      await cluster.advance(500)
+
       const before = server.status.lastIndex
       await cluster.advance(millis)
       return server.status.lastIndex - before
