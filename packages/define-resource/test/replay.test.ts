@@ -72,3 +72,19 @@ describeReplay(url, 'transactions', [Rooms], async (log) => {
   })
   await Promise.allSettled([rejected])
 })
+
+describeReplay(url, 'due-timers', [Rooms], (log) => {
+  const rooms = log.create(Rooms)
+  log.send(rooms, Rooms.command('hold', ['b', 'broken', 'a']))
+  log.send(rooms, Rooms.command('book', 'c'))
+
+  // Only a snapshot shows a timer that has come due and waits for the leader. The broken one does so after each failure.
+  for (let round = 0; round < 5; round++) {
+    log.time += 60_001
+    log.append('tick', new Uint8Array())
+    log.takeSnapshot()
+
+    log.tick(0)
+    log.takeSnapshot()
+  }
+})

@@ -127,6 +127,26 @@ class JournalMachine extends StateMachine {
   }
 }
 
+/** Publishes the steps of work that its events have left, which shows exactly what they cost. */
+class MeterMachine extends StateMachine {
+  readonly state = {}
+
+  configure(executor: Executor): void {
+    executor.register(Flood, ({ operation: { count, bytes }, session }) => {
+      for (let round = 0; round < count; round++) session.publish(new Uint8Array(bytes))
+
+      let steps = 0
+      while (executor.consumeStep()) steps += 1
+      session.publish(steps)
+    })
+  }
+}
+
+class Meter extends Resource {
+  static readonly type = 'meter'
+  static readonly stateMachine = (): StateMachine => new MeterMachine()
+}
+
 class Notebook extends Resource {
   static readonly type = 'notebook'
   static readonly stateMachine = (): StateMachine => new NotebookMachine();
@@ -140,6 +160,8 @@ class Journal extends Resource {
   static readonly type = 'journal'
   static readonly stateMachine = (): StateMachine => new JournalMachine()
 }
+
+const server = { id: 1, incarnation: 'first', host: 'host', port: 1, role: 'voter' } as const
 
 const values = [
   [null, undefined, true, false, 0.1, 2 ** 40, Number.NaN, 2n ** 60n + 2n ** 40n],
@@ -219,7 +241,6 @@ describeReplay(url, 'client-quotas', [Notebook], (log) => {
     limits: { ...defaultLimits, maxSessions: 40, maxEventsPerSession: 12, maxUnacknowledgedBytes: 60_000 },
     limitedClients: [['limited', { maxSessions: 2, maxUnacknowledgedBytes: 9_001 }]] as const,
   }
-  const server = { id: 1, incarnation: 'first', host: 'host', port: 1, role: 'voter' } as const
   log.append('configuration', encodeConfiguration({ servers: [server], settings }))
 
   const accounts = ['limited', 'a', 'b', 'c', 'd']
@@ -251,5 +272,37 @@ describeReplay(url, 'transactions', [Notebook], async (log) => {
       for (const key of keys) t.on(notebook).write(new Put(key, outcome))
     })
     await Promise.allSettled([committing])
+  }
+})
+
+describeReplay(url, 'event-costs', [Meter], (log) => {
+  const meter = log.create(Meter)
+  const around2KiB = range(24).map((offset) => 2_026 + offset)
+
+  for (const count of range(6)) log.send(meter, new Flood(count, 0))
+  for (const bytes of [700, 1_100, ...around2KiB, 3_500, 4_100, 70_001]) log.send(meter, new Flood(1, bytes))
+
+  log.acknowledge(log.session)
+})
+
+// The sizes grow by one byte, so one event and one result meet their quotas exactly.
+describeReplay(url, 'exact-quota-limits', [Notebook], (log) => {
+  const notebook = log.create(Notebook)
+  const settings = {
+    leases: false,
+    limits: defaultLimits,
+    limitedClients: [['limited', { maxUnacknowledgedBytes: 1_001 }]] as const,
+  }
+  log.append('configuration', encodeConfiguration({ servers: [server], settings }))
+  const session = log.register(undefined, 'limited')
+
+  log.acknowledgesResults = false
+  for (const bytes of range(502)) {
+    log.trySend(notebook, new Flood(1, bytes), session)
+    log.acknowledge(session)
+
+    log.trySend(notebook, new Put('a', new Uint8Array(bytes)), session)
+    log.trySend(notebook, new Put('a', 1), session)
+    log.acknowledge(session)
   }
 })

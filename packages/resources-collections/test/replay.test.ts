@@ -247,3 +247,40 @@ describeReplay(url, 'event-limits', [DistributedMap], (log) => {
   for (const listener of listeners) log.endSession(listener)
   log.send(map, new maps.Clear())
 })
+
+// The first map uses up the work that all resources share when a session ends.
+describeReplay(url, 'spent-work', [DistributedMap, DistributedQueue], (log) => {
+  const owner = log.register()
+  for (const count of [1_000, 1, 2]) log.send(log.create(DistributedMap), setMany(count, { ttl: 0, isEphemeral: true }), owner)
+
+  for (const count of [1, 2]) {
+    const map = log.create(DistributedMap)
+    const queue = log.create(DistributedQueue)
+    for (const id of range(count)) {
+      log.send(map, new Subscribe({ id, topic: '' }), owner)
+      log.send(queue, new AwaitItem(id), owner)
+    }
+  }
+
+  log.endSession(owner)
+  log.takeSnapshot()
+  log.advance(1)
+})
+
+describeReplay(url, 'unmet-conditions', [DistributedMap], async (log) => {
+  const copycat = log.connect()
+  const map = await copycat.create('/map', DistributedMap<string, number>)
+
+  for (const staleKeys of ['abc', 'bc', 'c']) {
+    const pending = staleKeys.split('')
+
+    await copycat.transaction(async (t) => {
+      for (const key of ['a', 'b', 'c']) await t.on(map).get(key)
+
+      // These writes make the first attempt fail.
+      for (const key of pending.splice(0)) await map.set(key, log.index)
+
+      t.on(map).set('d', 1)
+    })
+  }
+})

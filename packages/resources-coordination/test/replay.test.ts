@@ -199,3 +199,32 @@ describeReplay(url, 'refusal-limits', [DistributedRateLimiter], (log) => {
   for (let round = 0; round < 1_001; round++) log.send(limiter, takeTokens({ max: 1 }), log.register())
   log.send(limiter, new ResetKey({ name: 'n', key: 'k' }))
 })
+
+describeReplay(url, 'uneven-windows', [DistributedRateLimiter], (log) => {
+  const limiter = log.create(DistributedRateLimiter)
+
+  for (const duration of [1, 99, 149, 150, 199, 200, 1_001, 1_050, 1_099, 59_999]) {
+    for (const max of [19, 100, 101, 157]) {
+      const request = { key: String(max), max, duration, wanted: max }
+      log.tick(7)
+      log.send(limiter, takeTokens(request))
+      log.send(limiter, takeTokens({ ...request, least: max, needed: max }))
+    }
+  }
+
+  // A token is back at the very millisecond at which its window ends.
+  for (const pause of [0, 1_049, 1, 1_051]) {
+    log.tick(pause)
+    log.send(limiter, takeTokens({ max: 1, duration: 1_050 }))
+  }
+})
+
+describeReplay(url, 'new-semaphores', [DistributedSemaphore], (log) =>
+  log.sendAllPairs(DistributedSemaphore, [
+    ...[-1, 0, 1].map((count) => new AddPermits(count)),
+    new SetPermits({ permits: 0, ifUnset: false }),
+    new SetPermits({ permits: 3, ifUnset: true }),
+    new Acquire({ request: 1, permits: 1, wait: 7, data: '' }),
+    new Release(1),
+  ]),
+)

@@ -189,6 +189,24 @@ export class Recorder extends StateMachineCluster {
     for (const session of sessions) this.endSession(session)
   }
 
+  /** Sends each ordered pair of commands to a new resource. A random log leaves the initial state at once, and rarely returns. */
+  async sendAllPairs(type: ResourceType, commands: readonly Command<unknown>[]): Promise<void> {
+    const copycat = this.connect()
+
+    for (const first of commands) {
+      for (const second of commands) {
+        const resource = this.create(type)
+        this.trySend(resource, first)
+        this.time += 3
+        this.trySend(resource, second)
+        this.takeSnapshot()
+
+        await copycat.delete(`/${resource}`, { force: true })
+        this.acknowledge(this.session)
+      }
+    }
+  }
+
   append(kind: BlockKind, body: Uint8Array): void {
     const entry: StoredEntry = `${kind} ${this.time} ${Buffer.from(body).toString('base64')}`
     this.recording.entries.push(entry)
