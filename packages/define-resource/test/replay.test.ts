@@ -88,3 +88,18 @@ describeReplay(url, 'due-timers', [Rooms], (log) => {
     log.takeSnapshot()
   }
 })
+
+describeReplay(url, 'outdated-outcomes', [Rooms], async (log) => {
+  const copycat = log.connect()
+  const rooms = await copycat.create('/rooms', Rooms)
+  log.repeatLastCommand()
+
+  await rooms.book('a')
+  log.repeatLastCommand()
+
+  await copycat.transaction((t) => t.on(rooms).book('b'))
+  log.repeatLastCommand()
+
+  await copycat.transaction(async (t) => t.on(rooms).book(`room ${await t.on(rooms).count()}`))
+  log.repeatLastCommand()
+})

@@ -1,7 +1,7 @@
 import { inTransaction, Resource, type TransactionParts } from '@copycat/core'
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { defaultLimits, encodeConfiguration } from '@copycat/replicated-state'
-import { describeReplay, range } from '@copycat/resource-manager/test/replay'
+import { describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
 import { type ClientSession, type Commit, type Executor, StateMachine, VersionedMap } from '@copycat/state-machine'
 import { commandRecord } from './support/checked-in-log.ts'
 
@@ -142,6 +142,28 @@ class MeterMachine extends StateMachine {
   }
 }
 
+/** Changes stored values in place, which the map has to write back. */
+class RosterMachine extends StateMachine {
+  readonly state = { rooms: new VersionedMap<Set<unknown>>() }
+
+  configure(executor: Executor): void {
+    executor.register(Put, ({ operation: { key, value } }) => {
+      const { rooms } = this.state
+      if (!rooms.has(key)) rooms.set(key, new Set())
+      rooms.get(key)!.add(value)
+
+      if (value === 'delete') rooms.delete(key)
+      if (value === 'replace') rooms.set(key, new Set())
+      if (value === 'throw') throw new RangeError('the changes so far remain')
+    })
+  }
+}
+
+class Roster extends Resource {
+  static readonly type = 'roster'
+  static readonly stateMachine = (): StateMachine => new RosterMachine()
+}
+
 class Meter extends Resource {
   static readonly type = 'meter'
   static readonly stateMachine = (): StateMachine => new MeterMachine()
@@ -159,6 +181,22 @@ class Notebook extends Resource {
 class Journal extends Resource {
   static readonly type = 'journal'
   static readonly stateMachine = (): StateMachine => new JournalMachine()
+}
+
+class RevisedNotebookMachine extends NotebookMachine {
+  override onRevision(revision: number): void {
+    this.state.calls = [...this.state.calls, `revision ${revision}`]
+  }
+}
+
+class RevisedNotebook extends Resource {
+  static readonly type = 'notebook'
+  static readonly revision = 3
+  static readonly stateMachine = (): StateMachine => new RevisedNotebookMachine()
+}
+
+class RevisedJournal extends Journal {
+  static readonly revision = 3
 }
 
 const server = { id: 1, incarnation: 'first', host: 'host', port: 1, role: 'voter' } as const
@@ -285,24 +323,109 @@ describeReplay(url, 'event-costs', [Meter], (log) => {
   log.acknowledge(log.session)
 })
 
-// The sizes grow by one byte, so one event and one result meet their quotas exactly.
-describeReplay(url, 'exact-quota-limits', [Notebook], (log) => {
-  const notebook = log.create(Notebook)
+function registerLimitedClient(log: Recorder): number {
   const settings = {
     leases: false,
     limits: defaultLimits,
     limitedClients: [['limited', { maxUnacknowledgedBytes: 1_001 }]] as const,
   }
   log.append('configuration', encodeConfiguration({ servers: [server], settings }))
-  const session = log.register(undefined, 'limited')
+
+  return log.register(undefined, 'limited')
+}
+
+// The sizes grow by one byte, so one event meets the quota exactly.
+describeReplay(url, 'exact-event-quota', [Notebook], (log) => {
+  const notebook = log.create(Notebook)
+  const session = registerLimitedClient(log)
+
+  for (const bytes of range(302)) {
+    log.send(notebook, new Flood(1, bytes), session)
+    log.acknowledge(session)
+  }
+})
+
+// A command, a timer or the end of a session brings a resource up to date, and an idle one misses a revision.
+function upgradeTwice(log: Recorder): void {
+  const busy = [log.create(RevisedNotebook), log.create(RevisedJournal)]
+  const idle = [log.create(RevisedNotebook), log.create(RevisedJournal)]
+  const guest = log.register()
+  log.send(log.create(RevisedNotebook), new SetTimer('repeating', 7))
+  log.send(log.create(RevisedNotebook), new Put('a', 1), guest)
+  for (const resource of [...busy, ...idle]) log.send(resource, new Put('a', 1))
+
+  for (const revision of [2, 3]) {
+    log.activate(revision)
+    log.tick(251)
+    for (const resource of busy) log.send(resource, new Put(String(revision), 1))
+    log.takeSnapshot()
+  }
+
+  log.endSession(guest)
+  for (const resource of idle) log.send(resource, new Put('b', 3))
+}
+
+describeReplay(url, 'upgrades', [RevisedNotebook, RevisedJournal], upgradeTwice, 1)
+
+describeReplay(url, 'timer-ties', [Notebook], (log) => {
+  const notebooks = [log.create(Notebook), log.create(Notebook)]
+
+  for (const delay of [Number.NaN, 2 ** 53, 3, 2.5, 2.1, 1, 0]) {
+    for (const mode of ['date', 'once', 'repeating'] as const)
+      for (const notebook of notebooks) log.trySend(notebook, new SetTimer(mode, delay))
+  }
+
+  for (const pause of [1, 1, 1, 248, 1, 1, 1, 777]) {
+    log.tick(pause)
+    log.takeSnapshot()
+  }
+})
+
+describeReplay(url, 'late-session-records', [Notebook], (log) => {
+  const notebook = log.create(Notebook)
+  const session = log.register()
+  log.acknowledgesResults = false
+  for (const value of range(40)) log.send(notebook, new Put(String(value), value), session)
+
+  // Acknowledgements may be partial, repeated, out of order, or ahead of the session.
+  for (const count of [1, 7, 7, 3, 39, 40, 41]) {
+    log.logSession({ kind: 'keepAlive', session, acknowledgedSequence: count, eventIndex: session + count })
+    log.append('commands', commandRecord(session, 7, new Uint8Array()))
+    log.takeSnapshot()
+  }
+
+  // The expiry names exactly the last renewal, so the other records find no session.
+  log.acknowledge(session)
+  log.endSession(session)
+  for (const kind of ['disconnect', 'reconnect', 'unregister', 'end'] as const) log.logSession({ kind, session })
+  log.endSession(session)
+})
+
+describeReplay(url, 'lost-batches', [Notebook], (log) => {
+  const notebook = log.create(Notebook)
+  const settings = { leases: false, limits: { ...defaultLimits, maxEventsPerSession: 5 } }
+  log.append('configuration', encodeConfiguration({ servers: [server], settings }))
+
+  for (const count of [5, 6, 7, 2, 3, 1, 13]) {
+    log.send(notebook, new Flood(count, 1))
+    log.takeSnapshot()
+  }
+})
+
+describeReplay(url, 'write-backs', [Roster], (log) => {
+  const puts = ['guest', 'delete', 'replace', 'throw'].map((value) => new Put('a', value))
+  return log.sendAllPairs(Roster, puts)
+})
+
+// One of these results fills the quota exactly, which decides whether the next command is accepted.
+describeReplay(url, 'result-limits', [Notebook], (log) => {
+  const notebook = log.create(Notebook)
+  const session = registerLimitedClient(log)
 
   log.acknowledgesResults = false
   for (const bytes of range(502)) {
-    log.trySend(notebook, new Flood(1, bytes), session)
-    log.acknowledge(session)
-
-    log.trySend(notebook, new Put('a', new Uint8Array(bytes)), session)
-    log.trySend(notebook, new Put('a', 1), session)
+    log.trySend(notebook, new Put(`first ${bytes}`, new Uint8Array(bytes)), session)
+    log.trySend(notebook, new Put(`second ${bytes}`, 1), session)
     log.acknowledge(session)
   }
 })

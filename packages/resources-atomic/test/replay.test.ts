@@ -58,3 +58,17 @@ describeReplay(url, 'transactions', [DistributedAtomicLong, DistributedAtomicVal
   await copycat.transaction(async (t) => t.on(value).set(await t.on(long).get()))
   await copycat.transaction(async (t) => t.on(long).set((await t.on(value).get()) ?? 0n))
 })
+
+describeReplay(url, 'new-values', [DistributedAtomicValue], (log) => {
+  const lasting = { value: '', retention: { ttl: 0, isEphemeral: false } }
+  const brief = { value: 'a', retention: { ttl: 3, isEphemeral: true, keepsTtl: true, keepsOwner: true } }
+
+  return log.sendAllPairs(DistributedAtomicValue, [
+    new SetValue(lasting),
+    new GetAndSet(brief),
+    new CompareAndSet({ ...lasting, expected: '', acceptsNone: false }),
+    new CompareAndSet({ ...brief, expected: 'a', acceptsNone: true }),
+    new SetIfVersion({ ...lasting, version: 0 }),
+    new Subscribe({ id: 1, topic: '' }),
+  ])
+})

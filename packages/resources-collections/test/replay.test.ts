@@ -284,3 +284,66 @@ describeReplay(url, 'unmet-conditions', [DistributedMap], async (log) => {
     })
   }
 })
+
+describeReplay(url, 'new-collections', [DistributedMap, DistributedQueue], async (log) => {
+  await log.sendAllPairs(DistributedMap, [
+    watchAll,
+    setMany(0),
+    setMany(1, { ttl: 3, isEphemeral: true }, ''),
+    new maps.Increment({ key: '0', by: 0, retention: permanent }),
+    new maps.DeleteIfVersion({ key: '0', version: 0 }),
+    new maps.Clear(),
+  ])
+
+  await log.sendAllPairs(DistributedQueue, [new Add(''), new AwaitItem(0), new Take(0), new ClearQueue()])
+})
+
+describeReplay(url, 'deleted-participants', [DistributedMap], async (log) => {
+  const copycat = log.connect()
+
+  for (const deleted of ['/read', '/written']) {
+    const read = await copycat.create('/read', DistributedMap<string, number>)
+    const written = await copycat.create('/written', DistributedMap<string, number>)
+
+    const committing = copycat.transaction(async (t) => {
+      await t.on(read).get('a')
+      t.on(written).set('a', 1)
+      await log.connect().delete(deleted)
+    })
+    await Promise.allSettled([committing])
+  }
+})
+
+// Keys whose owner has gone count towards the limit above which listeners get a gap.
+describeReplay(url, 'orphan-limits', [DistributedMap], (log) => {
+  for (const lasting of [0, 9_999]) {
+    const map = log.create(DistributedMap)
+    const owner = log.register()
+    const fields = range(1_002).flatMap((key) => [`owned ${key}`, 'v'])
+    log.send(map, new maps.SetAll({ fields, retention: { ttl: 0, isEphemeral: true } }), owner)
+    log.send(map, setMany(lasting))
+
+    log.endSession(owner)
+    log.send(map, watchAll)
+    log.send(map, new maps.Clear())
+    log.advance(1)
+  }
+})
+
+// The parts of a transaction share the help that they give with overdue timers.
+describeReplay(url, 'late-timer-limits', [DistributedMap], async (log) => {
+  const copycat = log.connect()
+  const id = log.create(DistributedMap)
+  const map = await copycat.create(`/${id}`, DistributedMap<number, number>)
+  log.send(id, setMany(6_001, { ttl: 7, isEphemeral: false }))
+  log.tick(7)
+
+  for (const parts of [1, 3, 7]) {
+    await copycat.transaction((t) => {
+      for (const key of range(parts)) t.on(map.withOptions({ ttl: 11 })).set(key, parts)
+    })
+  }
+  for (const count of [21, 22, 23]) log.send(id, setMany(count, { ttl: 11, isEphemeral: false }))
+
+  log.advance(11)
+})

@@ -228,3 +228,60 @@ describeReplay(url, 'new-semaphores', [DistributedSemaphore], (log) =>
     new Release(1),
   ]),
 )
+
+describeReplay(url, 'new-latches-and-barriers', [DistributedCountDownLatch, DistributedBarrier], async (log) => {
+  await log.sendAllPairs(DistributedCountDownLatch, [new TrySetCount(0), new TrySetCount(1), new CountDown(), new AwaitOpen(0)])
+
+  await log.sendAllPairs(DistributedBarrier, [
+    new SetParties({ parties: 1, ifUnset: true }),
+    new SetParties({ parties: 2, ifUnset: false }),
+    new Arrive(0),
+    new LeaveBarrier(0),
+  ])
+})
+
+// The semaphore uses up the work of the entry that ends the session, so the other resources have to continue later.
+describeReplay(url, 'departure-limits', [...waitedFor, DistributedLock, DistributedLeaderElection], (log) => {
+  const semaphore = log.create(DistributedSemaphore)
+  const latch = log.create(DistributedCountDownLatch)
+  const barrier = log.create(DistributedBarrier)
+  const group = log.create(DistributedGroup)
+  const lock = log.create(DistributedLock)
+  const election = log.create(DistributedLeaderElection)
+  log.send(semaphore, new SetPermits({ permits: 1, ifUnset: true }))
+  log.send(latch, new TrySetCount(1))
+  log.send(barrier, new SetParties({ parties: 3, ifUnset: true }))
+
+  const client = log.register()
+  const acquire = (request: number): Command<unknown> => new Acquire({ request, permits: 1, wait: -1, data: '' })
+  for (const request of range(1_003)) log.send(semaphore, acquire(request), client)
+  for (const session of [client, log.session]) {
+    for (const resource of [semaphore, lock, election]) log.send(resource, acquire(0), session)
+    for (const resource of [group, election]) log.send(resource, new Subscribe({ id: 0, topic: '' }), session)
+    log.send(latch, new AwaitOpen(0), session)
+    log.send(barrier, new Arrive(0), session)
+    log.send(group, new Join({ request: 0, metadata: Uint8Array.of(1) }), session)
+  }
+
+  log.endSession(client)
+  log.takeSnapshot()
+  log.send(barrier, new Arrive(1))
+  log.send(semaphore, new AddPermits(1))
+  log.advance(1)
+})
+
+// Long keys count several times, and two limits of the same size take turns at losing keys.
+describeReplay(url, 'eviction-limits', [DistributedRateLimiter], (log) => {
+  const limiter = log.create(DistributedRateLimiter)
+
+  for (const number of range(270)) {
+    if (number === 260) log.setOverQuota(true)
+    const key = String(number).padEnd(755 + number, number % 7 === 0 ? '€' : 'k')
+
+    log.time += 1
+    for (const name of ['a', 'b']) log.send(limiter, takeTokens({ name, key }))
+  }
+
+  log.takeSnapshot()
+  log.advance(3_000)
+})

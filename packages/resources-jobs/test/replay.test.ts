@@ -325,3 +325,100 @@ describeReplay(url, 'overlap-limits', types, async (log) => {
 
   await log.connect().delete(`/${queue}`)
 })
+
+describeReplay(url, 'uneven-rates', types, (log) => {
+  for (const duration of [1, 100, 101, 149, 1_050]) {
+    const queue = log.create(DistributedJobQueue)
+    log.send(queue, new jobs.Configure({ rateLimit: { max: 3, duration }, groupRateLimit: { max: 2, duration: duration + 1 } }))
+    log.send(queue, new jobs.Add(['a', 'a', 'a', 'b', 'b', ''].map((group) => input({ group }))))
+    log.send(queue, startWorker(1, 6))
+
+    for (const pause of [duration - 1, 1, 1, 1, 13]) log.tick(pause)
+  }
+})
+
+describeReplay(url, 'uneven-backoffs', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const spec = { maxAttempts: 7, backoffDelay: 37, backoffMaxDelay: 1_013 }
+  log.send(queue, startWorker(1, 4))
+  log.send(queue, new jobs.Configure({ failedAge: 1_499 }))
+  log.send(queue, new jobs.Add([1_000, 1_001, 1_499, 2_718].map((backoffFactor) => input({ ...spec, backoffFactor }))))
+
+  for (let round = 0; round < 9; round++) {
+    finishActiveJobs(log, queue, 'failed')
+    log.advance(1_013)
+  }
+})
+
+// With several jobs per group and odd pauses, limits change while jobs wait for their turns.
+describeReplay(url, 'group-limits', types, async (log) => {
+  const { random } = log
+  log.pauses = [0, 1, 7, 49, 99]
+
+  for (let round = 0; round < 12; round++) {
+    await log.sendRandomly(DistributedJobQueue, 100, (queue) => [
+      ...queueCommands(log, queue),
+      new jobs.Add(range(3).map(() => input({ group: 'a', priority: random.integer(2) }))),
+      new jobs.Configure({ groupConcurrency: random.pick([1, 5]) }),
+    ])
+  }
+})
+
+describeReplay(url, 'lowered-concurrency', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, new jobs.Configure({ groupConcurrency: 5 }))
+  log.send(queue, new jobs.Add([0, 1, -1, 0, 1].map((priority) => input({ group: 'a', priority }))))
+
+  log.send(queue, new jobs.Configure({ groupConcurrency: 2 }))
+  log.send(queue, startWorker(1, 5))
+
+  for (const outcome of ['returned', 'failed', 'completed', 'completed'] as const) finishActiveJobs(log, queue, outcome)
+})
+
+describeReplay(url, 'blocked-replacements', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1, 2))
+
+  // The first job is active, so those that replace it have to wait.
+  for (const delay of [0, 0, 0, 7, 0]) log.send(queue, new jobs.Add([input({ key: 'k' }, { replaces: true, delay })]))
+  log.send(queue, new jobs.Cancel({ ...byId(0), key: 'k' }))
+  log.send(queue, new jobs.Add([input({ key: 'k' })]))
+  log.takeSnapshot()
+
+  const { id, position } = listJobs(log, queue, 'active')[0]!
+  for (const offset of [1, 0]) log.send(queue, new jobs.Cancel({ ...byId(id), position: position + offset }))
+  finishActiveJobs(log, queue, 'stopped')
+})
+
+// The attempts time out just before, with and just after the lock of a worker that has gone.
+describeReplay(url, 'departed-workers', types, (log) => {
+  for (const stage of ['running', 'draining', 'interrupted'] as const) {
+    const queue = log.create(DistributedJobQueue)
+    const session = log.register()
+    const start = startWorker(1, 8)
+    log.send(queue, new jobs.Add([0, 6, 7, 8, 200, 206, 207, 208].map((attemptTimeout) => input({ attemptTimeout }))))
+    log.send(queue, start, session)
+    if (stage !== 'running') log.send(queue, new workers.StopWorker({ ...start.input, stage }), session)
+
+    log.tick(7)
+    log.endSession(session)
+    for (const pause of [192, 1, 6, 1, 1]) log.tick(pause)
+    log.takeSnapshot()
+  }
+})
+
+// Each of these takes more than one slice of work: adjusting delays to the clock, answering waiters, and dropping them.
+describeReplay(url, 'slice-limits', types, async (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const added = log.send(queue, new jobs.Add(range(503).map(() => input({}, { delay: hour }))))
+  log.setTimeOfDay(log.timeOfDay - 10_001)
+  log.advance(1)
+
+  const client = log.register()
+  for (const request of range(1_006)) log.send(queue, new jobs.AwaitEnd({ request, id: added[request % 2]!.id }), client)
+  log.send(queue, new jobs.Cancel(byId(added[0]!.id)))
+  log.endSession(client)
+  log.advance(1)
+
+  await log.connect().delete(`/${queue}`)
+})

@@ -24,7 +24,7 @@ import {
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
-import { hashFormat, type SessionEnd, type StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { capabilitiesAt, hashFormat, type SessionEnd, type StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { assert, CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { commandRecord, type StoredEntry } from './checked-in-log.ts'
@@ -52,15 +52,18 @@ export class Recorder extends StateMachineCluster {
   readonly session: SessionId
   /** Whether a command acknowledges the earlier results of its session. */
   acknowledgesResults = true
+  /** Milliseconds between the commands of {@link sendRandomly}. Round ones make commands coincide with deadlines. */
+  pauses: number[] = [0, 0, 10, 50]
+  private lastCommand: Uint8Array = new Uint8Array()
   private readonly member: ObservedMember
   private readonly receivers = new Map<SessionId, (event: Uint8Array) => void>()
   private readonly leaderView = { timeOfDay: () => this.timeOfDay, maxEntrySize: defaultLimits.maxEntrySize }
 
-  constructor(types: readonly ResourceType[]) {
+  constructor(types: readonly ResourceType[], firstRevision: number = Infinity) {
     super(new ResourceManager([]))
     this.member = new ObservedMember(types)
 
-    this.append('control', encodeControlRecord({ kind: 'capabilities', active: capabilitiesOf(this.runtime) }))
+    this.activate(firstRevision)
     this.setTimeOfDay(Date.UTC(2026, 0, 1))
     this.session = this.register()
   }
@@ -129,7 +132,8 @@ export class Recorder extends StateMachineCluster {
     const { lastSequence } = this.member.state.sessions.live(session)
     const sequence = lastSequence + 1
     const acknowledged = this.acknowledgesResults ? lastSequence : undefined
-    this.append('commands', commandRecord(session, sequence, this.prepare(bytes, session, sequence), acknowledged))
+    this.lastCommand = this.prepare(bytes, session, sequence)
+    this.append('commands', commandRecord(session, sequence, this.lastCommand, acknowledged))
 
     const result = this.member.lastResultOf(session)
     if (!CopycatError.is(result)) return result
@@ -137,6 +141,21 @@ export class Recorder extends StateMachineCluster {
     // This keeps the error's message, which may be reworded, out of snapshots.
     this.acknowledge(session)
     throw result
+  }
+
+  /** Logs the last command again for another session, as a leader would that had prepared it from an outdated state. */
+  repeatLastCommand(): void {
+    const session = this.register()
+    this.append('commands', commandRecord(session, 1, this.lastCommand))
+    this.acknowledge(session)
+  }
+
+  /** Switches the cluster to this revision of each type, or to the newest that the type has. */
+  activate(revision: number): void {
+    const active = new Map(capabilitiesOf(this.runtime))
+    for (const [type, code] of active) if (revision < code.revision) active.set(type, capabilitiesAt(revision, code))
+
+    this.append('control', encodeControlRecord({ kind: 'capabilities', active }))
   }
 
   /** Logs a single tick, so timers may still be overdue afterwards. */
@@ -177,8 +196,7 @@ export class Recorder extends StateMachineCluster {
     for (let sent = 1; sent <= count; sent++) {
       if (random.chance(0.15)) this.disturb(sessions)
 
-      // Round times make commands coincide with deadlines.
-      this.time += random.pick([0, 0, 10, 50])
+      this.time += random.pick(this.pauses)
       this.trySend(resource, random.pick(choices(resource)), random.pick(sessions))
 
       if (sent % 100 === 0) this.takeSnapshot()

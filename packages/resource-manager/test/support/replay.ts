@@ -29,8 +29,15 @@ export function range(length: number): number[] {
  * that the types have had, and `UPDATE_GOLDEN=1` adds the one for the current code.
  * @param test `import.meta.url` of the test.
  * @param name ends in `-limits` if the log is slow to replay although it compresses well.
+ * @param firstRevision the revision at which the log begins, if that is not the newest.
  */
-export function describeReplay(test: string, name: string, types: readonly ResourceType[], scenario: Scenario): void {
+export function describeReplay(
+  test: string,
+  name: string,
+  types: readonly ResourceType[],
+  scenario: Scenario,
+  firstRevision?: number,
+): void {
   const folder = new URL(`golden/replays/${name}/`, test)
   const revisions = Array.from(capabilitiesOf(new ResourceManager(types)).values(), ({ revision }) => revision)
   const current = new URL(`revisions-${revisions.join('-')}.hash-${hashFormat}.json.br`, folder)
@@ -38,7 +45,7 @@ export function describeReplay(test: string, name: string, types: readonly Resou
 
   describe(`the log '${name}'`, () => {
     it('is recorded at the current revisions', { timeout: 120_000 }, async () => {
-      if (updatesGolden && !existsSync(current)) await record(current, types, scenario)
+      if (updatesGolden && !existsSync(current)) await record(current, new Recorder(types, firstRevision), scenario)
 
       expect(existsSync(current), 'Add the recording with `UPDATE_GOLDEN=1 pnpm test`, and keep the older ones').toBe(true)
     })
@@ -96,8 +103,7 @@ export function describeReleasedOperations(test: string, types: readonly Resourc
   })
 }
 
-async function record(file: URL, types: readonly ResourceType[], scenario: Scenario): Promise<void> {
-  const recorder = new Recorder(types)
+async function record(file: URL, recorder: Recorder, scenario: Scenario): Promise<void> {
   await scenario(recorder)
   recorder.takeSnapshot()
 
