@@ -20,7 +20,9 @@ export const goldenAdvice: string =
 /** What a test says when the code would apply a log differently than a release did. */
 export const replayAdvice: string =
   'Members must apply a log exactly as the release that wrote it did, or they diverge when they restart or are upgraded. Undo '
-  + 'the change, or keep the old behavior and put the new one behind a revision: see "Changing a command" in CONTRIBUTING.md. '
+  + 'the change. A resource can instead put the new behavior behind a revision: see "Changing a command" in CONTRIBUTING.md. '
+  + 'Sessions have a revision of their own, but shared code (the kit, the executor, transactions and defined resources) has '
+  + 'none, so its effects must stay the same: see "Compatible changes" in tooling/docs/maintaining.md. '
   + 'Never edit, delete or re-record a released golden file.'
 
 /**
