@@ -344,11 +344,14 @@ export class ClientCore {
     return new Promise<R>((resolve, reject) => {
       const operation = new PendingOperation(decode, resolve, reject)
       operation.scope = scope
-      this.deferCallsIfOverdue()
+      const wasIdle = this.commands.isIdle && this.queries.isIdle
 
       const refusal = this.refusal(options.whileDraining)
       if (refusal === undefined) operation.begin(options, this.limits, add)
       else operation.reject(refusal)
+
+      // This can end the lease, whose listeners release their locks. Those releases must not overtake this call.
+      if (wasIdle) this.deferCallsIfOverdue()
     })
   }
 
@@ -358,7 +361,6 @@ export class ClientCore {
    */
   private deferCallsIfOverdue(): void {
     const { current, commands, queries } = this
-    if (!commands.isIdle || !queries.isIdle) return
     if (current?.state !== 'SUSPENDED' || current.hasLostHolds || this.isDeferringCalls) return
 
     cover('raft-client.calls-deferred')

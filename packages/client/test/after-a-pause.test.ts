@@ -49,6 +49,25 @@ describe('a client whose session is overdue after a pause', () => {
     expect(cluster.commands).toEqual([{ session: oldSession, firstSequence: 2, count: 1 }])
   })
 
+  it('keeps the call that notices the pause ahead of a release that the end of the lease causes', async () => {
+    const { context, client } = await openClient()
+    const resolved: string[] = []
+    const submit = (name: string): void => {
+      const submitted = client.submitCommand(
+        (out) => out.writeString(name),
+        () => name,
+      )
+      void submitted.then(() => resolved.push(name))
+    }
+    client.session.lease.signal.addEventListener('abort', () => submit('release'))
+    context.stall(2_000)
+
+    submit('write')
+    await context.advance(100)
+
+    expect(resolved).toEqual(['write', 'release'])
+  })
+
   it('notices a pause that only the wall clock shows', async () => {
     const { cluster, context, client } = await openClient()
     context.wallAhead += 60_000

@@ -303,7 +303,7 @@ export const sessions: readonly Mutant[] = [
     caughtBy: [],
     test: { file: 'client/test/after-a-pause.test.ts', title: 'never moves a command that was sent' },
     edits: [
-      { file: 'client/src/client-core.ts', replace: 'if (!commands.isIdle || !queries.isIdle) return', by: '' },
+      { file: 'client/src/client-core.ts', replace: 'if (wasIdle) this.defer', by: 'this.defer' },
       { file: 'client/src/client-core.ts', replace: 'commands.prepareNextSession()', by: '' },
       renumberInNewSession,
     ],
