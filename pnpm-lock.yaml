@@ -896,6 +896,9 @@ importers:
       bullmq:
         specifier: 6.9.0
         version: 6.9.0(ioredis@6.2.0(supports-color@7.2.0))
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@7.2.0)
@@ -939,9 +942,6 @@ importers:
       '@copycat/transport-stream':
         specifier: workspace:*
         version: link:../transport-stream
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       execa:
         specifier: 'catalog:'
         version: 9.6.1
