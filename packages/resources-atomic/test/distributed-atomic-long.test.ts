@@ -1,10 +1,10 @@
 import { StateMachineTester } from '@copycat/executor/testing'
+import { numRuns, oneClient } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedAtomicLong } from '../src/index.ts'
 import { SetLong } from '../src/long-operations.ts'
 import { LongStateMachine } from '../src/long-state-machine.ts'
-import { numRuns } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 const most = 2n ** 63n - 1n
@@ -60,8 +60,7 @@ describe('DistributedAtomicLong', () => {
   })
 
   it('accepts safe integers, and refuses numbers that are not exact', async () => {
-    const { parties } = await createFixture(DistributedAtomicLong)
-    const one = parties[0]!
+    const one = await oneClient(DistributedAtomicLong)
 
     await one.resource.set(2 ** 53 - 1)
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { DistributedAtomicValue } from '../src/index.ts'
 import { behavesAsAVariable } from './value-model.ts'
 import { createFixture } from '@copycat/resource-manager/testing'
+import { oneClient, twoClients } from '@copycat/resource-manager/test/worlds'
 
 describe('DistributedAtomicValue', () => {
   it('behaves like a variable, with several clients, expiring values and ending sessions', () => behavesAsAVariable())
@@ -17,17 +18,14 @@ describe('DistributedAtomicValue', () => {
   })
 
   it('rejects an update with the error of its function', async () => {
-    const { parties } = await createFixture(DistributedAtomicValue<number>)
-    const one = parties[0]!
+    const one = await oneClient(DistributedAtomicValue<number>)
 
     await expect(one.resource.update(() => Promise.reject(new Error('no')))).rejects.toThrow('no')
     expect(await one.resource.getVersioned()).toBeUndefined()
   })
 
   it('uses the ttl of withOptions, unless a call has its own', async () => {
-    const { cluster, parties } = await createFixture(DistributedAtomicValue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { cluster, one, other } = await twoClients(DistributedAtomicValue<string>)
 
     await one.resource.withOptions({ ttl: 10 }).set('short')
     cluster.advance(10)
@@ -41,8 +39,7 @@ describe('DistributedAtomicValue', () => {
   })
 
   it('rejects an invalid ttl, persistence or version', async () => {
-    const { parties } = await createFixture(DistributedAtomicValue<string>)
-    const value = parties[0]!.resource
+    const { resource: value } = await oneClient(DistributedAtomicValue<string>)
     const invalid = (option: string) => ({ code: 'COPYCAT_CONFIGURATION', option })
 
     await expect(value.set('x', { ttl: 0 })).rejects.toMatchObject(invalid('ttl'))
@@ -53,8 +50,7 @@ describe('DistributedAtomicValue', () => {
 
 describe('an update of a value', () => {
   it('keeps its time to live', async () => {
-    const { cluster, parties } = await createFixture(DistributedAtomicValue<number>)
-    const value = parties[0]!.resource
+    const { cluster, resource: value } = await oneClient(DistributedAtomicValue<number>)
 
     await value.set(1, { ttl: 100 })
     cluster.advance(99)
@@ -67,8 +63,7 @@ describe('an update of a value', () => {
 })
 
 it('updates of one client that conflict take turns', async () => {
-  const { cluster, parties } = await createFixture(DistributedAtomicValue<number>)
-  const { resource } = parties[0]!
+  const { cluster, resource } = await oneClient(DistributedAtomicValue<number>)
   const { index } = cluster
 
   await Promise.all(Array.from({ length: 200 }, () => resource.update((value = 0) => value + 1)))

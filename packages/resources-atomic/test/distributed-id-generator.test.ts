@@ -1,4 +1,5 @@
 import { type CallOptions, ResourceClient } from '@copycat/core'
+import { dropEvents, oneClient, reportGap, twoClients } from '@copycat/resource-manager/test/worlds'
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { Serializer } from '@copycat/serializer'
 import { AbortedError } from '@copycat/utils'
@@ -6,15 +7,12 @@ import { describe, expect, it } from 'vitest'
 import { IdStateMachine, TakeBlock } from '../src/distributed-id-generator.ts'
 import { DistributedIdGenerator } from '../src/index.ts'
 import { givesNoIdTwice } from './id-model.ts'
-import { createFixture } from '@copycat/resource-manager/testing'
 
 describe('DistributedIdGenerator', () => {
   it('returns no id twice, and ascending ids to each instance', () => givesNoIdTwice())
 
   it('discards its fetched ids when the generator is deleted, because a new one may return them again', async () => {
-    const { parties } = await createFixture(DistributedIdGenerator)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedIdGenerator)
     const first = await one.resource.nextId()
 
     await other.copycat.delete('/it')
@@ -25,21 +23,18 @@ describe('DistributedIdGenerator', () => {
   })
 
   it('discards its fetched ids when it may have missed the event of a deletion', async () => {
-    const { parties } = await createFixture(DistributedIdGenerator)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedIdGenerator)
 
     await one.resource.nextId()
-    one.client.miss(true)
+    dropEvents(one.client)
     await other.copycat.delete('/it')
-    one.client.miss(false)
+    reportGap(one.client)
 
     await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
   it('returns an id to a call that shares a fetch, although the call that started the fetch is aborted', async () => {
-    const { parties } = await createFixture(DistributedIdGenerator)
-    const one = parties[0]!
+    const one = await oneClient(DistributedIdGenerator)
 
     one.client.failNext(new AbortedError('on purpose', { outcome: 'unknown' }))
     const [first, second] = await Promise.allSettled([one.resource.nextId(), one.resource.nextId()])
@@ -49,8 +44,7 @@ describe('DistributedIdGenerator', () => {
   })
 
   it('rejects a call by its own signal while another call fetches a block', async () => {
-    const { parties } = await createFixture(DistributedIdGenerator)
-    const one = parties[0]!
+    const one = await oneClient(DistributedIdGenerator)
     const { client, resource } = one
 
     // This client gets no answers.
@@ -68,8 +62,7 @@ describe('DistributedIdGenerator', () => {
   })
 
   it('fetches blocks for many calls at once, and rejects a call if it cannot fetch one', async () => {
-    const { cluster, parties } = await createFixture(DistributedIdGenerator)
-    const one = parties[0]!
+    const { cluster, ...one } = await oneClient(DistributedIdGenerator)
     const before = cluster.index
     const ids = await Promise.all(Array.from({ length: 250 }, () => one.resource.nextId()))
 

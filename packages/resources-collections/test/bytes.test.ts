@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedMultiMap, DistributedQueue, DistributedSet } from '../src/index.ts'
-import { createFixture } from '@copycat/resource-manager/testing'
+import { oneClient } from '@copycat/resource-manager/test/worlds'
 
 const array = Uint8Array.of(1, 2)
 const buffer = Buffer.of(1, 2)
@@ -11,8 +11,7 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     ['keys of a map, the other way round', buffer, array],
     ['parts of keys', { id: array }, { id: buffer }],
   ])('are equal as %s', async (_, one, other) => {
-    const { parties } = await createFixture(DistributedMap<unknown, unknown>, 1)
-    const { resource: map } = parties[0]!
+    const { resource: map } = await oneClient(DistributedMap<unknown, unknown>)
 
     await map.set(one, one)
 
@@ -23,21 +22,21 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
   })
 
   it('are equal in sets and multimaps', async () => {
-    const { resource: set } = (await createFixture(DistributedSet<Uint8Array>, 1)).parties[0]!
+    const { resource: set } = await oneClient(DistributedSet<Uint8Array>)
     expect(await set.add(array)).toBe(true)
     expect(await set.add(buffer)).toBe(false)
     expect(await set.has(buffer)).toBe(true)
 
-    const { resource: multiMap } = (await createFixture(DistributedMultiMap<Uint8Array, Uint8Array>, 1)).parties[0]!
+    const { resource: multiMap } = await oneClient(DistributedMultiMap<Uint8Array, Uint8Array>)
     expect(await multiMap.add(array, buffer)).toBe(true)
     expect(await multiMap.add(buffer, array)).toBe(false)
   })
 
   it('are read as a Buffer that shares no memory', async () => {
-    const { resource: map } = (await createFixture(DistributedMap<Uint8Array, Uint8Array>, 1)).parties[0]!
+    const { resource: map } = await oneClient(DistributedMap<Uint8Array, Uint8Array>)
 
     await map.set(array, array)
-    const { resource: queue } = (await createFixture(DistributedQueue<Uint8Array>, 1)).parties[0]!
+    const { resource: queue } = await oneClient(DistributedQueue<Uint8Array>)
     await queue.add(array)
     const read = [await map.get(buffer), await queue.take()]
     for await (const entry of map) read.push(...entry)

@@ -1,5 +1,6 @@
 import { setImmediate as settled } from 'node:timers/promises'
 import { ResourceClient } from '@copycat/core'
+import { dropEvents, reportGap } from '@copycat/resource-manager/test/worlds'
 import { ForbiddenError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
@@ -83,9 +84,9 @@ describe('The local copies of one client', () => {
     await ofA.refresh()
     totals.length = 0
 
-    client.miss(true)
+    dropEvents(client)
     await move(20)
-    client.miss(false)
+    reportGap(client)
     await ofA.refresh()
 
     expect(ofA.get('money')).toBe(20)
@@ -110,9 +111,9 @@ describe('The local copies of one client', () => {
   it.each(['is closed', 'may not read any more'])('do not wait for one that %s', async (how) => {
     const { client, move, ofA, ofB } = await openBank()
 
-    client.miss(true)
+    dropEvents(client)
     await move(20)
-    client.miss(false)
+    reportGap(client)
     if (how === 'is closed') await ofA.close()
     else vi.spyOn(client, 'submitCommand').mockRejectedValueOnce(new ForbiddenError('not any more'))
     await settled()

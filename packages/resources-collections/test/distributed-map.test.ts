@@ -1,11 +1,11 @@
 import { ResourceClient } from '@copycat/core'
+import { numRuns, oneClient } from '@copycat/resource-manager/test/worlds'
 import { ResourceManager } from '@copycat/resource-manager'
-import { createFixture, StateMachineClient } from '@copycat/resource-manager/testing'
+import { StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
-import { numRuns } from '@copycat/resource-manager/test/worlds'
 
 /** A client on a cluster of one state machine; everything settles within microtasks. */
 function resources(): ResourceClient {
@@ -349,8 +349,7 @@ class ClearStep extends Step {
 }
 
 it('deleteAll removes several keys in one entry, and counts those that existed', async () => {
-  const { cluster, parties } = await createFixture(DistributedMap<unknown, number>)
-  const map = parties[0]!.resource
+  const { cluster, resource: map } = await oneClient(DistributedMap<unknown, number>)
 
   await map.setAll([1, '1', { id: 1 }].map((key) => [key, 0]))
   const { index } = cluster

@@ -1,8 +1,9 @@
 import { type OperationOptions, ResourceClient } from '@copycat/core'
+import { oneClient, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { OverloadedError, QuotaError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
-import { createFixture, StateMachineClient } from '@copycat/resource-manager/testing'
+import { StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
@@ -10,13 +11,12 @@ import { DistributedQueue } from '../src/index.ts'
 import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
 import { behavesAsAList, HangingQueue } from './queue-model.ts'
-import { settled } from '@copycat/resource-manager/test/worlds'
 
 describe('DistributedQueue', () => {
   it('behaves like a list, and serves waiting clients in the order of their calls', () => behavesAsAList())
 
   it('takes an item that is undefined', async () => {
-    const { resource: queue } = (await createFixture(DistributedQueue<undefined>, 1)).parties[0]!
+    const { resource: queue } = await oneClient(DistributedQueue<undefined>)
 
     await queue.add(undefined)
 
@@ -25,12 +25,10 @@ describe('DistributedQueue', () => {
   })
 
   it('gives the item to the next waiter if the first one cancels while it is notified', async () => {
-    const { parties } = await createFixture(DistributedQueue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedQueue<string>)
     const leaving = new AbortController()
-
     await other.resource.add('a')
+
     const first = one.resource.take({ signal: leaving.signal })
     const second = other.resource.take()
     leaving.abort()
@@ -40,9 +38,7 @@ describe('DistributedQueue', () => {
   })
 
   it('passes an item on when the session of its notified waiter ends', async () => {
-    const { parties } = await createFixture(HangingQueue)
-    const dead = parties[0]!
-    const other = parties[1]!
+    const { one: dead, other } = await twoClients(HangingQueue)
     await dead.resource.hang()
 
     const taken: number[] = []
@@ -57,9 +53,7 @@ describe('DistributedQueue', () => {
   })
 
   it('gives the item to the next waiter if the command of the first one is refused', async () => {
-    const { parties } = await createFixture(DistributedQueue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedQueue<string>)
     const first = one.resource.take()
     const second = other.resource.take()
     await settled()
@@ -73,18 +67,19 @@ describe('DistributedQueue', () => {
   })
 
   it('waits again if another client polls the item first, for what is left of the timeout', async () => {
-    const { cluster, parties } = await createFixture(DistributedQueue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { cluster, one, other } = await twoClients(DistributedQueue<string>)
     let error: unknown
-
-    one.resource.take({ timeout: 100 }).catch((reason: unknown) => (error = reason))
+    const timeout = 100
+    const elapsed = 60
+    one.resource.take({ timeout }).catch((reason: unknown) => (error = reason))
     await settled()
-    cluster.advance(60)
-    expect(await Promise.all([other.resource.add('a'), other.resource.poll()])).toEqual([undefined, 'a'])
+
+    cluster.advance(elapsed)
+    const [, polled] = await Promise.all([other.resource.add('a'), other.resource.poll()])
+    expect(polled).toBe('a')
 
     await settled()
-    cluster.advance(39)
+    cluster.advance(timeout - elapsed - 1)
     await settled()
     expect(error).toBeUndefined()
 
@@ -94,9 +89,7 @@ describe('DistributedQueue', () => {
   })
 
   it('says that the outcome is unknown if the answer with the item is lost, and does not deliver it again', async () => {
-    const { parties } = await createFixture(DistributedQueue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedQueue<string>)
     const failed = expect(one.resource.take()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
     await settled()
 
@@ -108,9 +101,7 @@ describe('DistributedQueue', () => {
   })
 
   it('ends the waiting of a client that drains, and leaves the next item to others', async () => {
-    const { parties } = await createFixture(DistributedQueue<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedQueue<string>)
     const taken = one.resource.take()
     await settled()
 
@@ -127,20 +118,40 @@ describe('DistributedQueue', () => {
 
     class Manager extends ResourceManager {
       override admit(...[bytes, start, end]: Parameters<ResourceManager['admit']>): ReturnType<ResourceManager['admit']> {
-        return isFull && this.growthOf(bytes, start, end).length > 0 ? new QuotaError('full') : super.admit(bytes, start, end)
+        const isRefused = isFull && this.growthOf(bytes, start, end).length > 0
+        return isRefused ? new QuotaError('full') : super.admit(bytes, start, end)
       }
     }
 
     const copycat = new ResourceClient(new StateMachineClient(new Manager([DistributedQueue])), new Serializer())
     const queue = await copycat.create('/it', DistributedQueue<string>)
     await queue.add('a')
+
     isFull = true
 
     await expect(queue.add('b')).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     expect(await queue.take()).toBe('a')
     await expect(queue.take()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+
     expect(await copycat.delete('/it')).toBe(true)
     await expect(copycat.create('/other', DistributedQueue)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+  })
+
+  it('waits with the signal and timeout of the call, not with the default timeout', async () => {
+    const one = await oneClient(DistributedQueue<number>)
+    const limits: unknown[] = []
+    const submit = one.client.submitCommand.bind(one.client)
+    one.client.submitCommand = (write, decode, options?: OperationOptions) => {
+      limits.push(options)
+      return submit(write, decode)
+    }
+    const { signal } = new AbortController()
+    const queue = one.resource.withOptions({ timeout: 200 })
+
+    queue.take({}).catch(() => undefined)
+    queue.take({ signal, timeout: 300 }).catch(() => undefined)
+
+    expect(limits).toEqual([{ timeout: Infinity }, { signal, timeout: 300 }])
   })
 })
 
@@ -161,26 +172,5 @@ describe('the state machine of a queue', () => {
         new ClearQueue(),
       ]),
     probes: [new Peek(), new QueueSize(), new IsWaiting(1)],
-  })
-
-  it('waits without the default timeout of calls, and sends nothing for an aborted call', async () => {
-    const { parties } = await createFixture(DistributedQueue<number>)
-    const one = parties[0]!
-    const limits: unknown[] = []
-
-    const submit = one.client.submitCommand.bind(one.client)
-    one.client.submitCommand = (write, decode, options?: OperationOptions) => {
-      limits.push(options)
-      return submit(write, decode)
-    }
-    const { signal } = new AbortController()
-
-    for (const options of [{}, { signal, timeout: 300 }])
-      void one.resource
-        .withOptions({ timeout: 200 })
-        .take(options)
-        .catch(() => undefined)
-
-    expect(limits).toEqual([{ timeout: Infinity }, { signal, timeout: 300 }])
   })
 })

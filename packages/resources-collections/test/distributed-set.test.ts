@@ -1,8 +1,8 @@
 import type { WriteOptions } from '@copycat/core'
+import { numRuns, oneClient, settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedSet } from '../src/index.ts'
-import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 interface Entry {
@@ -88,8 +88,7 @@ describe('DistributedSet', () => {
   })
 
   it('refuses a value that cannot be serialized', async () => {
-    const { parties } = await createFixture(DistributedSet<unknown>)
-    const one = parties[0]!
+    const one = await oneClient(DistributedSet<unknown>)
 
     await expect(one.resource.add(() => 0)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     await expect(one.resource.has(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })

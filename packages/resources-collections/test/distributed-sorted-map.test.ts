@@ -1,5 +1,5 @@
-import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
+import { dropEvents, numRuns, oneClient, reportGap, settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedSortedMap } from '../src/index.ts'
@@ -74,10 +74,10 @@ describe('DistributedSortedMap', () => {
 
       for (const [at, { kind, some, range, paging }] of script.entries()) {
         if (kind === 'set' || kind === 'gap') {
-          if (kind === 'gap') watcher.client.miss(true)
+          if (kind === 'gap') dropEvents(watcher.client)
           for (const key of some) model.put(key, at)
           await map.setAll(some.map((key) => [key, at]))
-          if (kind === 'gap') watcher.client.miss(false)
+          if (kind === 'gap') reportGap(watcher.client)
         } else if (kind === 'read') {
           const expected = (paging.reverse ? model.within(range).reverse() : model.within(range)).slice(0, paging.limit)
           expect(await collect(map.entries({ ...range, ...paging }))).toEqual(expected)
@@ -101,8 +101,7 @@ describe('DistributedSortedMap', () => {
   })
 
   it('reads and clears many keys in steps of at most 1,000', async () => {
-    const { cluster, parties } = await createFixture(DistributedSortedMap<number>)
-    const map = parties[0]!.resource
+    const { cluster, resource: map } = await oneClient(DistributedSortedMap<number>)
     const many = Array.from({ length: 2_500 }, (_, at) => `logs/${at}`).sort()
 
     await map.setAll(['logs', ...many, 'logs0'].map((key) => [key, 0]))
@@ -117,8 +116,7 @@ describe('DistributedSortedMap', () => {
   it.each(['a/', 'a/'.repeat(20), `a/${'x'.repeat(300)}/`])(
     'sends a watcher no changes outside its prefix (%#)',
     async (prefix) => {
-      const { parties } = await createFixture(DistributedSortedMap<number>)
-      const { client, resource: map } = parties[0]!
+      const { client, resource: map } = await oneClient(DistributedSortedMap<number>)
       const next = map.watch({ prefix }).next()
       await settled()
 

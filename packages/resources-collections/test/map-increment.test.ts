@@ -1,6 +1,6 @@
 import { StateMachineTester } from '@copycat/executor/testing'
+import { oneClient, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { opaqueText, permanent } from '@copycat/kit'
-import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedSortedMap } from '../src/index.ts'
@@ -26,7 +26,7 @@ describe.each([
   })
 
   it('reads and writes integers of every size as the serializer does', async () => {
-    const map = (await createFixture(type)).parties[0]!.resource
+    const { resource: map } = await oneClient(type)
     const edges = [0, 2 ** 5, 2 ** 7, 2 ** 8, 2 ** 15, 2 ** 16, 2 ** 31, 2 ** 32, max - 1].flatMap((edge) => [edge, -edge])
 
     for (const edge of edges) {
@@ -44,7 +44,7 @@ describe.each([
   it.each([['1'], [1.5], [1n], [2n ** 63n], [max + 1], [NaN], [Infinity], [null], [undefined], [true], [[1]], [new Date(0)]])(
     'refuses the value %o, and leaves it as it is',
     async (value) => {
-      const map = (await createFixture(type)).parties[0]!.resource
+      const { resource: map } = await oneClient(type)
 
       await map.set('n', value)
       const before = await map.getVersioned('n')
@@ -55,7 +55,7 @@ describe.each([
   )
 
   it('refuses a sum or an amount that is not a safe integer', async () => {
-    const map = (await createFixture(type)).parties[0]!.resource
+    const { resource: map } = await oneClient(type)
 
     await map.setAll(Object.entries({ max, min }))
 
@@ -69,8 +69,7 @@ describe.each([
   })
 
   it('applies a time to live only when it creates the key', async () => {
-    const { cluster, parties } = await createFixture(type)
-    const map = parties[0]!.resource
+    const { cluster, resource: map } = await oneClient(type)
 
     await map.set('lasting', 1)
     await map.increment('lasting', 1, { ttl: 100 })
@@ -85,27 +84,27 @@ describe.each([
   })
 
   it('keeps the owner of a key', async () => {
-    const [owner, other] = (await createFixture(type)).parties
+    const { one: owner, other } = await twoClients(type)
 
-    await owner!.resource.increment('n', 1, { persistence: 'EPHEMERAL' })
-    await other!.resource.increment('n')
-    owner!.client.end('expired')
+    await owner.resource.increment('n', 1, { persistence: 'EPHEMERAL' })
+    await other.resource.increment('n')
+    owner.client.end('expired')
 
-    expect(await other!.resource.has('n')).toBe(false)
+    expect(await other.resource.has('n')).toBe(false)
   })
 
   it('is seen by listeners, local copies and transactions', async () => {
-    const [one, other] = (await createFixture(type)).parties
+    const { one, other } = await twoClients(type)
     const changes: unknown[] = []
 
-    await other!.resource.onChange('n', (change) => void changes.push([change.type, change.previous, change.value]))
-    const copy = await other!.resource.local()
-    await one!.resource.increment('n', 5)
+    await other.resource.onChange('n', (change) => void changes.push([change.type, change.previous, change.value]))
+    const copy = await other.resource.local()
+    await one.resource.increment('n', 5)
 
     const seen: unknown[] = []
-    await other!.copycat.transaction(async (t) => {
-      if (seen.push(await t.on(other!.resource).get('n')) === 1) await one!.resource.increment('n', 2)
-      t.on(other!.resource).set('other', 1)
+    await other.copycat.transaction(async (t) => {
+      if (seen.push(await t.on(other.resource).get('n')) === 1) await one.resource.increment('n', 2)
+      t.on(other.resource).set('other', 1)
     })
     await settled()
 

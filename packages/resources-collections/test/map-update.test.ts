@@ -1,26 +1,24 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
-import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
+import { oneClient, settled, twoClients } from '@copycat/resource-manager/test/worlds'
+
+const never = new Promise<never>(() => undefined)
 
 describe('DistributedMap, computed', () => {
-  const never = new Promise<never>(() => undefined)
-
   it('ends at its timeout or signal, also during the callback, and then writes nothing', async () => {
-    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const map = one.resource
-
+    const { cluster, resource: map } = await oneClient(DistributedMap<string, number>)
     await map.set('there', 1)
     const controller = new AbortController()
+
     const timed = [
       map.update('a', () => never, { timeout: 100 }),
       map.withOptions({ timeout: 100 }).computeIfAbsent('a', () => never),
       map.updateIfPresent('there', () => never, { timeout: 100 }),
     ]
-
     const aborted = map.update('a', () => never, { signal: controller.signal })
     await settled()
+
     cluster.advance(100)
     controller.abort(new Error('enough'))
 
@@ -35,9 +33,7 @@ describe('DistributedMap, computed', () => {
   })
 
   it('calls the callback only if there is a value, or only if there is none', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const map = one.resource
+    const { resource: map } = await oneClient(DistributedMap<string, number>)
 
     expect(await map.updateIfPresent('a', (value) => value + 1)).toBeUndefined()
     expect(await map.computeIfAbsent('a', () => 5)).toBe(5)
@@ -50,9 +46,7 @@ describe('DistributedMap, computed', () => {
   })
 
   it('treats a stored undefined as a value', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number | null | undefined>)
-    const one = parties[0]!
-    const map = one.resource
+    const { resource: map } = await oneClient(DistributedMap<string, number | null | undefined>)
 
     await map.set('a', undefined)
     expect(await map.updateIfPresent('a', () => 1)).toBe(1)
@@ -67,27 +61,31 @@ describe('DistributedMap, computed', () => {
 
   it('loses no update when many run at once', async () => {
     const { parties } = await createFixture(DistributedMap<string, number>, 3)
+    const updatesEach = 8
 
     await Promise.all(
-      parties.flatMap(({ resource }) => Array.from({ length: 8 }, () => resource.update('a', (value = 0) => value + 1))),
+      parties.flatMap(({ resource }) =>
+        Array.from({ length: updatesEach }, () => resource.update('a', (value = 0) => value + 1)),
+      ),
     )
 
-    expect(await parties[0]!.resource.get('a')).toBe(24)
+    for (const { resource } of parties) expect(await resource.get('a')).toBe(parties.length * updatesEach)
   })
 })
 
 describe('calls of compute that conflict', () => {
-  const never = new Promise<never>(() => undefined)
+  /** How long a call may keep the turn while others wait. */
+  const maxTurn = 1_000
   const add = (value = 0): number => value + 1
 
-  /** Starts a call on the key `a` that loses its first attempt, and so has the turn while it runs `retry`. */
+  /** Starts a call on the key `a` that loses its first attempt to a write of 10, and so has the turn while it runs `retry`. */
   async function withTurn(retry: (map: DistributedMap<string, number>, value: number) => Promise<number>) {
-    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const map = parties[0]!.resource
+    const { cluster, client, resource: map } = await oneClient(DistributedMap<string, number>)
     let attempts = 0
 
     const first = map.update('a', async (value = 0) => {
-      if (++attempts === 2) return retry(map, value)
+      attempts += 1
+      if (attempts === 2) return retry(map, value)
       if (attempts === 1) await map.set('a', 10)
       return value + 1
     })
@@ -95,20 +93,21 @@ describe('calls of compute that conflict', () => {
 
     expect(attempts).toBe(2)
 
-    return { cluster, map, first, client: parties[0]!.client }
+    return { cluster, map, first, client }
   }
 
   it.each(['update', 'updateIfPresent'] as const)('take turns in %s, across the instances of a client', async (method) => {
-    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const { copycat, resource } = parties[0]!
-
+    const { cluster, copycat, resource } = await oneClient(DistributedMap<string, number>)
     await resource.set('a', 0)
     const again = await copycat.create('/it', DistributedMap<string, number>)
     const { index } = cluster
-    await Promise.all(Array.from({ length: 200 }, (_, at) => (at < 100 ? again : resource).withOptions({})[method]('a', add)))
 
-    expect(cluster.index - index).toBeLessThan(400)
-    expect(await resource.get('a')).toBe(200)
+    const updates = [again, resource].flatMap((map) => Array.from({ length: 100 }, () => map.withOptions({})[method]('a', add)))
+    await Promise.all(updates)
+
+    const commands = cluster.index - index
+    expect(commands).toBeLessThan(2 * updates.length)
+    expect(await resource.get('a')).toBe(updates.length)
     expect(resource['~context'].events.turns['queues'].size).toBe(0)
   })
 
@@ -147,8 +146,8 @@ describe('calls of compute that conflict', () => {
   it('go on after a second if a callback hangs', async () => {
     const { cluster, map } = await withTurn(() => never)
     const next = map.update('a', add)
-    cluster.advance(999)
 
+    cluster.advance(maxTurn - 1)
     await settled()
     expect(await map.get('a')).toBe(10)
 
@@ -157,34 +156,36 @@ describe('calls of compute that conflict', () => {
   })
 
   it('go on after a second if a slow call keeps losing to another client', async () => {
-    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const map = parties[0]!.resource
-    const other = parties[1]!.resource
+    const { cluster, one, other } = await twoClients(DistributedMap<string, number>)
+    const map = one.resource
+    const callbackTime = 300
     const slow = map.update('a', async (value) => {
-      await new Promise<void>((resolve) => cluster.after(300, resolve))
+      await new Promise<void>((resolve) => cluster.after(callbackTime, resolve))
       return add(value)
     })
 
     const lose = async (): Promise<void> => {
       await settled()
-      await other.increment('a')
-      cluster.advance(300)
+      await other.resource.increment('a')
+      cluster.advance(callbackTime)
       await settled()
     }
 
     await lose()
     let isDone = false
     void map.update('a', add).then(() => (isDone = true))
-    for (let round = 0; round < 4; round++) await lose()
+    for (let waited = 0; waited < maxTurn; waited += callbackTime) await lose()
     expect(isDone).toBe(true)
 
-    cluster.advance(300)
+    cluster.advance(callbackTime)
+    // Five increments and the two updates.
     expect(await slow).toBe(7)
   })
 
   it('do not deadlock if a callback computes the same key', async () => {
     const { cluster, first } = await withTurn(async (map) => map.update('a', add))
-    cluster.advance(1_000)
+
+    cluster.advance(maxTurn)
 
     expect(await first).toBe(12)
   })
@@ -201,32 +202,31 @@ describe('calls of compute that conflict', () => {
 
 describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) => {
   it('keeps its time to live, unless the call or a default sets one', async () => {
-    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const map = parties[0]!.resource
-
-    await map.setAll(Object.entries({ kept: 1, set: 1, default: 1, endless: 1 }), { ttl: 100 })
-    cluster.advance(60)
+    const { cluster, resource: map } = await oneClient(DistributedMap<string, number>)
+    const ttl = 100
+    const elapsed = 60
+    await map.setAll(Object.entries({ kept: 1, set: 1, default: 1, endless: 1 }), { ttl })
+    cluster.advance(elapsed)
 
     await map[method]('kept', () => 2)
-    await map[method]('set', () => 2, { ttl: 100 })
-    await map.withOptions({ ttl: 100 })[method]('default', () => 2)
+    await map[method]('set', () => 2, { ttl })
+    await map.withOptions({ ttl })[method]('default', () => 2)
     await map[method]('endless', () => 2, { ttl: Infinity })
-    cluster.advance(39)
+
+    cluster.advance(ttl - elapsed - 1)
     expect(await map.get('kept')).toBe(2)
 
     cluster.advance(1)
     expect(await map.get('kept')).toBeUndefined()
     expect(await map.size()).toBe(3)
 
-    cluster.advance(60)
+    cluster.advance(elapsed)
     expect(await map.get('endless')).toBe(2)
     expect(await map.size()).toBe(1)
   })
 
   it('keeps its owner', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const owner = parties[0]!
-    const other = parties[1]!
+    const { one: owner, other } = await twoClients(DistributedMap<string, number>)
 
     await owner.resource.set('a', 1, { persistence: 'EPHEMERAL' })
     await other.resource[method]('a', () => 2)
@@ -240,8 +240,7 @@ describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) 
 })
 
 it('an update that always loses to other writes ends at the callTimeout, and says why', async () => {
-  const { cluster, parties } = await createFixture(DistributedMap<string, number>, 1)
-  const { client, resource: map } = parties[0]!
+  const { cluster, client, resource: map } = await oneClient(DistributedMap<string, number>)
   Object.assign(client, { callTimeout: 1_000 })
 
   const update = map.update('count', async (count = 0) => {

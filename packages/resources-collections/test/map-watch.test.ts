@@ -1,23 +1,46 @@
 import { ResourceClient } from '@copycat/core'
+import { dropEvents, oneClient, reportGap, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { SessionExpiredError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
-import { createFixture, StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
+import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { ClosedError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
 import { type Change, Reader } from './watch-reader.ts'
-import { settled } from '@copycat/resource-manager/test/worlds'
+
+const ended = { done: true, value: undefined }
+
+/** The numbers from 1 to `last`. */
+const upTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1)
+
+/** Sets the values from 1 to `changes` and deletes the map while a watch is not read. @returns what the watch yields then. */
+async function readAfterDeletion(changes: number): Promise<unknown[]> {
+  const { one, other } = await twoClients(DistributedMap<string, number>)
+  const watch = one.resource.watch()
+  const first = watch.next()
+  await settled()
+  await other.resource.set('key', 0)
+  await first
+
+  for (const value of upTo(changes)) await other.resource.set('key', value)
+  await other.copycat.delete('/it')
+
+  const items: unknown[] = []
+  const readAll = async (): Promise<void> => {
+    for await (const item of watch) items.push(item.type === 'gap' ? 'gap' : item.value)
+  }
+  await expect(readAll()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
+
+  return items
+}
 
 describe('DistributedMap, watched', () => {
   it('ends after the last change when the map is deleted, like its listeners', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const received: number[] = []
-    let gone = 0
-
-    await one.resource.onChange(({ value }) => received.push(value!), { onDelete: () => gone++ })
+    let deletions = 0
+    await one.resource.onChange(({ value }) => received.push(value!), { onDelete: () => deletions++ })
     const watch = one.resource.watch()
     const first = watch.next()
     await settled()
@@ -28,48 +51,29 @@ describe('DistributedMap, watched', () => {
     await settled()
 
     expect(received).toEqual([1, 2])
-    expect(gone).toBe(1)
+    expect(deletions).toBe(1)
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
     expect(await watch.next()).toMatchObject({ value: { key: 'a', value: 2 } })
     await expect(watch.next()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', path: '/it' })
-    expect(await watch.next()).toEqual({ done: true, value: undefined })
+    expect(await watch.next()).toEqual(ended)
   })
 
-  it('yields the changes of a deleted map that have arrived, and a gap if some are missing', { tags: 'heavy' }, async () => {
-    for (const [count, isAll] of [
-      [3, true],
-      [1_100, false],
-    ] as const) {
-      const { parties } = await createFixture(DistributedMap<string, number>)
-      const one = parties[0]!
-      const other = parties[1]!
-      const watch = one.resource.watch()
-      const first = watch.next()
-      await settled()
+  it('yields the changes of a deleted map that have arrived', async () => {
+    const items = await readAfterDeletion(3)
 
-      await other.resource.set('key', 0)
-      await first
-      for (let value = 1; value <= count; value++) await other.resource.set('key', value)
-      await other.copycat.delete('/it')
+    expect(items).toEqual([1, 2, 3])
+  })
 
-      const items: unknown[] = []
-      const end = (async () => {
-        for await (const item of watch) items.push(item.type === 'gap' ? 'gap' : item.value)
-      })()
+  it('ends with a gap if it could not keep all changes of a deleted map', { tags: 'heavy' }, async () => {
+    // A watch keeps 1,024 unread changes.
+    const items = await readAfterDeletion(1_100)
 
-      await expect(end).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-      expect(items.length).toBeGreaterThan(isAll ? 2 : 1_000)
-      expect(items.filter((item) => item !== 'gap')).toEqual(
-        Array.from({ length: items.length - Number(!isAll) }, (_, at) => at + 1),
-      )
-      expect(items.indexOf('gap')).toBe(isAll ? -1 : items.length - 1)
-    }
+    expect(items.length).toBeGreaterThan(1_000)
+    expect(items).toEqual([...upTo(items.length - 1), 'gap'])
   })
 
   it('yields the changes that have arrived if the map is deleted before the watch has found its start', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = one.resource.watch()
     const first = watch.next()
 
@@ -81,21 +85,19 @@ describe('DistributedMap, watched', () => {
   })
 
   it('starts with the first change if the map had a listener then', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-
+    const one = await oneClient(DistributedMap<string, number>)
     await one.resource.onChange(() => undefined)
     await one.resource.set('a', 1)
     await one.resource.set('b', 2)
+
     const watch = one.resource.watch({ from: 0 })
 
-    expect([await watch.next(), await watch.next()]).toMatchObject([{ value: { key: 'a' } }, { value: { key: 'b' } }])
+    expect(await watch.next()).toMatchObject({ value: { key: 'a' } })
+    expect(await watch.next()).toMatchObject({ value: { key: 'b' } })
   })
 
   it('ends when the map is deleted while the watch waits', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const next = one.resource.watch().next()
     await settled()
 
@@ -105,9 +107,7 @@ describe('DistributedMap, watched', () => {
   })
 
   it('misses no change after the cluster has registered the subscription', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = one.resource.watch()
     const first = watch.next()
 
@@ -123,59 +123,44 @@ describe('DistributedMap, watched', () => {
   })
 
   it('yields a gap if events are lost before the watch has found its start', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = one.resource.watch()
 
-    one.client.miss(true)
+    dropEvents(one.client)
     const first = watch.next()
     await other.resource.set('a', 1)
-    one.client.miss(false)
+    reportGap(one.client)
 
     expect(await first).toEqual({ done: false, value: { type: 'gap' } })
   })
 
   it('yields the current state if asked for, and each later change once', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const map = one.resource
     const writer = other.resource
-
-    await map.setAll([
-      ['a', 1],
-      ['b', 2],
-    ])
+    await map.setAll(Object.entries({ a: 1, b: 2 }))
 
     const watch = new Reader(map, { initial: true })
     await writer.set('b', 3)
     await writer.delete('a')
     await settled()
-
     await writer.set('c', 4)
     await watch.stop()
+
     const state = new Map<string, number>()
-    for (const { type, key, value } of watch.changes)
+    for (const { type, key, value } of watch.changes) {
       if (type === 'set' || type === 'update') state.set(key, value!)
       else state.delete(key)
-
-    expect(state).toEqual(
-      new Map([
-        ['b', 3],
-        ['c', 4],
-      ]),
-    )
-    expect(watch.items.every(({ type }) => type !== 'gap')).toBe(true)
+    }
+    expect(Object.fromEntries(state)).toStrictEqual({ b: 3, c: 4 })
+    expect(watch.items.map(({ type }) => type)).not.toContain('gap')
 
     const seen = watch.changes.map(({ key, version }) => `${key} ${version}`)
     expect(new Set(seen).size).toBe(seen.length)
   })
 
   it('continues after the last change, also between changes of one command', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const map = one.resource
     const writer = other.resource
     const first = new Reader(map)
@@ -183,6 +168,7 @@ describe('DistributedMap, watched', () => {
 
     await writer.set('a', 1)
     await first.stop()
+
     await writer.setAll([
       ['a', 2],
       ['b', 2],
@@ -200,16 +186,12 @@ describe('DistributedMap, watched', () => {
   })
 
   it('continues after any stored position, also between changes of one command', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const map = one.resource
-
     const writer = other.resource
     const all = new Reader(map)
     const ofB = new Reader(map, { key: 'b' })
     const received: Change[] = []
-
     await map.onChange((change) => received.push(change))
     await settled()
 
@@ -220,7 +202,6 @@ describe('DistributedMap, watched', () => {
       ['c', 2],
       ['b', 3],
     ])
-
     await writer.clear()
     await all.stop()
     await ofB.stop()
@@ -229,10 +210,11 @@ describe('DistributedMap, watched', () => {
     expect(ofB.changes.map(({ ordinal }) => ordinal)).toEqual([1, 2, 1])
     expect(received).toEqual(all.changes)
 
-    for (const [{ changes }, options] of [
-      [all, {}],
-      [ofB, { key: 'b' }],
-    ] as const) {
+    const watches = [
+      { changes: all.changes, options: {} },
+      { changes: ofB.changes, options: { key: 'b' } },
+    ]
+    for (const { changes, options } of watches) {
       for (const [at, { version, ordinal }] of changes.entries()) {
         const from = JSON.parse(JSON.stringify({ version, ordinal })) as Pick<Change, 'version' | 'ordinal'>
         const rest = new Reader(map, { ...options, from })
@@ -243,9 +225,7 @@ describe('DistributedMap, watched', () => {
   })
 
   it('yields all changes after a position in the initial state', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     await other.resource.set('a', 1)
 
     const state = new Reader(one.resource, { initial: true })
@@ -258,12 +238,9 @@ describe('DistributedMap, watched', () => {
   })
 
   it('continues in a new session without a gap while the map keeps the changes', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = new Reader(one.resource)
     await settled()
-
     await other.resource.set('a', 1)
     await settled()
 
@@ -275,19 +252,19 @@ describe('DistributedMap, watched', () => {
     await other.resource.set('c', 3)
     await watch.stop()
 
-    expect(watch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['a', 'b', 'c'])
+    const keys = watch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))
+    expect(keys).toEqual(['a', 'b', 'c'])
   })
 
   it('yields a gap where changes are missing, and the state again if asked for', { tags: 'heavy' }, async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
+    const moreThanTheMapKeeps = 2_200
     const plainWatch = new Reader(one.resource)
     const stateWatch = new Reader(one.resource, { initial: true })
     await settled()
 
     one.client.end('expired', true)
-    for (let at = 0; at < 2200; at++) await other.resource.set('a', at)
+    for (let at = 0; at < moreThanTheMapKeeps; at++) await other.resource.set('a', at)
     one.client.recover()
     await settled()
 
@@ -295,55 +272,47 @@ describe('DistributedMap, watched', () => {
     await plainWatch.stop()
     await stateWatch.stop()
 
-    expect(plainWatch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['gap', 'b'])
-    expect(stateWatch.items.map((item) => (item.type === 'gap' ? 'gap' : `${item.key} ${item.value}`))).toEqual([
-      'gap',
-      'a 2199',
-      'b 1',
-    ])
+    const plainItems = plainWatch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))
+    const stateItems = stateWatch.items.map((item) => (item.type === 'gap' ? 'gap' : `${item.key} ${item.value}`))
+    expect(plainItems).toEqual(['gap', 'b'])
+    expect(stateItems).toEqual(['gap', `a ${moreThanTheMapKeeps - 1}`, 'b 1'])
   })
 
   it('continues in a new session if the session ends during one of its requests', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     await other.resource.set('a', 1)
 
     const expired = new SessionExpiredError('the session has ended', { outcome: 'unknown' })
-    for (let failed = 0; failed < 4; failed++) {
+    for (let microtasks = 0; microtasks < 4; microtasks++) {
       const watch = new Reader(one.resource, { initial: true })
 
       // Another request fails each time: the subscription, the search for the start, and reading the state.
-      for (let at = 0; at < failed; at++) await Promise.resolve()
+      for (let at = 0; at < microtasks; at++) await Promise.resolve()
       one.client.failNext(expired)
       await settled()
 
-      await other.resource.set('b', failed)
+      await other.resource.set('b', microtasks)
       await watch.stop()
-      expect(watch.items.at(-1)).toMatchObject({ key: 'b', value: failed })
+      expect(watch.items.at(-1)).toMatchObject({ key: 'b', value: microtasks })
     }
   })
 
   it.each(['expired', 'closed'] as const)('ends when its session has %s and the client gets no other', async (end) => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = one.resource.watch()
     const first = watch.next()
     await settled()
-
     await other.resource.set('a', 1)
     await first
     const second = watch.next()
+
     one.client.end(end)
 
     await expect(second).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 
   it('misses no change if events are lost while the session is alive', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const watch = one.resource.watch()
     const first = watch.next()
     await settled()
@@ -352,21 +321,19 @@ describe('DistributedMap, watched', () => {
     expect((await first).value).toMatchObject({ key: 'a', value: 1 })
 
     const second = watch.next()
-    one.client.miss(true)
+    dropEvents(one.client)
     await other.resource.set('b', 2)
-
-    one.client.miss(false)
+    reportGap(one.client)
     await other.resource.set('c', 3)
+
     expect((await second).value).toMatchObject({ key: 'b', value: 2 })
-    expect((await watch.next()).value).toMatchObject({ key: 'c', value: 3 })
+    expect(await watch.next()).toMatchObject({ value: { key: 'c', value: 3 } })
   })
 
   it('yields all changes from version 0 on, or a gap', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
-
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     await one.resource.set('a', 1)
+
     const types: string[] = []
     for await (const change of other.resource.watch({ from: 0, initial: true })) {
       types.push(change.type)
@@ -381,7 +348,6 @@ describe('DistributedMap, watched', () => {
     const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
     const former = await copycat.create('/it', DistributedMap<string, number>)
     await former.set('a', 1)
-
     const { version } = (await former.getVersioned('a'))!
     await copycat.delete('/it')
 
@@ -394,14 +360,12 @@ describe('DistributedMap, watched', () => {
   })
 
   it('yields changes that happen while it reads missed ones, also if that answer is late', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
     const { client, resource } = one
-
     await resource.onChange(() => undefined)
     await resource.set('a', 0)
 
+    // The other client writes while the answer to the first query is on its way.
     const submit = client.submitQuery.bind(client)
     let write = (): unknown => other.resource.set('a', 1)
     client.submitQuery = async (query, decode) => {
@@ -420,69 +384,79 @@ describe('DistributedMap, watched', () => {
   })
 
   it('waits for a slow reader, and reads the changes that it could not keep from the map', { tags: 'heavy' }, async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedMap<string, number>)
+    const moreThanAWatchKeeps = 1_500
     const watch = one.resource.watch()
     const first = watch.next()
     await settled()
 
-    for (let at = 0; at < 1500; at++) await other.resource.set('a', at)
+    for (let at = 0; at < moreThanAWatchKeeps; at++) await other.resource.set('a', at)
+
     const seen: number[] = []
     for (let next = await first; next.done !== true; next = await watch.next()) {
       if (next.value.type !== 'gap') seen.push(next.value.value!)
-      if (seen.at(-1) === 1499) break
+      if (seen.at(-1) === moreThanAWatchKeeps - 1) break
     }
 
     await watch.return()
 
-    expect(seen).toEqual(Array.from({ length: 1500 }, (_, at) => at))
+    expect(seen).toEqual(Array.from({ length: moreThanAWatchKeeps }, (_, at) => at))
   })
 
   it('ends when its signal fires, and removes its subscription', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
+    const one = await oneClient(DistributedMap<string, number>)
     const controller = new AbortController()
     const next = one.resource.watch({ signal: controller.signal }).next()
     await settled()
 
     const reason = new Error('stop')
     controller.abort(reason)
-    const aborted = { code: 'COPYCAT_ABORTED', cause: reason }
 
+    const aborted = { code: 'COPYCAT_ABORTED', cause: reason }
     await expect(next).rejects.toMatchObject(aborted)
     await expect(one.resource.watch({ signal: controller.signal }).next()).rejects.toMatchObject(aborted)
   })
 
-  it('ends without an error when the client drains, whether it waits, asks for the state or is in the middle of it', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>, 4)
-    const waiting = parties[0]!
-    const reading = parties[1]!
-    const late = parties[2]!
-    const other = parties[3]!
-    for (const key of ['a', 'b']) await other.resource.set(key, 1)
-    const next = waiting.resource.watch().next()
-    await settled()
-    waiting.client.drain()
-    expect(await next).toEqual({ done: true, value: undefined })
+  describe('ends without an error when the client drains', () => {
+    async function mapWithTwoKeys() {
+      const { one, other } = await twoClients(DistributedMap<string, number>)
+      for (const key of ['a', 'b']) await other.resource.set(key, 1)
+      return one
+    }
 
-    const state = reading.resource.watch({ initial: true })
-    const first = state.next()
-    reading.client.drain()
-    expect(await first).toEqual({ done: true, value: undefined })
+    it('while it waits for a change', async () => {
+      const { client, resource } = await mapWithTwoKeys()
+      const next = resource.watch().next()
+      await settled()
 
-    const changes = late.resource.watch({ initial: true })
-    expect(await changes.next()).toMatchObject({ value: { key: 'a' } })
+      client.drain()
 
-    late.client.drain()
-    expect(await changes.next()).toEqual({ done: true, value: undefined })
-    expect(await late.resource.watch().next()).toEqual({ done: true, value: undefined })
+      expect(await next).toEqual(ended)
+    })
+
+    it('while it asks for the state', async () => {
+      const { client, resource } = await mapWithTwoKeys()
+      const first = resource.watch({ initial: true }).next()
+
+      client.drain()
+
+      expect(await first).toEqual(ended)
+    })
+
+    it('in the middle of the state, and so does a later watch', async () => {
+      const { client, resource } = await mapWithTwoKeys()
+      const changes = resource.watch({ initial: true })
+      expect(await changes.next()).toMatchObject({ value: { key: 'a' } })
+
+      client.drain()
+
+      expect(await changes.next()).toEqual(ended)
+      expect(await resource.watch().next()).toEqual(ended)
+    })
   })
 
   it('rejects when the client was lost', async () => {
-    const { parties } = await createFixture(DistributedMap<string, number>)
-    const one = parties[0]!
-
+    const one = await oneClient(DistributedMap<string, number>)
     one.client.failNext(new ClosedError('the client was closed'))
 
     await expect(one.resource.watch().next()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedMultiMap, DistributedSet, DistributedSortedMap } from '../src/index.ts'
 import { createFixture } from '@copycat/resource-manager/testing'
+import { oneClient } from '@copycat/resource-manager/test/worlds'
 
 const refused = { code: 'COPYCAT_CONFIGURATION' }
 
@@ -20,7 +21,7 @@ describe('a value that is missing by mistake', () => {
     new Tenant(),
     undefined,
   ])('does not widen clear(%o) of a sorted map', async (range) => {
-    const map = (await createFixture(DistributedSortedMap<number>)).parties[0]!.resource
+    const { resource: map } = await oneClient(DistributedSortedMap<number>)
     await map.setAll(Object.entries({ 'ada/1': 1, 'bob/1': 2 }))
     await expect(map.clear(range)).rejects.toMatchObject(refused)
     expect(await map.size()).toBe(2)
@@ -42,7 +43,7 @@ describe('a value that is missing by mistake', () => {
   it.each([undefined, 5, { id: 1 }, 'text'])(
     'is not taken for an empty list, so replaceValues(key, %o) removes nothing',
     async (values) => {
-      const map = (await createFixture(DistributedMultiMap<string, number>)).parties[0]!.resource
+      const { resource: map } = await oneClient(DistributedMultiMap<string, number>)
 
       await map.add('a', 1)
 

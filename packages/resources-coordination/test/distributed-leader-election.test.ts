@@ -1,4 +1,5 @@
 import { ResourceClient } from '@copycat/core'
+import { drain, dropEvents, oneClient, reportGap, settled, threeClients, twoClients } from '@copycat/resource-manager/test/worlds'
 import { OverloadedError, QuotaError } from '@copycat/protocol'
 import { createFixture, type StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
@@ -6,7 +7,10 @@ import { AbortedError, ClosedError, type Listener, silentLogger } from '@copycat
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { DistributedLeaderElection } from '../src/index.ts'
-import { drain, settled } from '@copycat/resource-manager/test/worlds'
+
+/** How long a candidate waits before it stands again: after a refusal by the quota, and after its listener has failed. */
+const quotaPause = 1_000
+const failurePause = 1_000
 
 /** An election of this client, and the errors that it logs. */
 async function withLog(
@@ -14,88 +18,87 @@ async function withLog(
 ): Promise<{ readonly election: DistributedLeaderElection; readonly errors: unknown[] }> {
   const errors: unknown[] = []
   const logger = { ...silentLogger, error: (_message: string, error: unknown) => void errors.push(error) }
-  return { election: await new ResourceClient(client, new Serializer(), logger).create('/it', DistributedLeaderElection), errors }
+  const copycat = new ResourceClient(client, new Serializer(), logger)
+
+  return { election: await copycat.create('/it', DistributedLeaderElection), errors }
 }
 
 describe('DistributedLeaderElection', () => {
   it('elects candidates in the order in which they came, each with a higher epoch (Z5)', async () => {
     const { parties } = await createFixture(DistributedLeaderElection, 3)
-    const won: (readonly [party: number, epoch: number])[] = []
+    const observer = parties[1]!.resource
+    const won: { readonly party: number; readonly epoch: number }[] = []
+    for (const [party, { resource }] of parties.entries()) await resource.onElection((epoch) => won.push({ party, epoch }))
 
-    for (const [at, { resource }] of parties.entries()) await resource.onElection((epoch) => won.push([at, epoch]))
     for (let round = 0; round < 7; round++) {
       await settled()
       expect(won).toHaveLength(round + 1)
 
-      const [party, epoch] = won.at(-1)!
-      expect(party).toBe(round % 3)
-      expect(await parties[1]!.resource.isLeader(epoch)).toBe(true)
-      expect(await parties[1]!.resource.leader()).toEqual({ epoch, session: parties[party]!.client.session, data: undefined })
+      const { party, epoch } = won.at(-1)!
+      expect(party).toBe(round % parties.length)
+      expect(await observer.isLeader(epoch)).toBe(true)
+      expect(await observer.leader()).toEqual({ epoch, session: parties[party]!.client.session, data: undefined })
 
       await parties[party]!.resource.resign()
-      expect(await parties[1]!.resource.isLeader(epoch)).toBe(false)
+      expect(await observer.isLeader(epoch)).toBe(false)
     }
 
-    const epochs = won.map(([, epoch]) => epoch)
-
+    const epochs = won.map(({ epoch }) => epoch)
     expect(epochs).toEqual([...new Set(epochs)].sort((a, b) => a - b))
   })
 
   it('says who leads, with the data of the candidate, and emits each change', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection<{ readonly host: string }>, 3)
-    const [one, other, third] = parties.map(({ resource }) => resource)
+    const { one, other, third } = await threeClients(DistributedLeaderElection<{ readonly host: string }>)
     const reported: unknown[] = []
-    const listener = await third!.onChange((leader) => reported.push(leader))
+    const listener = await third.resource.onChange((leader) => reported.push(leader))
 
-    const leadership = await one!.campaign({ data: { host: 'a' } })
-    const first = { epoch: leadership.epoch, session: parties[0]!.client.session, data: { host: 'a' } }
-    expect(await third!.leader()).toEqual(first)
+    const leadership = await one.resource.campaign({ data: { host: 'a' } })
+    const first = { epoch: leadership.epoch, session: one.client.session, data: { host: 'a' } }
+    expect(await third.resource.leader()).toEqual(first)
 
     const epochs: number[] = []
-    await other!.onElection((epoch) => epochs.push(epoch), { data: { host: 'b' } })
+    await other.resource.onElection((epoch) => epochs.push(epoch), { data: { host: 'b' } })
     await leadership.resign()
     await settled()
+    const second = { epoch: epochs[0], session: other.client.session, data: { host: 'b' } }
+    expect(await third.resource.leader()).toEqual(second)
 
-    const second = { epoch: epochs[0], session: parties[1]!.client.session, data: { host: 'b' } }
-    expect(await third!.leader()).toEqual(second)
-
-    parties[1]!.client.end('expired')
+    other.client.end('expired')
     await settled()
     expect(reported).toEqual([first, second, undefined])
 
-    await third!.campaign()
+    await third.resource.campaign()
     await settled()
-    expect(reported.at(-1)).toMatchObject({ session: parties[2]!.client.session, data: undefined })
+    expect(reported.at(-1)).toMatchObject({ session: third.client.session, data: undefined })
 
     listener.close()
-    expect(await third!.leader()).toMatchObject({ data: undefined })
+    expect(await third.resource.leader()).toMatchObject({ data: undefined })
   })
 
   it('ends the listeners of a deleted election', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection, 2)
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const reported: string[] = []
+    await one.resource.onChange(() => reported.push('changed'), { onDelete: () => reported.push('deleted') })
+    await one.resource.campaign()
 
-    await parties[0]!.resource.onChange(() => reported.push('changed'), { onDelete: () => reported.push('deleted') })
-    await parties[0]!.resource.campaign()
-    await parties[1]!.copycat.delete('/it', { force: true })
+    await other.copycat.delete('/it', { force: true })
     await settled()
 
     expect(reported).toEqual(['changed', 'deleted'])
   })
 
   it('runs the job of the leader once at a time, and elects the candidate again only after the job has ended', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const jobs: { readonly signal: AbortSignal; readonly end: () => void }[] = []
     const job = (_epoch: number, signal: AbortSignal): Promise<void> =>
       new Promise((end) => {
         jobs.push({ signal, end })
       })
+    const jobStates = (): string[] => jobs.map(({ signal }) => (signal.aborted ? 'told to stop' : 'leading'))
 
     await one.resource.onElection(job)
     await settled()
-    expect(jobs.map(({ signal }) => signal.aborted)).toEqual([false])
+    expect(jobStates()).toEqual(['leading'])
 
     one.client.suspend()
     await settled()
@@ -103,25 +106,22 @@ describe('DistributedLeaderElection', () => {
     one.client.end('expired')
     one.client.recover()
     await settled()
-    expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true])
+    expect(jobStates()).toEqual(['told to stop'])
     expect(await other.resource.leader()).toBeUndefined()
 
     jobs[0]!.end()
     await settled()
-    expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, false])
+    expect(jobStates()).toEqual(['told to stop', 'leading'])
     expect(await other.resource.leader()).toMatchObject({ session: one.client.session })
 
     await one.resource.resign()
     await settled()
-    expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, true])
+    expect(jobStates()).toEqual(['told to stop', 'told to stop'])
     expect(await other.resource.leader()).toBeUndefined()
   })
 
   it('does not register a candidate again whose listener was closed while it was busy', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
-
+    const { one, other } = await twoClients(DistributedLeaderElection)
     let end = (): void => undefined
     const candidacy = await one.resource.onElection(
       () =>
@@ -139,14 +139,12 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('removes a candidate whose listener is closed, whether it waits or leads', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const won: string[] = []
     const first = await one.resource.onElection(() => won.push('first'))
     const second = await one.resource.onElection(() => won.push('second'))
-
     await other.resource.onElection(() => won.push('third'))
+
     second.close()
     await settled()
     first.close()
@@ -157,35 +155,31 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('reports a lost leadership before another candidate is elected, and keeps the candidate', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const reported: string[] = []
-    one.resource.onLoss((epoch) => reported.push(`lost ${epoch > 0}`))
-
+    one.resource.onLoss((epoch) => reported.push(epoch > 0 ? 'lost' : 'lost without an epoch'))
     await one.resource.onElection(() => reported.push('one'))
     await settled()
     await other.resource.onElection(() => reported.push('other'))
+
     one.client.suspend()
-    expect(reported).toEqual(['one', 'lost true'])
+    expect(reported).toEqual(['one', 'lost'])
 
     await settled()
-    expect(reported).toEqual(['one', 'lost true', 'other'])
+    expect(reported).toEqual(['one', 'lost', 'other'])
 
     await other.resource.resign()
     await settled()
-    expect(reported).toEqual(['one', 'lost true', 'other', 'one'])
+    expect(reported).toEqual(['one', 'lost', 'other', 'one'])
   })
 
   it('keeps its candidates in a new session, after all others', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const reported: string[] = []
-
     await one.resource.onElection(() => reported.push('one'))
     await other.resource.onElection(() => reported.push('other'))
     await settled()
+
     one.client.end('expired')
     await settled()
 
@@ -200,10 +194,8 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('keeps its candidates in a new session although the cluster is overloaded at first', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
+    const one = await oneClient(DistributedLeaderElection)
     let won = 0
-
     await one.resource.onElection(() => won++)
     await settled()
     one.client.end('expired')
@@ -217,10 +209,8 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('keeps its candidates in a new session although the cluster is over quota for a while', async () => {
-    const { cluster, parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
+    const { cluster, ...one } = await oneClient(DistributedLeaderElection)
     let won = 0
-
     await one.resource.onElection(() => won++)
     await settled()
     one.client.end('expired')
@@ -229,16 +219,14 @@ describe('DistributedLeaderElection', () => {
     one.client.failNext(new QuotaError('on purpose'))
     one.client.recover()
     await settled()
-    cluster.advance(1_000)
+    cluster.advance(quotaPause)
     await settled()
 
     expect(won).toBe(2)
   })
 
   it('does not register a candidate again that was closed while the cluster was overloaded', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const candidacy = await one.resource.onElection(() => undefined)
     await settled()
 
@@ -254,19 +242,16 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('keeps a leader that has missed events, and registers it only once', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const reported: string[] = []
-
     await one.resource.onElection(() => reported.push('one'))
     await settled()
-
     await other.resource.onElection(() => reported.push('other'))
-    one.client.miss(true)
-    one.client.miss(false)
-    other.client.miss(true)
-    other.client.miss(false)
+
+    dropEvents(one.client)
+    reportGap(one.client)
+    dropEvents(other.client)
+    reportGap(other.client)
     await settled()
 
     await one.resource.resign()
@@ -278,10 +263,7 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('calls onDelete of each candidate once, also if it missed the event, but not of a closed one', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection, 3)
-    const one = parties[0]!
-    const other = parties[1]!
-    const third = parties[2]!
+    const { one, other, third } = await threeClients(DistributedLeaderElection)
     const reported: string[] = []
     const stand = (party: typeof one, name: string): Promise<Listener> =>
       party.resource.onElection(() => reported.push(`${name} won`), { onDelete: () => reported.push(`${name} ended`) })
@@ -294,28 +276,27 @@ describe('DistributedLeaderElection', () => {
     withdrawn.close()
     await settled()
 
-    third.client.miss(true)
+    dropEvents(third.client)
     await other.copycat.delete('/it', { force: true })
     await settled()
     expect([...reported].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
 
-    third.client.miss(false)
+    reportGap(third.client)
     await settled()
 
-    for (const { client } of [one, other, third]) client.miss(false)
+    for (const { client } of [one, other, third]) reportGap(client)
     await settled()
     expect(reported.slice(3)).toEqual(['missing ended'])
+
     await expect(stand(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect(reported).toHaveLength(4)
   })
 
   it('does not register a candidate again while its client drains', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
-
+    const { one, other } = await twoClients(DistributedLeaderElection)
     await one.resource.onElection(() => undefined)
     await settled()
+
     drain(one.client)
     await one.resource.resign()
     await settled()
@@ -323,10 +304,8 @@ describe('DistributedLeaderElection', () => {
     expect(await other.resource.leader()).toBeUndefined()
   })
 
-  it('returns a leadership with epoch and signal, which ends with its block', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+  it('returns a leadership that ends with its block, and elects no aborted campaign', async () => {
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const controller = new AbortController()
 
     {
@@ -337,11 +316,17 @@ describe('DistributedLeaderElection', () => {
       controller.abort()
       await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     }
+
     await settled()
     expect(await other.resource.leader()).toBeUndefined()
+  })
 
-    const leadership = await other.resource.campaign()
-    other.client.end('expired')
+  it('ends a leadership with its session', async () => {
+    const { client, resource } = await oneClient(DistributedLeaderElection)
+    const leadership = await resource.campaign()
+
+    client.end('expired')
+
     expect(() => leadership.epoch).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
     expect(leadership.signal.aborted).toBe(true)
   })
@@ -357,13 +342,11 @@ describe('DistributedLeaderElection', () => {
   ])(
     'gives another candidate its turn when the listener %s, and makes the first one a candidate again later',
     async (_, fail) => {
-      const { cluster, parties } = await createFixture(DistributedLeaderElection)
-      const { client } = parties[0]!
-      const other = parties[1]!
-      const { election: one, errors } = await withLog(client)
+      const { cluster, one, other } = await twoClients(DistributedLeaderElection)
+      const { election, errors } = await withLog(one.client)
       let runs = 0
 
-      await one.onElection(() => {
+      await election.onElection(() => {
         runs += 1
         return fail()
       })
@@ -372,7 +355,7 @@ describe('DistributedLeaderElection', () => {
       expect(errors).toEqual([new Error('on purpose')])
 
       const leadership = await other.resource.campaign()
-      cluster.advance(999)
+      cluster.advance(failurePause - 1)
       await leadership.resign()
       await settled()
       expect(runs).toBe(1)
@@ -384,8 +367,8 @@ describe('DistributedLeaderElection', () => {
   )
 
   it('does not let a failed candidate stand again that was closed meanwhile', async () => {
-    const { cluster, parties } = await createFixture(DistributedLeaderElection)
-    const { election } = await withLog(parties[0]!.client)
+    const { cluster, client } = await oneClient(DistributedLeaderElection)
+    const { election } = await withLog(client)
     let runs = 0
     const candidacy = await election.onElection(() => {
       runs += 1
@@ -394,16 +377,14 @@ describe('DistributedLeaderElection', () => {
     await settled()
 
     candidacy.close()
-    cluster.advance(2_000)
+    cluster.advance(2 * failurePause)
     await settled()
 
     expect(runs).toBe(1)
   })
 
   it('signals the listener to stop when the client drains, and says when it has stopped', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLeaderElection)
     const { election, errors } = await withLog(one.client)
     let finish = (): void => undefined
 
@@ -421,7 +402,9 @@ describe('DistributedLeaderElection', () => {
 
     one.client.drain()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    expect((await other.resource.campaign()).signal.aborted).toBe(false)
+
+    const successor = await other.resource.campaign()
+    expect(successor.signal.aborted).toBe(false)
     expect(one.client.hasWork).toBe(true)
 
     finish()
@@ -431,20 +414,23 @@ describe('DistributedLeaderElection', () => {
   })
 
   it.each([
-    ['the reason of its signal', (signal: AbortSignal) => Promise.reject(signal.reason as Error), 0],
-    ['an aborted call', (signal: AbortSignal) => Promise.reject(new AbortedError('', { cause: signal.reason })), 0],
-    ['a call of a closed client', () => Promise.reject(new ClosedError('the client is closed')), 0],
-    ['another error', () => Promise.reject(new Error('on purpose')), 1],
-  ])('when the leadership is over and the listener ends with %s', async (_, end, logged) => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
+    { ending: 'the reason of its signal', logged: 0, end: (signal: AbortSignal) => Promise.reject(signal.reason as Error) },
+    {
+      ending: 'an aborted call',
+      logged: 0,
+      end: (signal: AbortSignal) => Promise.reject(new AbortedError('', { cause: signal.reason })),
+    },
+    { ending: 'a call of a closed client', logged: 0, end: () => Promise.reject(new ClosedError('the client is closed')) },
+    { ending: 'another error', logged: 1, end: () => Promise.reject(new Error('on purpose')) },
+  ])('logs $logged errors if the listener of a former leader ends with $ending', async ({ end, logged }) => {
+    const one = await oneClient(DistributedLeaderElection)
     const { election, errors } = await withLog(one.client)
-
     await election.onElection(async (_epoch, signal) => {
       await new Promise((resolve) => signal.addEventListener('abort', resolve))
       await end(signal)
     })
     await settled()
+
     await election.resign()
     await settled()
 
@@ -452,8 +438,7 @@ describe('DistributedLeaderElection', () => {
   })
 
   it('registers a candidate again that lost its leadership before its listener was called', async () => {
-    const { parties } = await createFixture(DistributedLeaderElection)
-    const one = parties[0]!
+    const one = await oneClient(DistributedLeaderElection)
     const other = await new ResourceClient(one.client, new Serializer()).create('/other', DistributedLeaderElection)
     const reported: string[] = []
 

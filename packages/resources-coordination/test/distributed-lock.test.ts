@@ -1,15 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
-import { drain, settled } from '@copycat/resource-manager/test/worlds'
-import { createFixture } from '@copycat/resource-manager/testing'
+import { drain, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 
 const notHeld = { code: 'COPYCAT_NOT_HELD', message: expect.stringContaining('release() on the handle') as string }
 
 describe('DistributedLock', () => {
   it('can be unlocked by several tasks that share an instance', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const order: string[] = []
 
     await Promise.all(
@@ -33,14 +30,12 @@ describe('DistributedLock', () => {
   it.each(['before', 'after'])(
     'refuses unlock() of a task that has lost it, when another task began to wait %s the grant and has it now',
     async (when) => {
-      const { parties } = await createFixture(DistributedLock)
-      const one = parties[0]!
-      const other = parties[1]!
+      const { one, other } = await twoClients(DistributedLock)
       const first = one.resource.lock()
-
       if (when === 'after') await first
       const waiting = one.resource.lock()
       await settled()
+
       one.client.suspend()
 
       const next = await waiting
@@ -53,13 +48,11 @@ describe('DistributedLock', () => {
   )
 
   it('shows every client who holds it, and how many wait', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
-
     const next = other.resource.lock()
     await settled()
+
     for (const { resource } of [one, other]) {
       expect(await resource.holders()).toEqual([{ token: handle.token, session: one.client.session }])
       expect(await resource.waiting()).toBe(1)
@@ -73,9 +66,7 @@ describe('DistributedLock', () => {
   })
 
   it('can be locked and unlocked repeatedly, also after a failed call', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
 
     for (let turn = 0; turn < 2; turn++) {
       await expect(one.resource.lock({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
@@ -87,9 +78,7 @@ describe('DistributedLock', () => {
   })
 
   it('can be released but not locked by a draining client', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const next = other.resource.lock()
     await settled()

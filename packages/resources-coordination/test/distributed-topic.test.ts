@@ -1,8 +1,8 @@
 import type { Listener } from '@copycat/utils'
+import { numRuns, oneClient, settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedTopic } from '../src/index.ts'
-import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 describe('DistributedTopic', () => {
@@ -51,8 +51,7 @@ describe('DistributedTopic', () => {
   })
 
   it('keeps the order of the messages of one session, which gets them too', async () => {
-    const { parties } = await createFixture(DistributedTopic<{ n: number }>)
-    const one = parties[0]!
+    const one = await oneClient(DistributedTopic<{ n: number }>)
     const received: number[] = []
 
     await one.resource.onMessage(({ n }) => received.push(n))

@@ -1,11 +1,22 @@
 import { OverloadedError, QuotaError } from '@copycat/protocol'
+import {
+  dropEvents,
+  numRuns,
+  oneClient,
+  reportGap,
+  settled,
+  threeClients,
+  twoClients,
+} from '@copycat/resource-manager/test/worlds'
 import { TimeoutError } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { DistributedBarrier, DistributedCountDownLatch, DistributedGroup, type GroupMembership } from '../src/index.ts'
-import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
+
+/** How long a member waits before it joins again after a refusal by the quota. */
+const quotaPause = 1_000
 
 type Outcome = 'waiting' | 'through' | 'broken' | 'failed'
 
@@ -42,6 +53,7 @@ describe('DistributedCountDownLatch', () => {
       for (const { kind, party, which } of steps) {
         const { resource, client } = parties[party]!
         const waiting = waiters.filter(({ expected }) => expected === 'waiting')
+
         if (kind === 'set') {
           expect(await resource.trySetCount(which + 1)).toBe(count === 0)
           if (count === 0) count = which + 1
@@ -73,56 +85,47 @@ describe('DistributedCountDownLatch', () => {
   })
 
   it('resolves a wait that has missed the event', async () => {
-    const { parties } = await createFixture(DistributedCountDownLatch)
-    const waiter = parties[0]!
-    const other = parties[1]!
-
+    const { one: waiter, other } = await twoClients(DistributedCountDownLatch)
     await waiter.resource.trySetCount(1)
     const waiting = waiter.resource.await()
     await settled()
 
-    waiter.client.miss(true)
+    dropEvents(waiter.client)
     await other.resource.countDown()
-    waiter.client.miss(false)
+    reportGap(waiter.client)
 
     await expect(waiting).resolves.toBe(undefined)
   })
 })
 
 describe('DistributedBarrier', () => {
-  it('does not let a party that has missed events arrive twice', async () => {
-    for (let hops = 0; hops < 10; hops++) {
-      const { parties } = await createFixture(DistributedBarrier)
-      const waiter = parties[0]!
-      const other = parties[1]!
-      await waiter.resource.initialize(2)
+  it.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9])('counts a party once if the round ends %i microtasks after a gap', async (hops) => {
+    const { one: waiter, other } = await twoClients(DistributedBarrier)
+    await waiter.resource.initialize(2)
 
-      const first = waiter.resource.await()
-      await settled()
-      waiter.client.miss(false)
+    const first = waiter.resource.await()
+    await settled()
+    reportGap(waiter.client)
 
-      // The last party arrives while the first one checks its request.
-      for (let hop = 0; hop < hops; hop++) await Promise.resolve()
-      expect(await Promise.all([first, other.resource.await()])).toEqual([1, 1])
+    // The last party arrives while the first one checks its request.
+    for (let hop = 0; hop < hops; hop++) await Promise.resolve()
+    expect(await Promise.all([first, other.resource.await()])).toEqual([1, 1])
 
-      await settled()
-      expect(await other.resource.waiting()).toBe(0)
-    }
+    await settled()
+    expect(await other.resource.waiting()).toBe(0)
   })
 
   it('rejects with an unknown outcome if it is deleted after a round whose event was missed', async () => {
-    const { parties } = await createFixture(DistributedBarrier)
-    const waiter = parties[0]!
-    const other = parties[1]!
+    const { one: waiter, other } = await twoClients(DistributedBarrier)
     await waiter.resource.initialize(2)
-
     const waiting = waiter.resource.await()
     await settled()
-    waiter.client.miss(true)
+
+    dropEvents(waiter.client)
     expect(await other.resource.await()).toBe(1)
 
     await other.copycat.delete('/it')
-    waiter.client.miss(false)
+    reportGap(waiter.client)
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
   })
 
@@ -142,18 +145,21 @@ describe('DistributedBarrier', () => {
       for (const { kind, party, which } of steps) {
         const { resource, client } = parties[party]!
         const waiting = waiters.filter(({ expected }) => expected === 'waiting')
+
         if (kind === 'arrive') {
           const waiter = startWaiting(resource, party)
           waiters.push(waiter)
-          if (waiting.length === 2) for (const each of [...waiting, waiter]) each.expected = 'through'
+          const isComplete = waiting.length + 1 === parties.length
+          if (isComplete) for (const each of [...waiting, waiter]) each.expected = 'through'
         } else {
           const leaving = kind === 'abort' ? waiting.slice(which, which + 1) : waiting.filter((waiter) => waiter.party === party)
           if (kind === 'end') {
             client.end('expired')
             client.recover()
+          } else {
+            for (const waiter of leaving) waiter.controller.abort()
           }
 
-          for (const waiter of leaving) if (kind === 'abort') waiter.controller.abort()
           if (leaving.length > 0) for (const waiter of waiting) waiter.expected = leaving.includes(waiter) ? 'failed' : 'broken'
         }
 
@@ -166,24 +172,27 @@ describe('DistributedBarrier', () => {
     await fc.assert(property, { numRuns })
   })
 
-  it('keeps the first number of parties, and refuses arrivals before it is set', async () => {
-    const { parties } = await createFixture(DistributedBarrier)
-    const one = parties[0]!
-    const other = parties[1]!
+  it('refuses arrivals before the number of parties is set', async () => {
+    const one = await oneClient(DistributedBarrier)
 
     await expect(one.resource.await()).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
     expect(await one.resource.parties()).toBe(0)
+  })
+
+  it('keeps the first number of parties for all rounds, and warns of another', async () => {
+    const { one, other } = await twoClients(DistributedBarrier)
+
     expect(await one.resource.initialize(2)).toBe(2)
     expect(await other.resource.initialize(5)).toBe(2)
     expect(takeWarnings()).toEqual([expect.stringMatching(/has 2 parties.*setParties\(5\)/)])
+
+    // Each wait resolves with the number of its round.
     expect(await Promise.all([one.resource.await(), other.resource.await()])).toEqual([1, 1])
     expect(await Promise.all([one.resource.await(), other.resource.await()])).toEqual([2, 2])
   })
 
   it('takes another number of parties in the middle of a round', async () => {
-    const { parties } = await createFixture(DistributedBarrier)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedBarrier)
     await one.resource.initialize(2)
     await one.resource.setParties(3)
 
@@ -238,7 +247,9 @@ describe('DistributedGroup', () => {
         const present = await watching.members()
         expect(present.map(({ metadata }) => metadata)).toEqual(members.map(({ name }) => name))
         expect(present.map(({ session }) => session)).toEqual(members.map((one) => parties[one.party]!.client.session))
-        expect((await watching.oldest())?.metadata).toBe(members[0]?.name)
+
+        const oldest = await watching.oldest()
+        expect(oldest?.metadata).toBe(members[0]?.name)
       }
 
       expect(reported).toEqual(expected)
@@ -248,15 +259,13 @@ describe('DistributedGroup', () => {
   })
 
   it('keeps a member that has missed events, and only once', async () => {
-    const { parties } = await createFixture(DistributedGroup<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedGroup<string>)
     const reported: string[] = []
     const membership = await one.resource.join('here')
-
     await one.resource.onLeave(({ metadata }) => reported.push(metadata), { onGap: () => reported.push('gap') })
-    one.client.miss(true)
-    one.client.miss(false)
+
+    dropEvents(one.client)
+    reportGap(one.client)
     await settled()
     expect(await other.resource.members()).toHaveLength(1)
 
@@ -265,48 +274,54 @@ describe('DistributedGroup', () => {
     expect(reported).toEqual(['gap', 'here'])
   })
 
-  it('removes a member whose join failed, and keeps one while the cluster is overloaded', async () => {
-    const { parties } = await createFixture(DistributedGroup<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+  it('removes a member whose join failed', async () => {
+    const { one, other } = await twoClients(DistributedGroup<string>)
+
     one.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
     await expect(one.resource.join('ghost')).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
     await settled()
     expect(await other.resource.members()).toEqual([])
+  })
 
+  it('adds a member again in a new session although the cluster is overloaded at first', async () => {
+    const { one, other } = await twoClients(DistributedGroup<string>)
     const membership = await one.resource.join('one')
+
     one.client.end('expired')
     one.client.failNext(new OverloadedError('on purpose'))
     one.client.recover()
     await settled()
+
     expect(await other.resource.members()).toEqual([{ id: membership.id, session: one.client.session, metadata: 'one' }])
+  })
+
+  it('can be left after the session has ended', async () => {
+    const one = await oneClient(DistributedGroup<string>)
+    const membership = await one.resource.join('one')
 
     one.client.end('expired')
-    await membership.leave()
+
+    await expect(membership.leave()).resolves.toBeUndefined()
   })
 
   it('adds a member again in a new session although the cluster is over quota for a while', async () => {
-    const { cluster, parties } = await createFixture(DistributedGroup<string>)
-    const one = parties[0]!
-    const other = parties[1]!
-
+    const { cluster, one, other } = await twoClients(DistributedGroup<string>)
     await one.resource.join('one')
+
     one.client.end('expired')
     one.client.failNext(new QuotaError('on purpose'))
     one.client.recover()
     await settled()
     expect(await other.resource.members()).toEqual([])
 
-    cluster.advance(1_000)
+    cluster.advance(quotaPause)
     await settled()
     expect(await other.resource.members()).toHaveLength(1)
   })
 
   it('does not add a member again that leaves while the cluster is overloaded', async () => {
-    const { parties } = await createFixture(DistributedGroup<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedGroup<string>)
     const membership = await one.resource.join('one')
 
     one.client.end('expired')
@@ -319,10 +334,7 @@ describe('DistributedGroup', () => {
   })
 
   it('calls onDelete of each member once, also if it missed the event, but not of one that has left', async () => {
-    const { parties } = await createFixture(DistributedGroup<string>, 3)
-    const one = parties[0]!
-    const other = parties[1]!
-    const third = parties[2]!
+    const { one, other, third } = await threeClients(DistributedGroup<string>)
     const reported: string[] = []
     const join = (party: typeof one, name: string): Promise<GroupMembership> =>
       party.resource.join(name, { onDelete: () => reported.push(name) })
@@ -334,27 +346,28 @@ describe('DistributedGroup', () => {
 
     const leaver = await join(one, 'left')
     await leaver.leave()
-    third.client.miss(true)
+
+    dropEvents(third.client)
     await other.copycat.delete('/it')
     await settled()
     expect([...reported].sort()).toEqual(['listener', 'one', 'other'])
 
-    for (const { client } of [one, other, third]) client.miss(false)
+    for (const { client } of [one, other, third]) reportGap(client)
     await settled()
     expect(reported.slice(3)).toEqual(['missing'])
+
     await expect(join(one, 'late')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect(reported).toHaveLength(4)
   })
 
   it('is left at the end of a block', async () => {
-    const { parties } = await createFixture(DistributedGroup<string>)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedGroup<string>)
 
     {
       await using membership = await one.resource.join('here')
-      expect((await other.resource.oldest())?.id).toBe(membership.id)
+      expect(await other.resource.oldest()).toMatchObject({ id: membership.id })
     }
+
     expect(await other.resource.members()).toEqual([])
   })
 })

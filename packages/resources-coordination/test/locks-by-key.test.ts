@@ -1,5 +1,5 @@
-import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture, type ResourceFixture } from '@copycat/resource-manager/testing'
+import { oneClient, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { memoryOf } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
@@ -49,27 +49,27 @@ describe('the lock of a key', () => {
   })
 
   it('is independent of other keys and of the lock without a key', async () => {
-    const [one, other] = (await createFixture(DistributedLock)).parties
+    const { one, other } = await twoClients(DistributedLock)
     const keys = ['a', 'b', '', '\ud800', '\ud801', 'é'.repeat(20_000)]
-    const handles = [await one!.resource.lock()]
+    const handles = [await one.resource.lock()]
 
-    for (const key of keys) handles.push((await one!.resource.forKey(key).tryLock())!)
-    for (const key of keys) expect(await other!.resource.forKey(key).tryLock()).toBeUndefined()
+    for (const key of keys) handles.push((await one.resource.forKey(key).tryLock())!)
+    for (const key of keys) expect(await other.resource.forKey(key).tryLock()).toBeUndefined()
 
-    const a = other!.resource.forKey('a')
-    const b = other!.resource.forKey('b')
+    const a = other.resource.forKey('a')
+    const b = other.resource.forKey('b')
     const next = a.lock()
 
     await handles[0]!.release()
     await handles[2]!.release()
     expect(await a.isLocked()).toBe(true)
     expect(await b.isLocked()).toBe(false)
-    expect(await other!.resource.isLocked()).toBe(false)
+    expect(await other.resource.isLocked()).toBe(false)
 
     expect(await a.waiting()).toBe(1)
     expect(await b.waiting()).toBe(0)
-    expect(await other!.resource.waiting()).toBe(0)
-    expect(await a.holders()).toEqual([{ token: handles[1]!.token, session: one!.client.session }])
+    expect(await other.resource.waiting()).toBe(0)
+    expect(await a.holders()).toEqual([{ token: handles[1]!.token, session: one.client.session }])
     expect(await b.holders()).toEqual([])
 
     await handles[1]!.release()
@@ -79,14 +79,14 @@ describe('the lock of a key', () => {
   })
 
   it('has rising tokens although the key is forgotten in between', async () => {
-    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    const { resource } = await oneClient(DistributedLock)
     const first = await resource.forKey('a').withLock(({ token }) => token)
 
     expect(await resource.forKey('a').withLock(({ token }) => token)).toBeGreaterThan(first)
   })
 
   it('keeps its key and its default options, in whichever order they are set', async () => {
-    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    const { resource } = await oneClient(DistributedLock)
     await resource.forKey('a').withOptions({ timeout: 100 }).lock()
     expect(await resource.forKey('a').isLocked()).toBe(true)
     expect(await resource.isLocked()).toBe(false)
@@ -96,18 +96,18 @@ describe('the lock of a key', () => {
   })
 
   it.each([17, undefined, null, {}])('refuses the key %o', async (key) => {
-    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    const { resource } = await oneClient(DistributedLock)
     expect(() => resource.forKey(key as string)).toThrow('must be a string')
   })
 
   it('guards a transaction, keeps the resource from being deleted, and is lost if that is forced', async () => {
-    const [one, other] = (await createFixture(DistributedLock)).parties
-    const handle = await one!.resource.forKey('a').lock()
+    const { one, other } = await twoClients(DistributedLock)
+    const handle = await one.resource.forKey('a').lock()
 
-    await one!.copycat.transaction((t) => t.require(handle))
-    await expect(other!.copycat.delete('/it')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD' })
+    await one.copycat.transaction((t) => t.require(handle))
+    await expect(other.copycat.delete('/it')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD' })
 
-    await other!.copycat.delete('/it', { force: true })
+    await other.copycat.delete('/it', { force: true })
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })

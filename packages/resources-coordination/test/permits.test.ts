@@ -1,5 +1,6 @@
 import { OverloadedError } from '@copycat/protocol'
-import { createFixture, type StateMachineClient } from '@copycat/resource-manager/testing'
+import { dropEvents, oneClient, reportGap, settled, twoClients } from '@copycat/resource-manager/test/worlds'
+import { type StateMachineClient } from '@copycat/resource-manager/testing'
 import { TimeoutError } from '@copycat/utils'
 import { ResourceClient } from '@copycat/core'
 import { Serializer } from '@copycat/serializer'
@@ -7,7 +8,6 @@ import { describe, expect, it } from 'vitest'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { DistributedLock, DistributedSemaphore } from '../src/index.ts'
 import { behavesAsAList, lockBehavesAsAList, readWriteLock, semaphore } from './permit-model.ts'
-import { settled } from '@copycat/resource-manager/test/worlds'
 
 describe('permits', () => {
   it('of a lock are granted in the order of the requests, with aborted calls and lost sessions', () => lockBehavesAsAList())
@@ -34,21 +34,28 @@ function holdCommands(client: StateMachineClient): () => void {
 
 describe('DistributedLock', () => {
   it('is not reentrant', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const handle = await one.resource.lock()
-    expect(await one.resource.tryLock()).toBeUndefined()
+    const one = await oneClient(DistributedLock)
+    await one.resource.lock()
 
-    const second = one.resource.lock()
+    expect(await one.resource.tryLock()).toBeUndefined()
+  })
+
+  it('stays with its next holder if a handle is released twice', async () => {
+    const one = await oneClient(DistributedLock)
+    const handle = await one.resource.lock()
+    const waiting = one.resource.lock()
+
     await handle.release()
     await handle.release()
-    expect((await second).token).toBeGreaterThan(handle.signal.aborted ? 0 : Infinity)
+
+    const next = await waiting
+    expect(handle.signal.aborted).toBe(true)
+    expect(next.token).toBeGreaterThan(0)
+    expect(await one.resource.isLocked()).toBe(true)
   })
 
   it('is not granted twice if two resource clients use one session (Z3)', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const beside = await new ResourceClient(one.client, new Serializer()).create('/it', DistributedLock)
     const handle = await one.resource.lock()
     const { token } = handle
@@ -63,9 +70,8 @@ describe('DistributedLock', () => {
   })
 
   it('can be unlocked only by the instance that holds it', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
+
     await expect(one.resource.unlock()).rejects.toMatchObject({ code: 'COPYCAT_NOT_HELD', outcome: 'not-applied' })
 
     await one.resource.lock()
@@ -78,21 +84,18 @@ describe('DistributedLock', () => {
   })
 
   it('is released at the end of a block', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
 
     {
       await using handle = await one.resource.lock()
       expect(handle.token).toBeGreaterThan(0)
     }
+
     expect(await other.resource.tryLock()).toBeDefined()
   })
 
   it('ends a lock before the cluster can grant the lock again, and releases it if the session is alive (Z4)', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const next = other.resource.lock()
 
@@ -106,16 +109,15 @@ describe('DistributedLock', () => {
   })
 
   it('checks the clock when the token is read, not only the signal', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
+    const one = await oneClient(DistributedLock)
     let isValid = true
-
     Object.defineProperty(one.client, 'lease', {
       value: { signal: new AbortController().signal, isValid: () => isValid, hold: () => ({ close() {} }) },
     })
-
     const handle = await one.resource.lock()
+
     isValid = false
+
     expect(() => handle.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))
     expect(handle.signal.aborted).toBe(true)
     await expect(one.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
@@ -125,9 +127,7 @@ describe('DistributedLock', () => {
   })
 
   it('releases a lock that was granted after the call was aborted', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const controller = new AbortController()
     const waiting = other.resource.lock({ signal: controller.signal })
@@ -135,38 +135,51 @@ describe('DistributedLock', () => {
 
     const releasing = handle.release()
     controller.abort(new Error('enough'))
+
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'unknown' })
 
     await releasing
     await settled()
     expect(await one.resource.isLocked()).toBe(false)
-    await expect(other.resource.lock({ signal: controller.signal })).rejects.toMatchObject({
+  })
+
+  it('refuses a call whose signal has already fired', async () => {
+    const { resource } = await oneClient(DistributedLock)
+
+    await expect(resource.lock({ signal: AbortSignal.abort() })).rejects.toMatchObject({
       code: 'COPYCAT_ABORTED',
       outcome: 'not-applied',
     })
   })
 
-  it('is released although the cluster is overloaded at first or the signal of the client has fired', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
-    const overloaded = new OverloadedError('on purpose')
+  it('is released although the cluster is overloaded at first', async () => {
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
+    one.client.failNext(new OverloadedError('on purpose'))
 
-    one.client.failNext(overloaded)
     await handle.release()
 
-    const lapsed = await one.resource.lock()
-    one.client.failNext(overloaded)
+    expect(await other.resource.tryLock()).toBeDefined()
+  })
+
+  it('is released when its session is in doubt, although the cluster is overloaded at first', async () => {
+    const { one, other } = await twoClients(DistributedLock)
+    const handle = await one.resource.lock()
+    one.client.failNext(new OverloadedError('on purpose'))
+
     one.client.suspend()
     await settled()
-    expect(lapsed.signal.aborted).toBe(true)
 
+    expect(handle.signal.aborted).toBe(true)
+    expect(await other.resource.tryLock()).toBeDefined()
+  })
+
+  it('withdraws a request although the default signal of the instance has fired', async () => {
+    const { one, other } = await twoClients(DistributedLock)
     const held = await other.resource.lock()
-
-    // This signal applies to all calls of the client. It must not prevent the client from ending its request.
     const controller = new AbortController()
     const waiting = one.resource.withOptions({ signal: controller.signal }).lock()
+
     controller.abort()
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
 
@@ -175,47 +188,46 @@ describe('DistributedLock', () => {
     expect(await other.resource.isLocked()).toBe(false)
   })
 
-  it('keeps a request whose session could not be checked, and removes one that could not be repeated', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+  it('keeps a request whose session could not be checked', async () => {
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await other.resource.lock()
     const waiting = one.resource.lock()
     await settled()
-
     one.client.failNext(new OverloadedError('on purpose'))
+
     one.client.suspend()
     await settled()
-
     await handle.release()
-    const nextPermit = await waiting
-    await nextPermit.release()
 
-    const again = await other.resource.lock()
+    expect((await waiting).token).toBeGreaterThan(0)
+  })
+
+  it('removes a request that could not be repeated after missed events', async () => {
+    const { one, other } = await twoClients(DistributedLock)
+    const handle = await other.resource.lock()
     const failing = one.resource.lock()
     await settled()
-    one.client.miss(true)
-    one.client.miss(false)
 
+    dropEvents(one.client)
+    reportGap(one.client)
     // The check of the request gets an answer, but the repeated request fails.
     await Promise.resolve()
+
     one.client.failNext(new TimeoutError('on purpose', { outcome: 'not-applied' }))
     await expect(failing).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
     await settled()
-    await again.release()
+    await handle.release()
     expect(await other.resource.isLocked()).toBe(false)
   })
 
   it('checks a request only after the cluster has answered it', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const arrive = holdCommands(other.client)
     const waiting = other.resource.lock()
 
-    other.client.miss(false)
+    reportGap(other.client)
     other.client.suspend()
     await settled()
 
@@ -227,17 +239,16 @@ describe('DistributedLock', () => {
   })
 
   it('removes a request that was repeated while its wait ended', async () => {
-    const { cluster, parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { cluster, one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
-    const waiting = other.resource.tryLock({ timeout: 100 })
+    const timeout = 100
+    const waiting = other.resource.tryLock({ timeout })
     await settled()
 
     const arrive = holdCommands(other.client)
-    other.client.miss(false)
+    reportGap(other.client)
     await settled()
-    cluster.advance(100)
+    cluster.advance(timeout)
     expect(await waiting).toBeUndefined()
 
     arrive()
@@ -247,10 +258,8 @@ describe('DistributedLock', () => {
     expect(await one.resource.isLocked()).toBe(false)
   })
 
-  it('keeps a request in its place while its session is in doubt, and rejects it when the session has ended', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+  it('keeps requests in their order while their session is in doubt', async () => {
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const first = other.resource.lock()
     const second = other.resource.lock()
@@ -261,47 +270,50 @@ describe('DistributedLock', () => {
     await settled()
     await handle.release()
 
-    const firstPermit = await first
-    await firstPermit.release()
-    const secondPermit = await second
-    await secondPermit.release()
+    const firstHandle = await first
+    const firstToken = firstHandle.token
+    await firstHandle.release()
+    const secondHandle = await second
+    expect(secondHandle.token).toBeGreaterThan(firstToken)
+  })
 
-    const again = await one.resource.lock()
-    const third = other.resource.lock()
+  it('rejects a request when its session ends', async () => {
+    const { one, other } = await twoClients(DistributedLock)
+    const handle = await one.resource.lock()
+    const waiting = other.resource.lock()
+
     other.client.end('expired')
 
-    await expect(third).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+    await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
 
-    await again.release()
+    await handle.release()
   })
 
   it('finds a grant whose event was lost, and otherwise keeps its place', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
     const waiting = other.resource.lock()
     await settled()
 
-    other.client.miss(true)
-    other.client.miss(false)
+    // Nothing happens during the first gap.
+    dropEvents(other.client)
+    reportGap(other.client)
     await settled()
 
-    other.client.miss(true)
+    // The grant falls into the second one.
+    dropEvents(other.client)
     await handle.release()
-    other.client.miss(false)
+    reportGap(other.client)
 
     expect((await waiting).token).toBeGreaterThan(0)
   })
 
   it('can be deleted while it is held only by force, which ends handles and waits', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
-
     const waiting = other.resource.lock()
     await settled()
+
     await expect(other.copycat.delete('/it')).rejects.toMatchObject({
       code: 'COPYCAT_RESOURCE_HELD',
       outcome: 'not-applied',
@@ -319,27 +331,23 @@ describe('DistributedLock', () => {
   })
 
   it('ends a lock whose client has missed the deletion', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
 
-    one.client.miss(true)
-    one.client.miss(false)
+    dropEvents(one.client)
+    reportGap(one.client)
     await settled()
     expect(handle.signal.aborted).toBe(false)
 
-    one.client.miss(true)
+    dropEvents(one.client)
     await other.copycat.delete('/it', { force: true })
-    one.client.miss(false)
+    reportGap(one.client)
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
 
   it('can be deleted by its path: by force while it is held, and without force when it is free', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
     const copycat = new ResourceClient(other.client, new Serializer())
     const handle = await one.resource.lock()
 
@@ -360,28 +368,26 @@ describe('DistributedLock', () => {
   })
 
   it('grants 3,000 waiting requests in their order', { tags: 'heavy' }, async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedLock)
+    const requests = 3_000
     const handle = await one.resource.lock()
 
     const order: number[] = []
-    const waiters = Array.from({ length: 3_000 }, async (_, at) => {
+    const waiters = Array.from({ length: requests }, async (_, at) => {
       const own = await other.resource.lock()
       order.push(at)
-      if (at < 2_999) await own.release()
+      if (at < requests - 1) await own.release()
     })
     await settled()
 
     await handle.release()
     await Promise.all(waiters)
 
-    expect(order).toEqual(Array.from({ length: 3_000 }, (_, at) => at))
+    expect(order).toEqual(Array.from({ length: requests }, (_, at) => at))
   })
 
   it('refuses reads with SERIALIZABLE', async () => {
-    const { parties } = await createFixture(DistributedLock)
-    const one = parties[0]!
+    const one = await oneClient(DistributedLock)
 
     expect(await one.resource.isLocked({ consistency: 'LINEARIZABLE_LEASE' })).toBe(false)
     await expect(one.resource.isLocked({ consistency: 'SERIALIZABLE' as never })).rejects.toMatchObject({
@@ -390,6 +396,11 @@ describe('DistributedLock', () => {
     expect(() => one.resource.withOptions({ consistency: 'SERIALIZABLE' })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }),
     )
+  })
+
+  it('refuses a negative timeout', async () => {
+    const one = await oneClient(DistributedLock)
+
     await expect(one.resource.tryLock({ timeout: -1 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'timeout',
@@ -399,19 +410,18 @@ describe('DistributedLock', () => {
 
 describe('DistributedSemaphore', () => {
   it('is not initialized by adding 0 permits', async () => {
-    const { parties } = await createFixture(DistributedSemaphore)
-    const one = parties[0]!
+    const one = await oneClient(DistributedSemaphore)
 
     expect(await one.resource.addPermits(0)).toBe(0)
     expect(await one.resource.initialize(3)).toBe(3)
   })
 
   it('warns of another number of permits than it has, and names the call that changes it', async () => {
-    const { parties } = await createFixture(DistributedSemaphore)
-    const one = parties[0]!
+    const one = await oneClient(DistributedSemaphore)
 
     await Promise.all([one.resource.initialize(3), one.resource.initialize(3)])
     expect(takeWarnings()).toEqual([])
+
     expect(await one.resource.initialize(10)).toBe(3)
     expect(takeWarnings()).toEqual([expect.stringMatching(/has 3 permits.*setPermits\(10\)/)])
 
@@ -421,9 +431,7 @@ describe('DistributedSemaphore', () => {
   })
 
   it('keeps its initial number of permits, plus those that are added', async () => {
-    const { parties } = await createFixture(DistributedSemaphore)
-    const one = parties[0]!
-    const other = parties[1]!
+    const { one, other } = await twoClients(DistributedSemaphore)
     const waiting = one.resource.acquire(2)
 
     expect(await other.resource.initialize(1)).toBe(1)
@@ -438,38 +446,49 @@ describe('DistributedSemaphore', () => {
 
     await handle.release()
     expect(await other.resource.availablePermits()).toBe(1)
-    await expect(other.resource.addPermits(-2)).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
-    await expect(other.resource.acquire(0)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'permits' })
+  })
+
+  it('refuses to remove more permits than it has', async () => {
+    const { resource } = await oneClient(DistributedSemaphore)
+    await resource.initialize(1)
+
+    await expect(resource.addPermits(-2)).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
+  })
+
+  it('refuses a request for 0 permits', async () => {
+    const { resource } = await oneClient(DistributedSemaphore)
+
+    await expect(resource.acquire(0)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'permits' })
   })
 })
 
 describe('withLock', () => {
   it('holds the lock until the function has finished, and resolves with its result', async () => {
-    const [one, other] = (await createFixture(DistributedLock)).parties
+    const { one, other } = await twoClients(DistributedLock)
 
-    const result = await one!.resource.withLock(async ({ signal }) => {
+    const result = await one.resource.withLock(async ({ signal }) => {
       await settled()
-      return [await other!.resource.tryLock(), signal.aborted]
+      return { otherHandle: await other.resource.tryLock(), isLost: signal.aborted }
     })
 
-    expect(result).toEqual([undefined, false])
-    expect(await one!.resource.isLocked()).toBe(false)
+    expect(result).toEqual({ otherHandle: undefined, isLost: false })
+    expect(await one.resource.isLocked()).toBe(false)
   })
 
   it('releases the lock when the function throws', async () => {
-    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    const { resource } = await oneClient(DistributedLock)
 
     await expect(resource.withLock(() => Promise.reject(new RangeError('no stock')))).rejects.toThrow('no stock')
     expect(await resource.isLocked()).toBe(false)
   })
 
   it('does not call the function without the lock', async () => {
-    const { resource } = (await createFixture(DistributedLock)).parties[0]!
-
+    const { resource } = await oneClient(DistributedLock)
     await resource.lock()
     const controller = new AbortController()
     const waiting = resource.withLock(() => expect.unreachable(), { signal: controller.signal })
     await settled()
+
     controller.abort()
 
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ResourceClient } from '@copycat/core'
+import { dropEvents, reportGap } from '@copycat/resource-manager/test/worlds'
 import { QuotaError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
@@ -11,8 +12,8 @@ import { DistributedTopic } from '../src/index.ts'
 const failures: Readonly<Record<string, (client: StateMachineClient) => void>> = {
   'is refused': (client) => client.failNext(new QuotaError('no room')),
   'loses the event that confirms it': (client) => {
-    client.miss(true)
-    queueMicrotask(() => client.miss(false))
+    dropEvents(client)
+    queueMicrotask(() => reportGap(client))
   },
 }
 
@@ -34,7 +35,7 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
     return submit(write, decode)
   })
 
-  client.miss(false)
+  reportGap(client)
   await pass(10)
   expect(renewals).toBeLessThan(12)
   expect(received).toEqual(['gap'])
@@ -57,7 +58,7 @@ it('subscriptions that back off are not renewed all at once, so that their confi
     return Promise.reject(new QuotaError('no room'))
   })
 
-  client.miss(false)
+  reportGap(client)
   for (; now < 1_000; now += 10) await nextTurn(client.cluster.advance(10))
   const afterBackoff = renewedAt.filter((time) => time > 0).slice(0, 3)
 

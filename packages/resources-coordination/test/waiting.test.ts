@@ -1,23 +1,20 @@
 import type { OperationOptions } from '@copycat/core'
+import { dropEvents, oneClient, reportGap, settled, threeClients, twoClients } from '@copycat/resource-manager/test/worlds'
 import { OverloadedError } from '@copycat/protocol'
-import { createFixture, type StateMachineClient } from '@copycat/resource-manager/testing'
+import { type StateMachineClient } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedBarrier, DistributedCountDownLatch, DistributedLeaderElection, DistributedLock } from '../src/index.ts'
-import { settled } from '@copycat/resource-manager/test/worlds'
 
 const timeout = 1_000
 
 describe('a wait with a timeout', () => {
   it('for a lock rejects with TimeoutError, and the next request gets the lock', async () => {
-    const { cluster, parties } = await createFixture(DistributedLock, 3)
-    const one = parties[0]!
-    const two = parties[1]!
-    const three = parties[2]!
+    const { cluster, one, other, third } = await threeClients(DistributedLock)
     const handle = await one.resource.lock()
     const { token } = handle
 
-    const late = expect(two.resource.lock({ timeout })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
-    const patient = three.resource.lock({ timeout: 2 * timeout })
+    const late = expect(other.resource.lock({ timeout })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
+    const patient = third.resource.lock({ timeout: 2 * timeout })
     await settled()
 
     cluster.advance(timeout)
@@ -28,68 +25,61 @@ describe('a wait with a timeout', () => {
   })
 
   it('that succeeds leaves no timer behind', async () => {
-    const { parties } = await createFixture(DistributedLock, 1)
-    const one = parties[0]!
-    const timers: boolean[] = []
+    const one = await oneClient(DistributedLock)
+    const timers: { isCancelled: boolean }[] = []
     one.client.after = () => {
-      const at = timers.push(true) - 1
-      return { cancel: () => void (timers[at] = false) }
+      const timer = { isCancelled: false }
+      timers.push(timer)
+      return { cancel: () => void (timer.isCancelled = true) }
     }
 
     await one.resource.lock({ timeout })
 
-    expect(timers).toEqual([false])
+    expect(timers).toEqual([{ isCancelled: true }])
   })
 
   it('is refused for an invalid timeout', async () => {
-    const { parties } = await createFixture(DistributedLock, 1)
-    const one = parties[0]!
+    const one = await oneClient(DistributedLock)
+
     await expect(one.resource.lock({ timeout: Number.NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('sends its request with its own timeout, not with the default one', async () => {
     const sent: (number | undefined)[] = []
-    const inAdvance = { timeout: 200 }
+    const defaults = { timeout: 200 }
 
-    const hear = ({ client }: { readonly client: StateMachineClient }): void => {
+    const recordTimeouts = ({ client }: { readonly client: StateMachineClient }): void => {
       client.submitCommand = (_write, _decode, options?: OperationOptions) => {
         sent.push(options?.timeout)
         return new Promise(() => undefined)
       }
     }
 
-    const {
-      parties: [locking],
-    } = await createFixture(DistributedLock, 1)
-    const {
-      parties: [meeting],
-    } = await createFixture(DistributedBarrier, 1)
-    const {
-      parties: [passing],
-    } = await createFixture(DistributedCountDownLatch, 1)
+    const lock = await oneClient(DistributedLock)
+    const barrier = await oneClient(DistributedBarrier)
+    const latch = await oneClient(DistributedCountDownLatch)
+    for (const party of [lock, barrier, latch]) recordTimeouts(party)
 
-    for (const party of [locking!, meeting!, passing!]) hear(party)
-    void locking!.resource.withOptions(inAdvance).lock({ timeout })
-    void meeting!.resource.withOptions(inAdvance).await({ timeout })
-    void passing!.resource.withOptions(inAdvance).await({ timeout })
+    void lock.resource.withOptions(defaults).lock({ timeout })
+    void barrier.resource.withOptions(defaults).await({ timeout })
+    void latch.resource.withOptions(defaults).await({ timeout })
     await settled()
 
     expect(sent).toEqual([timeout, timeout, timeout])
   })
 
   it('also ends a campaign, a barrier and a latch', async () => {
-    const election = await createFixture(DistributedLeaderElection)
-    await election.parties[0]!.resource.campaign()
-
-    const barrier = await createFixture(DistributedBarrier)
-    await barrier.parties[0]!.resource.initialize(2)
-    const latch = await createFixture(DistributedCountDownLatch)
-    await latch.parties[0]!.resource.trySetCount(1)
+    const election = await twoClients(DistributedLeaderElection)
+    await election.one.resource.campaign()
+    const barrier = await twoClients(DistributedBarrier)
+    await barrier.one.resource.initialize(2)
+    const latch = await twoClients(DistributedCountDownLatch)
+    await latch.one.resource.trySetCount(1)
 
     const waits = [
-      election.parties[1]!.resource.campaign({ timeout }),
-      barrier.parties[1]!.resource.await({ timeout }),
-      latch.parties[1]!.resource.await({ timeout }),
+      election.other.resource.campaign({ timeout }),
+      barrier.other.resource.await({ timeout }),
+      latch.other.resource.await({ timeout }),
     ].map((wait) => expect(wait).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' }))
     await settled()
 
@@ -99,33 +89,30 @@ describe('a wait with a timeout', () => {
 })
 
 it('a wait that ends with its session has an unknown outcome, because the lock may have been granted (X2)', async () => {
-  const { parties } = await createFixture(DistributedLock)
-  const one = parties[0]!
-  const two = parties[1]!
+  const { one, other } = await twoClients(DistributedLock)
   const handle = await one.resource.lock()
-  const late = expect(two.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'unknown' })
+  const late = expect(other.resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'unknown' })
   await settled()
 
-  two.client.miss(true)
+  dropEvents(other.client)
   await handle.release()
-  two.client.end('expired')
+  other.client.end('expired')
+
   await late
 })
 
 it('a wait for a deleted lock has an unknown outcome if the event of a grant was missed', async () => {
-  const { parties } = await createFixture(DistributedLock)
-  const one = parties[0]!
-  const other = parties[1]!
+  const { one, other } = await twoClients(DistributedLock)
   const handle = await other.resource.lock()
   const waiting = one.resource.lock()
   await settled()
 
-  one.client.miss(true)
+  dropEvents(one.client)
   await handle.release()
 
   // The check of the request arrives after the event of the deletion.
   one.client.failNext(new OverloadedError('on purpose'))
-  one.client.miss(false)
+  reportGap(one.client)
   const deleting = other.copycat.delete('/it', { force: true })
 
   await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
