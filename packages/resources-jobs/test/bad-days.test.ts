@@ -1,4 +1,4 @@
-import { settled } from '@copycat/resource-manager/test/worlds'
+import { dropEvents, reportGap, settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../src/index.ts'
 import { openShop, problemsOf } from './shop.ts'
@@ -6,48 +6,49 @@ import { openShop, problemsOf } from './shop.ts'
 const minute = 60_000
 const hour = 3_600_000
 const day = 86_400_000
+const lockDuration = 30_000
 
 describe('attemptTimeout', () => {
-  const options = { attempts: 1, attemptTimeout: 10_000 }
+  const attemptTimeout = 10_000
+  const options = { attempts: 1, attemptTimeout }
 
   it.each(['a crash', 'a deploy'])('uses no attempt if it elapses after %s has taken the worker away', async (cause) => {
-    const { shop, client, queue, hand } = await openShop()
-    const { worker } = await hand()
+    const { shop, client, queue, manualWorker } = await openShop()
+    const { worker } = await manualWorker()
     const { id } = await queue.add('job', options)
 
     if (cause === 'a deploy') void worker.close()
     const other = await shop.party()
-    await other.hand()
+    await other.manualWorker()
     client.end('expired')
-    for (let step = 0; step < 3; step++) await shop.pass(10_000)
+    for (let passed = 0; passed < lockDuration; passed += attemptTimeout) await shop.pass(attemptTimeout)
 
     expect(await other.queue.get(id)).toMatchObject({ state: 'active', attemptsMade: 1, error: undefined })
   })
 
   it('fails the attempt if it has elapsed before the crash', async () => {
-    const { shop, client, queue, hand } = await openShop()
-
-    await hand()
+    const { shop, client, queue, manualWorker } = await openShop()
+    await manualWorker()
     const { id } = await queue.add('job', options)
-    await shop.pass(10_000)
+    await shop.pass(attemptTimeout)
     await shop.pass(1)
 
     client.end('expired')
-    await shop.pass(30_000)
+    await shop.pass(lockDuration)
     const observer = await shop.party()
 
     expect(await observer.queue.get(id)).toMatchObject({ state: 'failed', error: { name: 'TimeoutError' } })
   })
 
   it('does not fail a job whose handler was never called', async () => {
-    const { shop, client, queue, hand } = await openShop()
-    const { runs } = await hand()
+    const { shop, client, queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker()
 
-    client.miss(true)
+    dropEvents(client)
     const { id } = await queue.add('job', options)
-    await shop.pass(10_000)
+    await shop.pass(attemptTimeout)
 
-    client.miss(false)
+    reportGap(client)
     await settled()
     await runs[0]?.succeed()
 
@@ -56,8 +57,9 @@ describe('attemptTimeout', () => {
   })
 
   it('warns if it elapses while the worker fetches a large job, because that can repeat without end', async () => {
-    const { shop, queue, hand, warnings } = await openShop()
-    const { runs } = await hand()
+    const { shop, queue, manualWorker, warnings } = await openShop()
+    const { runs } = await manualWorker()
+
     const adding = queue.add('large'.repeat(10_000), { attemptTimeout: 5 })
     shop.cluster.advance(5)
 
@@ -70,10 +72,9 @@ describe('attemptTimeout', () => {
 })
 
 it('a job does not start if the transaction that frees its place cancels it', async () => {
-  const { copycat, queue, hand } = await openShop()
-
+  const { copycat, queue, manualWorker } = await openShop()
   await queue.configure({ orderedGroups: true })
-  const { runs, started } = await hand(2)
+  const { runs, started } = await manualWorker(2)
   const [, ship] = await queue.addBulk(['charge', 'ship'].map((data) => ({ data, group: 'order 7' })))
   await settled()
 
@@ -88,10 +89,9 @@ it('a job does not start if the transaction that frees its place cancels it', as
 })
 
 it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds at once', async (setting) => {
-  const { shop, queue, hand } = await openShop()
+  const { shop, queue, manualWorker } = await openShop()
   await queue.configure({ [setting]: { max: 2, duration: day } })
-
-  const { runs } = await hand(10)
+  const { runs } = await manualWorker(10)
   await queue.addBulk(Array.from({ length: 7 }, () => ({ data: 'job', group: 'a' })))
   await shop.pass(minute)
   expect(runs).toHaveLength(2)
@@ -110,22 +110,23 @@ it.each<[Schedule, number[]]>([
   [{ every: 40 * minute, missed: 'none' }, []],
 ])('the schedule %j treats an hour with a frozen leader as an outage', async (timing, minutesAgo) => {
   const { shop, queue } = await openShop()
-
   shop.cluster.setTimeOfDay(day + 1)
   await queue.schedule('report', timing, 'data')
+
   await shop.pass(hour)
   const { jobs } = await queue.list('waiting')
 
-  expect(jobs.map(({ schedule }) => (day + hour - schedule!.scheduledAt) / minute)).toEqual(minutesAgo)
+  const ages = jobs.map(({ schedule }) => (day + hour - schedule!.scheduledAt) / minute)
+  expect(ages).toEqual(minutesAgo)
   expect(await queue.schedules()).toMatchObject([{ skipped: 0 }])
 })
 
 describe('health names a job that waits for one that hangs,', () => {
   it('because it has taken its key', async () => {
-    const { shop, queue, hand } = await openShop()
-
-    await hand(10)
+    const { shop, queue, manualWorker } = await openShop()
+    await manualWorker(10)
     for (const data of ['hangs', 'next']) await queue.add(data, { key: 'k', onDuplicate: 'replace' })
+
     await shop.pass(10 * minute)
 
     expect(problemsOf(shop)).toEqual([expect.stringContaining('an earlier job with the same key is still active')])
@@ -134,6 +135,7 @@ describe('health names a job that waits for one that hangs,', () => {
 
 it('retryAll refuses a filter with a missing value', async () => {
   const { queue } = await openShop()
+
   await expect(queue.retryAll({ name: undefined } as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
 })
 
@@ -154,6 +156,7 @@ it(
     await queue.add('reminder', { runAt: now + day + 1_000 })
     await shop.pass(1)
 
+    // The backoffs begin again in slices. With their jitter, they take 5 to 10 seconds.
     cluster.setTimeOfDay(now)
     await shop.pass(1)
     await shop.pass(1)

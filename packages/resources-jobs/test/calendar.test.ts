@@ -8,6 +8,17 @@ function calendarOf(cron: string, timeZone: string = 'UTC'): Calendar {
   return { ...parseSchedule({ cron, timeZone }).calendar, offsets: zoneOffsets(timeZone, Date.UTC(2024, 5)) }
 }
 
+/** The first dates of a calendar from a time on. */
+function occurrences(calendar: Calendar, from: number, count: number): Date[] {
+  const times = [firstOccurrence(calendar, from)]
+  while (times.length < count) times.push(firstOccurrence(calendar, times.at(-1)! + 1))
+
+  return times.map((time) => new Date(time))
+}
+
+const withoutYear = (date: Date): string => date.toISOString().slice(5, 19)
+const withoutSeconds = (date: Date): string => date.toISOString().slice(0, 16)
+
 describe('the dates of a calendar', () => {
   it.each([
     ['0 3 * * 1-5', 'UTC', '2024-06-07T03:00:01', '06-10T03:00:00 06-11T03:00:00'],
@@ -23,10 +34,10 @@ describe('the dates of a calendar', () => {
     ['0 12 * * *', 'America/New_York', '2034-03-11T00:00', '03-11T17:00:00 03-12T16:00:00'],
   ])('%s in %s, from %s on, are %s', (cron, timeZone, from, expected) => {
     const calendar = calendarOf(cron, timeZone)
-    let date = Date.parse(`${from}Z`) - 1
-    const dates = expected.split(' ').map(() => new Date((date = firstOccurrence(calendar, date + 1))).toISOString().slice(5, 19))
 
-    expect(dates.join(' ')).toBe(expected)
+    const dates = occurrences(calendar, Date.parse(`${from}Z`), expected.split(' ').length)
+
+    expect(dates.map(withoutYear).join(' ')).toBe(expected)
   })
 
   it('include the 29th of February, also after eight years', () => {
@@ -37,14 +48,14 @@ describe('the dates of a calendar', () => {
   it.each(['Australia/Lord_Howe', 'Africa/Casablanca', 'America/Santiago'])('in %s are what its clocks show', (timeZone) => {
     const calendar = calendarOf('15 12 * * *', timeZone)
     const clock = new Intl.DateTimeFormat('en-GB', { timeZone, timeStyle: 'medium' })
-    const shown = new Set<string>()
-    let date = Date.UTC(2024, 5)
+    const daysOfTenYears = 3_653
 
-    for (let day = 0; day < 3_653; day++) shown.add(clock.format((date = firstOccurrence(calendar, date + 1))))
+    const dates = occurrences(calendar, Date.UTC(2024, 5) + 1, daysOfTenYears)
+    const shown = new Set(dates.map((date) => clock.format(date)))
 
     expect(isValidCalendar(calendar)).toBe(true)
     expect([...shown]).toEqual(['12:15:00'])
-    expect(new Date(date).toISOString().slice(0, 7)).toBe('2034-06')
+    expect(dates.at(-1)!.toISOString()).toMatch(/^2034-06/)
   })
 
   it('are the same whether time goes through them or jumps', () => {
@@ -72,9 +83,9 @@ it.each([
   ['0 0 * * 3/2', '2028-01-02T00:00 2028-01-05T00:00 2028-01-07T00:00'],
 ])('%s occurs at %s', (cron, expected) => {
   const calendar = calendarOf(cron)
-  let date = Date.UTC(2028, 0)
-  const found = [1, 2, 3].map(() => new Date((date = firstOccurrence(calendar, date + 1))).toISOString().slice(0, 16))
+
+  const dates = occurrences(calendar, Date.UTC(2028, 0) + 1, 3)
 
   expect(isValidCalendar(calendar)).toBe(true)
-  expect(found.join(' ')).toEqual(expected)
+  expect(dates.map(withoutSeconds).join(' ')).toEqual(expected)
 })

@@ -6,31 +6,37 @@ import { UnrecoverableError } from '../src/index.ts'
 import type { JobQueueSettingsChange } from '../src/job-types.ts'
 import { openShop } from './shop.ts'
 
+const second = 1_000
 const minute = 60_000
 const day = 86_400_000
 const replace = { key: 'k', onDuplicate: 'replace' } as const
 
 describe('by key', () => {
   it('get and result find the job that has the key now', async () => {
-    const { queue, hand } = await openShop()
+    const { queue, manualWorker } = await openShop()
     const { id } = await queue.add('job', { key: 'k', name: 'mail', traceContext: 'trace' })
     const result = queue.result({ key: 'k' })
     expect(await queue.get({ key: 'k' })).toMatchObject({ id, name: 'mail', traceContext: 'trace' })
 
-    const manual = await hand()
+    const manual = await manualWorker()
     await manual.runs[0]!.succeed('done')
     expect(await result).toBe('done')
     expect(await queue.get({ key: 'k' })).toBeUndefined()
     await expect(queue.result({ key: 'k' })).rejects.toThrow("no job in '/jobs' has the key 'k'")
+  })
+
+  it('get refuses a key that is undefined', async () => {
+    const { queue } = await openShop()
+
     await expect(queue.get({ key: undefined as never })).rejects.toThrow(/key/)
   })
 
   it.each(['waiting', 'completed', 'removed'])('cancel frees the key of a %s job whatever keyTtl says', async (state) => {
-    const { queue, hand } = await openShop()
+    const { queue, manualWorker } = await openShop()
     const { id } = await queue.add('first', { key: 'k', keyTtl: day })
 
     if (state !== 'waiting') {
-      const manual = await hand()
+      const manual = await manualWorker()
       await manual.runs[0]!.succeed()
     }
     if (state === 'removed') await queue.remove(id)
@@ -40,10 +46,11 @@ describe('by key', () => {
   })
 
   it('a new job with the key of a cancelled one waits until the old attempt has ended (Z41)', async () => {
-    const { shop, copycat, queue, hand } = await openShop()
-    const { runs, started } = await hand(5)
+    const { shop, copycat, queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker(5)
 
-    await queue.cancel((await queue.add('first', { key: 'k', keyTtl: day })).id)
+    const first = await queue.add('first', { key: 'k', keyTtl: day })
+    await queue.cancel(first.id)
     await queue.add('second', { key: 'k' })
     await copycat.transaction((t) => [t.on(queue).cancel({ key: 'k' }), t.on(queue).add('third', { key: 'k' })])
     await shop.pass(1_000)
@@ -57,22 +64,26 @@ describe('by key', () => {
 
 describe("onDuplicate: 'replace'", () => {
   it('gives a job that has never started the new data and options, and sends it to the end of the line', async () => {
-    const { queue, hand } = await openShop()
+    const { queue, manualWorker } = await openShop()
     const { id } = await queue.add('old', { key: 'k', group: 'g', priority: -1 })
-
     await queue.add('other')
+
     expect(await queue.add('new', replace)).toEqual({ id, isNew: false })
 
-    const { runs, started } = await hand(5)
+    const { runs, started } = await manualWorker(5)
     expect(started()).toEqual(['other', 'new'])
     expect(runs[1]!.job).toMatchObject({ id, group: undefined, priority: 0 })
   })
 
   it('debounces with delay', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { started } = await hand()
+    const { shop, queue, manualWorker } = await openShop()
+    const { started } = await manualWorker()
+    const delay = 1_000
 
-    for (const data of 'abc') await queue.add(data, { ...replace, delay: 1_000 }).then(() => shop.pass(999))
+    for (const data of 'abc') {
+      await queue.add(data, { ...replace, delay })
+      await shop.pass(delay - 1)
+    }
     expect(started()).toEqual([])
 
     await shop.pass(1)
@@ -83,12 +94,12 @@ describe("onDuplicate: 'replace'", () => {
     ['succeed', 'completed'],
     ['fail', 'cancelled'],
   ] as const)('lets an active attempt %s undisturbed; that job is %s, and the new one follows', async (end, state) => {
-    const { queue, hand } = await openShop()
-    const { runs, started } = await hand(5)
+    const { queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker(5)
     const { id } = await queue.add('old', { key: 'k', keyTtl: day })
-    const added = [await queue.add('newer', replace), await queue.add('newest', replace)]
 
-    expect(added.map(({ isNew }) => isNew)).toEqual([true, false])
+    expect(await queue.add('newer', replace)).toMatchObject({ isNew: true })
+    expect(await queue.add('newest', replace)).toMatchObject({ isNew: false })
     expect(started()).toEqual(['old'])
     expect(runs[0]!.job.signal.aborted).toBe(false)
 
@@ -99,8 +110,8 @@ describe("onDuplicate: 'replace'", () => {
   })
 
   it('cancels a job in its backoff, and takes the key of one that has ended', async () => {
-    const { queue, hand } = await openShop()
-    const { runs, started } = await hand()
+    const { queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker()
     const { id } = await queue.add('a', { key: 'k' })
     await settled()
 
@@ -110,15 +121,15 @@ describe("onDuplicate: 'replace'", () => {
     await runs[1]!.succeed()
     await queue.add('c', replace)
 
-    expect((await queue.get(id))!.state).toBe('cancelled')
+    expect(await queue.get(id)).toMatchObject({ state: 'cancelled' })
     expect(started()).toEqual(['a', 'b', 'c'])
   })
 })
 
 describe('runAt and delay', () => {
   it('count by the time of day, so an outage counts too, and need no entries meanwhile', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { started } = await hand(5)
+    const { shop, queue, manualWorker } = await openShop()
+    const { started } = await manualWorker(5)
     const { cluster } = shop
 
     await queue.add('runAt', { runAt: new Date(cluster.timeOfDay + day) })
@@ -148,25 +159,26 @@ describe('clean and retryAll', () => {
   it('clean cancels or removes by state, name, group and age, and returns how many', async () => {
     const { shop, queue } = await openShop()
     const job = (name: string, group: string) => ({ data: 'job', name, group, delay: day })
-
-    await queue.addBulk(Array.from({ length: 600 }, (_, n) => job(n % 2 === 0 ? 'reminder' : 'mail', n < 300 ? 'a' : 'b')))
+    const kinds = [job('reminder', 'a'), job('mail', 'a'), job('reminder', 'b'), job('mail', 'b')]
+    const perKind = 150
+    await queue.addBulk(Array.from({ length: perKind }, () => kinds).flat())
     await shop.pass(minute)
     await queue.addBulk([job('reminder', 'b')])
 
-    expect(await queue.clean({ state: 'delayed', name: 'reminder', group: 'b', age: minute })).toBe(150)
-    expect(await queue.clean({ state: 'delayed', name: 'reminder' })).toBe(151)
-    expect(await queue.clean({ state: 'cancelled' })).toBe(301)
+    expect(await queue.clean({ state: 'delayed', name: 'reminder', group: 'b', age: minute })).toBe(perKind)
+    expect(await queue.clean({ state: 'delayed', name: 'reminder' })).toBe(perKind + 1)
+    expect(await queue.clean({ state: 'cancelled' })).toBe(2 * perKind + 1)
     expect(await queue.clean({ state: 'waiting' })).toBe(0)
-    expect(await queue.counts()).toMatchObject({ delayed: 300, cancelled: 0 })
+    expect(await queue.counts()).toMatchObject({ delayed: 2 * perKind, cancelled: 0 })
   })
 
   it('clean leaves a job alone that has changed since it was listed', async () => {
-    const { queue, hand } = await openShop()
-
+    const { queue, manualWorker } = await openShop()
     await queue.pause()
     await queue.add('job', { key: 'k' })
+    const { runs } = await manualWorker()
 
-    const { runs } = await hand()
+    // The job starts after `clean` has listed it, and before its command arrives.
     const client = queue['~context'].client
     const submit = client.submitCommand.bind(client)
     client.submitCommand = async (...call) => {
@@ -186,20 +198,27 @@ describe('clean and retryAll', () => {
     { state: 'failed', nam: 'x' },
     { state: 'failed', age: -1 },
   ])('clean refuses the filter %o', async (filter) => {
-    await expect((await openShop()).queue.clean(filter as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    const { queue } = await openShop()
+
+    await expect(queue.clean(filter as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('retryAll retries each job once, although they fail again at once', { tags: 'heavy' }, async () => {
     const { queue } = await openShop()
+    const mails = Array.from({ length: 299 }, () => ({ data: 'job', name: 'mail' }))
     let runs = 0
-
-    await queue.work(() => Promise.reject(new UnrecoverableError(String(++runs))), { concurrency: 100 })
-    await queue.addBulk(Array.from({ length: 300 }, (_, n) => ({ data: 'job', name: n === 0 ? 'other' : 'mail' })))
+    const fail = (): Promise<never> => {
+      runs += 1
+      return Promise.reject(new UnrecoverableError())
+    }
+    await queue.work(fail, { concurrency: 100 })
+    await queue.addBulk([{ data: 'job', name: 'other' }, ...mails])
     await settled()
-    expect(await queue.retryAll({ name: 'mail' })).toBe(299)
+
+    expect(await queue.retryAll({ name: 'mail' })).toBe(mails.length)
 
     await settled()
-    expect(runs).toBe(599)
+    expect(runs).toBe(1 + 2 * mails.length)
   })
 })
 
@@ -208,38 +227,41 @@ describe('retention', () => {
     const { shop, queue } = await openShop()
     await queue.work(() => Promise.reject(new UnrecoverableError()))
     await queue.add('job')
+
     await shop.pass(30 * day - 1)
-    expect((await queue.counts()).failed).toBe(1)
+    expect(await queue.counts()).toMatchObject({ failed: 1 })
     expect(shop.cluster.runtime.nextDelayDue).toBe(Infinity)
 
-    await shop.pass(1_000)
-    expect((await queue.counts()).failed).toBe(0)
+    await shop.pass(second)
+    expect(await queue.counts()).toMatchObject({ failed: 0 })
     expect(shop.cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it.each([
-    [{ count: 1 }, [3, 1, 1]],
-    [{ age: 1 }, [3, 0, 0]],
-    [{ age: 2 * minute }, [3, 3, 0]],
-  ])('%j leaves completed jobs for at least a minute', async (completed, expected) => {
+    { completed: { count: 1 }, afterOneMinute: 1, afterTwoMinutes: 1 },
+    { completed: { age: 1 }, afterOneMinute: 0, afterTwoMinutes: 0 },
+    { completed: { age: 2 * minute }, afterOneMinute: 3, afterTwoMinutes: 0 },
+  ])('$completed leaves completed jobs for at least a minute', async ({ completed, afterOneMinute, afterTwoMinutes }) => {
     const { shop, queue } = await openShop()
-
     await queue.configure({ retention: { completed } })
     await queue.work(() => {})
     await queue.addBulk([...'abc'].map((data) => ({ data })))
 
-    const counts = []
-    for (const step of [minute - 1, 1_000, minute + 1_000])
-      counts.push(await shop.pass(step).then(async () => (await queue.counts()).completed))
+    await shop.pass(minute - 1)
+    expect(await queue.counts()).toMatchObject({ completed: 3 })
 
-    expect(counts).toEqual(expected)
+    await shop.pass(second)
+    expect(await queue.counts()).toMatchObject({ completed: afterOneMinute })
+
+    await shop.pass(minute + second)
+    expect(await queue.counts()).toMatchObject({ completed: afterTwoMinutes })
   })
 
   it('keeps at most 10,000 completed jobs during that minute', { tags: 'heavy', timeout: 60_000 }, async () => {
     const { queue } = await openShop()
-
     await queue.configure({ retention: { completed: { count: 0 } } })
     await queue.work(() => {}, { concurrency: 100 })
+
     for (let n = 0; n < 11; n++) await queue.addBulk(Array.from({ length: 920 }, () => ({ data: 'job' })))
     await settled()
 
@@ -253,20 +275,24 @@ describe('rate limits', () => {
     const steps = fc.array(fc.nat(2_500), { minLength: 5, maxLength: 15 })
     const property = fc.asyncProperty(limits, fc.boolean(), steps, async (limit, isOfGroup, passing) => {
       const { shop, queue } = await openShop()
-
       await queue.configure(isOfGroup ? { groupRateLimit: limit } : { rateLimit: limit })
       const starts: number[] = []
-      await queue.work(({ id }) => (starts.push(shop.cluster.time) > 0 && id % 2 === 0 ? 0 : Promise.reject(new Error())), {
-        concurrency: 9,
-      })
+      const failOddJobs = ({ id }: { id: number }): unknown => {
+        starts.push(shop.cluster.time)
+        return id % 2 === 0 ? 0 : Promise.reject(new Error())
+      }
+      await queue.work(failOddJobs, { concurrency: 9 })
       await queue.addBulk(Array.from({ length: 80 }, () => ({ data: 'job', group: 'g', attempts: 2, backoff: { delay: 0 } })))
+
       for (const step of passing) await shop.pass(step)
 
       const before = starts.length
       await shop.pass(Math.ceil(1.01 * limit.duration))
 
       expect(starts.length - before).toBe(limit.max)
-      expect(starts.filter((at, n) => n >= limit.max && at - starts[n - limit.max]! <= limit.duration)).toEqual([])
+
+      const tooEarly = starts.filter((at, n) => n >= limit.max && at - starts[n - limit.max]! <= limit.duration)
+      expect(tooEarly).toEqual([])
     })
     await fc.assert(property, { numRuns: runCount(15) })
   })
@@ -293,27 +319,30 @@ describe('rate limits', () => {
     [{ retention: { failed: { age: -1 } } }, 'retention.failed.age'],
     [{ retention: { done: {} } as never }, 'retention.done'],
   ])('and other settings such as %j are refused by name', async (settings, option) => {
-    await expect((await openShop()).queue.configure(settings)).rejects.toThrow(option)
+    const { queue } = await openShop()
+
+    await expect(queue.configure(settings)).rejects.toThrow(option)
   })
 })
 
 describe('snooze', () => {
   it('uses no attempt, even if the handler catches it, and sends the job to the end of the line', async () => {
-    const { shop, queue, hand, warnings } = await openShop()
-    const { runs, started } = await hand()
-
+    const { shop, queue, manualWorker, warnings } = await openShop()
+    const { runs, started } = await manualWorker()
+    const snoozeTime = 40_000
     const [first] = await queue.addBulk([{ data: 'a', atMostOnce: true }, { data: 'b' }, { data: 'c' }])
     await settled()
-    expect(() => runs[0]!.job.snooze(40_000)).toThrow('snoozed')
+
+    expect(() => runs[0]!.job.snooze(snoozeTime)).toThrow('snoozed')
 
     await runs[0]!.succeed()
     expect(await queue.get(first!.id)).toMatchObject({
       state: 'delayed',
       attemptsMade: 0,
-      dueAt: shop.cluster.timeOfDay + 40_000,
+      dueAt: shop.cluster.timeOfDay + snoozeTime,
     })
 
-    await shop.pass(40_000)
+    await shop.pass(snoozeTime)
     for (const n of [1, 2]) await runs[n]!.succeed()
     expect(started().join('')).toBe('abca')
     expect(runs[3]!.job.attempt).toBe(1)
@@ -323,10 +352,9 @@ describe('snooze', () => {
 
 describe('orderedGroups', () => {
   it('let a job keep its group during its backoff and snoozes, and then choose a due one by priority (Z43)', async () => {
-    const { shop, queue, hand } = await openShop()
+    const { shop, queue, manualWorker } = await openShop()
     await queue.configure({ orderedGroups: true, groupConcurrency: 5 })
-    const { runs, started } = await hand(5)
-
+    const { runs, started } = await manualWorker(5)
     await queue.addBulk([
       { data: 'a', group: 'g' },
       { data: 'b', group: 'g' },
@@ -337,21 +365,22 @@ describe('orderedGroups', () => {
       { data: 'd', group: 'g', priority: -2, delay: day },
     ])
 
+    // Job a fails, snoozes after its backoff, and then succeeds. Only then does its group go on.
     await runs[0]!.fail()
     await shop.pass(1_000)
-    expect(() => runs[2]!.job.snooze(5_000)).toThrow()
+    expect(() => runs.at(-1)!.job.snooze(5_000)).toThrow()
 
-    await runs[2]!.fail()
+    await runs.at(-1)!.fail()
     await shop.pass(5_000)
-    for (const n of [3, 4]) await runs[n]!.succeed()
-    expect(started().join('')).toBe('axaacb')
+    await runs.at(-1)!.succeed()
+    await runs.at(-1)!.succeed()
+    expect(started()).toEqual(['a', 'x', 'a', 'a', 'c', 'b'])
   })
 
   it('free the group when the job is cancelled during its backoff', async () => {
-    const { queue, hand } = await openShop()
-
+    const { queue, manualWorker } = await openShop()
     await queue.configure({ orderedGroups: true })
-    const { runs, started } = await hand(5)
+    const { runs, started } = await manualWorker(5)
     const [first] = await queue.addBulk([...'ab'].map((data) => ({ data, group: 'g' })))
     await settled()
 
@@ -363,22 +392,24 @@ describe('orderedGroups', () => {
 })
 
 it('a transaction retries and removes jobs', async () => {
-  const { copycat, queue, hand } = await openShop()
+  const { copycat, queue, manualWorker } = await openShop()
   const [one, other] = await queue.addBulk([...'ab'].map((data) => ({ data, attempts: 1 })))
+  const { runs } = await manualWorker(2)
+  for (const run of [...runs]) await run.fail()
 
-  for (const run of [...(await hand(2)).runs]) await run.fail()
   await copycat.transaction((t) => [t.on(queue).retry(one!.id), t.on(queue).remove(other!.id)])
 
   expect(await queue.counts()).toMatchObject({ active: 1, failed: 0 })
 })
 
 it('a queue that is over quota keeps steps, but no stacks or results, and no completed job beyond its retention', async () => {
-  const { shop, queue, hand } = await openShop()
+  const { shop, queue, manualWorker } = await openShop()
   await queue.configure({ retention: { completed: { count: 1 } } })
 
   const added = await queue.addBulk([...'abc'].map((data) => ({ data })))
-  const { runs } = await hand(3)
+  const { runs } = await manualWorker(3)
   const awaited = queue.result(added[2]!.id)
+
   shop.cluster.isOverQuota = true
   expect(await runs[0]!.job.step('charge', () => 7)).toBe(7)
 

@@ -26,28 +26,45 @@ testStateMachine({
     const job = input({ ...options, atMostOnce: random.chance(0.1) }, { delay })
     const limit = random.pick([noRateLimit, { max: 2, duration: 150 }])
 
-    return random.pick([
+    const additions = [
       new jobs.Add([job]),
       new jobs.Add([job, job]),
       new jobs.Add([input({ ...options, key, keyTtl: random.pick([0, 200]) }, { delay, replaces: random.chance(0.5) })]),
+    ]
+    const workerOperations = [
       startWorker(name.number, random.integer(20)),
       new workers.StopWorker({ ...name, stage: random.pick(['draining', 'interrupted', 'closed']) }),
       new workers.Finish(report({ ...attempt, outcome: random.pick(outcomes), delay, error: `Error\n${'e'.repeat(500)}` })),
       new workers.FinishWithResult(report({ ...attempt, result: 'r' })),
-      random.pick([
-        new workers.UpdateProgress({ ...attempt, progress: 'p' }),
-        new workers.SaveSteps({ ...attempt, steps: [{ name: key, value: 'v', next: '' }] }),
-      ]),
+    ]
+    const saveProgress = random.pick([
+      new workers.UpdateProgress({ ...attempt, progress: 'p' }),
+      new workers.SaveSteps({ ...attempt, steps: [{ name: key, value: 'v', next: '' }] }),
+    ])
+    const interrupt = random.pick([new jobs.Cancel(byId(id)), new jobs.Cancel({ ...byId(0), key }), new jobs.Requeue(byId(id))])
+    const retryOrRemove = random.pick([new jobs.Retry(byId(id)), new jobs.Remove(byId(id))])
+    const configure = random.pick([
+      new jobs.Configure({ groupConcurrency: 1 + random.integer(3), orderedGroups: random.chance(0.3) }),
+      new jobs.Configure({ completedCount: random.integer(4), failedCount: random.integer(3), failedAge: 300 }),
+      new jobs.Configure(random.chance(0.5) ? { rateLimit: limit } : { groupRateLimit: limit }),
+    ])
+    const waitOrWithdraw = random.pick([new jobs.AwaitEnd({ request: index, id }), new jobs.Withdraw(id)])
+    const changeSchedule = random.pick([
+      new SetSchedule(schedule('s', { every: 1000 })),
+      new SetSchedule(schedule('t')),
+      new Unschedule('s'),
+    ])
+
+    return random.pick([
+      ...additions,
+      ...workerOperations,
+      saveProgress,
       new workers.IsActive(attempt),
-      random.pick([new jobs.Cancel(byId(id)), new jobs.Cancel({ ...byId(0), key }), new jobs.Requeue(byId(id))]),
-      random.pick([new jobs.Retry(byId(id)), new jobs.Remove(byId(id))]),
-      random.pick([
-        new jobs.Configure({ groupConcurrency: 1 + random.integer(3), orderedGroups: random.chance(0.3) }),
-        new jobs.Configure({ completedCount: random.integer(4), failedCount: random.integer(3), failedAge: 300 }),
-        new jobs.Configure(random.chance(0.5) ? { rateLimit: limit } : { groupRateLimit: limit }),
-      ]),
-      random.pick([new jobs.AwaitEnd({ request: index, id }), new jobs.Withdraw(id)]),
-      random.pick([new SetSchedule(schedule('s', { every: 1000 })), new SetSchedule(schedule('t')), new Unschedule('s')]),
+      interrupt,
+      retryOrRemove,
+      configure,
+      waitOrWithdraw,
+      changeSchedule,
     ])
   },
   probes: [
@@ -59,7 +76,16 @@ testStateMachine({
 })
 
 it('a job queue rejects hostile operations, and ignores those for things that do not exist', () => {
+  const max = { jobsPerAdd: 1_000, traceContextLength: 512, stepBytes: 1_048_576, workerSize: 1_000, errorLength: 4_096 }
+  // One such step fits into a job, but two do not.
   const large = { name: 'n', value: 'v'.repeat(600_000), next: '' }
+
+  // Ids and tokens start at the index of the entry that adds the two jobs. The worker has room only for the first.
+  const active = { id: 3, token: 3 }
+  const wrongToken = { ...active, token: 4 }
+  const waitingId = 4
+  const unknown = 99
+
   checkMalformedOperations({
     create: () => new JobQueueStateMachine(),
     before: [startWorker(1), new jobs.Add([input(), input()])],
@@ -67,19 +93,18 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       'a timer': new jobs.Wake(),
       'a timer by date': new jobs.WakeAtDate(),
       'a timer of schedules': new RunSchedules(),
-      'too many jobs': new jobs.Add(Array.from({ length: 1001 }, () => input())),
+      'too many jobs': new jobs.Add(Array.from({ length: max.jobsPerAdd + 1 }, () => input())),
       'a priority of 33 bits': new jobs.Add([input({ priority: 2 ** 31 })]),
       'a delay without end': new jobs.Add([input({}, { delay: Number.MAX_SAFE_INTEGER })]),
-      'too long a trace context': new jobs.Add([input({ traceContext: 't'.repeat(513) })]),
+      'too long a trace context': new jobs.Add([input({ traceContext: 't'.repeat(max.traceContextLength + 1) })]),
       'a job with too large steps': new jobs.Add([input({}, { steps: [large, large] })]),
       'too large a step': new workers.SaveSteps({
-        id: 3,
-        token: 3,
-        steps: [{ name: 'n', value: 'v'.repeat(1_048_576), next: '' }],
+        ...active,
+        steps: [{ name: 'n', value: 'v'.repeat(max.stepBytes), next: '' }],
       }),
-      'too large a worker': startWorker(1, 1001),
-      'a result in a command that is always allowed': new workers.Finish(report({ id: 3, token: 3, result: 'r' })),
-      'too long an error': new workers.Finish(report({ id: 3, token: 3, error: 'e'.repeat(4097) })),
+      'too large a worker': startWorker(1, max.workerSize + 1),
+      'a result in a command that is always allowed': new workers.Finish(report({ ...active, result: 'r' })),
+      'too long an error': new workers.Finish(report({ ...active, error: 'e'.repeat(max.errorLength + 1) })),
       'a group without places': new jobs.Configure({ groupConcurrency: 0 }),
       'a window without length': new jobs.Configure({ rateLimit: { max: 1, duration: 0 } }),
       'a schedule for each millisecond': new SetSchedule(schedule('s', { every: 1 })),
@@ -88,20 +113,23 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       'a schedule with a key': new SetSchedule({ ...schedule('s'), job: input({ key: 'k' }).spec }),
     },
     noOps: [
-      new workers.Finish(report({ id: 3, token: 4 })),
-      new workers.Finish(report({ id: 4, token: 3 })),
-      new workers.UpdateProgress({ id: 3, token: 4, progress: 'p' }),
-      new workers.SaveSteps({ id: 3, token: 4, steps: [large] }),
+      // Reports of attempts that are not running.
+      new workers.Finish(report(wrongToken)),
+      new workers.Finish(report({ ...active, id: waitingId })),
+      new workers.UpdateProgress({ ...wrongToken, progress: 'p' }),
+      new workers.SaveSteps({ ...wrongToken, steps: [large] }),
+      // Jobs in the wrong state.
+      new jobs.Retry(byId(active.id)),
+      new jobs.Remove(byId(waitingId)),
+      new jobs.Requeue(byId(waitingId)),
+      // A worker, jobs, a wait and a schedule that do not exist.
       new workers.StopWorker({ origin: 1, number: 2, stage: 'closed' }),
-      new jobs.Retry(byId(3)),
-      new jobs.Remove(byId(4)),
-      new jobs.Requeue(byId(4)),
-      new jobs.Cancel(byId(99)),
+      new jobs.Cancel(byId(unknown)),
       new jobs.Cancel(byId(0)),
-      new jobs.Cancel({ ...byId(3), position: 99 }),
+      new jobs.Cancel({ ...byId(active.id), position: unknown }),
       new jobs.Withdraw(1),
       new Unschedule('s'),
     ],
-    probe: new workers.IsActive({ id: 3, token: 3 }),
+    probe: new workers.IsActive(active),
   })
 })

@@ -4,11 +4,14 @@ import { describe, expect, it } from 'vitest'
 import { UnrecoverableError, JobFailedError, type JobOptions, JobNotFoundError } from '../src/index.ts'
 import { openShop } from './shop.ts'
 
+const minute = 60_000
+const hour = 60 * minute
+
 describe('a job', () => {
   it('drops data of more than 512 bytes when it completes', async () => {
     const { queue } = await openShop()
-
     await queue.work(() => {})
+
     const { id } = await queue.add('x'.repeat(513))
     await queue.result(id)
 
@@ -17,10 +20,10 @@ describe('a job', () => {
 
   it('runs once, gives its result, and costs two log entries', async () => {
     const { shop, queue } = await openShop()
-
     const consumer = await shop.party()
     await consumer.queue.work(({ data }) => data.toUpperCase())
     const { index } = shop.cluster
+
     const { id, isNew } = await queue.add('mail')
     await settled()
 
@@ -38,40 +41,58 @@ describe('a job', () => {
 
   it('starts by priority, and then in the order of adding', async () => {
     const { queue } = await openShop()
-    const priorities = [2 ** 31 - 1, 0, -(2 ** 31), 0, -(2 ** 31), 33, 32]
+    const priorities = {
+      lowest: 2 ** 31 - 1,
+      plain1: 0,
+      highest1: -(2 ** 31),
+      plain2: 0,
+      highest2: -(2 ** 31),
+      lower: 33,
+      low: 32,
+    }
+    await queue.addBulk(Object.entries(priorities).map(([data, priority]) => ({ data, priority })))
 
-    await queue.addBulk(priorities.map((priority, n) => ({ data: String(n), priority })))
     const started: string[] = []
     await queue.work(({ data }) => void started.push(data))
     await settled()
 
-    expect(started).toEqual([...'2413650'])
+    expect(started).toEqual(['highest1', 'highest2', 'plain1', 'plain2', 'low', 'lower', 'lowest'])
   })
 
-  it('a delayed job starts in time, also after snapshots and after one with a longer delay (Z19)', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { started } = await hand(5)
-    const { id } = await queue.add('late', { delay: 5_000 })
+  it('that is delayed starts in time, also after snapshots and after one with a longer delay (Z19)', async () => {
+    const { shop, queue, manualWorker } = await openShop()
+    const { started } = await manualWorker(5)
+    const shortDelay = 1_000
+    const longDelay = 5_000
+    const { id } = await queue.add('late', { delay: longDelay })
+    await queue.add('soon', { delay: shortDelay })
 
-    await queue.add('soon', { delay: 1_000 })
-    expect(await queue.get(id)).toMatchObject({ state: 'delayed', dueAt: shop.cluster.timeOfDay + 5_000 })
+    expect(await queue.get(id)).toMatchObject({ state: 'delayed', dueAt: shop.cluster.timeOfDay + longDelay })
 
-    const seen = []
-    for (const step of [999, 1, 3_999, 1]) seen.push(await shop.pass(step).then(() => started().join()))
-    expect(seen).toEqual(['', 'soon', 'soon', 'soon,late'])
+    await shop.pass(shortDelay - 1)
+    expect(started()).toEqual([])
+
+    await shop.pass(1)
+    expect(started()).toEqual(['soon'])
+
+    await shop.pass(longDelay - shortDelay - 1)
+    expect(started()).toEqual(['soon'])
+
+    await shop.pass(1)
+    expect(started()).toEqual(['soon', 'late'])
   })
 
   it('has 15 attempts in 1.5 to 3.2 hours, and then waits among the failed ones', async () => {
     const { shop, queue } = await openShop()
     const began = shop.cluster.timeOfDay
-
     await queue.work(({ attempt }) => Promise.reject(new Error(`attempt ${attempt}`, { cause: new TypeError('no server') })))
     const { id } = await queue.add('mail')
     const result = queue.result(id).catch((error: unknown) => error)
 
     for (let pause = 1; pause < 15; pause++) {
       await settled()
-      await shop.pass((await queue.get(id))!.dueAt! - shop.cluster.timeOfDay)
+      const job = await queue.get(id)
+      await shop.pass(job!.dueAt! - shop.cluster.timeOfDay)
     }
 
     const error = { name: 'Error', message: 'attempt 15', cause: { name: 'TypeError', message: 'no server' } }
@@ -86,15 +107,19 @@ describe('a job', () => {
 
     const { jobs } = await queue.list('failed')
     expect(jobs).toMatchObject([{ id, data: 'mail', attemptsMade: 15, error, since: shop.cluster.timeOfDay, addedAt: began }])
-    expect((shop.cluster.timeOfDay - began) / 3_600_000).toSatisfy((hours: number) => hours > 1.5 && hours < 3.2)
+
+    const elapsed = shop.cluster.timeOfDay - began
+    expect(elapsed).toBeGreaterThan(1.5 * hour)
+    expect(elapsed).toBeLessThan(3.2 * hour)
   })
 
-  it('fails at once by a UnrecoverableError, and can be tried again or removed', async () => {
-    const { queue, hand } = await openShop()
-    const { runs } = await hand(2)
-
-    const [one, other] = (await queue.addBulk([{ data: 'a' }, { data: 'b' }])).map(({ id }) => id) as [number, number]
+  it('fails at once by an UnrecoverableError, and can be tried again or removed', async () => {
+    const { queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker(2)
+    const { id: one } = await queue.add('a')
+    const { id: other } = await queue.add('b')
     await settled()
+
     expect(await queue.retry(one)).toBe(false)
     expect(await queue.remove(one)).toBe(false)
 
@@ -109,21 +134,22 @@ describe('a job', () => {
   })
 
   it('is the only one with its key, until keyTtl after its end', async () => {
-    const { shop, queue, hand } = await openShop()
-    const options = { key: 'welcome', keyTtl: 1_000 }
-
+    const { shop, queue, manualWorker } = await openShop()
+    const keyTtl = 1_000
+    const options = { key: 'welcome', keyTtl }
     const { id } = await queue.add('first', options)
-    await shop.pass(5_000)
+
+    await shop.pass(5 * keyTtl)
     expect(await queue.add('second', options)).toEqual({ id, isNew: false })
 
-    const { runs } = await hand()
+    const { runs } = await manualWorker()
     await runs[0]!.fail(new UnrecoverableError())
-    await shop.pass(999)
+    await shop.pass(keyTtl - 1)
     expect(await queue.retry(id)).toBe(true)
 
-    await shop.pass(5_000)
+    await shop.pass(5 * keyTtl)
     await runs[1]!.fail(new UnrecoverableError())
-    await shop.pass(999)
+    await shop.pass(keyTtl - 1)
     expect(await queue.add('third', options)).toEqual({ id, isNew: false })
 
     await shop.pass(1)
@@ -132,8 +158,8 @@ describe('a job', () => {
   })
 
   it('reports its progress at most once a second, and not at all if it is quick', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { runs } = await hand()
+    const { shop, queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker()
     const { id } = await queue.add('slow')
     await settled()
 
@@ -142,20 +168,28 @@ describe('a job', () => {
     await settled()
     expect(shop.cluster.index).toBe(index)
 
+    // Passing the time takes one index, and the report another.
     await shop.pass(1_000)
     expect(shop.cluster.index - index).toBe(2)
     expect((await queue.get(id))!.progress).toEqual({ sent: 10 })
+  })
+
+  it('refuses a progress of more than 4 KiB', async () => {
+    const { queue, manualWorker } = await openShop()
+    await queue.add('slow')
+    const { runs } = await manualWorker()
+
     expect(() => runs[0]!.job.updateProgress('x'.repeat(5_000))).toThrow('the limit is 4096')
   })
 
   it('that a worker cannot decode fails like any other, and operators still see it', async () => {
     const { shop } = await openShop()
-
     class Letter {}
     const knowing = await shop.party(new Serializer().register(Letter, 1000))
     const { id } = await knowing.queue.add(new Letter() as string, { attempts: 1 })
     const ignorant = await shop.party()
-    const { runs } = await ignorant.hand()
+
+    const { runs } = await ignorant.manualWorker()
 
     expect(runs).toEqual([])
     expect(await ignorant.queue.get(id)).toMatchObject({ state: 'failed', data: undefined, decodeFailure: { key: id } })
@@ -184,6 +218,7 @@ describe('a job', () => {
     { backoff: { factor: 0.5 } },
   ])('with the options %j is refused, with all that are added with it', async (options) => {
     const { queue } = await openShop()
+
     const adding = queue.addBulk([{ data: 'good' }, { data: 'bad', ...options }])
 
     const message = expect.stringMatching(Object.keys(options).join('|')) as unknown
@@ -195,42 +230,47 @@ describe('a job', () => {
 
 describe('attemptTimeout and cancel', () => {
   it('a waiting job that is cancelled never runs, and frees a slot in its group', async () => {
-    const { queue, hand } = await openShop()
-
+    const { queue, manualWorker } = await openShop()
     await queue.configure({ groupConcurrency: 1 })
-    const added = await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data, group: 'g' })))
-    added.push(await queue.add('later', { delay: 5 }), await queue.add('plain'))
-    const result = queue.result(added[0]!.id).catch((error: unknown) => error)
+    const first = await queue.add('a', { group: 'g' })
+    await queue.add('b', { group: 'g' })
+    const last = await queue.add('c', { group: 'g' })
+    const delayed = await queue.add('later', { delay: 5 })
+    const plain = await queue.add('plain')
+    const result = queue.result(first.id).catch((error: unknown) => error)
 
-    for (const n of [0, 2, 3, 4]) expect(await queue.cancel(added[n]!.id)).toBe(true)
-    expect(await queue.cancel(added[0]!.id)).toBe(false)
+    for (const { id } of [first, last, delayed, plain]) expect(await queue.cancel(id)).toBe(true)
+    expect(await queue.cancel(first.id)).toBe(false)
     expect(await result).toMatchObject({ code: 'COPYCAT_JOB_FAILED', state: 'cancelled' })
-    expect((await hand(5)).started()).toEqual(['b'])
+
+    const { started } = await manualWorker(5)
+    expect(started()).toEqual(['b'])
     expect(await queue.counts()).toMatchObject({ waiting: 0, delayed: 0, active: 1, cancelled: 4 })
   })
 
   it('a cancelled job gives back its place in the group when its handler has ended (Z20)', async () => {
-    const { queue, hand } = await openShop()
+    const { queue, manualWorker } = await openShop()
     await queue.configure({ groupConcurrency: 1 })
     const { id } = await queue.add('a', { group: 'g' })
     await queue.add('b', { group: 'g' })
 
-    const { runs, started } = await hand(2)
+    const { runs, started } = await manualWorker(2)
     await queue.cancel(id)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(started()).toEqual(['a'])
 
     await runs[0]!.succeed()
-    expect((await queue.get(id))!.state).toBe('cancelled')
+    expect(await queue.get(id)).toMatchObject({ state: 'cancelled' })
     expect(started()).toEqual(['a', 'b'])
   })
 
   it('an attempt has failed after its timeout, even if its handler then returns', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { runs } = await hand()
+    const { shop, queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker()
+    const attemptTimeout = 100
+    const { id } = await queue.add('slow', { attemptTimeout })
 
-    const { id } = await queue.add('slow', { attemptTimeout: 100 })
-    await shop.pass(99)
+    await shop.pass(attemptTimeout - 1)
     expect(runs[0]!.job.signal.aborted).toBe(false)
 
     await shop.pass(1)
@@ -243,14 +283,14 @@ describe('attemptTimeout and cancel', () => {
 
 describe('a queue', () => {
   it('starts nothing while it is paused, and no more than its limit', async () => {
-    const { shop, queue, hand } = await openShop()
+    const { shop, queue, manualWorker } = await openShop()
     await queue.pause()
     await queue.configure({ globalConcurrency: 3 })
     await queue.addBulk(['a', 'b', 'c', 'd', 'e'].map((data) => ({ data })))
 
-    const one = await hand(5)
+    const one = await manualWorker(5)
     const consumer = await shop.party()
-    const other = await consumer.hand(5)
+    const other = await consumer.manualWorker(5)
     await shop.pass(700)
     expect(await queue.counts()).toMatchObject({ waiting: 5, workers: 2, isPaused: true, oldestWaitingAge: 700 })
 
@@ -259,31 +299,47 @@ describe('a queue', () => {
 
     expect(one.started()).toEqual(['a', 'c'])
     expect(other.started()).toEqual(['b'])
+  })
+
+  it('reports its settings, with defaults for those that were not set', async () => {
+    const { queue } = await openShop()
+
+    await queue.configure({ globalConcurrency: 3 })
+
     expect(await queue.settings()).toEqual({
       globalConcurrency: 3,
       groupConcurrency: Infinity,
       orderedGroups: false,
       rateLimit: null,
       groupRateLimit: null,
-      retention: { completed: { count: 1_000, age: Infinity }, failed: { count: Infinity, age: 30 * 86_400_000 } },
+      retention: { completed: { count: 1_000, age: Infinity }, failed: { count: Infinity, age: 30 * 24 * hour } },
     })
   })
 
-  it('shows who runs a job since when, and lists jobs in pages', async () => {
-    const { shop, client, queue, hand } = await openShop()
-
+  it('shows who runs a job since when', async () => {
+    const { shop, client, queue, manualWorker } = await openShop()
     await queue.addBulk(Array.from({ length: 7 }, (_, n) => ({ data: String(n) })))
     await shop.pass(50)
-    await hand(2)
+
+    await manualWorker(2)
+
     const running = { session: client.session, since: shop.cluster.timeOfDay }
-
     expect(await queue.list('active')).toMatchObject({ jobs: [running, running], next: undefined })
+  })
 
-    for (const reverse of [false, true]) {
-      const seen = []
-      for await (const { data } of queue.jobs('waiting', { limit: 2, reverse })) seen.push(data)
-      expect(seen.join('')).toBe(reverse ? '65432' : '23456')
-    }
+  it.each([
+    { reverse: false, expected: '23456' },
+    { reverse: true, expected: '65432' },
+  ])('lists waiting jobs in pages (reverse: $reverse)', async ({ reverse, expected }) => {
+    const { shop, queue, manualWorker } = await openShop()
+    await queue.addBulk(Array.from({ length: 7 }, (_, n) => ({ data: String(n) })))
+    await shop.pass(50)
+    await manualWorker(2)
+
+    const seen = []
+    for await (const { data } of queue.jobs('waiting', { limit: 2, reverse })) seen.push(data)
+
+    expect(seen.join('')).toBe(expected)
   })
 
   it('keeps only the last jobs that have ended, and still notifies those who wait', async () => {
@@ -296,16 +352,18 @@ describe('a queue', () => {
     await settled()
     expect(await result).toBe(7)
 
-    await shop.pass(61_000)
+    // A completed job stays for a minute in any case.
+    await shop.pass(minute + 1_000)
     await expect(queue.result(added[0]!.id)).rejects.toMatchObject({ code: 'COPYCAT_JOB_NOT_FOUND' })
-    expect((await queue.list('failed')).jobs.map(({ data }) => data)).toEqual(['bad 2', 'bad 3'])
+    expect(await queue.list('failed')).toMatchObject({ jobs: [{ data: 'bad 2' }, { data: 'bad 3' }] })
     expect(await queue.counts()).toMatchObject({ completed: 0, failed: 2, dropped: 1 })
   })
 
   it('that is deleted ends its workers and those who wait', async () => {
-    const { copycat, queue, hand, warnings } = await openShop()
-    const { worker, runs } = await hand()
-    const result = queue.result((await queue.add('a')).id).catch((error: unknown) => error)
+    const { copycat, queue, manualWorker, warnings } = await openShop()
+    const { worker, runs } = await manualWorker()
+    const { id } = await queue.add('a')
+    const result = queue.result(id).catch((error: unknown) => error)
     await settled()
 
     await copycat.delete('/jobs')
@@ -320,7 +378,6 @@ describe('a queue', () => {
 describe('groups', () => {
   it('the only job of a small group does not wait for the backlog of a large one', { tags: 'heavy' }, async () => {
     const { queue } = await openShop()
-
     await queue.configure({ groupConcurrency: 3 })
     await queue.addBulk(Array.from({ length: 1_000 }, () => ({ data: 'large', group: 'large' })))
     await queue.add('small', { group: 'small' })
@@ -334,23 +391,22 @@ describe('groups', () => {
   })
 
   it('an urgent job replaces a ready one of its group, and does not wait for unrelated jobs', async () => {
-    const { queue, hand } = await openShop()
-
+    const { queue, manualWorker } = await openShop()
     await queue.configure({ groupConcurrency: 1 })
     await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'unrelated' })))
     await queue.add('ordinary', { group: 'g' })
     await queue.add('urgent', { group: 'g', priority: -1 })
-    const { started } = await hand(200)
+
+    const { started } = await manualWorker(200)
 
     expect(started()[0]).toBe('urgent')
     expect(started()).not.toContain('ordinary')
   })
 
   it('a job that has waited for its key does not overtake an earlier job of its group', async () => {
-    const { queue, hand } = await openShop()
-
+    const { queue, manualWorker } = await openShop()
     await queue.configure({ groupConcurrency: 2 })
-    const { runs, started } = await hand()
+    const { runs, started } = await manualWorker()
     await queue.add('old', { key: 'k' })
 
     const ahead = await queue.addBulk([1, 2].map(() => ({ data: 'cancelled', group: 'g' })))
@@ -365,17 +421,17 @@ describe('groups', () => {
   })
 
   it('a changed limit holds at once, and moves at most 500 jobs in a step', { tags: 'heavy' }, async () => {
-    const { shop, queue, hand } = await openShop()
+    const { shop, queue, manualWorker } = await openShop()
     for (const from of [0, 900]) await queue.addBulk(Array.from({ length: 900 }, (_, n) => ({ data: `${from + n}`, group: 'g' })))
     await queue.configure({ groupConcurrency: 2 })
 
-    const { started } = await hand(1_000)
+    const { started } = await manualWorker(1_000)
     await shop.pass(10)
     expect(started()).toEqual(['0', '1'])
 
     await queue.configure({ groupConcurrency: 900 })
     await settled()
-    expect(started().length).toBeLessThanOrEqual(502)
+    expect(started().length).toBeLessThanOrEqual(2 + 500)
 
     await shop.pass(10)
     expect(started()).toEqual(Array.from({ length: 900 }, (_, n) => `${n}`))
@@ -384,9 +440,8 @@ describe('groups', () => {
 
 describe('a worker', () => {
   it.each(['closes', 'drains'])('that %s takes no more jobs, and waits for its handlers', async (how) => {
-    const { client, queue, hand } = await openShop()
-    const { worker, runs } = await hand()
-
+    const { client, queue, manualWorker } = await openShop()
+    const { worker, runs } = await manualWorker()
     await queue.addBulk([{ data: 'a' }, { data: 'b' }])
     await settled()
 
@@ -404,8 +459,8 @@ describe('a worker', () => {
   })
 
   it('aborts its handlers when its close timeout ends, and those attempts do not count', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { worker, runs } = await hand()
+    const { shop, queue, manualWorker } = await openShop()
+    const { worker, runs } = await manualWorker()
     const { id } = await queue.add('a', { attempts: 1 })
     await settled()
 

@@ -1,6 +1,5 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import type { JobInfo } from '../src/index.ts'
 import { openShop, problemsOf, type Run, type Shop } from './shop.ts'
 
 const lockDuration = 30_000
@@ -12,7 +11,7 @@ describe('interrupted jobs', () => {
   async function crash(shop: Shop, concurrency: number = 1, before?: (runs: Run[]) => unknown): Promise<void> {
     await shop.pass(hour)
     const party = await shop.party()
-    const { runs } = await party.hand(concurrency)
+    const { runs } = await party.manualWorker(concurrency)
     await before?.(runs)
     party.client.end('expired')
     await shop.pass(lockDuration)
@@ -21,7 +20,7 @@ describe('interrupted jobs', () => {
   async function drain(shop: Shop): Promise<void> {
     await shop.pass(hour)
     const consumer = await shop.party()
-    const { worker, runs } = await consumer.hand()
+    const { worker, runs } = await consumer.manualWorker()
     void worker.close({ timeout: 0 })
     await shop.pass(0)
     await runs[0]!.fail()
@@ -46,39 +45,43 @@ describe('interrupted jobs', () => {
     { tags: 'heavy' },
     async () => {
       const { shop, queue } = await openShop()
-
       await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
+
       await crash(shop, 100)
 
       expect(await queue.counts()).toMatchObject({ waiting: 100 })
 
-      for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
+      for (const boundInSeconds of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
         await crash(shop, 100)
-        const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
-        expect(Math.floor(10 * Math.min(...parts))).toBe(0)
-        expect(Math.ceil(10 * Math.max(...parts))).toBe(10)
+
+        const { jobs } = await queue.list('retrying')
+        const shares = jobs.map(({ dueAt, since }) => (dueAt! - since) / boundInSeconds / 1_000)
+        expect(Math.min(...shares)).toBeGreaterThanOrEqual(0)
+        expect(Math.min(...shares)).toBeLessThan(0.1)
+        expect(Math.max(...shares)).toBeGreaterThan(0.9)
+        expect(Math.max(...shares)).toBeLessThanOrEqual(1)
       }
     },
   )
 
   it('run side by side again after two outages (Z25)', async () => {
-    const { shop, queue, hand } = await openShop()
-
+    const { shop, queue, manualWorker } = await openShop()
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'job' })))
+
     for (let n = 0; n < 2; n++) await crash(shop, 20)
-    const { runs } = await hand(20)
-    await shop.pass(30_000)
+    const { runs } = await manualWorker(20)
+    const longestDelay = 30_000
+    await shop.pass(longestDelay)
 
     expect(runs).toHaveLength(20)
   })
 
   it('count a crash only against the one that started last, in whichever order they are reported (Z25)', async () => {
-    const { shop, client, queue, hand } = await openShop()
-
+    const { shop, client, queue, manualWorker } = await openShop()
     await queue.addBulk([...'abc'].map((data) => ({ data, maxInterruptions: 2 })))
     await crash(shop, 3)
 
-    const { runs } = await hand(4)
+    const { runs } = await manualWorker(4)
     await queue.add('never interrupted')
     await queue.pause()
     client.end('expired', true)
@@ -87,13 +90,18 @@ describe('interrupted jobs', () => {
     client.recover()
     for (const run of [...runs].reverse()) await run.fail()
 
-    expect((await queue.list('failed')).jobs).toMatchObject([{ data: 'c' }])
+    expect(await queue.list('failed')).toMatchObject({ jobs: [{ data: 'c' }] })
   })
+
+  function snooze(run: Run): Promise<void> {
+    expect(() => run.job.snooze(0)).toThrow()
+    return run.fail()
+  }
 
   it.each<[string, (run: Run) => unknown]>([
     ['stores a step', ({ job }) => job.step('first half', () => {})],
     ['fails', (run) => run.fail()],
-    ['snoozes', (run) => [expect(() => run.job.snooze(0)).toThrow(), run.fail()][1]],
+    ['snoozes', snooze],
   ])('start counting anew when one %s', async (_, progress) => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('job', { maxInterruptions: 2, backoff: { delay: 0 } })
@@ -114,7 +122,7 @@ describe('interrupted jobs', () => {
   })
 
   it('never fail by drains, let other jobs pass, and are reported from the tenth time on (Z22)', async () => {
-    const { shop, queue, hand } = await openShop()
+    const { shop, queue, manualWorker } = await openShop()
     const { id } = await queue.add('poison', { name: 'import', maxInterruptions: 1 })
 
     for (let n = 0; n < 9; n++) await drain(shop)
@@ -122,7 +130,8 @@ describe('interrupted jobs', () => {
 
     await drain(shop)
     await queue.add('harmless')
-    expect((await hand()).started()).toEqual(['harmless'])
+    const { started } = await manualWorker()
+    expect(started()).toEqual(['harmless'])
     expect(problemsOf(shop)).toEqual([expect.stringMatching(`job ${id} .import. has been interrupted 10 times.*into steps`)])
 
     await queue.cancel(id)
@@ -131,10 +140,11 @@ describe('interrupted jobs', () => {
 
   it('keep their delay when their schedule skips an occurrence', async () => {
     const { shop, queue } = await openShop()
-
     await queue.schedule('often', { every: 1_000 }, 'poison')
     for (let n = 0; n < 9; n++) await drain(shop)
-    const [{ id, dueAt }] = (await queue.list('retrying')).jobs as [JobInfo<string, unknown>]
+    const { jobs } = await queue.list('retrying')
+    const { id, dueAt } = jobs[0]!
+
     await shop.pass(dueAt! - shop.cluster.timeOfDay - 1)
 
     expect(await queue.get(id)).toMatchObject({ state: 'retrying' })
@@ -143,15 +153,15 @@ describe('interrupted jobs', () => {
 
 describe('a disconnected worker', () => {
   it('keeps its jobs, and gets no new ones until it is back, also after a snapshot', async () => {
-    const { shop, client, queue, hand } = await openShop()
+    const { shop, client, queue, manualWorker } = await openShop()
     const { cluster } = shop
     const setConnected = (isConnected: boolean): void =>
       cluster.runtime.connectionChanged!(client.sessionId, isConnected, { index: ++cluster.index, time: cluster.time })
-    const { runs, started } = await hand(5)
-
+    const { runs, started } = await manualWorker(5)
     await queue.add('before')
+
     setConnected(false)
-    await shop.pass(60_000)
+    await shop.pass(2 * lockDuration)
 
     await queue.add('during')
     await settled()

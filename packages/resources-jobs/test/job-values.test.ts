@@ -22,7 +22,7 @@ describe('The values of a job', () => {
     const { shop, copycat } = await openShop()
     const queue = await copycat.create('/jobs', DistributedJobQueue)
     const consumer = await shop.party()
-    const { runs } = await consumer.hand(4)
+    const { runs } = await consumer.manualWorker(4)
     const { id } = await queue.add(sent)
 
     await queue.addBulk([{ data: sent }])

@@ -22,6 +22,11 @@ const outcomes = [
   'stalled',
 ] as const
 
+function hasDuplicate(names: readonly string[]): boolean {
+  const present = names.filter((name) => name !== '')
+  return new Set(present).size < present.length
+}
+
 /** Mixes keys, groups, limits, stalls and ends of sessions. Each of them has an index, and a mistake leaves an entry behind. */
 function runRandomCalls(seed: number): void {
   const random = SeededRandom.of(seed)
@@ -47,38 +52,68 @@ function runRandomCalls(seed: number): void {
   const finish = (): unknown =>
     session.submit(new Finish(report({ ...anyJob('active'), outcome: random.pick(outcomes), delay: 30 })))
   const limit = () => random.pick([noRateLimit, { max: 1 + random.integer(3), duration: 100 }])
-  const calls: (() => unknown)[] = [
-    ...[add, add, add, finish, finish, finish, () => tester.advance(random.integer(120))],
-    () => random.pick(processes).submit(startWorker(random.integer(3), random.integer(4))),
-    () => session.submit(new jobs.Cancel(random.chance(0.5) ? byId(anyId()) : { ...byId(0), key: 'k' })),
-    () => session.submit(new (random.pick([jobs.Requeue, jobs.Retry, jobs.Remove]))(byId(anyId()))),
-    () =>
-      session.submit(new SaveSteps({ ...anyJob('active'), steps: [{ name: String(random.integer(3)), value: '', next: '' }] })),
-    () =>
-      session.submit(
-        new jobs.Configure({ groupConcurrency: 1 + random.integer(2), rateLimit: limit(), groupRateLimit: limit() }),
-      ),
-    () => {
-      const stage = random.pick(['draining', 'interrupted', 'closed'] as const)
-      if (random.chance(0.5)) return session.submit(new StopWorker({ origin: 1, number: random.integer(3), stage }))
+  const passTime = (): unknown => tester.advance(random.integer(120))
+  const addWorker = (): unknown => random.pick(processes).submit(startWorker(random.integer(3), random.integer(4)))
 
-      tester.expire(processes.shift()!)
-      return processes.push(tester.register())
-    },
+  const cancel = (): void => {
+    const target = random.chance(0.5) ? byId(anyId()) : { ...byId(0), key: 'k' }
+    session.submit(new jobs.Cancel(target))
+  }
+
+  const intervene = (): void => {
+    const Intervention = random.pick([jobs.Requeue, jobs.Retry, jobs.Remove])
+    session.submit(new Intervention(byId(anyId())))
+  }
+
+  const saveStep = (): void => {
+    const job = anyJob('active')
+    const step = { name: String(random.integer(3)), value: '', next: '' }
+    session.submit(new SaveSteps({ ...job, steps: [step] }))
+  }
+
+  const configure = (): void => {
+    const settings = { groupConcurrency: 1 + random.integer(2), rateLimit: limit(), groupRateLimit: limit() }
+    session.submit(new jobs.Configure(settings))
+  }
+
+  const loseWorker = (): unknown => {
+    const stage = random.pick(['draining', 'interrupted', 'closed'] as const)
+    if (random.chance(0.5)) return session.submit(new StopWorker({ origin: 1, number: random.integer(3), stage }))
+
+    tester.expire(processes.shift()!)
+    return processes.push(tester.register())
+  }
+
+  const calls: (() => unknown)[] = [
+    add,
+    add,
+    add,
+    finish,
+    finish,
+    finish,
+    passTime,
+    addWorker,
+    cancel,
+    intervene,
+    saveStep,
+    configure,
+    loseWorker,
   ]
 
   for (let call = 0; call < 300; call++) {
     random.pick(calls)()
+
     const active = list('active')
-    const started = orderedGroups
-      ? [...active, ...[...list('delayed'), ...list('retrying')].filter(({ keepsGroup }) => keepsGroup)]
-      : []
-    for (const names of [active.map(({ spec }) => spec.key), started.map(({ spec }) => spec.group)].map((all) =>
-      all.filter(Boolean),
-    ))
-      if (new Set(names).size < names.length) throw new Error(`seed ${seed}: two jobs of one key or ordered group have started`)
+    const keys = active.map(({ spec }) => spec.key)
+    if (hasDuplicate(keys)) throw new Error(`seed ${seed}: two jobs of one key have started`)
+    if (!orderedGroups) continue
+
+    const pausing = [...list('delayed'), ...list('retrying')].filter(({ keepsGroup }) => keepsGroup)
+    const groups = [...active, ...pausing].map(({ spec }) => spec.group)
+    if (hasDuplicate(groups)) throw new Error(`seed ${seed}: two jobs of one ordered group have started`)
   }
 
+  // One last worker completes all jobs, and the queue keeps none.
   session.submit(new jobs.Configure({ ...defaultSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
   for (const process of processes) tester.expire(process)
   session.submit(startWorker(9, 9))

@@ -7,6 +7,8 @@ import { openShop } from './shop.ts'
 
 const minute = 60_000
 
+const hoursAndMinutes = (time: number): string => new Date(time).toISOString().slice(11, 16)
+
 /** A queue at 12:00:30 with a schedule, and a worker that notes the dates that run. */
 async function openWithSchedule(timing: Schedule) {
   const opened = await openShop()
@@ -17,63 +19,66 @@ async function openWithSchedule(timing: Schedule) {
     await shop.pass(0)
   }
 
-  const minutes = async (count: number): Promise<void> => {
+  const passMinutes = async (count: number): Promise<void> => {
     for (let step = 0; step < 2 * count; step++) await shop.pass(minute / 2)
   }
 
   await setClock('12:00:30')
   await queue.schedule('report', timing, 'data')
   const dates: string[] = []
-  const worker = await queue.work(({ schedule }) => void dates.push(new Date(schedule!.scheduledAt).toISOString().slice(11, 16)))
-  return { ...opened, setClock, minutes, worker, ran: () => dates.join(' ') }
+  const worker = await queue.work(({ schedule }) => void dates.push(hoursAndMinutes(schedule!.scheduledAt)))
+  return { ...opened, setClock, passMinutes, worker, ran: () => dates.join(' ') }
 }
 
 describe('a schedule', () => {
   it.each<Schedule>([{ every: minute }, { cron: '* * * * *', timeZone: 'Europe/Lisbon' }])(
     '%j runs once however many instances set it, and the same call writes nothing',
     async (timing) => {
-      const { shop, minutes, ran } = await openWithSchedule(timing)
+      const { shop, passMinutes, ran } = await openWithSchedule(timing)
       const { queue } = await shop.party()
+      await passMinutes(1)
 
-      await minutes(1)
       const { index } = shop.cluster
       await queue.schedule('report', timing, 'data')
       expect(shop.cluster.index).toBe(index)
 
-      await minutes(2)
+      await passMinutes(2)
       expect(ran()).toBe('12:01 12:02 12:03')
     },
   )
 
   it('is replaced by another call, repeats no date then, and can be removed', async () => {
-    const { shop, queue, minutes, ran } = await openWithSchedule({ every: minute })
-    await shop.pass(90_000 - minute)
+    const { shop, queue, passMinutes, ran } = await openWithSchedule({ every: minute })
+    await shop.pass(minute / 2)
 
     await queue.schedule('report', { cron: '1,3,4 * * * *' }, 'other', { priority: -1 })
-    await minutes(2)
-    const [{ last, ...info }] = (await queue.schedules()) as [Awaited<ReturnType<typeof queue.schedules>>[0]]
-    const timing = { cron: '1,3,4 * * * *', timeZone: 'UTC', overlap: false, missed: 'last' }
+    await passMinutes(2)
 
+    const [schedule] = await queue.schedules()
+    const { last, ...info } = schedule!
+    const timing = { cron: '1,3,4 * * * *', timeZone: 'UTC', overlap: false, missed: 'last' }
     expect(info).toEqual({ name: 'report', schedule: timing, data: 'other', next: Date.parse('2030-01-07T12:04Z'), skipped: 0 })
     expect(await queue.get(last!.id)).toMatchObject({
       priority: -1,
       schedule: { name: 'report', scheduledAt: last!.scheduledAt },
     })
-    expect([await queue.unschedule('report'), await queue.unschedule('report')]).toEqual([true, false])
 
-    await minutes(2)
+    expect(await queue.unschedule('report')).toBe(true)
+    expect(await queue.unschedule('report')).toBe(false)
+
+    await passMinutes(2)
     expect(ran()).toBe('12:01 12:03')
     expect(shop.cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it.each([
-    [false, 1, 2],
-    [true, 3, 0],
-  ])('with overlap %s adds %i jobs for three dates while none ends, and skips %i', async (overlap, waiting, skipped) => {
-    const { queue, worker, minutes } = await openWithSchedule({ every: minute, overlap })
+    { overlap: false, waiting: 1, skipped: 2 },
+    { overlap: true, waiting: 3, skipped: 0 },
+  ])('with overlap $overlap adds $waiting jobs for three dates while none ends', async ({ overlap, waiting, skipped }) => {
+    const { queue, worker, passMinutes } = await openWithSchedule({ every: minute, overlap })
 
     await worker.close()
-    await minutes(3)
+    await passMinutes(3)
 
     expect(await queue.counts()).toMatchObject({ waiting })
     expect(await queue.schedules()).toMatchObject([{ skipped }])
@@ -96,9 +101,13 @@ describe('a schedule', () => {
   ])('that skips an occurrence during %s of its job has %i runs in three minutes', async (kind, count) => {
     const { shop, queue } = await openShop()
     let runs = 0
-
     await queue.schedule('report', { every: minute }, 'data', { backoff: { delay: 60 * minute } })
-    await queue.work((job) => (++runs > 0 && kind === 'a snooze' ? job.snooze(60 * minute) : Promise.reject(new Error())))
+    await queue.work((job) => {
+      runs += 1
+      if (kind === 'a snooze') job.snooze(60 * minute)
+      throw new Error()
+    })
+
     for (let step = 0; step < 3; step++) await shop.pass(minute)
 
     expect(runs).toBe(count)
@@ -108,23 +117,25 @@ describe('a schedule', () => {
   it('that skips an occurrence ends the backoff of an earlier job that was retried', async () => {
     const { shop, queue } = await openShop()
     const ids: number[] = []
-
     await queue.schedule('report', { every: minute }, 'data', { attempts: 2, backoff: { delay: 60 * minute } })
     await queue.work(({ id }) => {
       ids.push(id)
       if (id === ids[0]) throw new Error()
     })
+
     for (let step = 0; step < 3; step++) await shop.pass(minute)
     expect(await queue.retry(ids[0]!)).toBe(true)
 
     for (let step = 0; step < 2; step++) await shop.pass(minute)
-    expect(ids.map((id) => id === ids[0])).toEqual([true, true, false, true, true, false])
+    const runs = ids.map((id) => (id === ids[0] ? 'first' : 'later'))
+    expect(runs).toEqual(['first', 'first', 'later', 'first', 'first', 'later'])
   })
 
   it('that may overlap stops at 1,000 jobs that have not ended', { tags: 'heavy' }, async () => {
     const { shop, queue, worker } = await openWithSchedule({ every: 1_000, overlap: true })
-
     await worker.close()
+
+    // 1,010 dates pass.
     for (let step = 0; step < 20; step++) await shop.pass(50_500)
 
     expect(await queue.counts()).toMatchObject({ waiting: 1_000 })
@@ -138,43 +149,43 @@ describe('a schedule', () => {
     ['5 * * * *', 'none', '12:10:20', ''],
     ['5 * * * *', 'none', '12:05:20', '12:05'],
   ] as const)('%s with missed: %s, after a jump to %s, runs "%s"', async (cron, missed, time, dates) => {
-    const { setClock, minutes, ran } = await openWithSchedule({ cron, missed })
+    const { setClock, passMinutes, ran } = await openWithSchedule({ cron, missed })
 
     await setClock(time)
-    await minutes(1)
+    await passMinutes(1)
 
     expect(ran()).toBe(dates)
   })
 
   it('runs no date again when the clock steps back by a few seconds', async () => {
-    const { shop, setClock, minutes, ran } = await openWithSchedule({ every: minute })
+    const { shop, setClock, passMinutes, ran } = await openWithSchedule({ every: minute })
     await shop.pass(31_000)
 
     await setClock('12:00:55')
-    await minutes(2)
+    await passMinutes(2)
 
     expect(ran()).toBe('12:01 12:02')
   })
 
   it('does not take its last date for missed when a clock that was behind is corrected', async () => {
-    const { setClock, minutes, ran } = await openWithSchedule({ cron: '1 * * * *' })
+    const { setClock, passMinutes, ran } = await openWithSchedule({ cron: '1 * * * *' })
 
-    await minutes(2)
+    await passMinutes(2)
     await setClock('11:30:00')
     await setClock('12:03:00')
-    await minutes(2)
+    await passMinutes(2)
 
     expect(ran()).toBe('12:01')
   })
 
   it('goes on when a clock that was ahead is corrected, and runs the dates again that ran early', async () => {
-    const { setClock, minutes, ran } = await openWithSchedule({ every: minute })
+    const { setClock, passMinutes, ran } = await openWithSchedule({ every: minute })
 
-    await minutes(1)
+    await passMinutes(1)
     await setClock('12:06:30')
-    await minutes(1)
+    await passMinutes(1)
     await setClock('12:02:30')
-    await minutes(6)
+    await passMinutes(6)
 
     expect(ran()).toBe('12:01 12:06 12:07 12:03 12:04 12:05 12:06 12:07 12:08')
   })
@@ -182,7 +193,7 @@ describe('a schedule', () => {
   it('runs each date from the moment at which the clock is right, after any jumps and restarts (Z21)', async () => {
     const jumps = fc.array(fc.record({ hours: fc.integer({ min: -3, max: 3 }), seconds: fc.nat(600), lasts: fc.nat(5 * minute) }))
     const property = fc.asyncProperty(jumps, async (wrong) => {
-      const { shop, setClock, minutes, ran } = await openWithSchedule({ every: minute })
+      const { shop, setClock, passMinutes, ran } = await openWithSchedule({ every: minute })
       const rightTime = Date.parse('2030-01-07T13:00:30Z')
 
       for (const { hours, seconds, lasts } of wrong) {
@@ -191,7 +202,7 @@ describe('a schedule', () => {
       }
 
       await setClock('13:00:30')
-      await minutes(3)
+      await passMinutes(3)
 
       expect(ran()).toMatch(/13:01 13:02 13:03$/)
     })
@@ -202,13 +213,13 @@ describe('a schedule', () => {
     const { shop, queue } = await openShop()
     const { cluster } = shop
     const rightTime = cluster.timeOfDay
-
     cluster.setTimeOfDay(rightTime + 60 * minute)
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
+
     cluster.setTimeOfDay(rightTime)
     await shop.pass(minute)
 
-    expect((await queue.counts()).waiting).toBe(500)
+    expect(await queue.counts()).toMatchObject({ waiting: 500 })
     expect(cluster.runtime.nextDelayDue).toBe(Infinity)
   })
 
@@ -223,13 +234,15 @@ describe('a schedule', () => {
     })
     onTestFinished(() => formats.mockRestore())
 
-    const calls = Array.from({ length: 200 }, (_, user) =>
-      queues[user < 100 ? 0 : 1]!.schedule(`digest ${user}`, { cron: '0 8 * * *', timeZone: zones[user % 10] }, 'digest'),
+    const calls = queues.flatMap((each) =>
+      Array.from({ length: 100 }, (_, user) => {
+        const timeZone = zones[user % zones.length]
+        return each.schedule(`digest ${user}`, { cron: '0 8 * * *', timeZone }, 'digest')
+      }),
     )
-
     await Promise.all(calls)
 
-    expect(formats.mock.calls).toHaveLength(10)
+    expect(formats.mock.calls).toHaveLength(zones.length)
     expect(await queue.schedules()).toHaveLength(100)
   })
 
@@ -252,23 +265,27 @@ describe('a schedule', () => {
 
   it('runs among hundreds that are due together, and all are listed', async () => {
     const { shop, queue } = await openShop()
-
     for (let n = 0; n < 250; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
+
     await shop.pass(minute)
 
-    expect((await queue.counts()).waiting).toBe(250)
+    expect(await queue.counts()).toMatchObject({ waiting: 250 })
     expect(await queue.schedules()).toHaveLength(250)
   })
 
   it('does not block other entries while hundreds are due together, however late the timer is', async () => {
     const { shop, queue } = await openShop()
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
+
+    // A single entry, long after the date.
     const { cluster } = shop
-    cluster.runtime.advance((cluster.time += minute / 2), ++cluster.index)
+    cluster.time += minute / 2
+    cluster.index += 1
+    cluster.runtime.advance(cluster.time, cluster.index)
     expect((await queue.counts()).waiting).toBeLessThanOrEqual(400)
 
     await shop.pass(0)
-    expect((await queue.counts()).waiting).toBe(500)
+    expect(await queue.counts()).toMatchObject({ waiting: 500 })
   })
 
   it.each([
@@ -286,6 +303,7 @@ describe('a schedule', () => {
     {},
   ])('with the timing %j is refused', async (timing) => {
     const { queue } = await openShop()
+
     await expect(queue.schedule('report', timing as Schedule, '')).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })

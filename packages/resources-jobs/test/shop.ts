@@ -14,7 +14,7 @@ export interface Run {
 }
 
 /** A worker whose handlers wait for the test. */
-export interface Hand {
+export interface ManualWorker {
   readonly worker: JobWorker
   /** All calls so far. */
   readonly runs: Run[]
@@ -28,7 +28,7 @@ export interface Party {
   readonly copycat: ResourceClient
   readonly queue: DistributedJobQueue<string>
   readonly warnings: string[]
-  hand(concurrency?: number, options?: WorkOptions<string>): Promise<Hand>
+  manualWorker(concurrency?: number, options?: WorkOptions<string>): Promise<ManualWorker>
 }
 
 /** A job queue in a cluster of one state machine, which goes on from a snapshot whenever time passes. */
@@ -48,7 +48,7 @@ export class Shop {
       copycat,
       queue,
       warnings,
-      hand: (concurrency = 1, options = {}) => handOf(queue, { ...options, concurrency }),
+      manualWorker: (concurrency = 1, options = {}) => startManualWorker(queue, { ...options, concurrency }),
     }
   }
 
@@ -74,7 +74,7 @@ export function problemsOf({ cluster }: Shop): string[] {
   return cluster.runtime.problems!(cluster.timeOfDay).map(({ message }) => message)
 }
 
-async function handOf(queue: DistributedJobQueue<string>, options: WorkOptions<string>): Promise<Hand> {
+async function startManualWorker(queue: DistributedJobQueue<string>, options: WorkOptions<string>): Promise<ManualWorker> {
   const runs: Run[] = []
   const worker = await queue.work(
     (job) =>

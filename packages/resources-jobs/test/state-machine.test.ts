@@ -10,14 +10,13 @@ describe('the state machine of a job queue', () => {
   it('promotes at most 500 delayed jobs in one step', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const session = tester.register()
-
     session.submit(new jobs.Add(Array.from({ length: 700 }, () => input({}, { delay: 10 }))))
-    const waiting = [10, 1].map((step) => {
-      tester.advance(step)
-      return session.submit(new jobs.CountJobs()).waiting
-    })
 
-    expect(waiting).toEqual([500, 700])
+    tester.advance(10)
+    expect(session.submit(new jobs.CountJobs())).toMatchObject({ waiting: 500 })
+
+    tester.advance(1)
+    expect(session.submit(new jobs.CountJobs())).toMatchObject({ waiting: 700 })
     expect(tester.scheduled).toEqual([])
   })
 
@@ -26,10 +25,10 @@ describe('the state machine of a job queue', () => {
     const worker = tester.register()
     const early = tester.register()
     const late = tester.register()
-
     worker.submit(startWorker(1))
     const { id } = worker.submit(new jobs.Add([input()]))[0]!
     for (let request = 1; request <= 1_500; request++) early.submit(new jobs.AwaitEnd({ request, id }))
+
     worker.submit(new Finish(report({ id, token: id, outcome: 'unrecoverable' })))
     expect(early.events.length).toBeLessThanOrEqual(500)
 
@@ -50,12 +49,13 @@ describe('the state machine of a job queue', () => {
   it('is installed from a snapshot in slices', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const session = tester.register()
-
     for (let n = 0; n < 3; n++)
       session.submit(new jobs.Add(Array.from({ length: 1_000 }, () => input({ data: 'd'.repeat(200) }))))
     const { machine } = new StateMachineTester(new JobQueueStateMachine())
 
-    expect([...machine.installInSlices(tester.machine.snapshot())].length).toBeGreaterThan(10)
+    const slices = [...machine.installInSlices(tester.machine.snapshot())]
+
+    expect(slices.length).toBeGreaterThan(10)
     expect(machine.summarize().counts).toMatchObject({ waiting: 3_000 })
   })
 
@@ -69,12 +69,12 @@ describe('the state machine of a job queue', () => {
 
     const names = ['active', 'waiting', 'cancelled', 'delayed']
     const inputs = names.map((data) => input({ data, atMostOnce: true }, { delay: data === 'delayed' ? 500 : 0 }))
-    const added = session.submit(new jobs.Add(inputs))
-    const { id } = added[0]!
+    const [active, , cancelled, delayed] = session.submit(new jobs.Add(inputs))
+    const { id } = active!
 
     session.submit(new SaveSteps({ id, token: id, steps: [{ name: 'charge', value: 'v', next: '' }] }))
-    session.submit(new jobs.Cancel(byId(added[2]!.id)))
-    const { due } = session.submit(new jobs.GetJob(byId(added[3]!.id)))!.job
+    session.submit(new jobs.Cancel(byId(cancelled!.id)))
+    const { due } = session.submit(new jobs.GetJob(byId(delayed!.id)))!.job
 
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const other = tester.register()

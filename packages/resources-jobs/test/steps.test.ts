@@ -5,6 +5,12 @@ import { type JobHandler, type JobOptions, UnrecoverableError } from '../src/ind
 import { openShop } from './shop.ts'
 
 const day = 86_400_000
+const lockDuration = 30_000
+const quotaRetryDelay = 1_000
+/** A worker that closes with such a short timeout signals its handlers after half of it. */
+const closeTimeout = 100
+
+const ignore = (): void => {}
 
 /** A queue with one job, which retries without a backoff. */
 async function withJob(handler: JobHandler<string, unknown>, options: JobOptions = {}) {
@@ -19,6 +25,7 @@ describe('steps', () => {
   it('run once across failures, snoozes, snapshots and retry, and go when the job completes (Z44)', async () => {
     const { shop, queue } = await openShop()
     const calls: string[] = []
+    let shipments = 0
 
     await queue.work(async ({ step, snooze }) => {
       const charged = await step('charge', () => {
@@ -27,8 +34,10 @@ describe('steps', () => {
       })
       await step('nothing', () => void calls.push('nothing'))
       await step('ship', () => {
-        if (calls.push('ship') === 3) snooze(1_000)
-        if (calls.length === 4) throw new UnrecoverableError()
+        calls.push('ship')
+        shipments += 1
+        if (shipments === 1) snooze(1_000)
+        if (shipments === 2) throw new UnrecoverableError()
       })
       return charged
     })
@@ -44,8 +53,8 @@ describe('steps', () => {
   })
 
   it('refuse a name that is used twice, and a step that begins after the signal; one that has begun is stored', async () => {
-    const { queue, hand } = await openShop()
-    const { runs } = await hand()
+    const { queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker()
     const { id } = await queue.add('job')
     await settled()
 
@@ -54,8 +63,9 @@ describe('steps', () => {
     await expect(job.step('b', expect.unreachable)).rejects.toBe(job.signal.reason)
 
     await runs[0]!.fail()
-    expect(await runs[1]!.job.step('a', expect.unreachable)).toBe(true)
-    await expect(runs[1]!.job.step('a', expect.unreachable)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    const nextAttempt = runs[1]!.job
+    expect(await nextAttempt.step('a', expect.unreachable)).toBe(true)
+    await expect(nextAttempt.step('a', expect.unreachable)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })
 
@@ -72,6 +82,7 @@ describe('a step that is still running when another one fails', () => {
 
   it('keeps the attempt active until it is stored (Z44)', async () => {
     const { shop, queue, id, job, charges } = await withSlowCharge()
+
     await shop.pass(day)
     expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1 })
     expect(charges[0]!.signal.aborted).toBe(false)
@@ -81,48 +92,55 @@ describe('a step that is still running when another one fails', () => {
     expect(charges).toHaveLength(1)
   })
 
-  it.each(['attemptTimeout', 'cancel', 'close'] as const)(
-    'gets the signal of %s, and is abandoned if it hangs',
-    async (cause) => {
-      const options = { attempts: 1, attemptTimeout: cause === 'attemptTimeout' ? 100 : Infinity }
-      const { shop, queue, worker, id, job, charges } = await withSlowCharge(options)
+  it.each([
+    { cause: 'attemptTimeout', attemptTimeout: 100, finalState: 'failed' },
+    { cause: 'cancel', attemptTimeout: Infinity, finalState: 'cancelled' },
+    { cause: 'close', attemptTimeout: Infinity, finalState: 'waiting' },
+  ])('gets the signal of $cause, and is abandoned if it hangs', async ({ cause, attemptTimeout, finalState }) => {
+    const { shop, queue, worker, id, job, charges } = await withSlowCharge({ attempts: 1, attemptTimeout })
 
-      if (cause === 'cancel') await queue.cancel(id)
-      if (cause === 'close') void worker.close({ timeout: 100 })
-      await shop.pass(100)
-      expect(charges[0]!.signal.aborted).toBe(true)
-      expect((await job()).state).toBe('active')
+    if (cause === 'cancel') await queue.cancel(id)
+    if (cause === 'close') void worker.close({ timeout: 100 })
+    await shop.pass(100)
+    expect(charges[0]!.signal.aborted).toBe(true)
+    expect(await job()).toMatchObject({ state: 'active' })
 
-      await shop.pass(30_000)
-      expect((await job()).state).toBe({ attemptTimeout: 'failed', cancel: 'cancelled', close: 'waiting' }[cause])
-    },
-  )
+    await shop.pass(lockDuration)
+    expect(await job()).toMatchObject({ state: finalState })
+  })
 })
 
 describe('a handler that catches the errors of its steps', () => {
-  const ignore = (): void => {}
-
-  it.each(['returns', 'throws an UnrecoverableError', 'completes the job in a transaction', 'sleeps'])(
-    'does the remaining steps after a deploy, although it then %s',
-    async (ending) => {
+  it.each([
+    { ending: 'returns' },
+    { ending: 'throws an UnrecoverableError', throws: true },
+    { ending: 'completes the job in a transaction', completes: true },
+    { ending: 'sleeps', sleeps: true },
+  ])(
+    'does the remaining steps after a deploy, although it then $ending',
+    async ({ throws = false, completes = false, sleeps = false }) => {
       const { shop, queue, copycat } = await openShop()
       const sent: number[] = []
       let finishSecond = ignore
+      const send = async (to: number): Promise<void> => {
+        sent.push(to)
+        if (sent.length === 2) await new Promise<void>((resolve) => (finishSecond = resolve))
+      }
       const handler: JobHandler<string, unknown> = async (job) => {
-        const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
         for (const to of [1, 2, 3]) await job.step(`mail ${to}`, () => send(to)).catch(ignore)
-        if (ending.startsWith('throws') && sent.length < 3) throw new UnrecoverableError()
 
-        if (ending.startsWith('completes')) await copycat.transaction((t) => t.on(queue).complete(job))
-        if (ending === 'sleeps' && sent.length < 3) job.snooze(day)
+        const isUnfinished = sent.length < 3
+        if (throws && isUnfinished) throw new UnrecoverableError()
+        if (sleeps && isUnfinished) job.snooze(day)
+        if (completes) await copycat.transaction((t) => t.on(queue).complete(job))
       }
 
       const worker = await queue.work(handler)
       const { id } = await queue.add('newsletter', { attempts: 1 })
       await settled()
 
-      void worker.close({ timeout: 100 })
-      await shop.pass(50)
+      void worker.close({ timeout: closeTimeout })
+      await shop.pass(closeTimeout / 2)
       finishSecond()
       await settled()
       expect(await queue.get(id)).toMatchObject({ state: 'waiting' })
@@ -140,8 +158,8 @@ describe('a handler that catches the errors of its steps', () => {
       Promise.allSettled([step('a', wait).then(() => step('refused', ignore)), step('b', wait)])
     const { shop, queue, worker, job } = await withJob(handler)
 
-    void worker.close({ timeout: 100 })
-    await shop.pass(50)
+    void worker.close({ timeout: closeTimeout })
+    await shop.pass(closeTimeout / 2)
     for (const open of gates.splice(0)) {
       open()
       await settled()
@@ -150,7 +168,7 @@ describe('a handler that catches the errors of its steps', () => {
     await settled()
 
     expect(gates).toHaveLength(0)
-    expect((await job())?.state).toBe('completed')
+    expect(await job()).toMatchObject({ state: 'completed' })
   })
 
   it('runs again if its last step fails during a deploy', async () => {
@@ -159,8 +177,8 @@ describe('a handler that catches the errors of its steps', () => {
       step('save', () => new Promise((_, reject) => (fail = reject))).catch(ignore),
     )
 
-    void worker.close({ timeout: 100 })
-    await shop.pass(50)
+    void worker.close({ timeout: closeTimeout })
+    await shop.pass(closeTimeout / 2)
     fail(new Error('the pool is closed'))
     await settled()
 
@@ -181,6 +199,7 @@ describe('a handler that catches the errors of its steps', () => {
 
   it('completes if the error came from the step itself', async () => {
     const { job } = await withJob(({ step }) => step('mail', () => Promise.reject(new Error('bad address'))).catch(ignore))
+
     expect(await job()).toMatchObject({ state: 'completed' })
   })
 })
@@ -202,36 +221,66 @@ describe('the limits of steps', () => {
     expect(runs).toBe(1_000)
   })
 
-  it.each<[string, number, unknown, number, RegExp]>([
-    ['one step too many', 1_001, 1, 1_000, /step '1000' .* was not run.* at most 1000 steps/],
-    ['a value above 1 MiB', 2, 'x'.repeat(1_048_577), 1, /step '0' .* could not be stored.*1048576/],
-    ['values above 1 MiB in total', 3, 'x'.repeat(600_000), 2, /step '1' .* could not be stored.*1048576/],
-    ['a value that cannot be serialized', 2, new WeakMap(), 1, /step '0' .* could not be stored/],
-  ])('fail the job at once for %s, even if the handler catches the error', async (_, count, value, expectedRuns, message) => {
-    let runs = 0
-    const { queue, id, warnings } = await withJob(async ({ step }) => {
-      for (let n = 0; n < count; n++)
-        await step(String(n), () => {
-          runs++
-          return value
-        }).catch(() => undefined)
-    })
+  it.each([
+    {
+      excess: 'one step too many',
+      count: 1_001,
+      value: 1,
+      expectedRuns: 1_000,
+      message: /step '1000' .* was not run.* at most 1000 steps/,
+    },
+    {
+      excess: 'a value above 1 MiB',
+      count: 2,
+      value: 'x'.repeat(2 ** 20 + 1),
+      expectedRuns: 1,
+      message: /step '0' .* could not be stored.*1048576/,
+    },
+    {
+      excess: 'values above 1 MiB in total',
+      count: 3,
+      value: 'x'.repeat(600_000),
+      expectedRuns: 2,
+      message: /step '1' .* could not be stored.*1048576/,
+    },
+    {
+      excess: 'a value that cannot be serialized',
+      count: 2,
+      value: new WeakMap(),
+      expectedRuns: 1,
+      message: /step '0' .* could not be stored/,
+    },
+  ])(
+    'fail the job at once for $excess, even if the handler catches the error',
+    async ({ count, value, expectedRuns, message }) => {
+      let runs = 0
+      const { queue, id, warnings } = await withJob(async ({ step }) => {
+        for (let n = 0; n < count; n++)
+          await step(String(n), () => {
+            runs++
+            return value
+          }).catch(() => undefined)
+      })
 
-    await expect(queue.result(id)).rejects.toThrow(message)
-    expect(runs).toEqual(expectedRuns)
-    expect(warnings).toEqual([expect.stringMatching(message)])
-  })
+      await expect(queue.result(id)).rejects.toThrow(message)
+      expect(runs).toEqual(expectedRuns)
+      expect(warnings).toEqual([expect.stringMatching(message)])
+    },
+  )
 })
 
 describe('a step that a quota rejects', () => {
+  /** A step that has been rejected three times, and whose next try will succeed. */
   async function withRejectedStep() {
     const opened = await openShop()
-    const run = (await opened.queue.add('job').then(() => opened.hand())).runs[0]!
+    await opened.queue.add('job')
+    const { runs } = await opened.manualWorker()
+    const run = runs[0]!
     for (let n = 0; n < 3; n++) opened.client.failNext(new QuotaError('the disks are full'))
 
     const returned: unknown[] = []
     void run.job.step('charge', () => 7).then((value) => returned.push(value))
-    for (let n = 0; n < 2; n++) await opened.shop.pass(1_000)
+    for (let n = 0; n < 2; n++) await opened.shop.pass(quotaRetryDelay)
     return { ...opened, run, returned }
   }
 
@@ -240,7 +289,7 @@ describe('a step that a quota rejects', () => {
     expect(returned).toEqual([])
     expect(warnings).toEqual([expect.stringMatching(/step 'charge' .* is waiting: the disks are full/)])
 
-    await shop.pass(1_000)
+    await shop.pass(quotaRetryDelay)
     expect((await queue.get(run.job.id))!.steps).toEqual([{ name: 'charge', value: 7 }])
     expect(returned).toEqual([7])
   })
@@ -251,7 +300,7 @@ describe('a step that a quota rejects', () => {
     await queue.cancel(run.job.id)
     await run.fail()
     client.failNext(new QuotaError('the disks are still full'))
-    await shop.pass(1_000)
+    await shop.pass(quotaRetryDelay)
 
     expect(await queue.get(run.job.id)).toMatchObject({ state: 'cancelled' })
   })
@@ -268,13 +317,13 @@ describe('sleep', () => {
       },
       { attempts: 1 },
     )
-    await shop.pass(day - 1)
 
-    expect((await job()).state).toBe('delayed')
+    await shop.pass(day - 1)
+    expect(await job()).toMatchObject({ state: 'delayed' })
     expect(sent).toEqual(['welcome'])
 
     await shop.pass(1)
-    expect((await job()).state).toBe('completed')
+    expect(await job()).toMatchObject({ state: 'completed' })
     expect(sent).toEqual(['welcome', 'tips'])
   })
 
@@ -283,7 +332,8 @@ describe('sleep', () => {
     const { id } = await queue.add('job')
     const crashing = await shop.party()
     const until = shop.cluster.timeOfDay + day
-    await expect((await crashing.hand()).runs[0]!.job.sleep('a day', day)).rejects.toThrow('snoozed')
+    const { runs } = await crashing.manualWorker()
+    await expect(runs[0]!.job.sleep('a day', day)).rejects.toThrow('snoozed')
 
     crashing.client.end('expired')
     await shop.pass(day / 2)
@@ -294,13 +344,12 @@ describe('sleep', () => {
 
   it('does not pause for a date in the past', async () => {
     const { job } = await withJob(({ sleep }) => sleep('until yesterday', -day))
+
     expect(await job()).toMatchObject({ state: 'completed' })
   })
 })
 
 describe('a pattern that cannot be replayed', () => {
-  const ignore = (): void => {}
-
   it.each<[string, JobHandler<string, unknown>, RegExp]>([
     ['a step in a step', ({ step }) => step('outer', () => step('inner', ignore).catch(ignore)), /'inner' .* ordinary function/],
     ['a late step in a step', ({ step }) => step('outer', () => settled().then(() => step('inner', ignore))), /inside another/],

@@ -1,29 +1,35 @@
 import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
-import { settled } from '@copycat/resource-manager/test/worlds'
+import { dropEvents, reportGap, settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedJobQueue, type Job, UnrecoverableError } from '../src/index.ts'
 import { openShop, problemsOf } from './shop.ts'
 
 const lockDuration = 30_000
+/** How long a worker without a session trusts its lock. */
+const trustedTime = 0.75 * lockDuration
+const firstBackoff = 1_000
+const hour = 3_600_000
+
 const expired = (outcome: 'unknown' | 'not-applied'): SessionExpiredError =>
   new SessionExpiredError('the session has ended', { outcome })
 
 /** A worker with one active job, and an idle worker in another process. */
 async function withActiveJob(options = {}) {
   const opened = await openShop()
-  const first = await opened.hand()
+  const first = await opened.manualWorker()
   const { id } = await opened.queue.add('job', options)
   const other = await opened.shop.party()
-  const second = await other.hand()
+  const second = await other.manualWorker()
   return { ...opened, id, first, second, run: first.runs[0]!, job: () => other.queue.get(id) }
 }
 
 describe('a worker that is stopped', () => {
   it.each([
-    [10_000, 8_000],
-    [1_000, 500],
-  ])('can still write after its signal: timeout %i ms, signal after %i ms (Z22)', async (timeout, signalAt) => {
+    { timeout: 10_000, signalAt: 8_000 },
+    { timeout: 1_000, signalAt: 500 },
+  ])('can still write after its signal: timeout $timeout ms, signal after $signalAt ms (Z22)', async ({ timeout, signalAt }) => {
     const { shop, copycat, queue, first, second, run, job } = await withActiveJob({ attempts: 1 })
+
     const closing = first.worker.close({ timeout })
     await shop.pass(signalAt - 1)
     expect(run.job.signal.aborted).toBe(false)
@@ -40,6 +46,7 @@ describe('a worker that is stopped', () => {
 
   it('loses the job of a handler that ignores its signal after lockDuration, and not before', async () => {
     const { shop, first, second, job } = await withActiveJob()
+
     void first.worker.close({ timeout: 0 })
     await shop.pass(0)
     await shop.pass(lockDuration - 1)
@@ -71,15 +78,14 @@ describe('the lock of a worker', () => {
     const before = shop.cluster.index
     await shop.pass(10 * lockDuration)
 
-    // Passing the time takes one index.
     expect(run.job.signal.aborted).toBe(false)
+    // Passing the time takes one index.
     expect(shop.cluster.index).toBe(before + 1)
   })
 
   it('does not end between the parts of a transaction (Z23)', { tags: 'heavy' }, async () => {
-    const { shop, copycat, queue, hand } = await openShop()
-    const { worker, runs } = await hand(1_000)
-
+    const { shop, copycat, queue, manualWorker } = await openShop()
+    const { worker, runs } = await manualWorker(1_000)
     await queue.addBulk(Array.from({ length: 1_000 }, () => ({ data: 'deaf' })))
     await shop.pass(1)
     void worker.close({ timeout: 0 })
@@ -87,10 +93,13 @@ describe('the lock of a worker', () => {
 
     // The timer cannot end so many attempts in one step. So the lock is over, and some of its jobs are still active.
     await shop.pass(lockDuration)
-    const { id } = (await queue.list('active', { limit: 1 })).jobs[0]!
+    const active = await queue.list('active', { limit: 1 })
+    const { id } = active.jobs[0]!
+    const run = runs.find(({ job }) => job.id === id)!
+
     await copycat.transaction((t) => {
       t.on(queue).add('effect')
-      t.on(queue).complete(runs.find(({ job }) => job.id === id)!.job)
+      t.on(queue).complete(run.job)
     })
 
     expect(await queue.get(id)).toMatchObject({ state: 'completed' })
@@ -100,6 +109,7 @@ describe('the lock of a worker', () => {
 describe('a worker whose session ends', () => {
   it.each(['closed', 'expired'] as const)('keeps its jobs for lockDuration, then stalls (%s) (Z23)', async (end) => {
     const { shop, client, second, run, id, job } = await withActiveJob({ name: 'mail' })
+
     client.end(end)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_CLOSED' })
 
@@ -115,10 +125,10 @@ describe('a worker whose session ends', () => {
 
   it('keeps its jobs when the time of day jumps ahead (Z23)', async () => {
     const { shop, client, queue, job } = await withActiveJob()
-
     await queue.add('due after the jump', { delay: 60_000 })
+
     client.end('expired')
-    shop.cluster.setTimeOfDay(shop.cluster.timeOfDay + 3_600_000)
+    shop.cluster.setTimeOfDay(shop.cluster.timeOfDay + hour)
     await shop.pass(1)
 
     expect(await job()).toMatchObject({ state: 'active', interruptions: 0 })
@@ -127,42 +137,44 @@ describe('a worker whose session ends', () => {
   it('claims its jobs in the next session, and their signals stay quiet (Z23)', async () => {
     const { shop, client, second, run, job } = await withActiveJob()
     client.end('expired', true)
-    await shop.pass(20_000)
+    await shop.pass((2 * lockDuration) / 3)
 
     client.recover()
     await shop.pass(10 * lockDuration)
     expect(run.job.signal.aborted).toBe(false)
     expect(second.started()).toEqual([])
-    expect((await job())!.session).toEqual(client.session)
+    expect(await job()).toMatchObject({ session: client.session })
 
     await run.succeed('done')
     expect(await job()).toMatchObject({ state: 'completed', result: 'done', attemptsMade: 1 })
   })
 
   it('runs the jobs that never arrived, and stops those that were cancelled (Z23)', async () => {
-    const { shop, client, queue, hand } = await openShop()
-    const { runs, started } = await hand(2)
+    const { shop, client, queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker(2)
     const { id } = await queue.add('cancelled')
     await settled()
 
-    client.miss(true)
+    dropEvents(client)
     await queue.add('missed')
     client.end('expired', true)
 
     const operator = await shop.party()
     await operator.queue.cancel(id)
     client.recover()
-    client.miss(false)
+    reportGap(client)
     await settled()
 
     expect(started()).toEqual(['cancelled', 'missed'])
-    expect(runs.map(({ job }) => job.signal.aborted)).toEqual([true, false])
+    const stopped = runs.filter(({ job }) => job.signal.aborted).map(({ job }) => job.data)
+    expect(stopped).toEqual(['cancelled'])
   })
 
   it('fires the signal after 3/4 of lockDuration; a handler that aborts has stalled despite a claim (Z26)', async () => {
     const { shop, client, run, job } = await withActiveJob()
+
     client.end('expired', true)
-    await shop.pass(0.75 * lockDuration - 1)
+    await shop.pass(trustedTime - 1)
     expect(run.job.signal.aborted).toBe(false)
 
     await shop.pass(1)
@@ -180,7 +192,7 @@ describe('a worker whose session ends', () => {
     client.end('expired', true)
     client.failNext(expired('not-applied'))
     client.recover()
-    await shop.pass(0.75 * lockDuration)
+    await shop.pass(trustedTime)
 
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
@@ -202,12 +214,12 @@ describe('a worker whose session ends', () => {
 
   it('closes after 3/4 of lockDuration if the cluster stays away', async () => {
     const { shop, client, first, run } = await withActiveJob()
-
     client.end('expired', true)
+
     const closed = vi.fn()
     void first.worker.close().then(closed)
     await run.succeed()
-    await shop.pass(0.75 * lockDuration)
+    await shop.pass(trustedTime)
 
     expect(closed).toHaveBeenCalled()
   })
@@ -219,7 +231,8 @@ describe('a worker whose session ends', () => {
     // The first handler stands for one that blocks its process until the session has ended.
     await queue.work(
       ({ data }) => {
-        if (started.push(data) === 1) client.end('expired', true)
+        started.push(data)
+        if (started.length === 1) client.end('expired', true)
       },
       { concurrency: 2 },
     )
@@ -227,7 +240,7 @@ describe('a worker whose session ends', () => {
     const other = await shop.party()
     await other.queue.addBulk([{ data: 'blocks' }, { data: 'next' }])
 
-    const second = await other.hand(2)
+    const second = await other.manualWorker(2)
     await shop.pass(lockDuration)
     client.recover()
     await settled()
@@ -245,17 +258,17 @@ describe('a worker whose session ends', () => {
     await queue.add('new')
     await settled()
     expect(first.started()).toEqual(['job', 'new'])
-    expect((await queue.counts()).abandoned).toBe(1)
+    expect(await queue.counts()).toMatchObject({ abandoned: 1 })
 
     await run.succeed()
-    expect((await job())!.state).toBe('active')
-    expect((await queue.counts()).abandoned).toBe(0)
+    expect(await job()).toMatchObject({ state: 'active' })
+    expect(await queue.counts()).toMatchObject({ abandoned: 0 })
   })
 
   it.each(['unknown', 'not-applied'] as const)('repeats steps and reports whose outcome is %s (Z23)', async (outcome) => {
-    const { client, queue, hand } = await openShop()
+    const { client, queue, manualWorker } = await openShop()
     const results: unknown[] = []
-    const { runs } = await hand(1, { onCompleted: (_, result) => results.push(result) })
+    const { runs } = await manualWorker(1, { onCompleted: (_, result) => results.push(result) })
     const { id } = await queue.add('job')
     await settled()
 
@@ -271,6 +284,7 @@ describe('a worker whose session ends', () => {
 
   it('refuses a lockDuration below the session timeout (Z23)', async () => {
     const { queue } = await openShop()
+
     await expect(queue.work(() => {}, { lockDuration: 4_999 })).rejects.toThrow(/lockDuration.*5000/)
   })
 })
@@ -286,7 +300,9 @@ describe('a transaction whose session ends', () => {
         if (completes) t.on(queue).complete(run.job)
       })
       .catch((thrown: unknown) => thrown)
-    return { error, added: (await queue.counts()).delayed }
+
+    const { delayed } = await queue.counts()
+    return { error, added: delayed }
   }
 
   it.each([false, true])('runs again if it has not sent its writes (completes a job: %s)', async (completes) => {
@@ -314,23 +330,29 @@ describe('a transaction whose session ends', () => {
     client.failNext(expired('unknown'))
     const call = copycat.transaction((t) => {
       t.on(queue).add('next', { delay: 1_000 })
-      if (runs++ === 0) t.on(queue).complete(run.job)
+      runs += 1
+      if (runs === 1) t.on(queue).complete(run.job)
     })
 
     await expect(call).rejects.toMatchObject({ outcome: 'unknown' })
-    expect((await queue.counts()).delayed).toBe(1)
+    expect(await queue.counts()).toMatchObject({ delayed: 1 })
   })
 })
 
 describe('a handler that hangs', () => {
   it('is abandoned lockDuration after a signal that it ignores, and its place is used again (Z24)', async () => {
-    const { shop, queue, hand, warnings } = await openShop()
+    const { shop, queue, manualWorker, warnings } = await openShop()
     const failures: unknown[] = []
-    const { runs } = await hand(1, { lockDuration: 6_000, onFailed: (_, error, details) => failures.push(error, details) })
-    const { id } = await queue.add('deaf', { attemptTimeout: 100, backoff: { delay: 0 } })
-    await shop.pass(100)
+    const shortLock = 6_000
+    const attemptTimeout = 100
+    const { runs } = await manualWorker(1, {
+      lockDuration: shortLock,
+      onFailed: (_, error, details) => failures.push(error, details),
+    })
+    const { id } = await queue.add('deaf', { attemptTimeout, backoff: { delay: 0 } })
+    await shop.pass(attemptTimeout)
 
-    await shop.pass(5_999)
+    await shop.pass(shortLock - 1)
     expect(runs).toHaveLength(1)
 
     await shop.pass(1)
@@ -353,25 +375,32 @@ describe('a handler that hangs', () => {
   })
 
   it('keeps its place if the worker has 100 others (Z24)', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { runs } = await hand(51)
+    const { shop, queue, manualWorker } = await openShop()
+    const concurrency = 51
+    const jobs = 200
+    const attemptTimeout = 100
+    const { runs } = await manualWorker(concurrency)
+    await queue.addBulk(Array.from({ length: jobs }, () => ({ data: 'deaf', attemptTimeout, attempts: 1 })))
 
-    await queue.addBulk(Array.from({ length: 200 }, () => ({ data: 'deaf', attemptTimeout: 100, attempts: 1 })))
-    for (let round = 0; round < 6; round++) for (const step of [100, lockDuration]) await shop.pass(step)
-    expect(await queue.counts()).toMatchObject({ abandoned: 151, failed: 151, active: 0, waiting: 49 })
+    for (let round = 0; round < 6; round++) {
+      await shop.pass(attemptTimeout)
+      await shop.pass(lockDuration)
+    }
+    const hanging = 100 + concurrency
+    expect(await queue.counts()).toMatchObject({ abandoned: hanging, failed: hanging, active: 0, waiting: jobs - hanging })
 
     await runs[0]!.succeed()
-    expect(runs).toHaveLength(152)
-    expect((await queue.counts()).active).toBe(1)
+    expect(runs).toHaveLength(hanging + 1)
+    expect(await queue.counts()).toMatchObject({ active: 1 })
   })
 
   it('after its transaction is abandoned too', async () => {
-    const { shop, copycat, queue, hand } = await openShop()
-    const { runs, started } = await hand()
-
+    const { shop, copycat, queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker()
     await queue.addBulk([{ data: 'hangs' }, { data: 'next' }])
     await settled()
     await copycat.transaction((t) => t.on(queue).complete(runs[0]!.job))
+
     await shop.pass(lockDuration)
 
     expect(started()).toEqual(['hangs', 'next'])
@@ -380,11 +409,11 @@ describe('a handler that hangs', () => {
 
 describe('requeue', () => {
   it('stops the attempt, and returns the job to its place when the handler has ended (Z28)', async () => {
-    const { copycat, queue, hand } = await openShop()
-    const { runs, started } = await hand()
-
+    const { copycat, queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker()
     const [first, second] = await queue.addBulk([{ data: 'a', attempts: 1 }, { data: 'b' }])
     await settled()
+
     expect(await queue.requeue(second!.id)).toBe(false)
     expect(await queue.requeue(first!.id)).toBe(true)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
@@ -402,12 +431,20 @@ describe('atMostOnce', () => {
   type Scene = Awaited<ReturnType<typeof withActiveJob>>
   const ends: Record<string, (scene: Scene) => Promise<unknown>> = {
     Error: ({ run }) => run.fail(),
-    StalledError: async ({ shop, client }) => [client.end('expired'), await shop.pass(lockDuration)],
-    StoppedError: async ({ shop, first, run }) => [void first.worker.close({ timeout: 0 }), await shop.pass(0), await run.fail()],
+    StalledError: async ({ shop, client }) => {
+      client.end('expired')
+      await shop.pass(lockDuration)
+    },
+    StoppedError: async ({ shop, first, run }) => {
+      void first.worker.close({ timeout: 0 })
+      await shop.pass(0)
+      await run.fail()
+    },
   }
 
   it.each(Object.keys(ends))('fails the job, and only retry starts it again (%s) (Z29)', async (name) => {
     const scene = await withActiveJob({ atMostOnce: true })
+
     await ends[name]!(scene)
     expect(await scene.job()).toMatchObject({ state: 'failed', error: { name } })
     expect(scene.second.started()).toEqual([])
@@ -439,10 +476,10 @@ describe('atMostOnce', () => {
   })
 
   it('returns a job that may run only once if its handler has not begun (Z29)', async () => {
-    const { client, queue, hand } = await openShop()
-    const { worker } = await hand()
+    const { client, queue, manualWorker } = await openShop()
+    const { worker } = await manualWorker()
 
-    client.miss(true)
+    dropEvents(client)
     const { id } = await queue.add('job', { atMostOnce: true })
     await worker.close()
 
@@ -452,35 +489,36 @@ describe('atMostOnce', () => {
 
 describe('a failed attempt', () => {
   it('is retried ahead of later jobs (Z40)', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { runs, started } = await hand()
-
+    const { shop, queue, manualWorker } = await openShop()
+    const { runs, started } = await manualWorker()
     await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data })))
     await settled()
+
     await runs[0]!.fail()
-    await shop.pass(1_000)
+    await shop.pass(firstBackoff)
     await runs[1]!.succeed()
 
     expect(started()).toEqual(['a', 'b', 'a'])
   })
 
   it('makes the job retrying, which health reports with the last error from the third failure on', async () => {
-    const { shop, queue, hand } = await openShop()
-    const { runs } = await hand()
-
-    await queue.add('later', { delay: 86_400_000 })
+    const { shop, queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker()
+    await queue.add('later', { delay: 24 * hour })
     const { id } = await queue.add('mail', { name: 'welcome' })
-    const seen = []
+    const longerThanBackoff = 10_000
+
+    const problemsAfterFailure = []
     for (let attempt = 1; attempt <= 4; attempt++) {
-      await shop.pass(10_000)
+      await shop.pass(longerThanBackoff)
       await runs.at(-1)!.fail(new TypeError(`no customer ${attempt}\nsecond line`))
-      seen.push(problemsOf(shop).length)
+      problemsAfterFailure.push(problemsOf(shop).length)
     }
 
     expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 1 })
-    expect(seen).toEqual([0, 0, 1, 1])
+    expect(problemsAfterFailure).toEqual([0, 0, 1, 1])
 
-    await shop.pass(10_000)
+    await shop.pass(longerThanBackoff)
     expect(problemsOf(shop)).toEqual([
       expect.stringMatching(`job ${id} .welcome. has failed 4 times, most recently with TypeError: no customer 4$`),
     ])
@@ -491,7 +529,6 @@ describe('a failed attempt', () => {
 
   it("keeps the handler's frames in its stack, and none of ours", async () => {
     const { queue } = await openShop()
-
     await queue.work(({ step }) =>
       step('render', function renderGreeting() {
         const error = new Error('at /node_modules/@copycat/ is no frame')
@@ -504,7 +541,8 @@ describe('a failed attempt', () => {
     const { id } = await queue.add('job')
     await settled()
 
-    expect((await queue.get(id))!.error!.stack!.split('\n')).toEqual([
+    const job = await queue.get(id)
+    expect(job!.error!.stack!.split('\n')).toEqual([
       'Error: at /node_modules/@copycat/ is no frame',
       expect.stringMatching(/renderGreeting.*workers\.test\.ts/),
       expect.stringContaining('workers.test.ts'),
@@ -514,12 +552,13 @@ describe('a failed attempt', () => {
 
   it('is logged with queue, name, id, attempt and stack, at a bounded rate', async () => {
     const { shop, queue, warnings } = await openShop()
-
+    const failures = 100
+    const warningsPerSecond = 20
     await queue.work(function renderGreeting() {
       throw new TypeError('no customer')
     })
 
-    const [first] = await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'mail', name: 'welcome', attempts: 1 })))
+    const [first] = await queue.addBulk(Array.from({ length: failures }, () => ({ data: 'mail', name: 'welcome', attempts: 1 })))
     await shop.pass(1_000)
     await queue.add('one more')
     await settled()
@@ -527,9 +566,15 @@ describe('a failed attempt', () => {
     expect(warnings[0]).toMatch(
       new RegExp(`^job ${first!.id} \\(welcome\\) in '/jobs' failed \\(attempt 1 of 1.*\n.*renderGreeting`),
     )
-    expect(warnings).toHaveLength(21)
-    expect(warnings[20]).toMatch('80 earlier warnings')
+    expect(warnings).toHaveLength(warningsPerSecond + 1)
+    expect(warnings.at(-1)).toMatch(`${failures - warningsPerSecond} earlier warnings`)
   })
+
+  function circularError(): Error {
+    const error = new Error('loop')
+    error.cause = error
+    return error
+  }
 
   it.each<[string, () => unknown, object]>([
     ['a text', () => 'no', { name: 'Error', message: 'no' }],
@@ -541,15 +586,10 @@ describe('a failed attempt', () => {
       () => new AggregateError([Object.assign(new Error('no'), { code: 'EIO' })]),
       { cause: { code: 'EIO' } },
     ],
-    [
-      'its own cause',
-      () => ((error) => Object.assign(error, { cause: error }))(new Error('loop')),
-      { cause: { message: 'loop' } },
-    ],
+    ['its own cause', circularError, { cause: { message: 'loop' } }],
     ['a getter that throws', () => Object.defineProperty({}, 'message', { get: expect.unreachable }), { name: 'Error' }],
   ])('keeps %s as plain data of at most 4 KiB', async (_, make, error) => {
     const { queue } = await openShop()
-
     await queue.work(() => {
       throw make()
     })
@@ -565,36 +605,45 @@ describe('a failed attempt', () => {
 
 describe('onCompleted and onFailed', () => {
   it('run once for each outcome that the cluster has accepted, and what they throw is logged', async () => {
-    const { copycat, queue, hand, warnings } = await openShop()
+    const { copycat, queue, manualWorker, warnings } = await openShop()
     const calls: string[] = []
     const note = ({ data }: Job<string>, ...more: unknown[]): void => {
-      calls.push([data, ...more.map((one) => (one instanceof Error ? one.name : JSON.stringify(one)))].join(' '))
+      const details = more.map((one) => (one instanceof Error ? one.name : JSON.stringify(one)))
+      calls.push([data, ...details].join(' '))
       throw new Error('a mistake')
     }
 
-    const { runs } = await hand(5, { onCompleted: note, onFailed: note })
-    const added = await queue.addBulk([...'abcde'].map((data) => ({ data })))
+    const { runs } = await manualWorker(5, { onCompleted: note, onFailed: note })
+    await queue.addBulk(['succeeds', 'fails', 'gives up', 'transacts', 'cancelled'].map((data) => ({ data })))
     await settled()
+    const runOf = (data: string) => runs.find(({ job }) => job.data === data)!
 
-    await runs[0]!.succeed(1)
-    await runs[1]!.fail()
-    await runs[2]!.fail(new UnrecoverableError())
+    await runOf('succeeds').succeed(1)
+    await runOf('fails').fail()
+    await runOf('gives up').fail(new UnrecoverableError())
 
-    await copycat.transaction((t) => t.on(queue).complete(runs[3]!.job, 4))
-    await runs[3]!.succeed(5)
-    await queue.cancel(added[4]!.id)
-    await runs[4]!.succeed()
+    await copycat.transaction((t) => t.on(queue).complete(runOf('transacts').job, 4))
+    await runOf('transacts').succeed('ignored')
 
-    expect(calls).toEqual(['a 1', 'b Error {"willRetry":true}', 'c UnrecoverableError {"willRetry":false}', 'd 4'])
+    await queue.cancel(runOf('cancelled').job.id)
+    await runOf('cancelled').succeed()
+
+    expect(calls).toEqual([
+      'succeeds 1',
+      'fails Error {"willRetry":true}',
+      'gives up UnrecoverableError {"willRetry":false}',
+      'transacts 4',
+    ])
     expect(warnings.filter((line) => line.includes('a mistake'))).toHaveLength(4)
   })
 })
 
 it("a client's second worker of a queue logs a warning, unless the first one is closed", async () => {
-  const { copycat, hand, warnings } = await openShop()
-  const manual = await hand()
+  const { copycat, manualWorker, warnings } = await openShop()
+  const manual = await manualWorker()
   await manual.worker.close()
-  await hand()
+
+  await manualWorker()
   expect(warnings).toEqual([])
 
   const queue = await copycat.create('/jobs', DistributedJobQueue)
