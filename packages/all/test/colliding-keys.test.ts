@@ -22,28 +22,33 @@ describe('Keys that a writer has chosen to collide', () => {
   it('never become Map keys in a local copy, whether it loads or follows them', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
-
     await map.setAll(keys.map((key) => [key, 'old']))
     const count = countRiskyKeys()
+
     const copy = await map.local()
     await map.setAll(keys.map((key) => [key, 'new']))
     await map.delete(numberKeys[0])
 
     expect(count()).toBe(0)
     expect(keys.map((key) => copy.get(key))).toEqual(keys.map((key) => (key === numberKeys[0] ? undefined : 'new')))
-    expect(copy.size).toBe(39)
-    expect([...copy.keys()]).toHaveLength(39)
+    expect(copy.size).toBe(keys.length - 1)
+    expect([...copy.keys()]).toHaveLength(keys.length - 1)
     expect(copy.get(String(numberKeys[1]))).toBeUndefined()
   })
 
   it('never become Map keys in a watch', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
-
     await map.setAll(keys.map((key) => [key, 1]))
     const count = countRiskyKeys()
+
     let seen = 0
-    for await (const { type } of map.watch({ initial: true })) if (type === 'gap' || ++seen === keys.length) break
+    for await (const { type } of map.watch({ initial: true })) {
+      if (type === 'gap') break
+
+      seen += 1
+      if (seen === keys.length) break
+    }
 
     expect(count()).toBe(0)
     expect(seen).toBe(keys.length)
@@ -60,8 +65,8 @@ describe('Keys that a writer has chosen to collide', () => {
     for await (const key of multiMap.keys()) if (key !== undefined) seen++
 
     expect(count()).toBe(0)
-    expect(seen).toBe(41)
-    expect(await multiMap.size()).toBe(60)
+    expect(seen).toBe(keys.length + 1)
+    expect(await multiMap.size()).toBe(keys.length + longKeys.length)
   })
 })
 
@@ -69,8 +74,9 @@ it('the local copy of a large group lists the oldest member first', { tags: 'hea
   const [{ copycat }] = await openShops()
   const group = await copycat.create('/group', DistributedGroup<number>)
   const order = Array.from({ length: 4_200 }, (_, at) => at)
-
   await Promise.all(order.map((at) => group.join(at)))
 
-  expect((await group.local()).members().map(({ metadata }) => metadata)).toEqual(order)
+  const copy = await group.local()
+
+  expect(copy.members().map(({ metadata }) => metadata)).toEqual(order)
 })

@@ -2,6 +2,8 @@ import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Copycat, DistributedJobQueue } from '../src/index.ts'
 
+const memberAfter = (id: number): number => (id % 3) + 1
+
 async function open(size: number) {
   const cluster = await TestCluster.open({ size, resources: [DistributedJobQueue] })
   onTestFinished(() => cluster.close())
@@ -22,31 +24,34 @@ async function open(size: number) {
 }
 
 describe('a crashed worker', () => {
-  it.each(['the leader', 'a follower', "the leader's client", "a follower's client"])(
-    'gets no jobs if it ran in %s',
-    async (place) => {
-      const { cluster, ran, work, addFour } = await open(3)
-      const leader = await cluster.leader()
-      const member = place.includes('leader') ? leader : (leader % 3) + 1
-      const { address } = cluster.replica(member).server
-      const client = place.endsWith('client') ? await cluster.client({ strategy: () => [address] }) : undefined
+  it.each([
+    { place: 'the leader', atLeader: true, inClient: false },
+    { place: 'a follower', atLeader: false, inClient: false },
+    { place: "the leader's client", atLeader: true, inClient: true },
+    { place: "a follower's client", atLeader: false, inClient: true },
+  ])('gets no jobs if it ran in $place', async ({ atLeader, inClient }) => {
+    const { cluster, ran, work, addFour } = await open(3)
+    const leader = await cluster.leader()
+    const member = atLeader ? leader : memberAfter(leader)
+    const { address } = cluster.replica(member).server
+    const client = inClient ? await cluster.client({ strategy: () => [address] }) : undefined
+    await work(client ?? cluster.replica(member))
+    const queue = await work(cluster.replica(memberAfter(member)))
 
-      await work(client ?? cluster.replica(member))
-      const queue = await work(cluster.replica((member % 3) + 1))
-      await cluster.kill(client ?? member)
-      await cluster.advance(50)
-      await addFour(queue)
+    await cluster.kill(client ?? member)
+    await cluster.advance(50)
+    await addFour(queue)
 
-      expect(ran).toEqual([1, 2, 3, 4])
-    },
-  )
+    expect(ran).toEqual([1, 2, 3, 4])
+  })
 
   it.each([[[1]], [[1, 2, 3]]])(
     'gets no jobs after members %j restart, not even those that fell due meanwhile',
     { tags: 'heavy' },
     async (ids) => {
       const { cluster, ran, work, addFour } = await open(ids.length)
-      await cluster.until((await work(cluster.replica(1))).add(0, { delay: 20_000, atMostOnce: true }))
+      const oldQueue = await work(cluster.replica(1))
+      await cluster.until(oldQueue.add(0, { delay: 20_000, atMostOnce: true }))
 
       for (const id of ids.toReversed()) await cluster.kill(id)
       await cluster.advance(60_000)
@@ -63,7 +68,8 @@ describe('a crashed worker', () => {
 
 it('a worker that has outlived a restart of the cluster gets jobs again', async () => {
   const { cluster, ran, work, addFour } = await open(1)
-  const queue = await work(await cluster.client())
+  const client = await cluster.client()
+  const queue = await work(client)
 
   await cluster.kill(1)
   await cluster.restart(1)

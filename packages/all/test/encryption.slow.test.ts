@@ -26,15 +26,14 @@ function recordingProxy(port: number, target: number, recordings: Buffer[][]): v
   onTestFinished(() => void proxy.close())
 }
 
-it.each([
-  ['nothing that is stored if there is a secret', 'the secret of the members', []],
-  ['everything without one', undefined, [path, key, value]],
-])('proxies in front of three members record %s', { timeout: 60_000 }, async (_, secret, visible) => {
+/** Opens three members and a client, which reach each other only through recording proxies. */
+async function openBehindProxies(secret: string | undefined) {
   const ports = await freePorts(6)
-  const members = [1, 2, 3].map((id) => ({ id, host, port: ports[id - 1]! }))
+  const addresses = [1, 2, 3].map((id) => ({ id, proxyPort: ports.pop()!, listenPort: ports.pop()! }))
+  const members = addresses.map(({ id, proxyPort }) => ({ id, host, port: proxyPort }))
   const recordings: Buffer[][] = []
+  for (const { proxyPort, listenPort } of addresses) recordingProxy(proxyPort, listenPort, recordings)
 
-  for (const { id, port } of members) recordingProxy(port, ports[id + 2]!, recordings)
   const logger = silentLogger
   const newTransport = (): TcpTransport => {
     const transport = new TcpTransport({ ...(secret !== undefined && { secrets: { members: [secret] } }), logger })
@@ -44,11 +43,11 @@ it.each([
 
   const instances = await Promise.all([
     CopycatClient.open({ members, transport: newTransport(), logger }),
-    ...members.map(({ id }) =>
+    ...addresses.map(({ id, listenPort }) =>
       CopycatReplica.open({
         memberId: id,
         members,
-        listen: { host, port: ports[id + 2]! },
+        listen: { host, port: listenPort },
         transport: newTransport(),
         storage: new Storage({ level: 'MEMORY' }),
         resources: [DistributedMap],
@@ -58,10 +57,20 @@ it.each([
   ])
   onTestFinished(async () => void (await Promise.all(instances.map((instance) => instance.close()))))
 
+  const isRecorded = (text: string): boolean => recordings.some((chunks) => Buffer.concat(chunks).includes(text))
+  return { instances, isRecorded }
+}
+
+it.each([
+  { claim: 'a secret hides the data on the wire', secret: 'the secret of the members', visible: [] },
+  { claim: 'without a secret, data is readable', secret: undefined, visible: [path, key, value] },
+])('$claim', { timeout: 60_000 }, async ({ secret, visible }) => {
+  const { instances, isRecorded } = await openBehindProxies(secret)
+
   const maps = await Promise.all(instances.map((instance) => instance.create(path, DistributedMap<string, string>)))
   await maps[0]!.set(key, value)
   for (const map of maps) expect(await map.get(key)).toBe(value)
 
-  const streams = recordings.map((chunks) => Buffer.concat(chunks))
-  expect([path, key, value].filter((text) => streams.some((bytes) => bytes.includes(text)))).toEqual(visible)
+  const recorded = [path, key, value].filter(isRecorded)
+  expect(recorded).toEqual(visible)
 })

@@ -26,7 +26,10 @@ async function open(size: number = 1) {
   const sleep = (milliseconds: number, signal?: AbortSignal): Promise<void> =>
     new Promise((resolve, reject) => {
       const timer = queue['~context'].after(milliseconds, resolve)
-      signal?.addEventListener('abort', () => [timer.cancel(), reject(signal.reason as Error)])
+      signal?.addEventListener('abort', () => {
+        timer.cancel()
+        reject(signal.reason as Error)
+      })
     })
 
   const problems = async (member: number = 1): Promise<string[]> => {
@@ -56,31 +59,37 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       return pod
     }
 
-    const live = async (milliseconds: number): Promise<void> => {
-      for (let passed = 0; passed < milliseconds; passed += 10 * second)
-        await queue.add('short').then(() => cluster.advance(10 * second))
+    const addShortJobsFor = async (milliseconds: number): Promise<void> => {
+      for (let passed = 0; passed < milliseconds; passed += 10 * second) {
+        await queue.add('short')
+        await cluster.advance(10 * second)
+      }
     }
 
     const pods = [await startPod(), await startPod(), await startPod()]
-
     await queue.addBulk(Array.from({ length: 12 }, () => ({ data: 'video', attempts: 1 })))
+
     for (const pod of pods) {
-      await live(20 * second)
+      await addShortJobsFor(20 * second)
       await cluster.until(pod.drain())
       await startPod()
     }
 
     // A job that all three drains have interrupted waits up to a minute before it starts again.
-    await live(4 * minute + 10 * second)
+    await addShortJobsFor(4 * minute + 10 * second)
 
     expect(videos).toBe(12)
-    expect((await queue.counts()).failed).toBe(0)
+    expect(await queue.counts()).toMatchObject({ failed: 0 })
     expect(longestWait).toBeLessThan(second)
   })
 
-  it.each(['returns', 'completes it in a transaction', 'returns while its client drains'])(
-    'a job runs once although its process is blocked for 10 seconds, if its handler then %s',
-    async (how) => {
+  it.each([
+    { ending: 'returns', transacts: false, drains: false },
+    { ending: 'completes it in a transaction', transacts: true, drains: false },
+    { ending: 'returns while its client drains', transacts: false, drains: true },
+  ])(
+    'a job runs once although its process is blocked for 10 seconds, if its handler then $ending',
+    async ({ transacts, drains }) => {
       const { cluster, queue, queueOf, sleep } = await open()
       const client = await cluster.client()
       const own = await queueOf(client)
@@ -90,10 +99,11 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       await own.work(async (job) => {
         mails += 1
         await sleep(11 * second)
-        if (!how.includes('transaction')) return
+        if (!transacts) return
 
         await client.transaction(async (t) => {
-          t.on(receipts).set(job.id, ((await t.on(receipts).get(job.id)) ?? 0) + 1)
+          const count = await t.on(receipts).get(job.id)
+          t.on(receipts).set(job.id, (count ?? 0) + 1)
           t.on(own).complete(job)
         })
       })
@@ -103,7 +113,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       await cluster.advance(second)
       const session = client.session.id
 
-      if (how.includes('drains')) void client.drain({ timeout: 30 * second })
+      if (drains) void client.drain({ timeout: 30 * second })
       cluster.pause(client)
       await cluster.advance(10 * second + 100)
       cluster.resume(client)
@@ -111,37 +121,41 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
 
       expect(mails).toBe(1)
       expect(await queue.get(id)).toMatchObject({ state: 'completed', interruptions: 0 })
-      if (!how.includes('drains')) expect(client.session.id).not.toBe(session)
-      if (how.includes('transaction')) expect(await receipts.get(id)).toBe(1)
+      if (!drains) expect(client.session.id).not.toBe(session)
+      if (transacts) expect(await receipts.get(id)).toBe(1)
     },
   )
 
   it('a worker that is cut off gets its signal before its job starts elsewhere, and only the leader logs the stall', async () => {
     const { cluster, queue, queueOf, lines } = await open(3)
     const client = await cluster.client()
-    const times: Record<string, number> = {}
-
+    let signalledAt = NaN
+    let restartedAt = NaN
     const clientQueue = await queueOf(client)
-    await clientQueue.work(
-      ({ signal }) => new Promise((end) => signal.addEventListener('abort', () => end((times['signal'] = cluster.now())))),
-    )
+    await clientQueue.work(async ({ signal }) => {
+      await new Promise((resolve) => signal.addEventListener('abort', resolve))
+      signalledAt = cluster.now()
+    })
     await queue.add('job')
-    await queue.work(() => void (times['elsewhere'] = cluster.now()))
+    await queue.work(() => void (restartedAt = cluster.now()))
     await cluster.advance(100)
 
     const start = cluster.now()
     cluster.partition([client], cluster.members)
     await cluster.advance(40 * second)
 
-    expect(times['signal']! - start).toSatisfy((after: number) => after > 20 * second && after <= 22_500)
-    expect(times['elsewhere']! - start).toSatisfy((after: number) => after > 33 * second && after < 37 * second)
+    // The signal fires after 3/4 of the lock's 30 seconds. The cluster waits for the session's end and then for the whole lock.
+    expect(signalledAt - start).toBeGreaterThan(20 * second)
+    expect(signalledAt - start).toBeLessThanOrEqual(22.5 * second)
+    expect(restartedAt - start).toBeGreaterThan(33 * second)
+    expect(restartedAt - start).toBeLessThan(37 * second)
     expect(lines.filter((line) => line.includes('stalled'))).toHaveLength(1)
   })
 
   it('a job whose handler hangs in each attempt occupies no slot permanently, and health and the log say so', async () => {
     const { cluster, queue, lines, problems } = await open()
-
     await queue.work(({ data }) => (data === 'bad' ? new Promise(() => undefined) : 'done'), { concurrency: 2 })
+
     await queue.add('bad', { attemptTimeout: 10 * second, attempts: 4 })
     await cluster.advance(4 * minute)
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'good' })))
@@ -155,8 +169,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it('a typing mistake in a handler is logged at once, and the job keeps the stack', async () => {
     const { cluster, queue, lines } = await open()
     const renderGreeting = (order: string): string => (order as unknown as { custmer: { name: string } }).custmer.name
-
     await queue.work(({ data }) => renderGreeting(data))
+
     const { id } = await queue.add('order')
     await cluster.advance(100)
 
@@ -167,10 +181,11 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it('a delayed job is moved by cancel and add, and a date that has just passed means now', async () => {
     const { cluster, queue } = await open()
     const sent: string[] = []
-
     await queue.work(({ data }) => void sent.push(data))
     const options = { key: 'remind grace', keyTtl: hour }
-    await queue.cancel((await queue.add('at ten', { ...options, delay: minute })).id)
+
+    const { id } = await queue.add('at ten', { ...options, delay: minute })
+    await queue.cancel(id)
     await queue.add('at eleven', { ...options, delay: 2 * minute })
     await queue.add('now', { delay: -3 })
     await cluster.advance(3 * minute)
@@ -181,8 +196,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it.each(['snooze', 'groupRateLimit'])('%s keeps to the limit of an API for each customer, and no job fails', async (way) => {
     const { cluster, queue } = await open()
     const rate = { max: 10, duration: minute }
-    const api = (await cluster.replica(1).create('/limits', DistributedRateLimiter)).of('api', rate)
-
+    const limits = await cluster.replica(1).create('/limits', DistributedRateLimiter)
+    const api = limits.of('api', rate)
     if (way === 'groupRateLimit') await queue.configure({ groupRateLimit: rate })
     let waited = Infinity
     await queue.work(
@@ -277,13 +292,19 @@ it('a subscriber of the channel carries a trace from add to the handler', async 
 
   subscribe(jobsChannel, listener)
   onTestFinished(() => void unsubscribe(jobsChannel, listener))
+
   await trace.run('request 1', () => queue.add('a'))
   await trace.run('request 2', () => cluster.replica(1).transaction((t) => t.on(queue).add('b')))
-  await trace.run('x'.repeat(513), () => queue.addBulk([{ data: 'c' }, { data: 'd', traceContext: 'own' }]))
+  const tooLongTrace = 'x'.repeat(513)
+  await trace.run(tooLongTrace, () => queue.addBulk([{ data: 'c' }, { data: 'd', traceContext: 'own' }]))
 
   const seen: unknown[] = []
-  const workerQueue = await queueOf(await cluster.client())
-  await workerQueue.work((job) => (seen.push(trace.getStore()) === 4 ? job.snooze(hour) : 0))
+  const workerClient = await cluster.client()
+  const workerQueue = await queueOf(workerClient)
+  await workerQueue.work((job) => {
+    seen.push(trace.getStore())
+    if (job.data === 'd') job.snooze(hour)
+  })
   await cluster.advance(100)
   expect(seen).toEqual(['request 1', 'request 2', undefined, 'own'])
 

@@ -1,4 +1,5 @@
 import { setImmediate as settled } from 'node:timers/promises'
+import { dropEvents, reportGap } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import {
   DistributedAtomicValue,
@@ -16,7 +17,7 @@ describe('A local copy', () => {
     await other.stock.setAll(Object.entries({ a: 1, b: 2 }))
     await using copy = await stock.local()
     const reported: unknown[] = []
-    copy.onChange(({ type, key, value, previous }) => void reported.push([type, key, value, previous]))
+    copy.onChange(({ type, key, value, previous }) => void reported.push({ type, key, value, previous }))
 
     expect(copy.get('a')).toBe(1)
     expect(copy.has('c')).toBe(false)
@@ -27,16 +28,19 @@ describe('A local copy', () => {
     cluster.advance(5)
     await copy.refresh()
     expect([...copy]).toEqual([['c', 4]])
-    expect(reported.map(String)).toEqual(['update,a,3,1', 'delete,b,,2', 'set,c,4,', 'expire,a,,3'])
+    expect(reported).toEqual([
+      { type: 'update', key: 'a', value: 3, previous: 1 },
+      { type: 'delete', key: 'b', previous: 2 },
+      { type: 'set', key: 'c', value: 4 },
+      { type: 'expire', key: 'a', previous: 3 },
+    ])
   })
 
   it('decodes a large map page by page, so that it does not block the process', { tags: 'heavy' }, async () => {
     const [{ cluster, stock }] = await openShops()
-
     await stock.setAll(Array.from({ length: 5_000 }, (_, at) => [`key ${at}`, at]))
     const decodes = vi.spyOn(stock['~context'].serializer, 'readObject')
     const query = cluster.query.bind(cluster)
-
     const decodedAtQuery: number[] = []
     vi.spyOn(cluster, 'query').mockImplementation((...values) => {
       decodedAtQuery.push(decodes.mock.calls.length)
@@ -54,11 +58,11 @@ describe('A local copy', () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap<unknown, number>)
     const keys = [1, '1', 1n, 0, -0, Number.NaN, { a: 1 }, [1], null, undefined]
-
     await map.setAll(keys.map((key, at) => [key, at]))
+
     using copy = await map.local()
 
-    expect(keys.map((key) => copy.get(structuredClone(key)))).toEqual(await Promise.all(keys.map((key) => map.get(key))))
+    for (const key of keys) expect(copy.get(structuredClone(key))).toBe(await map.get(key))
   })
 
   it('exists for sets, values and groups, and has the writes of its own client when they resolve', async () => {
@@ -66,14 +70,18 @@ describe('A local copy', () => {
     const set = await copycat.create('/set', DistributedSet<string>)
     const value = await copycat.create('/value', DistributedAtomicValue<string>)
     const group = await copycat.create('/group', DistributedGroup<string>)
-
     const [first] = await Promise.all([group.join('old'), set.add('old'), value.set('old')])
-    const copies = await Promise.all([set.local(), value.local(), group.local()])
-    const state = (): unknown => [[...copies[0]], copies[1].get(), copies[2].members().map(({ metadata }) => metadata)]
-    expect(state()).toEqual([['old'], 'old', ['old']])
+
+    const [ofSet, ofValue, ofGroup] = await Promise.all([set.local(), value.local(), group.local()])
+    const state = (): unknown => ({
+      set: [...ofSet],
+      value: ofValue.get(),
+      group: ofGroup.members().map(({ metadata }) => metadata),
+    })
+    expect(state()).toEqual({ set: ['old'], value: 'old', group: ['old'] })
 
     await Promise.all([set.add('new'), set.delete('old'), value.set('new'), group.join('new'), first.leave()])
-    expect(state()).toEqual([['new'], 'new', ['new']])
+    expect(state()).toEqual({ set: ['new'], value: 'new', group: ['new'] })
   })
 
   it('never shows a part of a transaction', async () => {
@@ -95,13 +103,13 @@ describe('A local copy', () => {
     const set = await copycat.create('/set', DistributedSet<number[]>)
     const value = await copycat.create('/value', DistributedAtomicValue<number[]>)
     const group = await copycat.create('/group', DistributedGroup<number[]>)
-
     const [ofMap, ofSet, ofValue, ofGroup] = await Promise.all([map.local(), set.local(), value.local(), group.local()])
     ofMap.onChange((change) => change.value!.pop())
 
     await Promise.all([map.set([1], [new Date(1)]), set.add([1]), value.set([1]), group.join([1])])
-    ofMap.get([1])![0]!.setTime(2)
 
+    // Readers damage everything that they get.
+    ofMap.get([1])![0]!.setTime(2)
     const lists = [
       ...ofMap.keys(),
       ...ofMap.values(),
@@ -120,8 +128,8 @@ describe('A local copy', () => {
 
   it('has the changes that happen between the pages of its state', async () => {
     const [{ cluster, stock }, other] = await openShops()
-
-    await stock.setAll(Array.from({ length: 1_001 }, (_, at) => [String(at), 0]))
+    const moreThanAPage = 1_001
+    await stock.setAll(Array.from({ length: moreThanAPage }, (_, at) => [String(at), 0]))
     const query = cluster.query.bind(cluster)
     vi.spyOn(cluster, 'query').mockImplementationOnce((bytes, session) => {
       const page = query(bytes, session)
@@ -131,20 +139,20 @@ describe('A local copy', () => {
 
     const copy = await stock.local()
 
-    expect(copy.size).toBe(1_001)
-    expect(['0', '1', '1000', 'new'].map((key) => copy.get(key))).toEqual([undefined, 1, 1, 1])
+    expect(copy.size).toBe(moreThanAPage)
+    expect(copy.get('0')).toBeUndefined()
+    for (const key of ['1', '1000', 'new']) expect(copy.get(key), key).toBe(1)
   })
 
   it('keeps serving while its session is lost, and reports the differences afterwards', async () => {
     const [{ cluster, client, stock }, other] = await openShops()
     await stock.setAll(Object.entries({ same: 1, changed: 1, removed: 1 }))
-
     const copy = await stock.local()
     const strict = await stock.local({ maxAge: 100 })
     const reported: string[] = []
     copy.onChange(({ type, key }) => void reported.push(`${type} ${key}`))
-    client.end('expired')
 
+    client.end('expired')
     await Promise.all([other.stock.setAll(Object.entries({ changed: 2, added: 2 })), other.stock.delete('removed')])
     cluster.advance(5_000)
     await settled()
@@ -177,9 +185,9 @@ describe('A local copy', () => {
     const [{ client, copycat, stock }] = await openShops()
     const copy = await stock.local()
 
-    client.miss(true)
+    dropEvents(client)
     const writing = how === 'set' ? stock.set('a', 1) : copycat.transaction((t) => t.on(stock).set('a', 1))
-    client.miss(false)
+    reportGap(client)
     await writing
 
     expect(copy.get('a')).toBe(1)
@@ -189,7 +197,7 @@ describe('A local copy', () => {
     const [{ cluster, client, stock }, other] = await openShops()
     const copy = await stock.local()
 
-    client.miss(true)
+    dropEvents(client)
     await other.stock.set('a', 1)
     cluster.advance(500)
     const refreshing = copy.refresh()
@@ -204,9 +212,9 @@ describe('A local copy', () => {
     const onDelete = vi.fn()
     const copy = await stock.local({ onDelete })
 
-    if (isLost) client.miss(true)
+    if (isLost) dropEvents(client)
     await other.copycat.delete('/stock')
-    if (isLost) client.miss(false)
+    if (isLost) reportGap(client)
 
     await expect(copy.refresh()).rejects.toThrow(ResourceDeletedError)
     expect(onDelete).toHaveBeenCalledOnce()
@@ -214,13 +222,12 @@ describe('A local copy', () => {
 
   it('causes no events and no queries after it is closed', async () => {
     const [{ cluster, client, stock }] = await openShops()
-
     const copy = await stock.local()
     await copy.close()
     const events = vi.fn()
     const queries = vi.spyOn(cluster, 'query')
-
     client.onEvent(events)
+
     cluster.advance(5_000)
     await stock.set('a', 1)
     await settled()

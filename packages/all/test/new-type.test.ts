@@ -71,7 +71,7 @@ describe('a new type in a rolling update', () => {
       }
 
       // The last member has nobody to wait for, so its calls work at once.
-      await cluster.until(applications[2]!.settings.set('color', 'blue'))
+      await cluster.until(applications.at(-1)!.settings.set('color', 'blue'))
       await cluster.advance(1_000)
 
       expect(applications.map(({ copy }) => copy.get('color'))).toEqual(['blue', 'blue', 'blue'])
@@ -102,12 +102,8 @@ describe('a new type in a rolling update', () => {
 
       cluster.pause(client)
       await update([2, 3])
-      await cluster.until(
-        cluster
-          .replica(1)
-          .create('/settings', Settings)
-          .then((settings) => settings.set('color', 'blue')),
-      )
+      const settings = await cluster.until(cluster.replica(1).create('/settings', Settings))
+      await cluster.until(settings.set('color', 'blue'))
       await cluster.advance(10_000)
 
       cluster.resume(client)
@@ -148,17 +144,12 @@ describe('a new type in a rolling update', () => {
     const message = expect.stringMatching(
       /not been created yet.*member 2 and member 3\. Add the type.*waitUntilCreated/,
     ) as string
-    for (const call of [
-      () => settings.set('a', 'b'),
-      () => settings.get('a'),
-      () => settings.delete('a'),
-      () => lock.lock(),
-      both,
-    ])
-      await expect(call()).rejects.toMatchObject({ ...refused, message })
+    const calls = [() => settings.set('a', 'b'), () => settings.get('a'), () => settings.delete('a'), () => lock.lock(), both]
+    for (const call of calls) await expect(call()).rejects.toMatchObject({ ...refused, message })
 
     const { lastIndex } = cluster.replica(1).server.status
     await cluster.advance(35_000)
+    // The few new entries are keep-alives.
     expect(cluster.replica(1).server.status.lastIndex).toBeLessThan(lastIndex + 5)
     expect(await counter.get()).toBe(0n)
     expect(await client.exists('/settings')).toBe(false)
@@ -173,9 +164,10 @@ describe('a new type in a rolling update', () => {
   it('repeatedly reports a type that no member has, and stays ready', { tags: 'heavy' }, async () => {
     const { cluster, client, logged } = await open([])
     const settings = await client.create('/settings', Settings)
-
     const message = expect.stringContaining("'/settings' has not been created yet: no member has map") as string
-    await cluster.advance(61_000)
+
+    const reportInterval = 30_000
+    await cluster.advance(2 * reportInterval + 1_000)
 
     expect(logged).toEqual([message, message])
     expect(await client.health()).toMatchObject({ isReady: true, problems: [{ code: refused.code, message }] })
@@ -207,8 +199,8 @@ describe('a new type in a rolling update', () => {
   it.each(['close', 'drain'] as const)('ends waiting calls on %s, and creates nothing afterwards', async (end) => {
     const { cluster, client, finishUpdate } = await open()
     const { settings, seen } = await cluster.until(startUp(client))
-
     const waits = Promise.allSettled([settings.waitUntilCreated(), settings.watch().next()])
+
     await cluster.until(client[end](), 200)
     expect(await waits).toMatchObject([{ reason: { code: 'COPYCAT_CLOSED' } }, { value: { done: true } }])
 
@@ -222,11 +214,11 @@ describe('a new type in a rolling update', () => {
     const seen: unknown[] = []
     const jobs = await client.create('/jobs', DistributedJobQueue)
     const news = await client.create('/news', DistributedTopic)
-
     const worker = await jobs.work((job) => void seen.push(job))
     await worker.close()
     const subscription = await news.onMessage((message) => void seen.push(message))
     subscription.close()
+
     await finishUpdate()
     await cluster.until(Promise.all([jobs.add('a'), news.publish('b')]))
     await cluster.advance(1_000)
@@ -238,9 +230,9 @@ describe('a new type in a rolling update', () => {
     const { client, finishUpdate } = await open()
     const settings = await client.create('/settings', Settings)
     const reported: string[] = []
-
     await settings.onChange(() => {}, { onDelete: () => void reported.push('listener') })
     await settings.local({ onDelete: () => void reported.push('copy') })
+
     await client.delete('/settings')
     await finishUpdate()
 
@@ -252,8 +244,8 @@ describe('a new type in a rolling update', () => {
   it('fails permanently, and says so, if another type takes the path', async () => {
     const { cluster, client, logged } = await open()
     const jobs = await client.create('/jobs', DistributedJobQueue)
-
     const worker = await jobs.work(() => {})
+
     await cluster.until(cluster.replica(1).create('/jobs', DistributedAtomicLong))
 
     await expect(cluster.until(jobs.waitUntilCreated())).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })

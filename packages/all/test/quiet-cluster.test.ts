@@ -6,33 +6,36 @@ import { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
 
 const resources = [DistributedJobQueue, DistributedMap, DistributedRateLimiter]
+const duration = 40_000
 
 /** Sessions outlast the faults. The entries of a new one would carry the time to the log. */
 const open = (): Promise<TestCluster> => TestCluster.open({ resources, sessionTimeout: 60_000 })
 
 type Client = Awaited<ReturnType<TestCluster['client']>>
 
-/** Each starts something that lasts 40 seconds, and returns a function that tells whether it is over. */
+/** Each starts something that lasts for `duration`, and returns a function that tells whether it is over. */
 const delays: Record<string, (client: Client) => Promise<() => Promise<boolean>>> = {
   'the delay of a job': async (client) => {
     const queue = await client.create('/mails', DistributedJobQueue)
-    const { id } = await queue.add('reminder', { delay: 40_000 })
+    const { id } = await queue.add('reminder', { delay: duration })
     return async () => (await queue.get(id))?.state === 'waiting'
   },
   'the key of a job that has ended': async (client) => {
     const queue = await client.create('/mails', DistributedJobQueue)
     await queue.work(() => undefined)
-    await queue.result((await queue.add('mail', { key: 'ada', keyTtl: 40_000 })).id)
+    const { id } = await queue.add('mail', { key: 'ada', keyTtl: duration })
+    await queue.result(id)
     return async () => (await queue.add('mail', { key: 'ada' })).isNew
   },
   'a time to live': async (client) => {
     const map = await client.create('/codes', DistributedMap)
-    await map.set('code', 4711, { ttl: 40_000 })
+    await map.set('code', 4711, { ttl: duration })
     return async () => !(await map.has('code'))
   },
   'a rate window': async (client) => {
     // The token comes back a window after its block, which lasts a hundredth of one.
-    const limit = (await client.create('/limits', DistributedRateLimiter)).of('sms', { max: 1, duration: 39_600 })
+    const limits = await client.create('/limits', DistributedRateLimiter)
+    const limit = limits.of('sms', { max: 1, duration: duration - duration / 100 })
     await limit.take('ada')
     return async () => (await limit.take('ada')).allowed
   },
@@ -59,16 +62,20 @@ describe('a quiet cluster', () => {
     { tags: 'heavy' },
     async (fault, delay) => {
       await using cluster = await open()
-      const isOver = await cluster.until(delays[delay]!(await cluster.client()))
+      const client = await cluster.client()
+      const isOver = await cluster.until(delays[delay]!(client))
       const start = cluster.now()
-      await cluster.advance(20_900)
+      const advanceTo = (elapsed: number): Promise<void> => cluster.advance(Math.floor(start + elapsed - cluster.now()))
+      const crashAt = 20_900
+      await cluster.advance(crashAt)
 
       await faults[fault]!(cluster)
-      const outage = cluster.now() - start - 20_900
-      await cluster.advance(Math.floor(start + 39_000 - cluster.now()))
+      const outage = cluster.now() - start - crashAt
+
+      await advanceTo(duration - 1_000)
       expect(await cluster.until(isOver())).toBe(false)
 
-      await cluster.advance(Math.floor(start + 42_000 + outage - cluster.now()))
+      await advanceTo(duration + outage + 2_000)
       expect(await cluster.until(isOver())).toBe(true)
     },
   )
@@ -86,7 +93,6 @@ describe('a quiet cluster', () => {
     }
 
     const queue = await cluster.replica(1).create('/mails', DistributedJobQueue)
-
     await queue.schedule('report', { cron: '0 0 29 2 *' }, 'report')
     await queue.add('reminder', { delay: 86_400_000 })
     const codes = await cluster.replica(1).create('/codes', DistributedMap)
@@ -108,27 +114,31 @@ describe('a quiet cluster', () => {
   it('counts the age of a waiting job up to now, on each member and after a crash of the leader', async () => {
     await using cluster = await open()
     const queues = await Promise.all(cluster.members.map((id) => cluster.replica(id).create('/mails', DistributedJobQueue)))
-
     await queues[0]!.add('mail')
     const addedAt = cluster.now()
-    const error = async (id: number): Promise<number> =>
-      Math.abs((await cluster.until(queues[id - 1]!.counts())).oldestWaitingAge - (cluster.now() - addedAt))
+    const ageErrorAt = async (id: number): Promise<number> => {
+      const { oldestWaitingAge } = await cluster.until(queues[id - 1]!.counts())
+      const realAge = cluster.now() - addedAt
+      return Math.abs(oldestWaitingAge - realAge)
+    }
+
     await cluster.advance(30_000)
-    for (const id of cluster.members) expect(await error(id)).toBeLessThan(500)
+    for (const id of cluster.members) expect(await ageErrorAt(id)).toBeLessThan(500)
 
     await faults['the leader']!(cluster)
     await cluster.advance(10_000)
-    expect(await error(await cluster.leader())).toBeLessThan(500)
+    const newLeader = await cluster.leader()
+    expect(await ageErrorAt(newLeader)).toBeLessThan(500)
   })
 
   it('returns the same date for a delayed job, whenever it is asked', async () => {
     await using cluster = await open()
     const queue = await cluster.replica(1).create('/mails', DistributedJobQueue)
     const { id } = await queue.add('reminder', { delay: 40_000 })
-
     const { dueAt } = (await queue.get(id))!
+
     await cluster.advance(2_700)
 
-    expect((await queue.get(id))!.dueAt).toBe(dueAt)
+    expect(await queue.get(id)).toMatchObject({ dueAt })
   })
 })

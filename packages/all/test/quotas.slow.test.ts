@@ -8,9 +8,7 @@ import { describe, expect, it } from 'vitest'
 const quota = 4 * 2 ** 20
 const refused = { code: 'COPYCAT_QUOTA', outcome: 'not-applied' }
 
-type Client = Awaited<ReturnType<TestCluster['client']>>
-
-function open(size: number = 1, maxMemoryBytes: number = quota): Promise<TestCluster> {
+function open({ size = 1, maxMemoryBytes = quota } = {}): Promise<TestCluster> {
   return TestCluster.open({ size, resources: [DistributedJobQueue, DistributedMap], maxMemoryBytes, sessionTimeout: 60_000 })
 }
 
@@ -35,7 +33,7 @@ async function untilRefused(maxSteps: number, step: (n: number) => Promise<unkno
 
 describe('a map that is flooded', { timeout: 120_000 }, () => {
   it('is refused alone and by name, also by a new leader and after a restart, until it is cleared (P3)', async () => {
-    await using cluster = await open(3)
+    await using cluster = await open({ size: 3 })
     const client = await cluster.client()
     const quiet = await client.create('/quiet', DistributedMap)
     const flooded = await client.create('/flooded', DistributedMap)
@@ -63,14 +61,18 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
       ])
     }
 
+    // A new leader.
     const leader = await cluster.leader()
     await cluster.kill(leader)
     await checkAlarm()
     await cluster.restart(leader)
-    for (const member of [1, 2, 3]) await cluster.kill(member)
 
+    // A restart of all members.
+    for (const member of [1, 2, 3]) await cluster.kill(member)
     await cluster.restart(1, 2, 3)
     await checkAlarm()
+
+    // The end of the flood.
     await flooded.clear()
     await cluster.advance(2_000)
     await flooded.set('more', 1)
@@ -81,7 +83,6 @@ describe('new paths without end', { timeout: 120_000 }, () => {
   it('are refused, while the resources that exist can be opened and written', async () => {
     await using cluster = await open()
     const client = await cluster.client()
-
     const quiet = await client.create('/quiet', DistributedMap)
     await untilRefused(100, (n) => quiet.set(n, 'x'.repeat(20_000)))
 
@@ -97,13 +98,13 @@ describe('new paths without end', { timeout: 120_000 }, () => {
 
   it('put the table of resources over quota, and no other resource (P3)', async () => {
     // The newest few hundred resources are awake, and take 3 MB of their own.
-    await using cluster = await open(1, 3 * quota)
+    await using cluster = await open({ maxMemoryBytes: 3 * quota })
     const client = await cluster.client()
     const create = (n: number): Promise<unknown> => client.create(`/${n}`.padEnd(1_000, '.'), DistributedMap)
     await untilRefused(300, create)
 
     const quiet = await client.create('/quiet', DistributedMap)
-    while (usedPart(cluster) < 0.75) await quiet.set(await quiet.size(), 'x'.repeat(100_000))
+    for (let key = 0; usedPart(cluster) < 0.75; key++) await quiet.set(key, 'x'.repeat(100_000))
     const message = expect.stringContaining('the table of resources is over quota') as unknown
 
     expect(await untilRefused(5_000, (n) => create(300 + n))).toMatchObject({ ...refused, message })
@@ -114,20 +115,20 @@ describe('new paths without end', { timeout: 120_000 }, () => {
 
 describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   /** What an instance of a shop does when it starts. */
-  async function start(client: Client) {
+  async function start(cluster: TestCluster) {
+    const client = await cluster.client()
     const orders = await client.create('/orders', DistributedJobQueue<string>)
     const points = await client.create('/points', DistributedMap<number, number>)
     const settings = await client.create('/settings', DistributedMap)
     await settings.local()
-
     const queue = await client.create('/chores', DistributedJobQueue)
     await queue.schedule('report', { cron: '0 3 * * *' }, 'report')
     return { client, orders, points, settings }
   }
 
-  async function fill(cluster: TestCluster, data: string, attempts: number) {
-    const first = await start(await cluster.client())
-    const jobs = Array.from({ length: 20 }, () => ({ data, attempts }))
+  async function fill(cluster: TestCluster, data: string) {
+    const first = await start(cluster)
+    const jobs = Array.from({ length: 20 }, () => ({ data, attempts: 1 }))
 
     expect(await untilRefused(1_000, () => first.orders.addBulk(jobs))).toMatchObject(refused)
 
@@ -145,8 +146,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
 
   it.each(['plain handlers', 'transactions'])('lets instances start, and is cleared by %s (P3)', async (kind) => {
     await using cluster = await open()
-    const first = await fill(cluster, 'x'.repeat(4_000), 1)
-    const { client, orders, points } = await start(await cluster.client())
+    const first = await fill(cluster, 'x'.repeat(4_000))
+    const { client, orders, points } = await start(cluster)
 
     await orders.work(
       async (job) => {
@@ -168,29 +169,31 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   })
 
   it('keeps only the names of errors when all its jobs fail (P3)', async () => {
-    await using cluster = await open(1, quota / 4)
-    const { orders } = await fill(cluster, 'x', 1)
+    await using cluster = await open({ maxMemoryBytes: quota / 4 })
+    const { orders } = await fill(cluster, 'x')
 
     await orders.work(() => Promise.reject(new RangeError('e'.repeat(2_000))), { concurrency: 10 })
     await drained(cluster, orders)
     await cluster.advance(2_000)
 
     expect(usedPart(cluster)).toBeLessThan(0.95)
-    expect((await orders.list('failed')).jobs[0]!.error).toEqual({ name: 'RangeError', message: '' })
+
+    const { jobs } = await orders.list('failed')
+    expect(jobs[0]!.error).toEqual({ name: 'RangeError', message: '' })
   })
 
   it('lets its failed jobs be retried, and their results be awaited', async () => {
-    await using cluster = await open(1, quota / 4)
-    const { orders } = await fill(cluster, 'x'.repeat(2_000), 1)
+    await using cluster = await open({ maxMemoryBytes: quota / 4 })
+    const { orders } = await fill(cluster, 'x'.repeat(2_000))
     const failing = await orders.work(() => Promise.reject(new Error('the mail server is down')), { concurrency: 10 })
     const { failed } = await drained(cluster, orders)
-
     await failing.close()
+
     await expect(orders.add('more')).rejects.toMatchObject(refused)
 
-    const { id } = (await orders.list('failed')).jobs[0]!
+    const { jobs } = await orders.list('failed')
+    const { id } = jobs[0]!
     await orders.retry(id)
-
     const result = orders.result(id)
     await orders.work(() => 'sent', { concurrency: 10 })
     expect(await result).toBe('sent')
@@ -199,10 +202,11 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   })
 
   it('does not grow when delayed jobs of many groups become due', async () => {
-    await using cluster = await open(1, quota / 2)
+    await using cluster = await open({ maxMemoryBytes: quota / 2 })
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
     const reminders = (n: number) => Array.from({ length: 20 }, (_, at) => ({ data: 1, group: `user ${n} ${at}`, delay: 30_000 }))
+
     expect(await untilRefused(1_000, (n) => queue.addBulk(reminders(n)))).toMatchObject(refused)
 
     await cluster.advance(40_000)
@@ -211,13 +215,13 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   })
 
   it('does not grow by the rate windows of many groups whose jobs snooze again and again', async () => {
-    await using cluster = await open(1, quota / 8)
+    await using cluster = await open({ maxMemoryBytes: quota / 8 })
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
-
     await queue.configure({ groupRateLimit: { max: 100, duration: 100_000 } })
     await queue.work((job) => job.snooze(2_000), { concurrency: 50 })
     const jobs = (n: number) => Array.from({ length: 10 }, (_, at) => ({ data: 1, group: `user ${n} ${at}` }))
+
     expect(await untilRefused(1_000, (n) => queue.addBulk(jobs(n)))).toMatchObject(refused)
 
     await cluster.advance(10_000)
@@ -232,6 +236,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
 
     // All are due together, and together they add a quarter of the quota.
     await Promise.all(Array.from({ length: 500 }, (_, n) => queue.schedule(`s${n}`, every, 'x'.repeat(1_000))))
+
     await client.close()
     await cluster.advance(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
@@ -241,6 +246,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await cluster.advance(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
 
+    // Only a call that changes nothing is still accepted.
     const newClient = await cluster.client()
     const again = await newClient.create('/queue', DistributedJobQueue)
     await again.schedule('s0', every, 'x'.repeat(1_000))
@@ -249,7 +255,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   })
 
   it('stays within the quota when schedules that would double it are due at the same moment (P3)', async () => {
-    await using cluster = await open(1, 8 * quota)
+    await using cluster = await open({ maxMemoryBytes: 8 * quota })
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
     const data = 'x'.repeat(40_000)
@@ -292,13 +298,14 @@ class BesiegedQueue extends DistributedJobQueue {
 }
 
 it('workers without end are refused when the reserve is used up (P3)', { timeout: 120_000 }, async () => {
-  await using cluster = await open(1, quota / 4)
+  await using cluster = await open({ maxMemoryBytes: quota / 4 })
   const client = await cluster.client()
   const other = await client.create('/other', DistributedMap)
 
   const register = async (): Promise<unknown> => {
     const client = await cluster.client()
-    return (await client.create('/queue', BesiegedQueue)).addWorkers()
+    const queue = await client.create('/queue', BesiegedQueue)
+    return queue.addWorkers()
   }
 
   expect(await untilRefused(150, register)).toMatchObject(refused)

@@ -34,29 +34,37 @@ it.each(seeds)(
     const load = async (milliseconds: number): Promise<void> => {
       for (const end = cluster.now() + milliseconds; cluster.now() < end;) {
         const at = random.integer(clients.length)
-        if (clients[at] !== paused)
-          for (let left = random.integer(random.integer(8) === 0 ? 200 : 8); left > 0; left--) calls.push(call(at))
+        if (clients[at] !== paused) {
+          const isBurst = random.integer(8) === 0
+          const count = random.integer(isBurst ? 200 : 8)
+          for (let made = 0; made < count; made++) calls.push(call(at))
+        }
         await cluster.advance(random.integer(40))
       }
     }
 
     for (let round = 0; round < 3; round++) {
+      // The leader dies.
       const leader = await cluster.leader()
       await cluster.kill(leader)
       await load(2_000)
       await cluster.restart(leader)
 
-      cluster.pause((paused = clients[random.integer(clients.length)]!))
+      // A client stalls.
+      paused = clients[random.integer(clients.length)]!
+      cluster.pause(paused)
       await load(500 + random.integer(3_000))
       cluster.resume(paused)
       // At once, before any timer of the process has fired.
       for (let left = 50; left > 0; left--) calls.push(call(clients.indexOf(paused)))
       paused = undefined
 
+      // A client is cut off for longer than its session lasts.
       cluster.partition([clients[random.integer(clients.length)]!], cluster.members)
       await load(3_500)
       cluster.heal()
 
+      // The leader stalls.
       const stalled = await cluster.leader()
       cluster.pause(stalled)
       await load(random.integer(3_000))
@@ -81,11 +89,12 @@ it('an instance gives its unused tokens back when it drains', async () => {
   const staying = await cluster.client()
   const limitOf = async (client: CopycatClient) => (await client.create('/limits', DistributedRateLimiter)).of('api', rule)
   const limit = await limitOf(leaving)
+  const spent = 16
+  for (let call = 0; call < spent; call++) await limit.take('ada')
 
-  for (let call = 0; call < 16; call++) await limit.take('ada')
   await cluster.until(leaving.drain())
   const stayingLimit = await limitOf(staying)
 
-  expect(await stayingLimit.take('ada')).toMatchObject({ remaining: rule.max - 17 })
+  expect(await stayingLimit.take('ada')).toMatchObject({ remaining: rule.max - spent - 1 })
   await expect(limit.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
 })

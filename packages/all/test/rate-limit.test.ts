@@ -1,10 +1,11 @@
-import { DistributedRateLimiter, type RateLimitResult } from '@copycat/resources-coordination'
+import { DistributedRateLimiter, type RateLimit, type RateLimitResult } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { TestCluster } from '@copycat/testing'
 import { expect, it } from 'vitest'
 
 const resources = [DistributedJobQueue, DistributedRateLimiter]
 const loginRule = { max: 5, duration: 900_000 }
+const mebibyte = 2 ** 20
 
 function times(count: number, take: (call: number) => Promise<RateLimitResult>): Promise<RateLimitResult[]> {
   return Promise.all(Array.from({ length: count }, (_, call) => take(call)))
@@ -18,64 +19,67 @@ function tally(results: readonly RateLimitResult[]): { allowed: number; unreacha
   }
 }
 
+/** Takes a token for each of many made-up keys, and expects that all are allowed. */
+async function flood(cluster: TestCluster, logins: RateLimit, { keys, length }: { keys: number; length: number }): Promise<void> {
+  for (let first = 0; first < keys; first += 100) {
+    const results = await cluster.until(times(100, (call) => logins.take(`${first + call}`.padEnd(length, 'x'))))
+    expect(tally(results)).toEqual({ allowed: 100, unreachable: 0 })
+  }
+}
+
 it.each([
-  [4_000, 1_000],
-  [8_000, 10],
+  { keys: 4_000, length: 1_000, maxMemoryBytes: 6 * mebibyte },
+  { keys: 8_000, length: 10, maxMemoryBytes: 3 * mebibyte },
 ])(
-  'a flood of made-up keys stops neither other resources, nor honest users, nor other limits (%d keys of %d characters) (Z32)',
+  'a flood of made-up keys stops neither other resources, nor honest users, nor other limits (key length $length) (Z32)',
   { tags: 'heavy', timeout: 120_000 },
-  async (keys, length) => {
-    const maxMemoryBytes = (length === 10 ? 3 : 6) * 2 ** 20
+  async ({ keys, length, maxMemoryBytes }) => {
     await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes, logger: {} })
     const replica = cluster.replica(1)
     const limits = await cluster.until(replica.create('/limits', DistributedRateLimiter))
     const orders = await cluster.until(replica.create('/orders', DistributedJobQueue))
     const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
     const api = limits.of('api', { max: 100, duration: 600_000, onUnreachable: 'allow' })
-
     await cluster.until(times(40, () => api.take('10.0.0.9')))
 
-    for (let first = 0; first < keys; first += 100) {
-      const results = await cluster.until(times(100, (call) => logins.take(`${first + call}`.padEnd(length, 'x'))))
-      expect(tally(results)).toEqual({ allowed: 100, unreachable: 0 })
-    }
+    await flood(cluster, logins, { keys, length })
     await cluster.advance(3_000)
 
     await cluster.until(orders.add('an order'))
-    expect(tally(await cluster.until(times(6, () => logins.take('ada'))))).toEqual({ allowed: 5, unreachable: 0 })
-    expect(tally(await cluster.until(times(300, () => api.take('10.0.0.9'))))).toEqual({ allowed: 60, unreachable: 0 })
+    const honestLogins = await cluster.until(times(loginRule.max + 1, () => logins.take('ada')))
+    const apiCalls = await cluster.until(times(300, () => api.take('10.0.0.9')))
+    expect(tally(honestLogins)).toEqual({ allowed: loginRule.max, unreachable: 0 })
+    expect(tally(apiCalls)).toEqual({ allowed: 100 - 40, unreachable: 0 })
 
     const codes = async (): Promise<string[]> => (await replica.health()).problems.map(({ code }) => code)
     expect(await codes()).toContain('COPYCAT_RATE_KEYS_EVICTED')
 
-    await cluster.advance(910_000)
+    await cluster.advance(loginRule.duration + 10_000)
     expect(await codes()).not.toContain('COPYCAT_RATE_KEYS_EVICTED')
     expect(await codes()).not.toContain('COPYCAT_QUOTA')
   },
 )
 
 it.each([
-  [1, 12_000, 10, 0.15],
-  [4, 4_000, 1_000, 0.22],
+  { count: 1, keys: 12_000, length: 10, maxShare: 0.15 },
+  { count: 4, keys: 4_000, length: 1_000, maxShare: 0.22 },
 ])(
-  'floods of %d limiters, with %d keys of %d characters each, take only a small share of the quota (Z32)',
+  'floods of $count limiters, with $keys keys of $length characters each, take only a small share of the quota (Z32)',
   { tags: 'heavy', timeout: 120_000 },
-  async (count, keys, length, maxShare) => {
-    await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * 2 ** 20, logger: {} })
+  async ({ count, keys, length, maxShare }) => {
+    await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * mebibyte, logger: {} })
     const replica = cluster.replica(1)
 
     for (let limiter = 0; limiter < count; limiter++) {
       const limits = await cluster.until(replica.create(`/limits/${limiter}`, DistributedRateLimiter))
       const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
-      for (let first = 0; first < keys; first += 100) {
-        const results = await cluster.until(times(100, (call) => logins.take(`${first + call}`.padEnd(length, 'x'))))
-        expect(tally(results)).toEqual({ allowed: 100, unreachable: 0 })
-      }
+      await flood(cluster, logins, { keys, length })
     }
     await cluster.advance(3_000)
-    const { usedBytes, quotaBytes } = replica.server.status.memory!
 
-    expect(usedBytes / quotaBytes).toSatisfy((share: number) => share > 0.1 && share < maxShare)
+    const { usedBytes, quotaBytes } = replica.server.status.memory!
+    expect(usedBytes / quotaBytes).toBeGreaterThan(0.1)
+    expect(usedBytes / quotaBytes).toBeLessThan(maxShare)
     expect(await replica.health()).toMatchObject({ isReady: true, canWrite: true })
   },
 )

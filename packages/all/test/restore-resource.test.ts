@@ -47,18 +47,23 @@ describe('restoreResource', () => {
             c.timers.expire.set('with the session', { after: hour, orSessionEnd: true })
           },
         },
-        queries: { read: (c) => [c.state.expired, c.state.books.size, c.state.books.get('1999')] },
+        queries: { read: (c) => ({ expired: c.state.expired, books: c.state.books.size, last: c.state.books.get('1999') }) },
       })
       const { replica, restore, backup } = await open([Shelf])
-
       const shelf = await replica.create('/shelf', Shelf)
       await shelf.fill()
       await backup()
-      await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
-      expect((await restore('/shelf', { to: '/copy' })).commands).toBeGreaterThan(1)
 
+      await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
+
+      const { commands } = await restore('/shelf', { to: '/copy' })
+      expect(commands).toBeGreaterThan(1)
+
+      // The timer that belonged to a session fires, and the other one stays.
       const copy = await replica.create('/copy', Shelf)
-      await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
+      await expect
+        .poll(() => copy.read(), { timeout: 15_000 })
+        .toEqual({ expired: 1, books: 2_000, last: { title: 'book 1999' } })
       expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
     },
   )
@@ -91,12 +96,13 @@ describe('restoreResource', () => {
     })
     const before = await open([OldLog])
     const after = await open([Log])
-
     const oldLog = await before.replica.create('/log', OldLog)
     await oldLog.fill()
     await before.backup()
+
     await after.restore('/log', { file: before.file })
-    await expect((await after.replica.create('/log', Log)).read()).rejects.toMatchObject({ code: 'COPYCAT_MIGRATING' })
+    const stuck = await after.replica.create('/log', Log)
+    await expect(stuck.read()).rejects.toMatchObject({ code: 'COPYCAT_MIGRATING' })
 
     await after.backup()
     await after.restore('/log', { to: '/copy' })

@@ -24,15 +24,29 @@ import {
 } from '../src/index.ts'
 
 const many = 3_000
+/** The most timers of one resource, and the most other items, that one step handles. */
+const timersPerSlice = 500
+const itemsPerSlice = 1_000
+
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, at) => at)
 const pairs = (count: number, from = 0): [number, number][] => numbers(count).map((at) => [from + at, at])
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+
+const connect = (cluster: StateMachineCluster): ResourceClient =>
+  new ResourceClient(new StateMachineClient(cluster), new Serializer())
+
+/** Lets a millisecond pass in a single entry, however many timers are due. */
+function applyOneTick(cluster: StateMachineCluster): void {
+  cluster.time += 1
+  cluster.index += 1
+  cluster.runtime.advance(cluster.time, cluster.index)
+}
 
 class Fixture {
   readonly cluster = new StateMachineCluster(new ResourceManager(allResources))
   readonly greedySession = new StateMachineClient(this.cluster)
   readonly greedy = new ResourceClient(this.greedySession, new Serializer())
-  readonly other = new ResourceClient(new StateMachineClient(this.cluster), new Serializer())
+  readonly other = connect(this.cluster)
 
   /** Applies one tick. A server that has just started from a snapshot must come to the same state by it, and goes on. */
   async tick(millis = 1): Promise<void> {
@@ -63,14 +77,13 @@ describe('values that expire together', () => {
     const fixture = new Fixture()
     const large = await fixture.greedy.create('/large', DistributedMap)
     const small = await fixture.other.create('/small', DistributedMap)
-
     await large.setAll(pairs(many), { ttl: 10 })
     await small.set('k', 1, { ttl: 11 })
-
     const expired: unknown[] = []
     await large.onChange(({ key }) => expired.push(key))
+
     await fixture.tick(11)
-    expect(expired.length).toBeLessThanOrEqual(500)
+    expect(expired.length).toBeLessThanOrEqual(timersPerSlice)
     expect(await small.size()).toBe(0)
 
     await fixture.finish()
@@ -80,10 +93,10 @@ describe('values that expire together', () => {
   it('are removed in slices across many resources, and a command never sees an expired value', async () => {
     const fixture = new Fixture()
     const maps = await Promise.all(numbers(30).map((at) => fixture.greedy.create(`/${at}`, DistributedMap)))
-
     for (const map of maps) await map.setAll(pairs(100), { ttl: 10 })
     const small = await fixture.other.create('/small', DistributedMap)
     await small.set('k', 1, { ttl: 10 })
+
     await fixture.tick(10)
 
     expect(await maps.at(-1)!.size()).toBe(100)
@@ -100,7 +113,11 @@ describe('values that expire together', () => {
         await map.onChange(({ type, key }) => type === 'expire' && received.push(`${at} ${key}`))
 
       for (const step of numbers(120)) {
-        await maps[(step * step + (step >> 2)) % 3]!.set(step % 7, 1, { ttl: 1 + ((step * 5) % 3) })
+        // An irregular pattern, so that values of different maps are due together in changing orders.
+        const map = maps[(step * step + (step >> 2)) % maps.length]!
+        const ttl = 1 + ((step * 5) % 3)
+        await map.set(step % 7, 1, { ttl })
+
         if (restarts) cluster.restart(new ResourceManager(allResources))
         if (step % 10 === 9) cluster.advance(1)
       }
@@ -117,7 +134,6 @@ describe('values that expire together', () => {
   it('are not removed between the parts of a transaction', async () => {
     const fixture = new Fixture()
     const map = await fixture.greedy.create('/map', DistributedMap)
-
     await map.setAll(pairs(many), { ttl: 1 })
     const received: string[] = []
     await map.onChange(({ type }) => received.push(type))
@@ -132,10 +148,11 @@ describe('values that expire together', () => {
   it('are removed at least as fast as a writer adds them', async () => {
     const { cluster, greedy } = new Fixture()
     const map = await greedy.create('/map', DistributedMap)
+
     for (const round of numbers(5)) {
       await map.setAll(pairs(many, round * many), { ttl: 1 })
       expect(await map.size()).toBe(many)
-      cluster.runtime.advance(++cluster.time, ++cluster.index)
+      applyOneTick(cluster)
     }
   })
 })
@@ -170,11 +187,12 @@ describe('timers that a small command sets', () => {
 
   it('fire at least as fast as it sets them', async () => {
     const cluster = new StateMachineCluster(new ResourceManager([Alarms]))
-    const alarms = await new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/alarms', Alarms)
+    const alarms = await connect(cluster).create('/alarms', Alarms)
+
     for (let round = 0; round < 10; round++) {
       await alarms.remind()
       expect(cluster.runtime.nextDue).toBeGreaterThan(cluster.time)
-      cluster.runtime.advance(++cluster.time, ++cluster.index)
+      applyOneTick(cluster)
     }
   })
 })
@@ -189,15 +207,15 @@ describe('the end of a session', () => {
     const expired: unknown[] = []
     let gaps = 0
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
+
     fixture.greedySession.end('expired')
 
     const last = many - 1
     expect(await map.size()).toBe(0)
     expect(await map.get(last)).toBeUndefined()
-
     expect(await map.has(last)).toBe(false)
     expect(await map.keys().next()).toMatchObject({ done: true })
-    expect(expired.length).toBeLessThanOrEqual(1_000)
+    expect(expired.length).toBeLessThanOrEqual(itemsPerSlice)
     expect(gaps).toBe(1)
     expect(await map.setIfAbsent(last, 'new')).toBe(true)
 
@@ -211,7 +229,7 @@ describe('the end of a session', () => {
   it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
     const fixture = new Fixture()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
-
+    const slices = entries.length / itemsPerSlice
     const greedyMap = await fixture.greedy.create('/map', DistributedSortedMap)
     await greedyMap.setAll(entries, { persistence: 'EPHEMERAL' })
 
@@ -227,12 +245,12 @@ describe('the end of a session', () => {
     }
 
     expect(await keys({})).toEqual(['a', 'b5x', 'c'])
-    expect(query).toHaveBeenCalledTimes(6)
+    expect(query).toHaveBeenCalledTimes(slices)
     expect(await keys({ reverse: true, limit: 2, pageSize: 1 })).toEqual(['c', 'b5x'])
 
     const { index } = fixture.cluster
     await map.clear({ from: 'b' })
-    expect(fixture.cluster.index - index).toBe(6)
+    expect(fixture.cluster.index - index).toBe(slices)
     expect(await map.size()).toBe(1)
 
     await fixture.finish()
@@ -244,14 +262,15 @@ describe('the end of a session', () => {
     const group = await greedy.create('/group', DistributedGroup)
     const lock = await greedy.create('/lock', DistributedLock)
     const queue = await greedy.create('/queue', DistributedQueue)
-
     void Promise.allSettled(numbers(many).flatMap((at) => [group.join(at), lock.lock(), queue.take()]))
     await turn()
-    const locking = (await other.create('/lock', DistributedLock)).lock()
+    const otherLock = await other.create('/lock', DistributedLock)
+    const locking = otherLock.lock()
+
     fixture.greedySession.end('expired')
 
     const seen = await other.create('/group', DistributedGroup)
-    expect(await seen.members()).toHaveLength(many - 1_000)
+    expect(await seen.members()).toHaveLength(many - itemsPerSlice)
 
     const items = await other.create('/queue', DistributedQueue)
     await items.add('item')
@@ -264,14 +283,15 @@ describe('the end of a session', () => {
   it('goes on removing its subscriptions after the map was cleared', async () => {
     const fixture = new Fixture()
     const map = await fixture.greedy.create('/map', DistributedMap)
-
     await Promise.all(numbers(many).map((key) => map.onChange(key, () => {})))
+
     fixture.greedySession.end('expired')
     const otherMap = await fixture.other.create('/map', DistributedMap)
     await otherMap.clear()
     await fixture.finish()
 
-    expect(Buffer.concat([...fixture.cluster.runtime.snapshot()]).length).toBeLessThan(200)
+    const snapshot = Buffer.concat([...fixture.cluster.runtime.snapshot()])
+    expect(snapshot.length).toBeLessThan(200)
   })
 })
 
@@ -298,14 +318,13 @@ describe('many waiting requests', () => {
     const fixture = new Fixture()
     const gathering = await gatherings[name]!(fixture.greedy)
     const released: number[] = []
-
     for (const at of numbers(many)) void gathering.wait().then(() => released.push(at))
     await turn()
 
     await gathering.release()
     void gathering.wait().then(() => released.push(-1))
     await turn()
-    expect(released.length).toBeLessThanOrEqual(1_000)
+    expect(released.length).toBeLessThanOrEqual(itemsPerSlice)
 
     await fixture.finish()
     expect(released).toEqual(numbers(many))
@@ -316,13 +335,12 @@ describe('a large map', () => {
   it('is cleared in one step with its timers, and notifies listeners and watches of a gap', async () => {
     const { cluster, greedy } = new Fixture()
     const map = await greedy.create('/map', DistributedMap)
-
     for (const from of [0, 6_000]) await map.setAll(pairs(6_000, from), { ttl: 10 })
     const received: unknown[] = []
     await map.onChange(({ type }) => received.push(type), { onGap: () => received.push('gap') })
-
     const watched = map.watch().next()
     await turn()
+
     await map.clear()
     await map.set('k', 1)
 
@@ -332,7 +350,7 @@ describe('a large map', () => {
     expect(received).toEqual(['gap', 'set'])
   })
 
-  it('publishes only so many bytes for one command, and then a gap', async () => {
+  it('publishes only 16 MiB for one command, and then a gap', async () => {
     const map = await new Fixture().greedy.create('/map', DistributedMap)
 
     // Larger values would not be part of their events.
@@ -340,6 +358,7 @@ describe('a large map', () => {
 
     const received: unknown[] = []
     await map.onChange(({ key }) => received.push(key), { onGap: () => received.push('gap') })
+
     await map.clear()
     await turn()
 
@@ -349,8 +368,8 @@ describe('a large map', () => {
   it('takes 12,000 listeners of one client, and calls only the one of the key', async () => {
     const map = await new Fixture().greedy.create('/map', DistributedMap)
     const received: number[] = []
-
     await Promise.all(numbers(12_000).map((at) => map.onChange(`order/${at}/status`, () => received.push(at))))
+
     await map.set('order/11999/status', 'sent')
     await turn()
 
@@ -373,19 +392,19 @@ describe('a transaction', () => {
     const { cluster, greedy } = new Fixture()
     const topic = await greedy.create('/topic', DistributedTopic)
     const received: unknown[] = []
-
+    const sessions = 400
+    const maxEvents = 200_000
     await topic.onMessage((message) => received.push(message), { onGap: () => received.push('gap') })
-    for (let count = 1; count < 400; count++) {
-      const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer())
-      const topic = await listener.create('/topic', DistributedTopic)
-      await topic.onMessage(() => {})
+    for (let count = 1; count < sessions; count++) {
+      const listening = await connect(cluster).create('/topic', DistributedTopic)
+      await listening.onMessage(() => {})
     }
 
     await greedy.transaction((t) => numbers(1_000).forEach((at) => t.on(topic).publish(at)))
     await topic.publish('later')
     await turn()
 
-    expect(received).toEqual([...numbers(500), 'gap', 'later'])
+    expect(received).toEqual([...numbers(maxEvents / sessions), 'gap', 'later'])
   })
 })
 
@@ -400,8 +419,8 @@ describe('a snapshot', () => {
 
   it.each(Object.keys(fillers))('is taken of more long %s than one encoded value holds', async (name) => {
     const fixture = new Fixture()
-    for (const at of numbers(9))
-      await fillers[name]!(new ResourceClient(new StateMachineClient(fixture.cluster), new Serializer()), at)
-    await fixture.tick()
+    for (const at of numbers(9)) await fillers[name]!(connect(fixture.cluster), at)
+
+    await expect(fixture.tick()).resolves.toBeUndefined()
   })
 })

@@ -65,26 +65,35 @@ it('a time-out names the operation, the path and the reason, and has the caller 
   }
 })
 
-it('a call that waits for its turn says so, and other errors have the caller in their stack too', async () => {
-  const { cluster, client, map, queue } = await open(1)
+it('a call that waits for its turn says so, and has the caller in its stack', async () => {
+  const { cluster, queue } = await open(1)
+
   const late = await cluster.until(theCaller(() => queue.take({ timeout: 100 })))
+
   expect(late.stack).toMatch(/take on \/jobs: the request is still waiting.*theCaller/s)
+})
+
+it('the error of a closed client has the caller in its stack', async () => {
+  const { cluster, client, map } = await open(1)
 
   const failing = theCaller(() => map.get('a'))
   await cluster.until(client.close())
-  expect(await failing).toBeInstanceOf(ClosedError)
-  expect((await failing).stack).toContain('theCaller')
+
+  const error = await failing
+  expect(error).toBeInstanceOf(ClosedError)
+  expect(error.stack).toContain('theCaller')
 })
 
 it('calls that wait by design take their callTimeout also when the cluster has been away for long', async () => {
   const { cluster, queue, lock, election } = await open(1)
+  const callTimeout = 30_000
   await cluster.kill(1)
-  await cluster.advance(60_000)
+  await cluster.advance(2 * callTimeout)
 
   const errors: unknown[] = []
   for (const call of [lock.lock(), lock.tryLock(), queue.take(), election.campaign()])
     call.catch((error: unknown) => errors.push(error))
-  await cluster.advance(29_900)
+  await cluster.advance(callTimeout - 100)
   expect(errors).toEqual([])
 
   await cluster.advance(200)

@@ -110,6 +110,12 @@ async function entryOf({ cluster, copycat }: Shop, body: (t: Transaction) => unk
   return commands.mock.lastCall![0]
 }
 
+/** Adds 1 to the key `a` by reading and writing it. */
+async function addOne(t: Transaction, stock: Shop['stock']): Promise<void> {
+  const count = await t.on(stock).get('a')
+  t.on(stock).set('a', (count ?? 0) + 1)
+}
+
 describe('A handler that throws keeps its changes', () => {
   it.each([
     [[new Book(1), new Book(3)], 'seat 3 is not free'],
@@ -119,17 +125,22 @@ describe('A handler that throws keeps its changes', () => {
     const [shop] = await openShops(Seats)
     const seats = await shop.copycat.create('/seats', Seats)
 
-    expect(String(await refusal(shop, (t) => commands.map((command) => t.on(seats).write(command))))).toContain(reason)
+    const error = await refusal(shop, (t) => commands.map((command) => t.on(seats).write(command)))
+
+    expect(String(error)).toContain(reason)
     expect(await shop.copycat.transaction((t) => t.on(seats).read(new FirstFree()))).toBe(1)
   })
 
   it('so additions to a counter are merged, and refused if their sum does not fit', async () => {
     const [shop] = await openShops()
-    await shop.revenue.set(2n ** 63n - 2n)
-    expect(String(await refusal(shop, (t) => [1, 1].map((delta) => t.on(shop.revenue).increment(delta))))).toContain('64 bits')
+    const maxLong = 2n ** 63n - 1n
+    await shop.revenue.set(maxLong - 1n)
+
+    const error = await refusal(shop, (t) => [1, 1].map((delta) => t.on(shop.revenue).increment(delta)))
+    expect(String(error)).toContain('64 bits')
 
     await shop.copycat.transaction((t) => [5, -4].map((delta) => t.on(shop.revenue).increment(delta)))
-    expect(await shop.revenue.get()).toBe(2n ** 63n - 1n)
+    expect(await shop.revenue.get()).toBe(maxLong)
   })
 
   it('so a corrupt entry takes effect as a whole or not at all, and stops no server', { tags: 'heavy' }, async () => {
@@ -142,9 +153,13 @@ describe('A handler that throws keeps its changes', () => {
       t.on(revenue).increment(1)
     })
 
-    const damaged = [...entry.keys()]
-      .slice(1)
-      .flatMap((at) => [entry.slice(0, at), ...[0, 1, 255].map((to) => entry.with(at, to))])
+    const offsets = [...entry.keys()].slice(1)
+    const damaged = offsets.flatMap((at) => {
+      const truncated = entry.slice(0, at)
+      const overwritten = [0, 1, 255].map((byte) => entry.with(at, byte))
+      return [truncated, ...overwritten]
+    })
+
     for (const bytes of damaged) {
       const before = cluster.runtime.stateHash()
       await client
@@ -172,14 +187,15 @@ describe('Machines that compact by live entries', () => {
     const [shop] = await openShops(LoggedSeats)
     const seats = await shop.copycat.create('/seats', LoggedSeats)
 
-    expect(String(await refusal(shop, (t) => t.on(seats).write(new Book(1))))).toContain('compacted by entries')
+    const error = await refusal(shop, (t) => t.on(seats).write(new Book(1)))
+
+    expect(String(error)).toContain('compacted by entries')
   })
 })
 
 describe('Exactly once', () => {
   it('the function of a transaction does not run again after an unknown outcome (Z14)', async () => {
     const [{ client, copycat, revenue }] = await openShops()
-
     client.failNext(new IndeterminateError('the answer was lost'))
 
     await expect(copycat.transaction((t) => t.on(revenue).increment(1))).rejects.toMatchObject({ outcome: 'unknown' })
@@ -194,7 +210,7 @@ describe('Inconsistent reads', () => {
     let runs = 0
     let round = 0
 
-    const different = await copycat.transaction(async (t) => {
+    const distinctValues = await copycat.transaction(async (t) => {
       runs += 1
       const seen = new Set<number | undefined>()
       for (const key of keys) {
@@ -207,7 +223,7 @@ describe('Inconsistent reads', () => {
       return seen.size
     })
 
-    expect(different).toBe(1)
+    expect(distinctValues).toBe(1)
     expect(runs).toBe(2)
   })
 
@@ -216,19 +232,22 @@ describe('Inconsistent reads', () => {
     let runs = 0
 
     const seen = await copycat.transaction(async (t) => {
+      runs += 1
       const first = await t.on(stock).get('a')
-      if (++runs < 3) await other.stock.setAll(Object.entries({ a: runs, b: runs, c: runs }))
-      return [first, await t.on(stock).get(runs === 1 ? 'b' : 'c')]
+      if (runs < 3) await other.stock.setAll(Object.entries({ a: runs, b: runs, c: runs }))
+      const second = await t.on(stock).get(runs === 1 ? 'b' : 'c')
+      return { first, second }
     })
 
-    expect(seen).toEqual([2, 2])
+    expect(seen).toEqual({ first: 2, second: 2 })
   })
 
   it('lead to no error of a check or of a query that only outdated values have caused', async () => {
     const [{ copycat, revenue }] = await openShops(Seats)
     const seats = await copycat.create('/seats', Seats)
-    const book = async (t: Transaction): Promise<number> => {
-      if ((await t.on(revenue).get()) === 2n) return 0
+    const book = async (t: Transaction): Promise<number | 'sold out'> => {
+      const sold = await t.on(revenue).get()
+      if (sold === 2n) return 'sold out'
 
       const seat = await t.on(seats).read(new FirstFree())
       t.on(seats).write(new Book(seat))
@@ -236,13 +255,15 @@ describe('Inconsistent reads', () => {
       return seat
     }
 
-    expect(await Promise.all([book, book, book].map((body) => copycat.transaction(body)))).toEqual([1, 2, 0])
+    const booked = await Promise.all([book, book, book].map((body) => copycat.transaction(body)))
+
+    expect(booked).toEqual([1, 2, 'sold out'])
   })
 
   it('are refused when more than 8 MiB must be read again', async () => {
     const [shop, other] = await openShops()
+    for (const key of [1, 2]) await shop.orders.set(key, new Uint8Array(4 * 1024 * 1024))
 
-    for (const key of [1, 2]) await shop.orders.set(key, new Uint8Array(4 << 20))
     const error = await refusal(shop, async (t) => {
       await t.on(shop.orders).getAll([1, 2, 3])
       await other.orders.set(3, 'changed')
@@ -261,8 +282,8 @@ describe('Transactions with a guard', () => {
   it.each(Object.entries(kinds))('are never repeated when the %s is lost', async (_, obtain) => {
     const [shop, other] = await openShops()
     const held = await obtain(shop)
-
     await shop.copycat.transaction((t) => [t.require(held), t.on(shop.revenue).increment(1)])
+
     const body = vi.fn(async (t: Transaction) => {
       await t.on(shop.revenue).get()
       t.require(held)
@@ -280,17 +301,21 @@ describe('Transactions with a guard', () => {
   it.each(Object.entries(kinds))('fail even if the function catches the error about its %s', async (_, obtain) => {
     const [shop] = await openShops()
     const held = await obtain(shop)
-
     await held[Symbol.asyncDispose]()
 
-    expect(await refusal(shop, (t) => expect(() => t.require(held)).toThrow(LockLostError))).toBeInstanceOf(LockLostError)
+    const error = await refusal(shop, (t) => expect(() => t.require(held)).toThrow(LockLostError))
+
+    expect(error).toBeInstanceOf(LockLostError)
   })
 })
 
 describe('Permissions', () => {
   it('are `read` for each condition and `write` for each command', async () => {
     const [shop] = await openShops()
-    const entry = await entryOf(shop, async (t) => t.on(shop.orders).set(1, await t.on(shop.stock).size()))
+    const entry = await entryOf(shop, async (t) => {
+      const size = await t.on(shop.stock).size()
+      t.on(shop.orders).set(1, size)
+    })
 
     expect(shop.cluster.runtime.accessOf(entry, 0, entry.length)).toMatchObject([
       { access: 'read', path: '/stock' },
@@ -302,26 +327,39 @@ describe('Permissions', () => {
 describe('Quotas, limits', () => {
   it('count a transaction as freeing only if all its commands are', async () => {
     const [shop] = await openShops()
-    const entries = [
-      await entryOf(shop, async (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).delete(await t.on(shop.mails).size())]),
-      await entryOf(shop, (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).set(1, 1)]),
-    ]
+    const growthOf = (entry: Uint8Array): unknown => shop.cluster.runtime.growthOf(entry, 0, entry.length)
 
-    expect(entries.map((entry) => shop.cluster.runtime.growthOf(entry, 0, entry.length).length === 0)).toEqual([true, false])
+    const onlyDeletes = await entryOf(shop, async (t) => {
+      t.on(shop.stock).delete('a')
+      const size = await t.on(shop.mails).size()
+      t.on(shop.orders).delete(size)
+    })
+    const alsoSets = await entryOf(shop, (t) => {
+      t.on(shop.stock).delete('a')
+      t.on(shop.orders).set(1, 1)
+    })
+
+    expect(growthOf(onlyDeletes)).toHaveLength(0)
+    expect(growthOf(alsoSets)).not.toHaveLength(0)
   })
 
   it('allow 1,024 parts, on clients and on servers', async () => {
     const [shop] = await openShops()
+    const maxParts = 1_024
+    // Two writes to one key make one part.
     const fill = (t: Transaction): void => {
-      for (let at = 0; at < 2048; at++) t.on(shop.stock).set(String(at % 1024), at)
+      for (let at = 0; at < 2 * maxParts; at++) t.on(shop.stock).set(String(at % maxParts), at)
     }
 
+    // `refusal` adds a write of its own.
     expect(await refusal(shop, fill)).toMatchObject({ code: 'COPYCAT_TOO_LARGE' })
 
     const entry = await entryOf(shop, fill)
-    expect(await shop.stock.size()).toBe(1024)
+    expect(await shop.stock.size()).toBe(maxParts)
 
-    const oneMore = shop.client.submitCommand((out) => out.writeBytes(entry.with(2, entry[2]! + 1)), String)
+    const countOffset = 2
+    const forged = entry.with(countOffset, entry[countOffset]! + 1)
+    const oneMore = shop.client.submitCommand((out) => out.writeBytes(forged), String)
     await expect(oneMore).rejects.toMatchObject({ code: 'COPYCAT_TOO_LARGE', outcome: 'not-applied' })
   })
 })
@@ -330,38 +368,48 @@ describe('Order of watches', () => {
   it('watchers get the parts in order, with one version, before the answer, and nothing of a refused run (Z15)', async () => {
     const [{ cluster, copycat, stock, orders, revenue }, other] = await openShops()
     const reported: unknown[] = []
+    await stock.onChange(({ key, value, version }) => void reported.push({ key, value, version }))
+    await orders.onChange(({ key, value, version }) => void reported.push({ key, value, version }))
 
-    await stock.onChange(({ key, value, version }) => void reported.push([key, value, version]))
-    await orders.onChange(({ key, value, version }) => void reported.push([key, value, version]))
     await copycat.transaction(async (t) => {
-      if ((await t.on(revenue).get()) === 0n) await other.revenue.set(1)
+      // A conflict refuses the first run.
+      const isFirstRun = (await t.on(revenue).get()) === 0n
+      if (isFirstRun) await other.revenue.set(1)
+
       t.on(stock).set('a', 1)
       t.on(stock).set('b', 2)
       t.on(orders).set(7, 3)
       t.on(stock).set('a', 4)
     })
 
-    expect(reported).toEqual(
-      [
-        ['b', 2],
-        [7, 3],
-        ['a', 4],
-      ].map((change) => [...change, cluster.index]),
-    )
+    const version = cluster.index
+    expect(reported).toEqual([
+      { key: 'b', value: 2, version },
+      { key: 7, value: 3, version },
+      { key: 'a', value: 4, version },
+    ])
   })
 })
 
 describe('A key that many change', () => {
-  it('loses no write, and additions to a counter never conflict', async () => {
-    const [{ cluster, copycat, stock, revenue }] = await openShops()
-    const twenty = (body: (t: Transaction) => unknown): Promise<unknown> =>
-      Promise.all(Array.from({ length: 20 }, () => copycat.transaction(body)))
+  const runTwenty = ({ copycat }: Shop, body: (t: Transaction) => unknown): Promise<unknown> =>
+    Promise.all(Array.from({ length: 20 }, () => copycat.transaction(body)))
 
-    await twenty(async (t) => t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1))
+  it('loses no write', async () => {
+    const [shop] = await openShops()
+
+    await runTwenty(shop, (t) => addOne(t, shop.stock))
+
+    expect(await shop.stock.get('a')).toBe(20)
+  })
+
+  it('causes no conflict if it is a counter that they only add to', async () => {
+    const [shop] = await openShops()
+    const { cluster, revenue } = shop
     const { index } = cluster
-    await twenty((t) => t.on(revenue).increment(1))
 
-    expect(await stock.get('a')).toBe(20)
+    await runTwenty(shop, (t) => t.on(revenue).increment(1))
+
     expect(await revenue.get()).toBe(20n)
     expect(cluster.index - index).toBe(20)
   })
@@ -369,20 +417,26 @@ describe('A key that many change', () => {
   it('lets the transactions of one client take turns after their first conflict, also if some stop retrying', async () => {
     const [{ copycat, stock }] = await openShops()
     const impatient = new AbortController()
+    const total = 100
+    const aborted = 10
+    const isImpatient = (at: number): boolean => at >= 50 && at < 50 + aborted
     let runs = 0
     const count = async (t: Transaction): Promise<void> => {
-      if (++runs === 120) impatient.abort()
-      t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1)
+      runs += 1
+      // All have run once, and the impatient ones still wait for their turn.
+      if (runs === total + 20) impatient.abort()
+      await addOne(t, stock)
     }
 
-    const calls = Array.from({ length: 100 }, (_, at) =>
-      copycat.transaction(count, at >= 50 && at < 60 ? { signal: impatient.signal } : {}),
+    const calls = Array.from({ length: total }, (_, at) =>
+      copycat.transaction(count, isImpatient(at) ? { signal: impatient.signal } : {}),
     )
     const ends = await Promise.allSettled(calls)
 
-    expect(ends.filter(({ status }) => status === 'rejected')).toHaveLength(10)
-    expect(await stock.get('a')).toBe(90)
-    expect(runs).toBe(189)
+    expect(ends.filter(({ status }) => status === 'rejected')).toHaveLength(aborted)
+    expect(await stock.get('a')).toBe(total - aborted)
+    // All run twice, except for the first winner and the aborted ones.
+    expect(runs).toBe(2 * total - 1 - aborted)
   })
 
   it('makes repetitions wait longer and longer, until the call fails as not applied', async () => {
@@ -394,7 +448,8 @@ describe('A key that many change', () => {
     }
 
     const losing = async (t: Transaction): Promise<void> => {
-      t.on(revenue).set((await t.on(revenue).get()) + 1_000n)
+      const value = await t.on(revenue).get()
+      t.on(revenue).set(value + 1_000n)
       await other.revenue.increment(1)
     }
 
@@ -402,7 +457,7 @@ describe('A key that many change', () => {
       code: 'COPYCAT_TIMEOUT',
       outcome: 'not-applied',
     })
-    expect(await revenue.get()).toBe(9n)
+    expect(await revenue.get()).toBe(BigInt(waits.length))
     expect(waits).toEqual([2, 4, 8, 16, 32, 64, 128, 256, 256])
   })
 })

@@ -12,7 +12,8 @@ describe('A transaction', () => {
     const left = await copycat.transaction(async (t) => {
       expectTypeOf(t.on(stock)).toEqualTypeOf<MapView<string, number>>()
 
-      t.on(stock).set('apples', (await t.on(stock).get('apples'))! - 1)
+      const apples = await t.on(stock).get('apples')
+      t.on(stock).set('apples', apples! - 1)
       t.on(orders).set(1, 'apples')
       t.on(revenue).increment(3)
       t.on(mails).add('thanks')
@@ -39,15 +40,25 @@ describe('A transaction', () => {
     expect(await stock.size()).toBe(0)
   })
 
-  it('writes no log entry if it only reads, or if its function throws', async () => {
+  it('writes no log entry if it only reads', async () => {
     const [{ cluster, copycat, stock, revenue }] = await openShops()
     const { index } = cluster
-    expect(await copycat.transaction(async (t) => [await t.on(stock).size(), await t.on(revenue).get()])).toEqual([0, 0n])
+
+    const seen = await copycat.transaction(async (t) => ({ size: await t.on(stock).size(), revenue: await t.on(revenue).get() }))
+
+    expect(seen).toEqual({ size: 0, revenue: 0n })
+    expect(cluster.index).toBe(index)
+  })
+
+  it('writes no log entry if its function throws', async () => {
+    const [{ cluster, copycat, revenue }] = await openShops()
+    const { index } = cluster
 
     const failing = copycat.transaction((t) => {
       t.on(revenue).increment(1)
       throw new Error('sold out')
     })
+
     await expect(failing).rejects.toThrow('sold out')
     expect(cluster.index).toBe(index)
   })
@@ -58,19 +69,20 @@ describe('A transaction', () => {
     ['a key that it has asked for was added', (view) => view.has('pears'), 'pears', 2],
     ['the size has changed', (view) => view.size(), 'pears', 2],
     ['another key was written', (view) => view.get('apples'), 'pears', 1],
-  ])('runs again only if its reads are outdated: %s', async (_, read, key, expected) => {
+  ])('runs again only if its reads are outdated: %s', async (_, read, writtenKey, expectedRuns) => {
     const [{ copycat, stock, revenue }, other] = await openShops()
     await stock.set('apples', 1)
 
     let runs = 0
     await copycat.transaction(async (t) => {
       await read(t.on(stock))
-      if (++runs === 1) await other.stock.set(key, 1)
+      runs += 1
+      if (runs === 1) await other.stock.set(writtenKey, 1)
       t.on(revenue).increment(1)
     })
 
     expect(await revenue.get()).toBe(1n)
-    expect(runs).toEqual(expected)
+    expect(runs).toEqual(expectedRuns)
   })
 
   it('sees its own writes in a map, through all instances, and keeps their options', async () => {
@@ -96,12 +108,10 @@ describe('A transaction', () => {
     expect(Object.fromEntries(await stock.getAll([...'abcde']))).toEqual({ c: 3, e: 5 })
   })
 
-  it('sees its own writes in sets, multimaps, values, counters and queues', async () => {
-    const [{ cluster, copycat, revenue, mails }] = await openShops()
+  it('sees its own writes in a set, where only a deletion ends a time to live', async () => {
+    const [{ cluster, copycat }] = await openShops()
     const set = await copycat.create('/set', DistributedSet<string>)
-    const tags = await copycat.create('/tags', DistributedMultiMap<string, number>)
-    const motto = await copycat.create('/motto', DistributedAtomicValue<string>)
-    await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.add('a', 1), revenue.set(5)])
+    for (const value of ['renewed', 'kept']) await set.add(value, { ttl: 10 })
 
     await copycat.transaction(async (t) => {
       t.on(set).delete('renewed')
@@ -109,24 +119,65 @@ describe('A transaction', () => {
       expect(await t.on(set).size()).toBe(1)
 
       for (const value of ['renewed', 'kept']) t.on(set).add(value)
-      t.on(tags).delete('a', 1)
-      t.on(tags).add('a', 2)
-      t.on(motto).set(`not ${await t.on(motto).get()}`)
-      t.on(revenue).increment(1)
-      t.on(revenue).set(10n * (await t.on(revenue).get()))
-      t.on(revenue).increment(2)
-
-      for (const mail of [1, 1]) t.on(mails).add(mail)
-      const seen = [t.on(tags).hasEntry('a', 2), t.on(motto).get(), t.on(revenue).get(), t.on(mails).size()]
-      expect(await Promise.all(seen)).toEqual([true, 'not undefined', 62n, 2])
     })
     cluster.advance(10)
 
     expect(await set.has('renewed')).toBe(true)
     expect(await set.has('kept')).toBe(false)
+  })
+
+  it('sees its own writes in a multimap', async () => {
+    const [{ copycat }] = await openShops()
+    const tags = await copycat.create('/tags', DistributedMultiMap<string, number>)
+    await tags.add('a', 1)
+
+    await copycat.transaction(async (t) => {
+      t.on(tags).delete('a', 1)
+      t.on(tags).add('a', 2)
+      expect(await t.on(tags).hasEntry('a', 2)).toBe(true)
+    })
+
     expect(await tags.get('a')).toEqual([2])
-    expect(await motto.get()).toBe('not undefined')
+  })
+
+  it('sees its own writes in a value', async () => {
+    const [{ copycat }] = await openShops()
+    const motto = await copycat.create('/motto', DistributedAtomicValue<string>)
+
+    await copycat.transaction(async (t) => {
+      expect(await t.on(motto).get()).toBeUndefined()
+
+      t.on(motto).set('onward')
+      expect(await t.on(motto).get()).toBe('onward')
+    })
+
+    expect(await motto.get()).toBe('onward')
+  })
+
+  it('sees its own writes in a counter', async () => {
+    const [{ copycat, revenue }] = await openShops()
+    await revenue.set(5)
+
+    await copycat.transaction(async (t) => {
+      t.on(revenue).increment(1)
+      expect(await t.on(revenue).get()).toBe(6n)
+
+      t.on(revenue).set(60n)
+      t.on(revenue).increment(2)
+      expect(await t.on(revenue).get()).toBe(62n)
+    })
+
     expect(await revenue.get()).toBe(62n)
+  })
+
+  it('sees its own writes in a queue, even equal ones', async () => {
+    const [{ copycat, mails }] = await openShops()
+
+    await copycat.transaction(async (t) => {
+      for (const mail of [1, 1]) t.on(mails).add(mail)
+      expect(await t.on(mails).size()).toBe(2)
+    })
+
     expect(await mails.size()).toBe(2)
   })
 
@@ -151,7 +202,10 @@ describe('A transaction', () => {
 
   it('keeps its place among the calls of its client if its function does not wait', async () => {
     const [{ copycat, stock }] = await openShops()
-    const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).set('a', 1)), stock.getAndSet('a', 2)])
+
+    const transaction = copycat.transaction((t) => t.on(stock).set('a', 1))
+    const previous = await stock.getAndSet('a', 2)
+    await transaction
 
     expect(previous).toBe(1)
   })
@@ -159,7 +213,7 @@ describe('A transaction', () => {
   it('cannot be used after its function has ended', async () => {
     const [{ copycat, stock }] = await openShops()
 
-    const [ended, view] = await copycat.transaction((t) => [t, t.on(stock)] as const)
+    const { ended, view } = await copycat.transaction((t) => ({ ended: t, view: t.on(stock) }))
 
     expect(() => ended.on(stock)).toThrow('has already returned')
     expect(() => view.set('a', 1)).toThrow('has already returned')
@@ -182,7 +236,10 @@ describe('A transaction', () => {
     await stock.set('a', 1)
     const commands = vi.spyOn(cluster, 'command')
 
-    await copycat.transaction(async (t) => t.on(stock).set('b', (await t.on(stock).get('a'))!))
+    await copycat.transaction(async (t) => {
+      const value = await t.on(stock).get('a')
+      t.on(stock).set('b', value!)
+    })
 
     const parts = [
       // one condition and one command
@@ -192,8 +249,8 @@ describe('A transaction', () => {
       // of entry 2: set 'b', 1
       '12000000 04 0200000000000000 03736574 00 02a162 01',
     ]
-
-    expect(Buffer.from(commands.mock.lastCall![0]).toString('hex')).toBe(parts.join('').replaceAll(' ', ''))
+    const [entry] = commands.mock.lastCall!
+    expect(Buffer.from(entry).toString('hex')).toBe(parts.join('').replaceAll(' ', ''))
   })
 
   it('names what is wrong with its arguments', async () => {

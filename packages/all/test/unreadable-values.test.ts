@@ -58,6 +58,7 @@ describe('An unreadable value', () => {
   it.each([DistributedMap, DistributedSortedMap])('does not stop an iteration, watch or listener of a $type', async (type) => {
     const { reader: map, writer } = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
+
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
     expect(await collect(map.entries(options))).toEqual([['b', 'fine']])
     expect(received).toEqual(['fine'])
@@ -67,12 +68,13 @@ describe('An unreadable value', () => {
 
     for (const value of values) await writer.set('c', value)
     expect((await watch.next()).value).toMatchObject({ key: 'c', value: 'fine', previous: undefined, isPreviousMissing: true })
+
+    // The listener and the watch have met both keys, and the iteration only the first.
     expectReports('a', 'a', 'a', 'c', 'c')
   })
 
   it('does not stop readers if it is a key', async () => {
     const { reader: map, writer } = await open(DistributedMap)
-
     for (const key of values) await writer.set(key, 1)
 
     expect(await collect(map.keys(options))).toEqual(['fine'])
@@ -95,8 +97,8 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a set', async () => {
     const { reader: set, writer } = await open(DistributedSet)
-
     await set.onAdd(hear, options)
+
     for (const value of values) await writer.add(value)
 
     expect(await collect(set.values(options))).toEqual(['fine'])
@@ -107,8 +109,8 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a multimap', async () => {
     const { reader: map, writer } = await open(DistributedMultiMap)
-
     await map.onChange('a', ({ value }) => hear(value), options)
+
     await writer.replaceValues('a', values)
 
     expect(await collect(map.values(options))).toEqual(['fine'])
@@ -118,20 +120,21 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a group, or change which member is the oldest', async () => {
     const { reader: group, writer } = await open(DistributedGroup)
-
     await group.onJoin(hear, options)
+
     const [first] = await Promise.all(values.map((value) => writer.join(value)))
 
-    for (const members of [await group.members(options), (await group.local(options)).members(), received])
-      expect(members).toMatchObject([{ metadata: 'fine' }])
+    const listed = await group.members(options)
+    const copy = await group.local(options)
+    for (const members of [listed, copy.members(), received]) expect(members).toMatchObject([{ metadata: 'fine' }])
     await expect(group.oldest()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     expectReports(first!.id, first!.id, first!.id)
   })
 
   it('does not hide the next change of an atomic value', async () => {
     const { reader: atomic, writer } = await open(DistributedAtomicValue)
-
     await atomic.onChange(hear, options)
+
     for (const value of values) await writer.set(value)
     await settled()
 
@@ -141,8 +144,8 @@ describe('An unreadable value', () => {
 
   it('does not hide a leader', async () => {
     const { reader: election, writer } = await open(DistributedLeaderElection)
-
     await election.onChange(hear, options)
+
     const { epoch } = await writer.campaign({ data: new Invoice() })
     await settled()
 
@@ -159,8 +162,8 @@ describe('An unreadable value', () => {
 
   it('is logged by default, but only eight times at first', async () => {
     const { reader: topic, writer } = await open(DistributedTopic)
-
     await topic.onMessage(hear)
+
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
 

@@ -15,8 +15,10 @@ const resources = [
   Tally,
 ]
 
+type Write = () => Promise<unknown>
+
 /** Public methods that each send a single command. */
-async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[]> {
+async function writesOf(copycat: all.Copycat): Promise<Write[]> {
   const long = await copycat.create('/long', all.DistributedAtomicLong)
   const value = await copycat.create('/value', all.DistributedAtomicValue<number>)
   const jobs = await copycat.create('/jobs', all.DistributedJobQueue<number>)
@@ -44,52 +46,66 @@ async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[
   ]
 }
 
+async function openCluster(): Promise<TestCluster> {
+  const cluster = await TestCluster.open({ resources })
+  onTestFinished(() => cluster.close())
+  return cluster
+}
+
 describe("one client's writes", () => {
-  it.each(['without a local copy', 'with a local copy', 'with a local copy that reloads'])(
-    'resolve in order for every pair of methods, across the crash of a leader, %s',
-    async (copy) => {
-      const cluster = await TestCluster.open({ resources })
-      onTestFinished(() => cluster.close())
-      const leader = await cluster.leader()
-      const copycat = cluster.replica((leader % 3) + 1)
-      const writes = await cluster.until(writesOf(copycat))
+  it.each([
+    { situation: 'without a local copy', hasCopy: false, reloads: false },
+    { situation: 'with a local copy', hasCopy: true, reloads: false },
+    { situation: 'with a local copy that reloads', hasCopy: true, reloads: true },
+  ])('resolve in order for every pair of methods, across the crash of a leader, $situation', async ({ hasCopy, reloads }) => {
+    const cluster = await openCluster()
+    const leader = await cluster.leader()
+    const follower = (leader % 3) + 1
+    const copycat = cluster.replica(follower)
+    const writes = await cluster.until(writesOf(copycat))
 
-      if (copy.startsWith('with ')) await cluster.until(copycat.create('/map', all.DistributedMap).then((map) => map.local()))
-      if (copy.endsWith('reloads')) {
-        void copycat.server.cluster.endSession(copycat.session.id)
-        await cluster.until(new Promise((resolve) => copycat.onRecover(resolve)))
+    if (hasCopy) {
+      const map = await cluster.until(copycat.create('/map', all.DistributedMap))
+      await cluster.until(map.local())
+    }
+    if (reloads) {
+      void copycat.server.cluster.endSession(copycat.session.id)
+      await cluster.until(new Promise((resolve) => copycat.onRecover(resolve)))
+    }
+
+    const calls: Promise<unknown>[] = []
+    const resolved: number[] = []
+    const start = (write: Write): void => {
+      const number = calls.length
+      calls.push(write().then(() => resolved.push(number)))
+    }
+    const startPairsWith = async (first: Write): Promise<void> => {
+      for (const second of writes) {
+        start(first)
+        start(second)
       }
+      await cluster.advance(1)
+    }
 
-      const calls: Promise<unknown>[] = []
-      const resolved: number[] = []
-      for (const first of writes) {
-        for (const write of writes.flatMap((second) => [first, second])) {
-          const number = calls.length
-          calls.push(write().then(() => resolved.push(number)))
-        }
-        await cluster.advance(1)
-        if (first === writes[5]) await cluster.kill(leader)
-      }
-      await cluster.until(Promise.all(calls))
+    const roundsBeforeCrash = 6
+    for (const write of writes.slice(0, roundsBeforeCrash)) await startPairsWith(write)
+    await cluster.kill(leader)
+    for (const write of writes.slice(roundsBeforeCrash)) await startPairsWith(write)
+    await cluster.until(Promise.all(calls))
 
-      expect(resolved).toEqual([...calls.keys()])
-    },
-  )
+    expect(resolved).toEqual([...calls.keys()])
+  })
 
   it('are finished by close()', async () => {
-    const cluster = await TestCluster.open({ resources })
-    onTestFinished(() => cluster.close())
+    const cluster = await openCluster()
+    const writer = cluster.replica(1)
+    const writes = await cluster.until(writesOf(writer))
 
-    const calls = (await cluster.until(writesOf(cluster.replica(1)))).map((write) => write())
-    await cluster.until(Promise.all([cluster.replica(1).close(), ...calls]))
+    const calls = writes.map((write) => write())
+    const closing = writer.close()
+    await cluster.until(Promise.all([closing, ...calls]))
 
-    expect(
-      await cluster.until(
-        cluster
-          .replica(2)
-          .create('/long', all.DistributedAtomicLong)
-          .then((long) => long.get()),
-      ),
-    ).toBe(1n)
+    const long = await cluster.until(cluster.replica(2).create('/long', all.DistributedAtomicLong))
+    expect(await cluster.until(long.get())).toBe(1n)
   })
 })

@@ -29,9 +29,11 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
   const from = random.pick(['delayed', 'failed', 'completed'] as const)
 
   return random.pick([
+    // Adding jobs.
     new commands.Add({ ...here, jobs: [newJob({ ...job, id }), newJob(job)] }),
     new commands.Add({ ...here, jobs: [parentJob(other), child] }),
     new commands.Add({ ...here, jobs: [newJob({ ...job, id, deduplicationId: 'd' }, { deduplication })] }),
+    // The commands of workers.
     new work.MoveToActive({ ...here, ...fetchOne(next) }),
     new work.MoveToActive({
       ...here,
@@ -47,6 +49,7 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
       ...report(id, { ...ending, to: random.pick(['failed', 'retry']), failedReason: 'r' }),
     }),
     new commands.ExtendLocks({ ...here, locks: ids.map((each) => ({ id: each, token: 't' })), duration: 500 }),
+    // Rarer commands come in groups. This one moves jobs.
     random.pick([
       new commands.MoveStalled({ ...here, ids, maxStalledCount: 1 }),
       new commands.MoveToWait({ ...here, id, from, ...requeueing }),
@@ -54,12 +57,14 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
       new commands.ChangeDelay({ ...here, id, delay: 300 }),
       new commands.ChangePriority({ ...here, id, priority: random.integer(3), lifo: flag() }),
     ]),
+    // Editing a job.
     random.pick([
       new commands.UpdateData({ ...here, id, data: '1' }),
       new commands.UpdateProgress({ ...here, id, progress: '2' }),
       new commands.AddLog({ ...here, id, row: 'r', keep: random.integer(3) }),
       new commands.ClearLogs({ ...here, id, keep: random.integer(2) }),
     ]),
+    // Removals.
     random.pick([
       new commands.Remove({ ...here, id, withChildren: flag() }),
       new commands.RemoveUnprocessedChildren({ ...here, id }),
@@ -68,6 +73,7 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
       new commands.Clean({ ...here, state: random.pick(jobStates), olderThan: here.now, limit: 2, cursor: undefined }),
       new commands.Obliterate({ ...here, force: flag() }),
     ]),
+    // Settings and events.
     random.pick([
       new commands.Pause({ ...here, isPaused: random.chance(0.3) }),
       new commands.SetMeta({ ...here, fields: [{ name: 'concurrency', value: random.pick(['2', 'x']) }] }),
@@ -76,6 +82,7 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
       new commands.TrimEvents({ ...here, maxLength: 3 }),
       new commands.PublishEvent({ ...here, event: ['e'], maxLength: 20 }),
     ]),
+    // Schedulers, connections and restores.
     random.pick([
       new commands.UpsertScheduler({ ...here, ...upsert('s', { every: random.pick([0, 1_000]), date: 9_000 }) }),
       new commands.AdvanceScheduler({ ...here, ...upsert('s', { date: 10_000 }), producerId: 'repeat:s:9000', padding: '' }),
@@ -110,6 +117,8 @@ testStateMachine({
 it('the queues reject hostile operations, and ignore those for things that do not exist', () => {
   const tooMany = Array.from({ length: 501 }, () => 'a')
   const elsewhere = { ...at, queue: 'bull:none' }
+
+  // Job 1 is active, and job 2 is waiting.
   checkMalformedOperations({
     create: () => new BullMQStateMachine(),
     before: [new commands.Add({ ...at, jobs: [newJob(), newJob()] }), new work.MoveToActive({ ...at, ...fetchOne() })],

@@ -8,12 +8,19 @@ import { Application, next, openCluster } from './application.ts'
 const idle = (): Promise<void> => Promise.resolve()
 const namesOf = (jobs: readonly Job[]): string[] => jobs.map(({ name }) => name)
 
+const tooLargeLength = 5_000_000
+
+/** Two processes of an application on one cluster. */
+async function twoProcesses() {
+  const cluster = await openCluster()
+  const web = await Application.open(cluster)
+  const background = await Application.open(cluster)
+  return { cluster, web, background }
+}
+
 describe('queues and workers', () => {
   it('a worker of another process runs a job, and the producer gets its result, progress and log', async () => {
-    const cluster = await openCluster()
-    const web = await Application.open(cluster)
-    const background = await Application.open(cluster)
-
+    const { web, background } = await twoProcesses()
     const queue = web.queue()
     const events = web.events()
     const worker = background.worker(async (job: Job<{ to: string }>) => {
@@ -23,8 +30,8 @@ describe('queues and workers', () => {
 
     // Only an event can wake it before the end of this test.
     worker.opts.drainDelay = 600
-
     await next(worker, 'drained')
+
     const job = await queue.add('welcome', { to: 'ada' })
 
     expect(await job.waitUntilFinished(events)).toBe('sent to ada')
@@ -80,12 +87,10 @@ describe('queues and workers', () => {
   })
 
   it('the job of a worker that has died goes to another one when its lock has ended', { tags: 'heavy' }, async () => {
-    const cluster = await openCluster()
-    const dying = await Application.open(cluster)
-    const other = await Application.open(cluster)
-
+    const { cluster, background: dying, web: other } = await twoProcesses()
     await other.queue().add('welcome', {})
     await dying.worker(null, { lockDuration: 50 }).getNextJob('token')
+
     await cluster.kill(dying.copycat)
     const [job] = await next(other.worker(idle, { stalledInterval: 20 }), 'completed')
 
@@ -93,10 +98,11 @@ describe('queues and workers', () => {
   })
 
   it('lists, cleans and obliterates more jobs than fit into a page', { tags: 'heavy' }, async () => {
-    const queue = (await Application.open()).queue()
+    const app = await Application.open()
+    const queue = app.queue()
     const names = Array.from({ length: 1_300 }, (_, at) => `job-${at}`)
-
     await queue.addBulk(names.map((name) => ({ name, data: {} })))
+
     expect(namesOf(await queue.getWaiting())).toEqual(names)
     expect(namesOf(await queue.getJobs('waiting', 100, 1_199))).toEqual(names.toReversed().slice(100, 1_200))
     expect(await queue.clean(0, 700, 'wait')).toHaveLength(700)
@@ -107,29 +113,32 @@ describe('queues and workers', () => {
   })
 
   it('lists the workers of all processes, until they close or their session ends', async () => {
-    const cluster = await openCluster()
-    const web = await Application.open(cluster)
-    const background = await Application.open(cluster)
-    const workers = [web.worker(idle, { name: 'near' }), background.worker(idle, { name: 'far' })]
-
-    await Promise.all(workers.map((worker) => worker.waitUntilReady()))
+    const { web, background } = await twoProcesses()
+    const near = web.worker(idle, { name: 'near' })
+    const far = background.worker(idle, { name: 'far' })
+    await Promise.all([near.waitUntilReady(), far.waitUntilReady()])
     const queue = web.queue()
-    const names = async (): Promise<unknown[]> => (await queue.getWorkers()).map((client) => client['rawname']?.split(':w:')[1])
+    const names = async (): Promise<unknown[]> => {
+      const clients = await queue.getWorkers()
+      return clients.map((client) => client['rawname']?.split(':w:')[1])
+    }
+
     expect(await names()).toEqual(['near', 'far'])
 
     await background.copycat.close()
     expect(await names()).toEqual(['near'])
 
-    await workers[0]!.close()
+    await near.close()
     expect(await names()).toEqual([])
   })
 
   it('an idle worker writes nothing to the log', async () => {
     const cluster = await openCluster()
-    const worker = (await Application.open(cluster)).worker(idle, { drainDelay: 0.002, stalledInterval: 2 })
-
+    const app = await Application.open(cluster)
+    const worker = app.worker(idle, { drainDelay: 0.002, stalledInterval: 2 })
     await next(worker, 'drained')
     const before = cluster.replica(1).server.status.commitIndex
+
     await cluster.advance(200)
 
     // The session's keep-alive may be among them.
@@ -137,14 +146,12 @@ describe('queues and workers', () => {
   })
 
   it('draining lets the running job end, and starts no other', async () => {
-    const cluster = await openCluster()
-    const web = await Application.open(cluster)
-    const background = await Application.open(cluster)
+    const { cluster, web, background } = await twoProcesses()
     const queue = web.queue()
-
     await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
     const worker = background.worker(() => cluster.advance(100))
     await next(worker, 'active')
+
     await background.copycat.drain()
 
     expect(await queue.getJobCounts('completed', 'waiting', 'active')).toEqual({ completed: 1, waiting: 1, active: 0 })
@@ -152,18 +159,16 @@ describe('queues and workers', () => {
   })
 
   it('draining waits for a job that is on its way to the worker', async () => {
-    const cluster = await openCluster()
-    const web = await Application.open(cluster)
-    const background = await Application.open(cluster)
+    const { cluster, web, background } = await twoProcesses()
     const queue = web.queue()
     const worker = background.worker(null)
-
     await Promise.all([queue.add('welcome', {}), worker.waitUntilReady()])
     cluster.pause(1)
 
     const working = worker.getNextJob('token').then(async (job) => {
       await cluster.advance(100)
-      await job.moveToCompleted(await job.log('sent'), 'token')
+      const logLength = await job.log('sent')
+      await job.moveToCompleted(logLength, 'token')
     })
     await cluster.advance(10)
 
@@ -179,8 +184,8 @@ describe('queues and workers', () => {
     const cluster = await openCluster({ resources: [DistributedMap] })
     const app = await Application.open(cluster)
     const worker = app.worker(idle, { drainDelay: 600 })
-
     await next(worker, 'drained')
+
     await cluster.update(1, [DistributedMap, BullMQQueues])
     const queues = await app.copycat.create('/bullmq', BullMQQueues)
     await queues.waitUntilCreated()
@@ -192,9 +197,9 @@ describe('queues and workers', () => {
   it('a worker whose resource was deleted reports that, and does not spin', { tags: 'heavy' }, async () => {
     const cluster = await openCluster()
     const app = await Application.open(cluster)
-
     await app.queue().add('welcome', {})
     await app.copycat.delete('/bullmq')
+
     app.worker(idle, { skipStalledCheck: true })
 
     await expect.poll(() => app.errors).toMatchObject([{ code: 'COPYCAT_RESOURCE_DELETED' }])
@@ -202,7 +207,7 @@ describe('queues and workers', () => {
 
   it('completes a job whose return value is too large, and does not run it again', async () => {
     const app = await Application.open()
-    const worker = app.worker(() => Promise.resolve('x'.repeat(5e6)))
+    const worker = app.worker(() => Promise.resolve('x'.repeat(tooLargeLength)))
     const ended = Promise.race([next(worker, 'completed'), next(worker, 'failed')])
     const job = await app.queue().add('report', {}, { attempts: 3 })
 
@@ -212,13 +217,37 @@ describe('queues and workers', () => {
     expect(app.errors).toMatchObject([{ message: expect.stringMatching(/return value of job 1 was not stored/) }])
   })
 
-  it('says what is too large, and what needs Redis', { tags: 'heavy' }, async () => {
-    const queue = (await Application.open()).queue()
-    await expect(queue.add('large', 'x'.repeat(5e6))).rejects.toThrow(/the data of a job is 5000002 characters long/)
-    await expect(queue.add('bad', {}, { jobId: 'a\0b' })).rejects.toThrow(/must not contain the character U\+0000/)
+  it('says how long the data of a job is if it is too large', async () => {
+    const app = await Application.open()
 
-    const job = await queue.add('fits', 'x'.repeat(4e6))
-    expect((await queue.getJob(job.id!))?.data).toHaveLength(4e6)
+    const adding = app.queue().add('large', 'x'.repeat(tooLargeLength))
+
+    await expect(adding).rejects.toThrow(/the data of a job is 5000002 characters long/)
+  })
+
+  it('stores a job with four million characters of data', { tags: 'heavy' }, async () => {
+    const app = await Application.open()
+    const queue = app.queue()
+    const length = 4_000_000
+
+    const { id } = await queue.add('fits', 'x'.repeat(length))
+
+    const stored = await queue.getJob(id!)
+    expect(stored?.data).toHaveLength(length)
+  })
+
+  it('refuses a job id with a null character', async () => {
+    const app = await Application.open()
+
+    const adding = app.queue().add('bad', {}, { jobId: 'a\0b' })
+
+    await expect(adding).rejects.toThrow(/must not contain the character U\+0000/)
+  })
+
+  it('says that a method which needs Redis is not supported', async () => {
+    const app = await Application.open()
+    const job = await app.queue().add('welcome', {})
+
     expect(() => job.addJob(undefined as never)).toThrow(/not supported on Copycat/)
   })
 })
@@ -227,9 +256,12 @@ describe('flows', () => {
   it('a parent gets the results of its children in other queues', async () => {
     const app = await Application.open()
     const events = app.events()
-
     app.worker((job: Job<number>) => Promise.resolve(2 * job.data), {}, 'parts')
-    app.worker(async (job) => Object.values(await job.getChildrenValues<number>()).sort((a, b) => a - b))
+    app.worker(async (job) => {
+      const results = await job.getChildrenValues<number>()
+      return Object.values(results).sort((a, b) => a - b)
+    })
+
     const children = [1, 2].map((data) => ({ name: 'part', queueName: 'parts', data }))
     const { job } = await app.flows().add({ name: 'whole', queueName: 'mails', children })
 
@@ -249,7 +281,9 @@ describe('flows', () => {
       throw new WaitingChildrenError()
     })
 
-    await expect((await queue.add('whole', {})).waitUntilFinished(events)).rejects.toThrow('child bull:parts:1 failed')
+    const whole = await queue.add('whole', {})
+
+    await expect(whole.waitUntilFinished(events)).rejects.toThrow('child bull:parts:1 failed')
   })
 
   it('queues with paths of their own are resources of their own, and a flow between them is refused', async () => {
@@ -284,8 +318,8 @@ it('metrics have a data point for each minute without a job', async () => {
 it('a scheduler with a large template gives its data to each job', async () => {
   const app = await Application.open()
   const data = 'x'.repeat(100_000)
-
   await app.queue().upsertJobScheduler('often', { every: 20, limit: 3 }, { data })
+
   const lengths: number[] = []
   app.worker((job: Job<string>) => Promise.resolve(lengths.push(job.data.length)))
 
@@ -295,9 +329,9 @@ it('a scheduler with a large template gives its data to each job', async () => {
 it('a scheduler adds one job after another, and removing it removes its next job', async () => {
   const app = await Application.open()
   const queue = app.queue()
-
   await queue.upsertJobScheduler('nightly', { pattern: '0 3 1 1 *', tz: 'Europe/Lisbon' }, { data: { report: true } })
   await queue.upsertJobScheduler('often', { every: 20, limit: 3 })
+
   app.worker(idle)
 
   await expect.poll(() => queue.getCompletedCount()).toBe(3)
@@ -305,6 +339,7 @@ it('a scheduler adds one job after another, and removing it removes its next job
     { key: 'nightly', tz: 'Europe/Lisbon', template: { data: { report: true } } },
     { key: 'often', every: 20, iterationCount: 3 },
   ])
+
   expect(await queue.removeJobScheduler('nightly')).toBe(true)
   expect(await queue.getDelayedCount()).toBe(0)
 })
@@ -321,7 +356,7 @@ it('a listener gets all events of a flow whose job names are megabytes long in a
   const children = Array.from({ length: 800 }, () => ({ name: '\x01'.repeat(4_000), queueName: 'mails' }))
   await app.flows().add({ name: 'root', queueName: 'mails', children })
 
-  await expect.poll(() => added, { timeout: 15_000 }).toBe(801)
+  await expect.poll(() => added, { timeout: 15_000 }).toBe(children.length + 1)
   expect(app.errors).toEqual([])
 })
 
@@ -329,10 +364,11 @@ it('a listener goes on after its last event, from the stored ones into the live 
   const app = await Application.open()
   const queue = app.queue()
   const first = next(app.events(), 'added')
-
   await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
+  const [, lastEventId] = await first
+
   const received: string[] = []
-  app.events((await first)[1] as string).on('added', ({ name }) => received.push(name))
+  app.events(lastEventId as string).on('added', ({ name }) => received.push(name))
   await queue.add('three', {})
   await expect.poll(() => received).toHaveLength(2)
 
@@ -346,7 +382,8 @@ describe('completeInTransaction', () => {
     const points = await app.copycat.create('/points', DistributedMap<string, number>)
     const book = (job: Job): Promise<void> =>
       app.copycat.transaction(async (t) => {
-        t.on(points).set('ada', ((await t.on(points).get('ada')) ?? 0) + 10)
+        const balance = await t.on(points).get('ada')
+        t.on(points).set('ada', (balance ?? 0) + 10)
         completeInTransaction(t, job, 'booked')
       })
 
@@ -356,8 +393,8 @@ describe('completeInTransaction', () => {
   it('completes the job with the writes, whatever the processor does afterwards', async () => {
     const { app, book, points } = await shop()
     const queue = app.queue()
-
     await queue.addBulk(['throws', 'returns'].map((name) => ({ name, data: {}, opts: { attempts: 3 } })))
+
     const worker = app.worker(async (job) => {
       await book(job)
       if (job.name === 'throws') throw new Error('the mail server is away')
@@ -377,6 +414,7 @@ describe('completeInTransaction', () => {
     const old = await worker.getNextJob('old')
     await old.moveToWait('old')
     const present = await worker.getNextJob('a token that is sent as its hash, because it has more than 64 characters')
+
     await expect(book(old)).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
 
     await book(present)
@@ -386,7 +424,9 @@ describe('completeInTransaction', () => {
 
   it('refuses a job that no worker has got', async () => {
     const { app, book } = await shop()
-    await expect(book(await app.queue().add('points', {}))).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    const job = await app.queue().add('points', {})
+
+    await expect(book(job)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })
 

@@ -25,20 +25,21 @@ function completed(queues: Queues, queue: string): number[] {
 describe('the stored events', () => {
   it('are about as many as the queue asks for', () => {
     const queues = new Queues()
-
     queues.send(commands.SetMeta, { fields: [{ name: 'opts.maxLenEvents', value: '50' }] })
+
     for (let count = 0; count < 400; count++) queues.add(newJob())
 
-    expect(queues.events().length).toSatisfy((count: number) => count >= 50 && count <= 150)
+    expect(queues.events().length).toBeGreaterThanOrEqual(50)
+    expect(queues.events().length).toBeLessThanOrEqual(150)
   })
 
   it('keep only the latest large results of a queue, and leave the events of other queues alone', () => {
     const queues = new Queues()
-
     run(queues, 'bull:quiet', 10)
+
     for (let count = 0; count < 20; count++) run(queues, at.queue, mebibyte)
 
-    expect(completed(queues, at.queue)).toEqual(many(7, (n) => 14 + n))
+    expect(completed(queues, at.queue)).toEqual([14, 15, 16, 17, 18, 19, 20])
     expect(completed(queues, 'bull:quiet')).toEqual([1])
   })
 
@@ -46,12 +47,13 @@ describe('the stored events', () => {
     const queues = new Queues()
     const names = many(20, (n) => `bull:q${n}`)
 
-    for (const name of names) {
-      run(queues, name, mebibyte)
-      if (name === names[14]) queues.restart()
-    }
+    for (const name of names.slice(0, 15)) run(queues, name, mebibyte)
+    queues.restart()
+    for (const name of names.slice(15)) run(queues, name, mebibyte)
 
-    expect(names.filter((name) => completed(queues, name).length > 0)).toEqual(names.slice(9))
+    // All queues together keep 12 MiB, which is not quite enough for 12 such events.
+    const withResult = names.filter((name) => completed(queues, name).length > 0)
+    expect(withResult).toEqual(names.slice(-11))
   })
 
   it('are dropped if a quota alarm is raised after the last command, and then no timer is left', () => {
@@ -89,5 +91,6 @@ describe('the stored events', () => {
 
 it('events are decoded as they were encoded, whatever characters they contain', () => {
   const events = [['drained'], ['', ';', '1,2;', '\0é😀'], ['a', '']]
+
   expect(decodeEvents(events.map(encodeEvent).join(''))).toEqual(events)
 })

@@ -6,7 +6,7 @@ import { Application, next, openCluster } from './application.ts'
 import { many, Queues } from './queues.ts'
 import { loopToken, newJob, upsert } from './samples.ts'
 
-function withJobs(count: number, idleWorkers: readonly number[] = []): Queues {
+function withJobs(count: number, { idleWorkers = [] }: { idleWorkers?: readonly number[] } = {}): Queues {
   const queues = new Queues()
   for (const worker of idleWorkers) queues.connectIdle(worker)
   queues.add(...many(count, () => newJob()))
@@ -26,10 +26,9 @@ describe('one command', () => {
     const ofWorker = withJobs(9)
     const ofQueue = withJobs(9)
     const limiter = { max: 2, duration: 1_000 }
-
     ofQueue.send(commands.SetMeta, { fields: Object.entries(limiter).map(([name, value]) => ({ name, value: String(value) })) })
 
-    expect(many(3, () => ofWorker.takeSeveral(9, 0, limiter))).toEqual([['1'], ['2'], [undefined]])
+    expect(many(3, () => ofWorker.takeSeveral(9, limiter))).toEqual([['1'], ['2'], [undefined]])
     expect(many(3, () => ofQueue.takeSeveral(9))).toEqual([['1'], ['2'], [undefined]])
   })
 
@@ -42,39 +41,41 @@ describe('one command', () => {
 
   it("ends with a scheduler's job, with a full page, and if the next token is unknown", () => {
     const queues = withJobs(1)
-
     queues.send(commands.UpsertScheduler, upsert('s'))
     queues.add(...many(5, () => newJob({ data: '1'.repeat(200_000) })))
-    const lengths = [queues.takeSeveral(9), queues.takeSeveral(9), queues.takeSeveral(9, 0, { token: 'mine' })]
 
-    expect(lengths.map(({ length }) => length)).toEqual([2, 2, 1])
+    expect(queues.takeSeveral(9), "up to the scheduler's job").toHaveLength(2)
+    expect(queues.takeSeveral(9), 'a full page').toHaveLength(2)
+    expect(queues.takeSeveral(9, { token: 'mine' }), 'an unknown next token').toHaveLength(1)
   })
 })
 
 describe("a worker's share", () => {
   it('is the same for all idle workers, and what one leaves goes to the others', () => {
-    const queues = withJobs(90, [1, 2, 3])
-    const taken = [100, 10, 100].map((count, at) => queues.takeSeveral(count, 0, { worker: at + 1 }).filter(Boolean).length)
+    const queues = withJobs(90, { idleWorkers: [1, 2, 3] })
+    const take = (count: number, worker: number): unknown[] => queues.takeSeveral(count, { worker }).filter(Boolean)
 
-    expect(taken).toEqual([30, 10, 50])
+    expect(take(100, 1)).toHaveLength(30)
+    expect(take(10, 2)).toHaveLength(10)
+    expect(take(100, 3)).toHaveLength(50)
   })
 
   it('does not grow when the worker asks again, until an idle worker has stayed away for too long', () => {
-    const queues = withJobs(100, [1, 2])
+    const queues = withJobs(100, { idleWorkers: [1, 2] })
     expect(queues.takeSeveral(100)).toHaveLength(50)
-    expect(queues.takeSeveral(50, 50)).toHaveLength(1)
+    expect(queues.takeSeveral(50, { running: 50 })).toHaveLength(1)
 
     queues.tester.advance(200)
-    expect(queues.takeSeveral(49, 51)).toHaveLength(1)
-    expect(queues.takeSeveral(48, 52)).toHaveLength(1)
+    expect(queues.takeSeveral(49, { running: 51 })).toHaveLength(1)
+    expect(queues.takeSeveral(48, { running: 52 })).toHaveLength(1)
 
     queues.tester.advance(100)
-    expect(queues.takeSeveral(47, 53)).toHaveLength(1)
-    expect(queues.takeSeveral(46, 54)).toHaveLength(46)
+    expect(queues.takeSeveral(47, { running: 53 })).toHaveLength(1)
+    expect(queues.takeSeveral(46, { running: 54 })).toHaveLength(46)
   })
 
   it('leaves nothing for a worker that has disconnected', () => {
-    const queues = withJobs(100, [1, 2])
+    const queues = withJobs(100, { idleWorkers: [1, 2] })
     queues.send(commands.Disconnect, { request: 2 })
 
     expect(queues.takeSeveral(100)).toHaveLength(100)
@@ -87,10 +88,10 @@ describe("BullMQ's worker", () => {
 
   it('fills 50 slots with a few commands', async () => {
     const app = await Application.open()
-
     await add(app.queue(), 60)
     const sent = vi.spyOn(MoveToActive.codec!, 'write')
     const started: string[] = []
+
     app.worker(
       (job) => {
         started.push(job.id!)
@@ -108,23 +109,19 @@ describe("BullMQ's worker", () => {
 
   it('shares a burst with another idle worker', async () => {
     const cluster = await openCluster()
-    const apps = [await Application.open(cluster), await Application.open(cluster)]
-    const started = [0, 0]
-    const workers = apps.map((app, at) =>
-      app.worker(
-        () => {
-          started[at]!++
-          return never()
-        },
-        { concurrency: 100, drainDelay: 600 },
-      ),
-    )
+    const startWorker = async () => {
+      const app = await Application.open(cluster)
+      const processor = vi.fn(never)
+      await next(app.worker(processor, { concurrency: 100, drainDelay: 600 }), 'drained')
+      return { app, started: () => processor.mock.calls.length }
+    }
+    const [one, other] = await Promise.all([startWorker(), startWorker()])
 
-    await Promise.all(workers.map((worker) => next(worker, 'drained')))
-    await add(apps[0]!.queue(), 100)
+    await add(one.app.queue(), 100)
 
-    await expect.poll(() => started[0]! + started[1]!).toBe(100)
-    expect(Math.min(...started)).toBeGreaterThan(40)
+    await expect.poll(() => one.started() + other.started()).toBe(100)
+    expect(one.started()).toBeGreaterThan(40)
+    expect(other.started()).toBeGreaterThan(40)
   })
 
   it.each([
@@ -135,14 +132,20 @@ describe("BullMQ's worker", () => {
   ])('gives back the jobs it has not started when it %s, in their order and as if untouched', async (how, stop) => {
     const app = await Application.open()
     const queue = app.queue()
-
     await add(queue, 12)
-    const worker = app.worker(() => (how === 'closes' ? Promise.resolve() : never()), { concurrency: 10 })
-    await new Promise((resolve) => worker.on('active', ({ id }) => id === '3' && resolve(stop(worker))))
 
-    const waiting = async (): Promise<unknown[]> =>
-      (await queue.getWaiting()).map(({ id, attemptsStarted, processedOn }) => [id, attemptsStarted, processedOn])
-    const untouched = many(9, (at) => [String(at + 4), 0, undefined])
+    const worker = app.worker(() => (how === 'closes' ? Promise.resolve() : never()), { concurrency: 10 })
+    await new Promise((resolve) => {
+      worker.on('active', ({ id }) => {
+        if (id === '3') resolve(stop(worker))
+      })
+    })
+
+    const waiting = async (): Promise<unknown[]> => {
+      const jobs = await queue.getWaiting()
+      return jobs.map(({ id, attemptsStarted, processedOn }) => ({ id, attemptsStarted, processedOn }))
+    }
+    const untouched = many(9, (at) => ({ id: String(at + 4), attemptsStarted: 0, processedOn: undefined }))
 
     // A process may exit as soon as `close()` has resolved.
     if (how === 'closes') expect(await waiting()).toEqual(untouched)
@@ -156,14 +159,13 @@ describe("BullMQ's worker", () => {
     const app = await Application.open()
     const queue = app.queue()
     const events = app.events()
-
     const active: string[] = []
     events.on('active', ({ jobId }) => void active.push(jobId))
     await events.waitUntilReady()
-
     await add(queue, 10)
     const worker = app.worker(null, { concurrency: 10 })
     if (checksStalled) await worker.startStalledCheckTimer()
+
     const { id } = await worker.getNextJob(token)
     await Promise.all([next(events, 'paused'), queue.pause()])
 

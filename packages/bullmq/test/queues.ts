@@ -25,7 +25,10 @@ export class Queues {
   }
 
   /** Asks for `count` jobs as a worker's main loop. @returns the ids, with undefined for an answer without a job. */
-  takeSeveral(count: number, running: number = 0, changes: Partial<work.Fetch> = {}): (string | undefined)[] {
+  takeSeveral(
+    count: number,
+    { running = 0, ...changes }: Partial<work.Fetch> & { running?: number } = {},
+  ): (string | undefined)[] {
     const input = { fetch: fetch({ token: loopToken(0), worker: 1, ...changes }), count, running }
     return this.send(work.MoveToActive, input).map(({ job }) => job?.id)
   }

@@ -42,6 +42,7 @@ describe('defineResource', () => {
 
   it('gives methods that refuse a second input', async () => {
     const resource = await new ResourceClient(new StateMachineClient(new ResourceManager([Valid]))).create('/a', Valid)
+
     await expect(resource.put(undefined, 10 as never)).rejects.toThrow(/^put takes one input: pass an object/)
   })
 })
@@ -68,11 +69,14 @@ describe.each([
   })
 
   it('names the field that is wrong', async () => {
-    await expect((await open()).make({ id: 1 as never })).rejects.toThrow(/input of 'make' is invalid: id: /)
+    const ids = await open()
+
+    await expect(ids.make({ id: 1 as never })).rejects.toThrow(/input of 'make' is invalid: id: /)
   })
 
   it('may transform the input into another type', async () => {
     const resource = await open()
+
     expect(await resource.parse('1')).toBe(1)
   })
 
@@ -108,6 +112,9 @@ describe("a handler gets the output of the leader's schema", () => {
     ['without a field that only the caller knows', plain, withCount, { price: 2 }],
     ['transformed only once', inCents, inCents, { price: 200 }],
   ])('%s', (_name, leader, caller, expected) => {
-    expect(new Machine(shop(leader)).submit(shop(caller).command('order', { price: 2 }))).toEqual(expected)
+    const machine = new Machine(shop(leader))
+    const command = shop(caller).command('order', { price: 2 })
+
+    expect(machine.submit(command)).toEqual(expected)
   })
 })

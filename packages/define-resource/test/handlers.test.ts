@@ -10,6 +10,10 @@ import { Machine, thrownBy } from './machines.ts'
 
 type Context = CommandContext<{ n: number; box: { list: number[] }; rows: Table<unknown> }, 'NO', { note: unknown }, 'ring'>
 
+/** When the timer of `ringSoon` fires. */
+const ringDelay = 10
+const hour = 3_600_000
+
 /** A resource whose command, query and timer run the same function. The command changes a bit of everything first. */
 function machineOf(run: (c: Context) => unknown): Machine {
   return new Machine(
@@ -21,7 +25,7 @@ function machineOf(run: (c: Context) => unknown): Machine {
       timers: { ring: (c): void => void run(c) },
       commands: {
         fill: (c, rows: Record<string, unknown>) => Object.entries(rows).forEach(([key, value]) => c.state.rows.set(key, value)),
-        ringSoon: (c) => c.timers.ring.set('soon', { after: 10 }),
+        ringSoon: (c) => c.timers.ring.set('soon', { after: ringDelay }),
         run: (c): unknown => run(c),
         free: (c): unknown => run(c),
         changeAndRun(c): unknown {
@@ -46,13 +50,13 @@ it('awkward values and keys are the same after a restart from a snapshot', () =>
     '{"__proto__": {"__proto__": [1], "valueOf": 0}, "\\ufeffkey": "\\ufeff\\ud83d", "keys": {"b": -0, "\\udc00": 1, "2": 2}}',
   )
   const machine = machineOf((c) => c.state.rows.get('__proto__'))
-
   machine.command('fill', rows)
   const hash = machine.manager.stateHash()
+
   machine.restart()
-  expect(JSON.stringify(machine.query('rows'))).toEqual(
-    JSON.stringify(Object.fromEntries(Object.entries(rows as object).sort(([a], [b]) => (a < b ? -1 : 1)))),
-  )
+
+  const sorted = Object.entries(rows as object).sort(([a], [b]) => (a < b ? -1 : 1))
+  expect(JSON.stringify(machine.query('rows'))).toEqual(JSON.stringify(Object.fromEntries(sorted)))
   expect(machine.manager.stateHash()).toEqual(hash)
 
   machine.command('run')
@@ -79,10 +83,14 @@ it('a command and a query can return the whole state, if it has no table', () =>
 })
 
 it('a table can be converted to a string, as some versions of Node.js do to log it', () => {
-  expect(machineOf((c) => ''.concat(c.state.rows as never)).command('run')).toBe('[object Object]')
+  const machine = machineOf((c) => ''.concat(c.state.rows as never))
+
+  expect(machine.command('run')).toBe('[object Object]')
 })
 
 const recurse = (): number => recurse() + 1
+
+/** A small value that has 2 ** `depth` leaves once it is written out. */
 const wide = (depth: number, part: unknown = 0): unknown => (depth === 0 ? part : wide(depth - 1, [part, part]))
 
 describe('a command that makes a mistake', () => {
@@ -182,10 +190,10 @@ describe('a command that makes a mistake', () => {
     ['a value whose parts are shared', (c) => c.state.rows.set('a', wide(30)), /too large/, 'COPYCAT_TOO_LARGE'],
   ])('changes nothing: %s (Z60)', (_name, run, message, code = 'COPYCAT_APPLICATION') => {
     const machine = machineOf(run)
-
     machine.command('fill', { old: 1 })
     machine.command('ringSoon')
     const before = [...machine.manager.snapshot()]
+
     const error = thrownBy(() => machine.command('changeAndRun'))
 
     expect(error).toMatchObject({ code, outcome: 'not-applied', message: expect.stringMatching(message) })
@@ -209,9 +217,9 @@ it('a handler may read the clock and draw random numbers, also in a tester', () 
 
 it('a member without the definition reads a snapshot, and has the same hash and summary', () => {
   const machine = machineOf((c) => c.state.box.list.push(2))
-
   machine.command('fill', { a: 1, b: { at: new Date(1) } })
   machine.command('ringSoon')
+
   const other = new ResourceManager([])
   other.install(machine.manager.snapshot())
 
@@ -236,17 +244,15 @@ describe('a query', () => {
 
   it('needs the permission to write if it runs commands on trial first', () => {
     const machine = machineOf(() => undefined)
-    const operations = [
-      forged('ask', {}, 'query'),
-      forged('ask.after', {}, 'query'),
-      forged('run', {}),
-      forged('defined.migrate', {}),
-    ]
-    const needed = operations
-      .map((operation) => machine.encode(operation))
-      .map((bytes) => machine.manager.accessOf(bytes, 0, bytes.length))
+    const accessOf = (operation: ReturnType<typeof forged>): unknown => {
+      const bytes = machine.encode(operation)
+      return machine.manager.accessOf(bytes, 0, bytes.length)
+    }
 
-    expect(needed).toMatchObject(['read', 'write', 'write', 'read'].map((access) => ({ access })))
+    expect(accessOf(forged('ask', {}, 'query'))).toMatchObject({ access: 'read' })
+    expect(accessOf(forged('ask.after', {}, 'query'))).toMatchObject({ access: 'write' })
+    expect(accessOf(forged('run', {}))).toMatchObject({ access: 'write' })
+    expect(accessOf(forged('defined.migrate', {}))).toMatchObject({ access: 'read' })
   })
 
   it('cannot do more work on trial than one handler may, however little each command does', () => {
@@ -263,15 +269,18 @@ describe('a query', () => {
     expect(thrownBy(() => machineOf(recurse).query('ask'))).toMatchObject({ code: 'COPYCAT_APPLICATION' })
   })
 
-  it('reads the rows of a table by prefix and by page', () => {
-    const keys = (c: Context, range: object): string => Array.from(c.state.rows.entries(range), ([key]) => key).join()
-    const ranges = [{}, { prefix: 'b' }, { after: 'b' }, { prefix: 'b', after: 'a' }, { prefix: 'b', after: 'b1' }]
-    const machine = machineOf((c) => [c.state.rows.size, ...ranges.map((range) => keys(c, range))])
-
+  it.each([
+    { range: {}, keys: ['a', 'b', 'b1', 'b2', 'c'] },
+    { range: { prefix: 'b' }, keys: ['b', 'b1', 'b2'] },
+    { range: { after: 'b' }, keys: ['b1', 'b2', 'c'] },
+    { range: { prefix: 'b', after: 'a' }, keys: ['b', 'b1', 'b2'] },
+    { range: { prefix: 'b', after: 'b1' }, keys: ['b2'] },
+  ])('reads the rows of a table in the range $range', ({ range, keys }) => {
+    const machine = machineOf((c) => ({ size: c.state.rows.size, keys: Array.from(c.state.rows.entries(range), ([key]) => key) }))
     machine.command('fill', { c: 1, b2: 1, b1: 1, b: 1, a: 1 })
     machine.command('ringSoon')
 
-    expect(machine.query('ask')).toEqual([5, 'a,b,b1,b2,c', 'b,b1,b2', 'b1,b2,c', 'b,b1,b2', 'b2'])
+    expect(machine.query('ask')).toEqual({ size: 5, keys })
   })
 })
 
@@ -279,9 +288,9 @@ describe('stored values', () => {
   it('may be bytes and dates, and come back from a snapshot', () => {
     const machine = machineOf(() => undefined)
     const rows = { file: { at: new Date(5), bytes: Buffer.of(1) }, raw: Buffer.of(2), big: 2n ** 70n, half: '\ud800' }
-
     machine.command('fill', rows)
     const hash = machine.manager.stateHash()
+
     machine.restart()
 
     expect(machine.query('rows')).toEqual(rows)
@@ -302,16 +311,21 @@ describe('stored values', () => {
   })
 
   it('are installed in slices, and count as memory', { tags: 'heavy' }, () => {
+    const count = 2_000
+    const minBytesOfRowAndTimer = 1_200
     const machine = machineOf((c) => {
-      for (let row = 0; row < 2_000; row++) c.state.rows.set(String(row), 'x'.repeat(500))
-      for (let row = 0; row < 2_000; row++) c.timers.ring.set(String(row), { after: 1_000 })
+      for (let row = 0; row < count; row++) c.state.rows.set(String(row), 'x'.repeat(500))
+      for (let row = 0; row < count; row++) c.timers.ring.set(String(row), { after: 1_000 })
     })
     expect(runToEnd(machine.manager.countMemory(false))).toBeLessThan(25_000)
 
     machine.command('run')
-    expect(runToEnd(machine.manager.countMemory(false))).toBeGreaterThan(2_000 * 1_200)
-    expect([...machine.manager.installInSlices([...machine.manager.snapshot()])].length).toBeGreaterThan(25)
-    expect(machine.counts).toEqual({ n: 0, rows: 2_000, timers: 2_000 })
+    expect(runToEnd(machine.manager.countMemory(false))).toBeGreaterThan(count * minBytesOfRowAndTimer)
+
+    const snapshot = [...machine.manager.snapshot()]
+    const slices = [...machine.manager.installInSlices(snapshot)]
+    expect(slices.length).toBeGreaterThan(25)
+    expect(machine.counts).toEqual({ n: 0, rows: count, timers: count })
   })
 })
 
@@ -364,7 +378,8 @@ describe.each(['', "'use strict';"])('a change in place, in code that begins wit
     const machine = machineFor('c.state.user.age++; throw new Error("no")', 'c.state.user.age++')
 
     expect(() => machine.command('change')).toThrow('no')
-    expect([machine.query('read'), machine.query('read')]).toEqual([1, 1])
+    expect(machine.query('read')).toBe(1)
+    expect(machine.query('read'), 'after a query that has changed it').toBe(1)
   })
 })
 
@@ -377,24 +392,25 @@ describe('a timer that throws', () => {
   it('is undone, logged once, reported also after a restart, and tried until it succeeds', () => {
     const machine = machineOf(needsRow)
     machine.command('ringSoon')
-    machine.advance(3_600_000)
 
+    machine.advance(hour)
     machine.restart()
     expect(machine.errors).toHaveLength(1)
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with key .soon. keeps failing/)
 
     machine.command('fill', { needed: 1 })
-    machine.advance(300_000)
+    const longestRetryPause = 300_000
+    machine.advance(longestRetryPause)
     expect(machine.problems).toEqual([])
     expect(machine.counts).toEqual({ n: 1, rows: 0 })
   })
 
   it('is no problem any more when a command has set it anew', () => {
     const machine = machineOf(needsRow)
-
     machine.command('ringSoon')
-    machine.advance(10)
+    machine.advance(ringDelay)
+
     machine.command('ringSoon')
 
     expect(machine.problems).toEqual([])
@@ -403,12 +419,13 @@ describe('a timer that throws', () => {
 
   it('is retried on time although the clock is set back', () => {
     const machine = machineOf(needsRow)
-
     machine.command('ringSoon')
-    machine.advance(10)
+    machine.advance(ringDelay)
     machine.command('fill', { needed: 1 })
+
     machine.cluster.setTimeOfDay(machine.cluster.timeOfDay - 500_000)
-    machine.advance(1_000)
+    const firstRetryPause = 1_000
+    machine.advance(firstRetryPause)
 
     expect(machine.counts).toEqual({ n: 1, rows: 0 })
   })
@@ -420,7 +437,7 @@ describe('a timer that throws', () => {
     const machine = machineOf(run)
 
     machine.command('ringSoon')
-    machine.advance(10)
+    machine.advance(ringDelay)
 
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(String(machine.errors)).toEqual(expect.stringMatching(message))
@@ -430,16 +447,22 @@ describe('a timer that throws', () => {
 describe('over quota', () => {
   const grow = (c: Context): void => c.state.rows.set('large', 'x'.repeat(1_000))
 
-  it('a command that is allowed may delete, but not grow the state', () => {
-    const shrinking = machineOf((c) => c.state.rows.delete('a'))
-    const growing = machineOf(grow)
+  it('a command that is allowed may delete', () => {
+    const machine = machineOf((c) => c.state.rows.delete('a'))
+    machine.command('fill', { a: 1 })
+    machine.cluster.isOverQuota = true
 
-    shrinking.command('fill', { a: 1 })
-    shrinking.cluster.isOverQuota = growing.cluster.isOverQuota = true
+    expect(machine.command('free')).toBe(true)
+  })
 
-    expect(shrinking.command('free')).toBe(true)
-    expect(thrownBy(() => growing.command('free'))).toMatchObject({ code: 'COPYCAT_QUOTA', outcome: 'not-applied' })
-    expect(growing.query('rows')).toEqual({})
+  it('a command that is allowed may not grow the state', () => {
+    const machine = machineOf(grow)
+    machine.cluster.isOverQuota = true
+
+    const error = thrownBy(() => machine.command('free'))
+
+    expect(error).toMatchObject({ code: 'COPYCAT_QUOTA', outcome: 'not-applied' })
+    expect(machine.query('rows')).toEqual({})
   })
 
   it('a timer that would grow the state waits for space (Z63)', () => {
@@ -459,6 +482,7 @@ describe('over quota', () => {
 
   it('a command that is allowed gives its session nothing to own', () => {
     const machine = machineOf((c) => c.timers.ring.set('a', { after: 1, orSessionEnd: true }))
+
     expect(() => machine.command('free')).toThrow('a command that is not allowedOverQuota')
   })
 })

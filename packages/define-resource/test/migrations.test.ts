@@ -44,7 +44,10 @@ function updatedTo(type: typeof First): Machine {
   return machine
 }
 
+/** Calls `total`, which also starts a migration that is due. @returns its result or its error. */
 const totalOf = (machine: Machine): unknown => thrownBy(() => machine.command('total'))
+
+const startMigration = (machine: Machine): void => void totalOf(machine)
 
 function runSlices(machine: Machine): void {
   for (let slice = 0; slice < 5; slice++) machine.advance(1)
@@ -61,6 +64,7 @@ describe('a missing migration', () => {
     [3, shop(4, { 2: toCents, 4: addUp })],
   ])('to version %i fails the call and changes nothing', (version, type) => {
     const machine = updatedTo(type)
+
     expect(totalOf(machine)).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied' })
     expect(String(totalOf(machine))).toContain(`to version ${version}, which the definition lacks`)
     expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
@@ -73,8 +77,8 @@ describe('a missing migration', () => {
 
   it('is not skipped if it was removed halfway through', () => {
     const machine = updatedTo(Second)
+    startMigration(machine)
 
-    totalOf(machine)
     machine.restart(shop(2))
     runSlices(machine)
 
@@ -89,7 +93,8 @@ describe('a missing migration', () => {
 
     for (const [at, resource] of shops.entries()) {
       await cluster.until(resource.sum())
-      const { revisions } = await cluster.replica(await cluster.leader()).health()
+      const leader = await cluster.leader()
+      const { revisions } = await cluster.replica(leader).health()
       expect(revisions).toMatchObject([{ type: 'shop', active: 2, oldest: at + 1 }])
     }
   })
@@ -115,7 +120,8 @@ describe('a migration in slices', () => {
 
   it('is rejected by older code from its first slice on', () => {
     const machine = updatedTo(Second)
-    totalOf(machine)
+    startMigration(machine)
+
     machine.restart(First)
     runSlices(machine)
     expect(String(totalOf(machine))).toContain('needs version 2')
@@ -127,8 +133,8 @@ describe('a migration in slices', () => {
 
   it('can be started by a timer, which waits for it without failing', () => {
     const machine = updatedTo(First)
-
     machine.command('countSoon')
+
     machine.restart(Second)
     runSlices(machine)
 
@@ -140,9 +146,9 @@ describe('a migration in slices', () => {
     const { cluster, errors } = await openCluster(First)
     const client = await cluster.client()
     const resource = await client.create('/shop', First)
-
     await resource.fill()
     await deploy(cluster, Third)
+
     const call = kind === 'query' ? resource.sum() : client.transaction((t) => t.on(resource).fill())
     await expect(cluster.until<unknown>(call)).rejects.toMatchObject(migrating)
 
@@ -161,7 +167,8 @@ describe('a migration in slices', () => {
   ])('names the key for which it %s, and goes on from there once it is fixed', (_name, broken, message) => {
     const row = (euros: number, key: string): number => (key === '2500' ? (broken() as number) : 100 * euros)
     const machine = updatedTo(shop(2, { 2: { table: 'prices', row } }))
-    totalOf(machine)
+
+    startMigration(machine)
     for (let retry = 0; retry < 3; retry++) machine.advance(10_000)
 
     expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
@@ -178,7 +185,8 @@ describe('a migration in slices', () => {
 
   it('deletes the rows that it does not keep', () => {
     const machine = updatedTo(shop(2, { 2: { table: 'prices', keep: (_, key) => key.endsWith('00') } }))
-    totalOf(machine)
+
+    startMigration(machine)
     runSlices(machine)
 
     expect(totalOf(machine)).toMatchObject({ returned: 30 })
@@ -197,7 +205,8 @@ describe('a migration in slices', () => {
 
   it('cannot be replaced by a function halfway through', () => {
     const machine = updatedTo(Second)
-    totalOf(machine)
+    startMigration(machine)
+
     machine.restart(shop(2, { 2: addUp }))
     runSlices(machine)
 
@@ -205,9 +214,9 @@ describe('a migration in slices', () => {
   })
 
   it.each([
-    ['time', 10, 1, 3],
-    ['size', 0, 300_000, 4],
-  ])('limits a slice by %s', (_, millis, length, expected) => {
+    { limit: 'time', millis: 10, length: 1, rowsInSlice: 3 },
+    { limit: 'size', millis: 0, length: 300_000, rowsInSlice: 4 },
+  ])('limits a slice by $limit', ({ millis, length, rowsInSlice }) => {
     let calls = 0
     const row = (): string => {
       calls += 1
@@ -217,12 +226,14 @@ describe('a migration in slices', () => {
     const machine = updatedTo(shop(2, { 2: { table: 'prices', row } })).limitTime()
 
     expect(totalOf(machine)).toMatchObject(migrating)
-    expect({ calls, problems: machine.problems }).toEqual({ calls: expected, problems: [] })
+    expect(calls).toBe(rowsInSlice)
+    expect(machine.problems).toEqual([])
   })
 
   it('waits, and is reported, while it would grow a resource that is over quota', () => {
     const machine = updatedTo(shop(2, { 2: { table: 'prices', row: () => 1_000 } }))
-    totalOf(machine)
+    startMigration(machine)
+
     machine.cluster.isOverQuota = true
     runSlices(machine)
     expect(totalOf(machine)).toMatchObject(migrating)
@@ -247,15 +258,16 @@ it.each<[string, unknown]>([
 })
 
 it('migrations that are too large only together run one after the other', { tags: 'heavy' }, () => {
+  const overHalfTheLimit = 51_000
   const large: Migration = (c) => {
-    for (let step = 0; step < 51_000; step++) c.state.sum += 1
+    for (let step = 0; step < overHalfTheLimit; step++) c.state.sum += 1
   }
 
   const machine = updatedTo(shop(3, { 2: large, 3: large }))
   expect(totalOf(machine)).toMatchObject(migrating)
 
   machine.advance(1)
-  expect(machine.query('sum')).toBe(102_000)
+  expect(machine.query('sum')).toBe(2 * overHalfTheLimit)
 })
 
 it('a migration does not count as finished if it has caught the error of the step limit', () => {
@@ -273,16 +285,20 @@ it('a migration does not count as finished if it has caught the error of the ste
 })
 
 describe('a migration that takes too long', () => {
+  const longerThanRetryDelay = 30_000
+
   function overrun(): Machine {
     let runs = 0
     const slowAtFirst: Migration = (c) => {
       c.state.sum += 1
-      if (runs++ === 0) machine.cluster.time += 1_000
+      runs += 1
+      if (runs === 1) machine.cluster.time += 1_000
     }
 
     const machine = updatedTo(shop(2, { 2: slowAtFirst })).limitTime()
 
-    expect([totalOf(machine), totalOf(machine)]).toMatchObject([migrating, migrating])
+    expect(totalOf(machine)).toMatchObject(migrating)
+    expect(totalOf(machine)).toMatchObject(migrating)
     expect(runs).toBe(1)
     expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
 
@@ -292,7 +308,7 @@ describe('a migration that takes too long', () => {
   it('is retried after a delay, and not by every call', () => {
     const machine = overrun()
 
-    machine.advance(30_000)
+    machine.advance(longerThanRetryDelay)
 
     expect(machine.query('sum')).toBe(1)
     expect(machine.problems).toEqual([])
@@ -300,10 +316,11 @@ describe('a migration that takes too long', () => {
 
   it('can be rolled back', () => {
     const machine = overrun()
+
     machine.restart(First)
     expect(totalOf(machine)).toEqual({ returned: rows })
 
-    machine.advance(30_000)
+    machine.advance(longerThanRetryDelay)
     expect(machine.counts).toEqual({ prices: rows, sum: 0 })
     expect(machine.problems).toEqual([])
   })

@@ -1,5 +1,5 @@
 import { TestCluster } from '@copycat/testing'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { defineResource, table } from '../src/index.ts'
 
 const Tickets = defineResource({
@@ -12,29 +12,37 @@ const Tickets = defineResource({
   },
 })
 
-it('many calls at once that store much are refused before they pass the quota', { tags: 'heavy' }, async () => {
-  await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
+async function openTickets() {
+  const cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
+  onTestFinished(() => cluster.close())
   const client = await cluster.client()
-  const tickets = await client.create('/tickets', Tickets)
-  const calls = await cluster.until(Promise.allSettled(Array.from({ length: 300 }, () => tickets.print())))
-  expect(calls.at(-1)).toMatchObject({ reason: { code: 'COPYCAT_QUOTA' } })
 
+  return { cluster, tickets: await client.create('/tickets', Tickets) }
+}
+
+/** The used part of the quota, once the member has counted its memory again. */
+async function usedPart(cluster: TestCluster): Promise<number> {
   await cluster.advance(2_000)
   const { usedBytes, quotaBytes } = cluster.replica(1).server.status.memory!
-  expect(usedBytes / quotaBytes).toBeLessThan(1)
+  return usedBytes / quotaBytes
+}
+
+it('many calls at once that store much are refused before they pass the quota', { tags: 'heavy' }, async () => {
+  const { cluster, tickets } = await openTickets()
+
+  const calls = Array.from({ length: 300 }, () => tickets.print())
+  const results = await cluster.until(Promise.allSettled(calls))
+
+  expect(results.at(-1)).toMatchObject({ reason: { code: 'COPYCAT_QUOTA' } })
+  expect(await usedPart(cluster)).toBeLessThan(1)
 })
 
 it('small commands that store much are refused before they pass the quota', { tags: 'heavy' }, async () => {
-  await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
-  const client = await cluster.client()
-  const tickets = await client.create('/tickets', Tickets)
+  const { cluster, tickets } = await openTickets()
   const flood = async (): Promise<void> => {
     for (let call = 0; call < 1_000; call++) await tickets.print()
   }
 
   await expect(flood()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
-
-  await cluster.advance(2_000)
-  const { usedBytes, quotaBytes } = cluster.replica(1).server.status.memory!
-  expect(usedBytes / quotaBytes).toBeLessThan(0.93)
+  expect(await usedPart(cluster)).toBeLessThan(0.93)
 })

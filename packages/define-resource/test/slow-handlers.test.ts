@@ -5,6 +5,9 @@ import { openCluster, problemsOf } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 
 const timeout = { code: 'COPYCAT_HANDLER_TIMEOUT', outcome: 'not-applied', retryable: true }
+const timeLimit = 500
+/** A handler is held back for 30 times as long as it ran. This is for one that took a second. */
+const firstPause = 30_000
 
 /** @param take lets this many milliseconds pass inside a handler. */
 function slowType(take: (millis: number) => void) {
@@ -32,7 +35,7 @@ function slowType(take: (millis: number) => void) {
       validate() {},
       slowToEncode: () => ({
         get value() {
-          take(600)
+          take(timeLimit + 100)
           return 1
         },
       }),
@@ -67,17 +70,20 @@ describe('a handler that exceeds its time limit', () => {
     const { machine, runs } = slowMachine()
 
     expect(thrownBy(() => machine.command('loop'))).toMatchObject(timeout)
-    expect(runs).toHaveLength(6)
+    expect(runs).toHaveLength(timeLimit / 100 + 1)
     expect(machine.query('done')).toBe(0)
   })
 
   it('succeeds if it returned in time, and only encoding its work took longer', () => {
     const { machine } = slowMachine()
+
     for (let call = 0; call < 3; call++) expect(machine.command('slowToEncode')).toEqual({ value: 1 })
   })
 
   it('may be a schema', () => {
-    expect(thrownBy(() => slowMachine().machine.command('validate', 600))).toMatchObject(timeout)
+    const { machine } = slowMachine()
+
+    expect(thrownBy(() => machine.command('validate', timeLimit + 100))).toMatchObject(timeout)
   })
 
   it.each([
@@ -92,28 +98,34 @@ describe('a handler that exceeds its time limit', () => {
     call()
     expect(runs).toEqual([1_000, 1_000, 1])
 
-    machine.advance(30_000)
+    machine.advance(firstPause)
     call()
     expect(runs).toHaveLength(4)
   })
 
   it('is retried after growing delays if it is a timer', () => {
     const { machine, runs } = slowMachine()
-
     machine.command('later', 1_000)
-    const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => {
+    const runsAfter = (millis: number): number => {
       machine.advance(millis)
       return runs.length
-    })
+    }
 
+    expect(runsAfter(1)).toBe(1)
+
+    expect(runsAfter(firstPause - 1_000)).toBe(1)
+    expect(runsAfter(1_000)).toBe(2)
+
+    expect(runsAfter(2 * firstPause - 1_000)).toBe(2)
+    expect(runsAfter(1_000)).toBe(3)
     expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.query('done')).toBe(0)
-    expect(counts).toEqual([1, 1, 2, 2, 3])
   })
 
   it('does not run for each of many slow timers in a row, and drops or starves none', () => {
     const { machine, runs } = slowMachine()
     for (const millis of [1_000, 1_001, 1_002, 1_003, 1]) machine.command('later', millis)
+
     machine.advance(1)
     expect(runs).toEqual([1_000, 1_001])
 
@@ -129,11 +141,12 @@ describe('in a cluster', () => {
     const Slow = slowType((millis) => {
       // All members share one virtual clock, which a handler can only move from the inside.
       ;(cluster as unknown as { time: { now: number } }).time.now += millis
-      if (millis < 500) return
+      if (millis < timeLimit) return
 
       const leader = cluster.members.find((id) => !paused.includes(id) && cluster.replica(id).server.state === 'leader')!
       cluster.pause(leader)
-      for (const list of [ranOn, paused]) list.push(leader)
+      ranOn.push(leader)
+      paused.push(leader)
     })
 
     const { cluster } = await openCluster(Slow)
@@ -179,7 +192,8 @@ describe('in a cluster', () => {
       '/other',
       slowType(() => {}),
     )
-    const both = client.transaction((t) => [slow, other].forEach((resource) => t.on(resource).work(300)))
+
+    const both = client.transaction((t) => [slow, other].forEach((resource) => t.on(resource).work(0.6 * timeLimit)))
 
     await expect(cluster.until(both)).rejects.toMatchObject(timeout)
     expect(await cluster.until(slow.done())).toBe(0)

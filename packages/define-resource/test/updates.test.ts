@@ -56,7 +56,8 @@ describe('a handler that is edited in place', () => {
     const { cluster, errors } = await openCluster(Before)
     const client = await cluster.client()
     const resource = await client.create('/bookings', Before)
-    await cluster.until(Promise.all(Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))))
+    const calls = Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))
+    await cluster.until(Promise.all(calls))
 
     for (const id of cluster.members) await cluster.kill(id)
     await Promise.all(cluster.members.map((id) => cluster.update(id, [After])))
@@ -70,17 +71,19 @@ describe('a handler that is edited in place', () => {
     const { cluster, errors } = await openCluster(Before)
     const client = await cluster.client()
     const resource = await client.create('/bookings', Before)
-
     await lead(cluster, 1)
+
     for (const id of [3, 2]) {
       await cluster.update(id, [After])
-      await cluster.until(Promise.all(Array.from({ length: 100 }, () => resource.book(6))))
+      const calls = Array.from({ length: 100 }, () => resource.book(6))
+      await cluster.until(Promise.all(calls))
     }
-
     await cluster.update(1, [After])
 
-    for (const id of cluster.members)
-      expect(await cluster.until((await cluster.replica(id).create('/bookings', After)).count())).toBe(200)
+    for (const id of cluster.members) {
+      const onMember = await cluster.replica(id).create('/bookings', After)
+      expect(await cluster.until(onMember.count())).toBe(200)
+    }
     expect(errors).toEqual([])
   })
 })
@@ -91,18 +94,16 @@ describe('a new version', () => {
     const client = await cluster.client()
     const paid = await client.create('/paid', Wallet)
     const untouched = await client.create('/untouched', Wallet)
-
     await paid.pay(1)
+
     await updateAll(cluster, Wallet)
     const later = await cluster.until(client.create('/later', Wallet))
 
-    expect(
-      await cluster.until(Promise.all([paid.read(), client.transaction((t) => t.on(untouched).read()), later.read()])),
-    ).toEqual([
-      { cents: 900, limit: 100, version: 2 },
-      { cents: 1_000, limit: 100, version: 2 },
-      { cents: 500, limit: 20, version: 2 },
-    ])
+    const inTransaction = client.transaction((t) => t.on(untouched).read())
+    const [ofPaid, ofUntouched, ofLater] = await cluster.until(Promise.all([paid.read(), inTransaction, later.read()]))
+    expect(ofPaid).toEqual({ cents: 900, limit: 100, version: 2 })
+    expect(ofUntouched).toEqual({ cents: 1_000, limit: 100, version: 2 })
+    expect(ofLater).toEqual({ cents: 500, limit: 20, version: 2 })
   })
 
   it('migrates nothing while it runs only on followers, which forward their queries, so it can be rolled back', async () => {
@@ -118,7 +119,8 @@ describe('a new version', () => {
 
     await cluster.update(2, [OldWallet])
     await lead(cluster, 2)
-    expect(await cluster.until((await cluster.replica(2).create('/wallet', OldWallet)).pay(1))).toBe(800)
+    const rolledBack = await cluster.replica(2).create('/wallet', OldWallet)
+    expect(await cluster.until(rolledBack.pay(1))).toBe(800)
   })
 
   it('gets leadership back from a member that is older than the state, and no call fails meanwhile', async () => {
@@ -150,10 +152,8 @@ describe('a new version', () => {
     await cluster.advance(1_000)
     expect(await problemsOf(cluster)).toContain('COPYCAT_DEFINITION_MISSING')
 
-    await cluster.update(
-      cluster.members.find((id) => cluster.replica(id).server.state !== 'leader')!,
-      [Wallet],
-    )
+    const follower = cluster.members.find((id) => cluster.replica(id).server.state !== 'leader')!
+    await cluster.update(follower, [Wallet])
     expect(await cluster.until(resource.pay(1))).toBe(400)
   })
 
@@ -176,10 +176,8 @@ describe('a new version', () => {
 
     machine.restart(defineResource({ name: 'log', version: 4, state, migrations, commands: { read: (c) => c.state.log } }))
 
-    expect([machine.command('read'), machine.command('read')]).toEqual([
-      [3, 4],
-      [3, 4],
-    ])
+    expect(machine.command('read')).toEqual([3, 4])
+    expect(machine.command('read'), 'they run only once').toEqual([3, 4])
   })
 
   it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
@@ -194,6 +192,7 @@ describe('a new version', () => {
     ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*table, row/],
   ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
     const machine = new Machine(OldWallet)
+
     machine.restart(wallet(migrate))
     const error = { code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied', message: expect.stringMatching(message) }
     expect(thrownBy(() => machine.command('pay', 1))).toMatchObject(error)
@@ -215,7 +214,8 @@ describe('members without the definition', () => {
       await lead(cluster, 1)
       await cluster.update(3, [OldWallet, Seats])
 
-      const seats = await cluster.until((await cluster.client()).create('/seats', Seats))
+      const client = await cluster.client()
+      const seats = await cluster.until(client.create('/seats', Seats))
       await cluster.until(seats.hold({ seats: ['1', 'late'], ms: 30_000 }))
       expect(await cluster.leader()).toBe(3)
 
@@ -230,7 +230,8 @@ describe('members without the definition', () => {
 
       await cluster.restart(3)
       await cluster.advance(3_000)
-      expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])
+      expect(await cluster.until(seats.held())).toEqual([])
+      expect(await cluster.until(seats.owner('1'))).toBe('Ada')
       expect(errors).toEqual([])
     },
   )

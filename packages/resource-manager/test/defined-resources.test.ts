@@ -57,6 +57,7 @@ describe('the outcomes of a defined resource', () => {
   it('include one for a timer that is due, however often the leader looks', () => {
     const { leader, a } = openBank()
     leader.run(command(a, 'bonus', 50))
+
     leader.time += 50
     leader.proposeTimers()
     leader.proposeTimers()
@@ -94,8 +95,8 @@ describe('a defined resource', () => {
 
   it('serves no calls until its restore has written the version, and accepts no restore after that', () => {
     const leader = new Member()
-
-    leader.run(Uint8Array.of(...creation('/a'), 1))
+    const forRestore = 1
+    leader.run(Uint8Array.of(...creation('/a'), forRestore))
     const id = leader.index
     const restore = (key: string, value: number): Uint8Array =>
       encode((out) => {
@@ -112,20 +113,23 @@ describe('a defined resource', () => {
 
   it('rejects a command with malformed fields before it is logged', () => {
     const { leader, a } = openBank()
+
     expect(() => leader.propose(add(a, 1).subarray(0, -1))).toThrow("the fields of operation 'add' cannot be read")
   })
 })
 
 describe('a transaction on defined resources', () => {
   it.each([
-    ['changes all of them', 5, 3, [2, 3]],
-    ['changes none if a condition is not met', 4, 3, [5, 0]],
-    ['changes none if its last handler fails', 5, 6, [5, 0]],
-  ])('%s, as the commands after it see', (_, expected, amount, balances) => {
+    { claim: 'changes all of them', expected: 5, amount: 3, balances: { a: 2, b: 3 } },
+    { claim: 'changes none if a condition is not met', expected: 4, amount: 3, balances: { a: 5, b: 0 } },
+    { claim: 'changes none if its last handler fails', expected: 5, amount: 6, balances: { a: 5, b: 0 } },
+  ])('$claim, as the commands after it see', ({ expected, amount, balances }) => {
     const { leader, a, b } = openBank()
     const transfer = transaction({ [a]: expected }, add(b, amount), add(a, -amount))
 
-    expect(leader.run(add(a, 5), transfer, add(a, 0), add(b, 0)).slice(2)).toEqual(balances)
+    const results = leader.run(add(a, 5), transfer, add(a, 0), add(b, 0))
+
+    expect(results.slice(-2)).toEqual([balances.a, balances.b])
   })
 
   it('is rejected without a trace if its outcomes do not fit in an entry', () => {
@@ -154,6 +158,7 @@ describe('a transaction on defined resources', () => {
   ])('that comes %i ms after a refused one lets commands build on it: %s', (millis, isProposed) => {
     const { leader, a, vault } = openBank()
     leader.run(transaction({ [vault]: 9 }, add(a, 5)))
+
     leader.time += millis
     leader.propose(transaction({ [vault]: 0 }, add(a, 5)))
     expect(leader.propose(add(a, 0))).toBe(isProposed)
@@ -176,16 +181,18 @@ describe('a slow handler', () => {
 
   it('shares its limit with the other handlers of its transaction', () => {
     const { leader, a, b } = openBank()
+
     expect(leader.run(transaction({}, work(a, 60), work(b, 60)), add(a, 0))).toEqual([timedOut, 0])
   })
 
   it('does not run again when its command is resent after an election', () => {
     const { leader, a } = openBank()
     const start = leader.time
+    const sequence = 77
 
-    leader.propose(work(a, 200), 77)
+    leader.propose(work(a, 200), sequence)
     leader.manager.preparer.forget()
-    leader.propose(work(a, 200), 77)
+    leader.propose(work(a, 200), sequence)
 
     expect(leader.commit()).toEqual([timedOut, timedOut])
     expect(leader.time - start).toBe(200)
@@ -196,13 +203,14 @@ describe('a slow handler', () => {
     const start = leader.time
 
     expect(leader.run(work(a, 200), work(a, 200), work(a, 200), work(a, 1))).toEqual([timedOut, timedOut, timedOut, 1])
-    expect(leader.time - start).toBe(401)
+    expect(leader.time - start).toBe(200 + 200 + 1)
   })
 
   it('is held back for 30 times as long as it ran if two inputs were slow, while other handlers go on', () => {
     const { leader, a, b } = openBank()
     leader.run(work(a, 150), work(a, 200))
-    leader.time += 5_999
+
+    leader.time += 30 * 200 - 1
     expect(leader.run(work(b, 0), add(b, 1))).toEqual([timedOut, 1])
 
     leader.time += 1

@@ -9,6 +9,7 @@ import type { Listener } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
 import { StateMachineClient, StateMachineCluster } from '../src/testing/index.ts'
+import { dropEvents, reportGap, settled } from './support/worlds.ts'
 
 const said = new EventType<string>('said')
 const shouted = new EventType<string>('shouted')
@@ -87,28 +88,28 @@ class Talk extends Resource {
 class LateClient extends StateMachineClient {
   override async submitCommand<R>(write: (out: BufferOutput) => void, decode: (bytes: Uint8Array | undefined) => R): Promise<R> {
     const answer = await super.submitCommand(write, (bytes) => bytes?.slice())
-    await turn()
+    await settled()
     return decode(answer)
   }
 }
 
-function cluster(Client: typeof StateMachineClient = StateMachineClient) {
+/** A cluster whose `connect` adds a client, with its own session and its instance of `/talk`. */
+function openCluster(Client: typeof StateMachineClient = StateMachineClient) {
   const machines = new StateMachineCluster(new ResourceManager([Talk]))
-  const member = () => {
+  const connect = async () => {
     const client = new Client(machines)
-    return { client, copycat: new ResourceClient(client, new Serializer()) }
+    const copycat = new ResourceClient(client, new Serializer())
+    return { client, copycat, talk: await copycat.create('/talk', Talk) }
   }
 
-  return { machines, member }
+  return { machines, connect }
 }
-
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 describe('events of a resource', () => {
   it('reach a listener from its subscription until it is closed, before later results', async () => {
-    const { member } = cluster()
-    const speaker = await member().copycat.create('/talk', Talk)
-    const hearer = await member().copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { talk: speaker } = await connect()
+    const { talk: hearer } = await connect()
     const received: string[] = []
 
     await speaker.say('', 'before')
@@ -120,23 +121,20 @@ describe('events of a resource', () => {
     const saying = speaker.say('', 'three')
     listener.close()
     await saying
-
     await speaker.say('', 'four')
-    await turn()
+    await settled()
     expect(received).toEqual(['one', 'two'])
     expect(await speaker.isHeard()).toBe(false)
   })
 
   it('are delivered from the start of the subscription on, even before its answer arrives', async () => {
-    const { member } = cluster(LateClient)
-    const { copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster(LateClient)
+    const { talk } = await connect()
     const received: string[] = []
-
     await talk.onSaid('', (words) => received.push(`all ${words}`))
+
     const saying = talk.say('news', 'early')
     const subscribing = talk.onSaid('news', (words) => received.push(words))
-
     await talk.say('news', 'one')
     await saying
     await subscribing
@@ -145,9 +143,8 @@ describe('events of a resource', () => {
   })
 
   it('report a deletion right after the subscription', async () => {
-    const { member } = cluster(LateClient)
-    const { copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster(LateClient)
+    const { copycat, talk } = await connect()
     let gone = 0
     const subscribing = talk.onSaid('', () => undefined, { onDelete: () => gone++ })
 
@@ -158,37 +155,32 @@ describe('events of a resource', () => {
   })
 
   it('report a deletion after a gap that contained the start of the subscription', async () => {
-    const { member } = cluster(LateClient)
-    const { client, copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster(LateClient)
+    const { client, talk } = await connect()
+    const other = await connect()
     const reported: string[] = []
 
-    client.miss(true)
+    dropEvents(client)
     const subscribing = talk.onSaid('', () => undefined, {
       onGap: () => reported.push('gap'),
       onDelete: () => reported.push('deleted'),
     })
-    client.miss(false)
-    await member().copycat.delete('/talk')
+    reportGap(client)
+    await other.copycat.delete('/talk')
     await subscribing
 
     expect(reported).toEqual(['gap', 'deleted'])
   })
 
   it('are sent to a session once, and reach its listeners by kind, topic and resource', async () => {
-    const { machines, member } = cluster()
-    const { copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { machines, connect } = openCluster()
+    const { copycat, talk } = await connect()
     const same = await copycat.create('/talk', Talk)
     const other = await copycat.create('/other', Talk)
     const received: string[] = []
-
-    for (const [name, instance] of [
-      ['a', talk],
-      ['b', same],
-      ['c', other],
-    ] as const)
+    for (const [name, instance] of Object.entries({ a: talk, b: same, c: other })) {
       await instance.onSaid('news', (words) => received.push(`${name} ${words}`))
+    }
 
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
@@ -200,17 +192,20 @@ describe('events of a resource', () => {
     await again.say('news', 'z')
     expect(received).toEqual(['a x', 'b x', 'again z'])
     expect(machines.index).toBeGreaterThan(0)
+
+    const closed = expect.stringContaining('a listener on it was closed') as unknown
+    expect(takeWarnings()).toEqual([closed, closed])
   })
 
   it('reach only listeners of their topic, even if the session has several', async () => {
-    const { member } = cluster()
-    const { copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { talk } = await connect()
     const received: string[] = []
-    const listeners: Listener[] = []
+    const listenTo = (topic: string): Promise<Listener> => talk.onSaid(topic, (words) => received.push(`${topic}: ${words}`))
+    await listenTo('news')
+    const weather = await listenTo('weather')
+    const everything = await listenTo('')
 
-    for (const topic of ['news', 'weather', ''])
-      listeners.push(await talk.onSaid(topic, (words) => received.push(`${topic}: ${words}`)))
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
     await talk.say('', 'z')
@@ -218,25 +213,27 @@ describe('events of a resource', () => {
     expect(received).toEqual(['news: x', ': x', 'weather: y', ': y', ': z', ': w'])
 
     received.length = 0
-    listeners[1]!.close()
-    listeners[2]!.close()
+    weather.close()
+    everything.close()
     await talk.say('news', 'x')
     await talk.say('weather', 'y')
     expect(received).toEqual(['news: x'])
   })
 
   it('of one session take only so much memory, which closed listeners free', async () => {
-    const { member } = cluster()
-    const greedy = await member().copycat.create('/talk', Talk)
-    const modest = await member().copycat.create('/talk', Talk)
-    const listener = await greedy.onSaid('x'.repeat(7_999_000), () => undefined)
+    const { connect } = openCluster()
+    const { talk: greedy } = await connect()
+    const { talk: modest } = await connect()
+    const almostAllMemory = 'x'.repeat(7_999_000)
+    const moreThanTheRest = 'y'.repeat(901)
+    const listener = await greedy.onSaid(almostAllMemory, () => undefined)
 
-    await expect(greedy.onSaid('y'.repeat(901), () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+    await expect(greedy.onSaid(moreThanTheRest, () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+    await modest.onSaid(moreThanTheRest, () => undefined)
 
-    await modest.onSaid('y'.repeat(901), () => undefined)
     listener.close()
-    await turn()
-    await greedy.onSaid('y'.repeat(901), () => undefined)
+    await settled()
+    await greedy.onSaid(moreThanTheRest, () => undefined)
   })
 
   it('are encoded once for all sessions with one subscription, and once for those with several', async () => {
@@ -256,46 +253,43 @@ describe('events of a resource', () => {
 
     const encode = vi.spyOn(serializer, 'encode')
     await talks[0]!.say('news', 'x')
-    expect(encode.mock.calls.filter(([event]) => Array.isArray(event) && event[0] === 'said')).toEqual([
-      [['said', 'x']],
-      [['said', 'x', 'news']],
-    ])
+
+    const encoded = encode.mock.calls.filter(([event]) => Array.isArray(event) && event[0] === 'said')
+    expect(encoded).toEqual([[['said', 'x']], [['said', 'x', 'news']]])
 
     const [one, several, another, more] = published
+    const headerBytes = 8
     expect(another).toBe(one)
     expect(more).toBe(several)
-    expect(one!.subarray(8)).toEqual(serializer.encode(['said', 'x']))
-    expect(several!.subarray(8)).toEqual(serializer.encode(['said', 'x', 'news']))
+    expect(one!.subarray(headerBytes)).toEqual(serializer.encode(['said', 'x']))
+    expect(several!.subarray(headerBytes)).toEqual(serializer.encode(['said', 'x', 'news']))
   })
 
   it('continue in a new session after a reported gap', async () => {
-    const { member } = cluster()
-    const speaker = await member().copycat.create('/talk', Talk)
-    const hearing = member()
+    const { connect } = openCluster()
+    const { talk: speaker } = await connect()
+    const { client, talk: hearer } = await connect()
     const received: string[] = []
-
-    const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => received.push(words), { onGap: () => received.push('gap') })
-    hearing.client.end('expired')
+
+    client.end('expired')
     expect(await speaker.isHeard()).toBe(false)
 
     await speaker.say('', 'missed')
-    hearing.client.recover()
-    await turn()
+    client.recover()
+    await settled()
     expect(await speaker.isHeard()).toBe(true)
 
     await speaker.say('', 'back')
-    await turn()
+    await settled()
     expect(received).toEqual(['gap', 'back'])
   })
 
   it('after a gap are delivered after onGap, even if the session lives and onGap throws', async () => {
-    const { member } = cluster()
-    const speaker = await member().copycat.create('/talk', Talk)
-    const hearing = member()
-
+    const { connect } = openCluster()
+    const { talk: speaker } = await connect()
+    const { client, talk: hearer } = await connect()
     const received: string[] = []
-    const hearer = await hearing.copycat.create('/talk', Talk)
     const listener = await hearer.onSaid('', (words) => received.push(words), {
       onGap: () => {
         received.push('gap')
@@ -303,65 +297,61 @@ describe('events of a resource', () => {
       },
     })
 
-    hearing.client.miss(true)
+    dropEvents(client)
     await speaker.say('', 'missed')
-    hearing.client.miss(false)
+    reportGap(client)
 
     await speaker.say('', 'after')
     await speaker.say('', 'more')
-    await turn()
+    await settled()
     expect(received).toEqual(['gap', 'after', 'more'])
     expect(takeWarnings()).toEqual([expect.stringContaining('a listener that throws, on purpose')])
 
     listener.close()
-    await turn()
+    await settled()
     expect(await speaker.isHeard()).toBe(false)
   })
 
   it('continue in a new session even if the cluster is overloaded at first', async () => {
-    const { member } = cluster()
-    const speaker = await member().copycat.create('/talk', Talk)
-    const hearing = member()
+    const { connect } = openCluster()
+    const { talk: speaker } = await connect()
+    const { client, talk: hearer } = await connect()
     const received: string[] = []
-
-    const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => received.push(words))
-    hearing.client.end('expired')
+    client.end('expired')
 
-    hearing.client.failNext(new OverloadedError('on purpose'))
-    hearing.client.recover()
-    await turn()
+    client.failNext(new OverloadedError('on purpose'))
+    client.recover()
+    await settled()
     await speaker.say('', 'back')
-    await turn()
+    await settled()
 
     expect(received).toEqual(['back'])
   })
 
   it('are not subscribed again when the listener is closed while the cluster is overloaded', async () => {
-    const { member } = cluster()
-    const speaker = await member().copycat.create('/talk', Talk)
-    const hearing = member()
-    const hearer = await hearing.copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { talk: speaker } = await connect()
+    const { client, talk: hearer } = await connect()
     const listener = await hearer.onSaid('', () => undefined)
 
-    hearing.client.end('expired')
-    hearing.client.failNext(new OverloadedError('on purpose'))
-    hearing.client.recover()
+    client.end('expired')
+    client.failNext(new OverloadedError('on purpose'))
+    client.recover()
     listener.close()
-    await turn()
+    await settled()
 
     expect(await speaker.isHeard()).toBe(false)
   })
 
   it('continue for one resource client when another one on the same session stops listening', async () => {
-    const { member } = cluster()
-    const { client, copycat } = member()
-    const here = await copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { client, talk: here } = await connect()
     const there = await new ResourceClient(client, new Serializer()).create('/talk', Talk)
     const received: string[] = []
-
     await here.onSaid('', (words) => received.push(words))
     const listener = await there.onSaid('', () => undefined)
+
     listener.close()
     await here.say('', 'one')
 
@@ -369,19 +359,18 @@ describe('events of a resource', () => {
   })
 
   it('end with the resource: onDelete is called once, and the listeners are closed', async () => {
-    const { machines, member } = cluster()
-    const { client, copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { machines, connect } = openCluster()
+    const { client, copycat, talk } = await connect()
+    const other = await connect()
     const received: string[] = []
     const gone: string[] = []
-
     await talk.onSaid('', (words) => received.push(words), { onDelete: () => gone.push('first') })
     await talk.onSaid('news', () => undefined, { onDelete: () => gone.push('second') })
-
     const closed = await talk.onSaid('', () => undefined, { onDelete: () => gone.push('closed') })
     closed.close()
+
     await talk.say('', 'last')
-    await member().copycat.delete('/talk')
+    await other.copycat.delete('/talk')
 
     const again = await copycat.create('/talk', Talk)
     await again.say('', 'of another')
@@ -391,7 +380,7 @@ describe('events of a resource', () => {
     const { index } = machines
     client.end('expired')
     client.recover()
-    await turn()
+    await settled()
 
     // The only new entries are an expiry and a registration, so nothing was subscribed again.
     expect(machines.index - index).toBe(2)
@@ -399,30 +388,29 @@ describe('events of a resource', () => {
   })
 
   it('end with the resource even if it was deleted while there was no session', async () => {
-    const { member } = cluster()
-    const { client, copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { client, talk } = await connect()
+    const other = await connect()
     let gone = 0
-
     await talk.onSaid('', () => undefined, { onDelete: () => gone++ })
+
     client.end('expired')
-    await member().copycat.delete('/talk')
+    await other.copycat.delete('/talk')
     client.recover()
-    await turn()
+    await settled()
 
     expect(gone).toBe(1)
   })
 
   it('are not subscribed again after the subscription has failed', async () => {
-    const { member } = cluster()
-    const { client, copycat } = member()
-    const talk = await copycat.create('/talk', Talk)
+    const { connect } = openCluster()
+    const { client, talk } = await connect()
 
     client.end('expired')
     await expect(talk.onSaid('', () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
 
     client.recover()
-    await turn()
+    await settled()
     expect(await talk.isHeard()).toBe(false)
   })
 })

@@ -11,6 +11,7 @@ import { Diary, GuestBook, Notebook, Read, Tally, Write } from './notebook.ts'
 const types = [Notebook, GuestBook, Tally, Diary]
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
+const unhex = (digits: string): Uint8Array => new Uint8Array(Buffer.from(digits, 'hex'))
 
 type Step =
   | { readonly do: 'create' | 'delete' | 'read'; readonly path: number }
@@ -18,8 +19,6 @@ type Step =
   | { readonly do: 'register' | 'snapshot' }
   | { readonly do: 'end'; readonly session: number }
   | { readonly do: 'advance'; readonly milliseconds: number }
-
-const unhex = (digits: string): Uint8Array => new Uint8Array(Buffer.from(digits, 'hex'))
 
 const path = fc.integer({ min: 0, max: 7 })
 const session = fc.nat(9)
@@ -95,10 +94,10 @@ describe('a snapshot of the resource manager', () => {
     const property = fc.property(steps, steps, (before, after) => {
       const run = new Run()
       const { journal } = run
-
       journal.register()
       for (const step of before) run.take(step)
       const expected = Array.from(journal.snapshot().chunks, hex)
+
       const { chunks } = journal.snapshot()
       for (const step of after) run.take(step)
 
@@ -122,7 +121,10 @@ describe('a snapshot of the resource manager', () => {
       if (journal.sessions.includes(here)) journal.end(here, 'expired')
 
       const late = journal.snapshot()
-      journal.join(journal.restore(late.sessions, late.chunks, stale))
+      const caughtUp = journal.restore(late.sessions, late.chunks, stale)
+
+      // From now on, the journal compares this replica with the first one.
+      journal.join(caughtUp)
       for (const step of before) run.take(step)
     })
 
@@ -134,9 +136,9 @@ describe('a snapshot of the resource manager', () => {
     const one = journal.create('/a', Notebook)
     const session = journal.register()
     const long = 'x'.repeat(3 * maxSnapshotChunkBytes)
-
     journal.command(one, new Write(long), session)
     for (let number = 0; number < 5000; number++) journal.create(`/many/${number}`, Tally)
+
     const { sessions, chunks } = journal.snapshot()
     const written = [...chunks]
 
@@ -153,10 +155,10 @@ describe('a snapshot of the resource manager', () => {
     const other = journal.create('/b', Tally)
     const ada = journal.register()
     const bob = journal.register()
-
     journal.command(one, new Write('a', 30), bob)
     journal.command(one, new Write('b'), ada)
     journal.command(other, new Write('c'), ada)
+
     const expected = Array.from(journal.snapshot().chunks, hex)
     expectGolden(new URL('golden/formats.json', import.meta.url), { snapshots: { 'two resources, one with a timer': expected } })
 
@@ -167,13 +169,14 @@ describe('a snapshot of the resource manager', () => {
   it('has hashes of its resources, which a release with another hash format computes again', () => {
     const journal = new Journal(types)
     const session = journal.register()
-
     journal.command(journal.create('/loaded', Notebook), new Write('a', 30), session)
     journal.command(journal.create('/passivated', Tally), new Write('b'), session)
 
     const [chunk] = journal.snapshot().chunks
     const hashAfterInstall = (format: number): number => {
-      const bytes = Buffer.from(chunk!).fill(format, 1, 2)
+      const bytes = Buffer.from(chunk!)
+      const formatOffset = 1
+      bytes[formatOffset] = format
 
       // A hash follows the type, its version and its oldest revision.
       for (const type of ['notebook', 'tally']) bytes.writeUint32LE(0, bytes.indexOf(type) + type.length + 2)
@@ -186,8 +189,8 @@ describe('a snapshot of the resource manager', () => {
 
   it('stops a replica that does not know the type of a resource', () => {
     const journal = new Journal(types)
-
     journal.create('/a', Tally)
+
     const install = (): void => new ResourceManager([Notebook]).install(journal.snapshot().chunks)
 
     expect(install).toThrow(HaltError)
@@ -196,17 +199,11 @@ describe('a snapshot of the resource manager', () => {
 
   it('is refused when it is cut short, corrupt or of a newer version', () => {
     const journal = new Journal(types)
-
     journal.create('/a', Notebook)
     const [whole] = journal.snapshot().chunks
+    const damaged = [[], [whole!.subarray(0, -1)], [whole!.subarray(0, 12)], [Uint8Array.of(99)], [new Uint8Array(10).fill(9)]]
 
-    for (const chunks of [
-      [],
-      [whole!.subarray(0, -1)],
-      [whole!.subarray(0, 12)],
-      [Uint8Array.of(99)],
-      [new Uint8Array(10).fill(9)],
-    ])
+    for (const chunks of damaged)
       expect(() => new ResourceManager(types).install(chunks)).toThrow(/is truncated|exceeds the limit|format|kind/)
   })
 

@@ -3,55 +3,57 @@ import { ManagedResource } from '../src/table/managed-resource.ts'
 import { PassivationPolicy } from '../src/table/passivation-policy.ts'
 import { Tally } from './notebook.ts'
 
+const keptNewest = 256
+
 describe('PassivationPolicy', () => {
   function createPolicy(): {
-    schedule: PassivationPolicy
+    policy: PassivationPolicy
     passivated: Set<ManagedResource>
     use: (resource: ManagedResource) => void
   } {
     const passivated = new Set<ManagedResource>()
-    const schedule: PassivationPolicy = new PassivationPolicy((resource) => {
+    const policy: PassivationPolicy = new PassivationPolicy((resource) => {
       passivated.add(resource)
-      schedule.recordPassivation(resource)
+      policy.recordPassivation(resource)
     })
     const use = (resource: ManagedResource): void => {
-      if (passivated.delete(resource)) schedule.recordLoad(resource)
+      if (passivated.delete(resource)) policy.recordLoad(resource)
     }
 
-    return { schedule, passivated, use }
+    return { policy, passivated, use }
   }
 
   const resources = (count: number): ManagedResource[] =>
     Array.from({ length: count }, (_, number) => new ManagedResource(number, `/${number}`, Tally))
 
   it('passivates a resource when 256 others were created or loaded after it', () => {
-    const { schedule, passivated } = createPolicy()
+    const { policy, passivated } = createPolicy()
     const all = resources(1000)
 
-    for (const resource of all) schedule.recordLoad(resource)
+    for (const resource of all) policy.recordLoad(resource)
 
-    expect([...passivated]).toEqual(all.slice(0, 1000 - 256))
+    expect([...passivated]).toEqual(all.slice(0, -keptNewest))
   })
 
   it('keeps all regularly used resources loaded, after each was passivated once', () => {
-    const { schedule, passivated, use } = createPolicy()
+    const { policy, passivated, use } = createPolicy()
     const all = resources(5000)
 
-    for (const resource of all) schedule.recordLoad(resource)
+    for (const resource of all) policy.recordLoad(resource)
     for (const resource of all) use(resource)
-    expect(passivated.size).toBeLessThanOrEqual(256)
+    expect(passivated.size).toBeLessThanOrEqual(keptNewest)
 
     for (const resource of all) use(resource)
     expect(passivated.size).toBe(0)
   })
 
   it('passivates all but the newest again when each of very many is used once', () => {
-    const { schedule, passivated, use } = createPolicy()
+    const { policy, passivated, use } = createPolicy()
     const all = resources(40_000)
 
-    for (const resource of all) schedule.recordLoad(resource)
+    for (const resource of all) policy.recordLoad(resource)
     for (const resource of all) use(resource)
 
-    expect(passivated.size).toBe(40_000 - 256)
+    expect(passivated.size).toBe(all.length - keptNewest)
   })
 })

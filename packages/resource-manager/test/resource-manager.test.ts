@@ -8,6 +8,14 @@ import { describe, expect, expectTypeOf, it, vi } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
 import { StateMachineClient, StateMachineCluster } from '../src/testing/index.ts'
 
+/** Adding this amount throws. */
+const unlucky = 13
+/** What `Fail` adds before it throws. */
+const addedBeforeFailure = 1_000
+
+/** The first byte of the manager's commands. */
+const opcode = { create: 1, delete: 2, command: 4 }
+
 class Add extends ScheduledCommand<number> {
   static readonly clientsMaySend = true
   static readonly operation = 'add'
@@ -53,13 +61,13 @@ class CounterStateMachine extends StateMachine {
       executor.schedule(delay, new Add(amount))
     })
     executor.register(Fail, () => {
-      this.state.value += 1000
+      this.state.value += addedBeforeFailure
       throw new Error('no such luck')
     })
   }
 
   add({ operation }: Commit<Add>): number {
-    if (operation.amount === 13) throw new Error('unlucky')
+    if (operation.amount === unlucky) throw new Error('unlucky')
     this.state.value += operation.amount
     return this.state.value
   }
@@ -109,7 +117,7 @@ class Newer extends Counter {
   static override readonly type = 'newer-counter'
 }
 
-function cluster(types: ConstructorParameters<typeof ResourceManager>[0] = [Counter, Other], logger: Logger = silentLogger) {
+function openManager(types: ConstructorParameters<typeof ResourceManager>[0] = [Counter, Other], logger: Logger = silentLogger) {
   const manager = new ResourceManager(types, { logger })
   const machines = new StateMachineCluster(manager)
   const client = new StateMachineClient(machines)
@@ -118,7 +126,7 @@ function cluster(types: ConstructorParameters<typeof ResourceManager>[0] = [Coun
 
 describe('ResourceManager', () => {
   it('creates a resource once, however often create is called', async () => {
-    const { copycat } = cluster()
+    const { copycat } = openManager()
     const first = await copycat.create('/a', Counter)
     expectTypeOf(first).toEqualTypeOf<Counter>()
 
@@ -133,7 +141,8 @@ describe('ResourceManager', () => {
   })
 
   it('answers exists, typeOf and get', async () => {
-    const { copycat } = cluster()
+    const { copycat } = openManager()
+
     expect(await copycat.exists('/a')).toBe(false)
     expect(await copycat.typeOf('/a')).toBeUndefined()
     expect(await copycat.get('/a', Counter)).toBeUndefined()
@@ -141,16 +150,17 @@ describe('ResourceManager', () => {
     await copycat.create('/a', Counter)
     expect(await copycat.exists('/a')).toBe(true)
     expect(await copycat.typeOf('/a')).toBe(Counter.type)
+
     expect(await copycat.delete('/a')).toBe(true)
     expect(await copycat.exists('/a')).toBe(false)
     expect(await copycat.delete('/a')).toBe(false)
   })
 
   it('keeps old instances unusable when the path of a deleted resource is created again', async () => {
-    const { copycat } = cluster()
+    const { copycat } = openManager()
     const old = await copycat.create('/a', Counter)
-
     await old.add(5)
+
     await copycat.delete('/a')
 
     const error = await old.add(1).catch((reason: unknown) => reason)
@@ -166,30 +176,32 @@ describe('ResourceManager', () => {
   })
 
   it('decodes plain and forced deletions, and refuses malformed ones', async () => {
-    const { client, copycat } = cluster()
+    const { client, copycat } = openManager()
     const send = (...bytes: readonly number[]): Promise<number | undefined> =>
       client.submitCommand(
         (out) => out.writeBytes(Uint8Array.from(bytes)),
         (result) => result?.[0],
       )
 
-    const path = [2, 47, 97]
-    await copycat.create('/a', Counter)
-    expect(await send(2, ...path)).toBe(1)
+    const deletion = [opcode.delete, '/a'.length, ...Buffer.from('/a')]
+    const force = 1
 
     await copycat.create('/a', Counter)
-    expect(await send(2, ...path, 1)).toBe(1)
+    expect(await send(...deletion)).toBe(1)
 
     await copycat.create('/a', Counter)
-    for (const end of [[0], [2], [1, 1]])
-      await expect(send(2, ...path, ...end)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
+    expect(await send(...deletion, force)).toBe(1)
+
+    await copycat.create('/a', Counter)
+    for (const end of [[0], [2], [force, 1]])
+      await expect(send(...deletion, ...end)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
     expect(await copycat.exists('/a')).toBe(true)
   })
 
   it('names both types when the path holds another one', async () => {
-    const { copycat } = cluster()
-
+    const { copycat } = openManager()
     await copycat.create('/a', Counter)
+
     for (const call of [copycat.create('/a', Other), copycat.get('/a', Other)]) {
       const error = await call.catch((reason: unknown) => reason)
       expect(error).toBeInstanceOf(ResourceTypeError)
@@ -203,48 +215,54 @@ describe('ResourceManager', () => {
     }
 
     const found = await copycat.get('/a', Counter)
-
     expect(await found?.value()).toBe(0)
   })
 
-  it('refuses to log a create of a type that a voter does not know', async () => {
-    const { copycat, manager, machines } = cluster([Counter])
+  it('refuses to log a create of a type that it does not know', async () => {
+    const { copycat, machines } = openManager([Counter])
+
     await expect(copycat.create('/b', Other)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE', outcome: 'not-applied' })
     await expect(copycat.create('/b', Newer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
     expect(machines.index).toBe(1)
+  })
 
+  it('refuses to log a create of a type that another voter does not know', () => {
+    const { manager } = openManager([Counter])
     manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter', { message: 'member 3 lacks it' }]]) })
     const bytes = createBytes('/b', 'counter')
+
     const refusal = manager.admit(bytes, 0, bytes.length)
+
     expect(refusal).toMatchObject({ message: 'member 3 lacks it' })
     expect(CopycatError.is(refusal, 'COPYCAT_UNKNOWN_RESOURCE')).toBe(true)
   })
 
   it('lets create wait while the leader only has to log a type that all members have', async () => {
-    const { copycat, manager } = cluster([Counter])
+    const { copycat, manager } = openManager([Counter])
     const activating = new Map([['counter', { message: 'not yet', isActivating: true }]])
     const unavailableReasons = vi.fn((): typeof activating => new Map())
     unavailableReasons.mockReturnValueOnce(activating).mockReturnValueOnce(activating)
     manager.attach({ publish: () => {}, unavailableReasons })
 
     const created = await copycat.create('/a', Counter)
+
     expect(await created.value()).toBe(0)
   })
 
   it('stops the server at a committed create of a type that it does not know', () => {
-    const { manager } = cluster([Counter])
-
+    const { manager } = openManager([Counter])
     const bytes = createBytes('/b', 'strange')
 
-    expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(HaltError)
-    expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(/entry 7 .*strange/)
+    const apply = (): unknown => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)
+
+    expect(apply).toThrow(HaltError)
+    expect(apply).toThrow(/entry 7 .*strange/)
   })
 
   it('a handler that throws disturbs no other resource, and its own only by what it had changed (Z12)', async () => {
-    const { copycat } = cluster()
+    const { copycat } = openManager()
     const bad = await copycat.create('/bad', Counter)
     const good = await copycat.create('/good', Counter)
-
     await good.add(1)
 
     await expect(bad.fail()).rejects.toMatchObject({
@@ -253,19 +271,19 @@ describe('ResourceManager', () => {
       message: 'Error: no such luck',
     })
     expect(await good.add(1)).toBe(2)
-    expect(await bad.value()).toBe(1000)
+    expect(await bad.value()).toBe(addedBeforeFailure)
     await expect(bad.unheard()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
-    expect(await bad.add(1)).toBe(1001)
+    expect(await bad.add(1)).toBe(addedBeforeFailure + 1)
   })
 
   it('a timer or hook that throws is reported and holds up no other (Z12)', async () => {
     const errors: unknown[] = []
-    const { copycat, machines } = cluster(undefined, { ...silentLogger, error: (_message, details) => errors.push(details) })
+    const { copycat, machines } = openManager(undefined, { ...silentLogger, error: (_message, details) => errors.push(details) })
     const bad = await copycat.create('/bad', Counter)
     const good = await copycat.create('/good', Counter)
-
-    await bad.addLater(13, 10)
+    await bad.addLater(unlucky, 10)
     await good.addLater(4, 10)
+
     machines.advance(10)
     expect(await good.value()).toBe(4)
     expect(errors).toMatchObject([{ message: 'unlucky' }])
@@ -274,49 +292,51 @@ describe('ResourceManager', () => {
     const resources = new ResourceClient(user, new Serializer())
     const badHandle = await resources.get('/bad', Counter)
     await badHandle!.add(0)
-
     const goodHandle = await resources.get('/good', Counter)
     await goodHandle!.add(0)
+
     machines.endSession(user.session, 'expired')
-    expect(errors).toHaveLength(3)
+    expect(errors).toMatchObject([{ message: 'unlucky' }, { message: 'a hook that fails' }, { message: 'a hook that fails' }])
     expect(await good.value()).toBe(4)
   })
 
   it('notifies the resources that a session has used of its end, and no others', async () => {
-    const { copycat, machines } = cluster()
+    const { copycat, machines } = openManager()
     const used = await copycat.create('/used', Counter)
     const unused = await copycat.create('/unused', Other)
     const deleted = await copycat.create('/deleted', Counter)
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
-
     const usedHandle = await resources.get('/used', Counter)
     await usedHandle!.add(1)
     const deletedHandle = await resources.get('/deleted', Counter)
     await deletedHandle!.add(1)
-
     const unusedHandle = await resources.get('/unused', Other)
     await unusedHandle!.value()
     await copycat.delete(deleted.path)
+
     machines.endSession(user.session, 'closed')
 
+    // A counter that is notified sets its value to the negative session id.
     expect(await used.value()).toBe(-user.session)
     expect(await unused.value()).toBe(0)
   })
 
   it('fires the timers of all resources in one order, but not those of a deleted one', async () => {
-    const { copycat, machines, manager } = cluster()
+    const { copycat, machines, manager } = openManager()
     const kept = await copycat.create('/kept', Counter)
     const deleted = await copycat.create('/deleted', Counter)
+    const shortDelay = 5
+    const longDelay = 50
 
-    await deleted.addLater(1, 5)
-    await kept.addLater(2, 50)
-    expect(manager.nextDue).toBe(machines.time + 5)
+    await deleted.addLater(1, shortDelay)
+    await kept.addLater(2, longDelay)
+    expect(manager.nextDue).toBe(machines.time + shortDelay)
 
     await copycat.delete(deleted.path)
-    expect(manager.nextDue).toBe(machines.time + 50)
+    expect(manager.nextDue).toBe(machines.time + longDelay)
 
-    machines.advance(49)
+    machines.advance(longDelay - 1)
     expect(await kept.value()).toBe(0)
 
     machines.advance(1)
@@ -325,27 +345,23 @@ describe('ResourceManager', () => {
   })
 
   it('lists paths by prefix and in order, also over several pages', { tags: 'heavy' }, async () => {
-    const { copycat } = cluster()
+    const { copycat } = openManager()
     const paths = Array.from({ length: 2100 }, (_, at) => `/many/${at}`)
-
     for (const path of ['/z', '/a', '/ab', '/a/b', ...paths]) await copycat.create(path, Counter)
     await copycat.delete('/z')
 
     expect(await copycat.keys('/a')).toEqual(['/a', '/a/b', '/ab'])
     expect(await copycat.keys('/many/')).toEqual(paths.sort())
-    expect(await copycat.keys()).toHaveLength(2103)
+    expect(await copycat.keys()).toHaveLength(paths.length + 3)
     expect(await copycat.keys('/none')).toEqual([])
   })
 
   it('rejects invalid paths and types at once', async () => {
-    const { copycat, machines } = cluster()
+    const { copycat, machines } = openManager()
+
     for (const path of ['', 'a', 'a/b', `/${'x'.repeat(1024)}`, '/\ud800', undefined as never]) {
-      for (const call of [
-        copycat.exists(path),
-        copycat.get(path, Counter),
-        copycat.create(path, Counter),
-        copycat.delete(path),
-      ]) {
+      const calls = [copycat.exists(path), copycat.get(path, Counter), copycat.create(path, Counter), copycat.delete(path)]
+      for (const call of calls) {
         await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'path' })
       }
     }
@@ -355,29 +371,45 @@ describe('ResourceManager', () => {
     }
     await expect(copycat.create('/a', class {} as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(machines.index).toBe(1)
+  })
 
+  it('accepts a path of 1,024 characters', async () => {
+    const { copycat } = openManager()
     const longest = `/${'ä'.repeat(1023)}`
+
     await copycat.create(longest, Counter)
+
     expect(await copycat.keys()).toEqual([longest])
   })
 
-  it('answers malformed operations the same on every server, and admits none that it recognises', () => {
-    const { manager } = cluster()
+  it('answers malformed operations the same on every server', () => {
+    const { manager } = openManager()
     const position = { index: 1, time: 0 }
 
     for (const bytes of [[], [0], [99], [1], [1, 2, 97, 98], [4, 1, 2], [2, 200, 1], [3, 1], [5], [7, 1]]) {
       const payload = Uint8Array.from(bytes)
 
       // No leader admits an unknown command. If one is in the log, the leader has had newer code.
-      const isKnown = bytes.length === 0 || [1, 2, 4].includes(bytes[0]!)
+      const isKnown = bytes.length === 0 || Object.values(opcode).includes(bytes[0]!)
       expect(() => manager.command(payload, 0, payload.length, position, 1)).toThrow(isKnown ? CopycatError : HaltError)
       expect(() => manager.query(payload, 0, payload.length, position, 1)).toThrow(CopycatError)
     }
+  })
+
+  it('admits no malformed operation that it recognises', () => {
+    const { manager } = openManager()
+
     for (const bytes of [[], [0], [99], [1], [1, 2, 97, 98], [5, 2, 47, 97], [8]]) {
       expect(manager.admit(Uint8Array.from(bytes), 0, bytes.length)).toBeInstanceOf(CopycatError)
     }
+  })
 
-    const command = Uint8Array.from([4, 250, 255, 255, 255, 255, 255, 31, 0, 1, 97])
+  it('treats a command for a huge resource id like one for a deleted resource', () => {
+    const { manager } = openManager()
+    const position = { index: 1, time: 0 }
+    const hugeId = [250, 255, 255, 255, 255, 255, 31]
+    const command = Uint8Array.from([opcode.command, ...hugeId, 0, 1, 97])
+
     expect(() => manager.command(command, 0, command.length, position, 1)).toThrow(ResourceDeletedError)
   })
 
@@ -393,6 +425,9 @@ describe('ResourceManager', () => {
     for (const types of [[Nameless], [Zero], [Counter, Counter], [class {} as never], [undefined as never]]) {
       expect(() => new ResourceManager(types)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
     }
+  })
+
+  it('lists the names of its types', () => {
     expect(new ResourceManager([Counter, Newer]).resourceTypes).toEqual(['counter', 'newer-counter'])
   })
 })
@@ -407,58 +442,28 @@ describe('Resource', () => {
       }
     }
 
-    const { copycat } = cluster()
+    const { copycat } = openManager()
     const counter = await copycat.create('/a', Careless)
 
     await expect(counter.anonymous()).rejects.toThrow("class Anonymous needs a static field 'operation'")
   })
 
   it('applies the options of withOptions to calls that set none', async () => {
-    const { client, copycat } = cluster()
-    const seen: (ReadOptions | undefined)[] = []
-    const recording = new ResourceClient(
-      {
-        lease: client.lease,
-        closing: client.closing,
-        stopping: client.stopping,
-        isOpen: true,
-        isClosed: false,
-        sessionId: client.sessionId,
-        sessionTimeout: client.sessionTimeout,
-        channel: () => client.channel(),
-        beginWork: () => client.beginWork(),
-        callTimeout: Infinity,
-        millisSinceLastAck: 0,
-        nextRequest: () => client.nextRequest(),
-        backoff: () => client.backoff(),
-        after: (milliseconds, callback) => client.after(milliseconds, callback),
-        onEvent: (callback) => client.onEvent(callback),
-        onEventBatch: (callback) => client.onEventBatch(callback),
-        monotonic: () => client.monotonic(),
-        onGap: (callback) => client.onGap(callback),
-        submitCommand: (write, decode, options) => {
-          seen.push(options)
-          return client.submitCommand(write, decode)
-        },
-        submitQuery: (write, decode, options) => {
-          seen.push(options)
-          return client.submitQuery(write, decode)
-        },
-      },
-      new Serializer(),
-    )
-
+    const { client, copycat } = openManager()
     await copycat.create('/a', Counter)
-    const counter = (await recording.get('/a', Counter))!
+    const commands = vi.spyOn(client, 'submitCommand')
+    const queries = vi.spyOn(client, 'submitQuery')
+    const counter = (await copycat.get('/a', Counter))!
     const view = counter.withOptions({ timeout: 100, consistency: 'SERIALIZABLE' })
+
     await view.add(3)
     await view.value({ timeout: 5 })
     await view.withOptions({ timeout: 7 }).value()
 
     expect(await counter.value()).toBe(3)
-    expect(seen).toEqual([
+    expect(commands.mock.calls.map((call) => call.at(2))).toEqual([{ timeout: 100, consistency: 'SERIALIZABLE' }])
+    expect(queries.mock.calls.map((call) => call.at(2))).toEqual([
       undefined,
-      { timeout: 100, consistency: 'SERIALIZABLE' },
       { timeout: 5, consistency: 'SERIALIZABLE' },
       { timeout: 7, consistency: 'SERIALIZABLE' },
       undefined,
@@ -485,7 +490,7 @@ describe('Resource', () => {
       }
     }
 
-    const { client, copycat } = cluster()
+    const { client, copycat } = openManager()
     const gauge = await copycat.create('/a', Gauge)
     const submitQuery = vi.spyOn(client, 'submitQuery')
     const demands = (): unknown => submitQuery.mock.lastCall?.at(2)
@@ -505,5 +510,5 @@ describe('Resource', () => {
 })
 
 function createBytes(path: string, type: string): Uint8Array {
-  return Uint8Array.from([1, path.length, ...Buffer.from(path), type.length, ...Buffer.from(type)])
+  return Uint8Array.from([opcode.create, path.length, ...Buffer.from(path), type.length, ...Buffer.from(type)])
 }

@@ -28,6 +28,11 @@ function measuredType(counts: (lines: number) => Record<string, number>): Resour
   }
 }
 
+function statsOfOldest(journal: Journal): object {
+  const [ofType] = journal.first.measureResources()
+  return ofType!.resources[0]!.stats
+}
+
 describe('the stats of resources', () => {
   it('follow commands, deletions and snapshots, and leave out types that are not measured', () => {
     const type = measuredType((lines) => ({ lines }))
@@ -53,33 +58,45 @@ describe('the stats of resources', () => {
     const type = measuredType((lines) => ({ lines, call: ++calls }))
     const journal = new Journal([type], false)
     const session = journal.register()
-    const [oldest] = Array.from({ length: 400 }, (_, number) => journal.create(`/${999 - number}`, type))
+    // Newer paths sort first.
+    const paths = Array.from({ length: 400 }, (_, number) => `/${999 - number}`)
+    const [oldest] = paths.map((path) => journal.create(path, type))
 
     const [first] = journal.first.measureResources()
-    expect(first!.count).toBe(400)
-    expect(first!.resources.map(({ path }) => path)).toEqual(Array.from({ length: 100 }, (_, number) => `/${999 - number}`))
+    expect(first!.count).toBe(paths.length)
+    expect(first!.resources.map(({ path }) => path)).toEqual(paths.slice(0, 100))
     expect(journal.first.measureResources()).toEqual([first])
 
     journal.command(oldest!, new Write('a'), session)
     // A resource falls asleep when two snapshots find that it is not used.
     for (let times = 0; times < 2; times++) Array.from(journal.first.snapshot())
-    expect(journal.first.measureResources()[0]!.resources[0]!.stats).toMatchObject({ lines: 1 })
+    expect(statsOfOldest(journal)).toMatchObject({ lines: 1 })
   })
 
-  it('are at most 16 finite numbers, and none if the state machine throws', () => {
-    let counts = (): Record<string, number> =>
-      Object.fromEntries(Array.from({ length: 30 }, (_, number) => [`figure${number}`, 1 / number]))
-    const type = measuredType(() => counts())
+  it('are at most 16 finite numbers', () => {
+    // The first of them is infinite.
+    const figures = Object.fromEntries(Array.from({ length: 30 }, (_, number) => [`figure${number}`, 1 / number]))
+    const type = measuredType(() => figures)
     const journal = new Journal([type], false)
 
     journal.create('/lines', type)
-    const names = (): string[] => Object.keys(journal.first.measureResources()[0]!.resources[0]!.stats)
-    expect(names()).toEqual(Array.from({ length: 16 }, (_, number) => `figure${number + 1}`))
 
-    counts = () => {
-      throw new Error('a mistake')
-    }
-    expect(names()).toEqual([])
+    expect(Object.keys(statsOfOldest(journal))).toEqual(Object.keys(figures).slice(1, 1 + 16))
+  })
+
+  it('are empty once the state machine throws', () => {
+    let isBroken = false
+    const type = measuredType((lines) => {
+      if (isBroken) throw new Error('a mistake')
+      return { lines }
+    })
+    const journal = new Journal([type], false)
+    journal.create('/lines', type)
+    expect(statsOfOldest(journal)).toEqual({ lines: 0 })
+
+    isBroken = true
+
+    expect(statsOfOldest(journal)).toStrictEqual({})
   })
 })
 

@@ -57,7 +57,7 @@ function managerOf(release: Release): ResourceManager {
   return new ResourceManager([Released])
 }
 
-async function open(code: Release, active: Release) {
+async function open({ code, active }: { code: Release; active: Release }) {
   const manager = managerOf(code)
   manager.activate(managerOf(active).capabilities)
   const copycat = new ResourceClient(new StateMachineClient(manager))
@@ -75,7 +75,7 @@ async function open(code: Release, active: Release) {
 
 describe('During an update, a transaction', () => {
   it('is refused with the same words by old and new code, until all members have its checks', async () => {
-    const members = [await open('plain', 'plain'), await open('checked', 'plain')]
+    const members = [await open({ code: 'plain', active: 'plain' }), await open({ code: 'checked', active: 'plain' })]
 
     const [older, newer] = await Promise.all(members.map(({ run }) => run(new Pay()).catch(String)))
 
@@ -84,11 +84,13 @@ describe('During an update, a transaction', () => {
   })
 
   it('stops a member that lacks a check which is active', async () => {
-    await expect((await open('plain', 'checked')).run(new Pay())).rejects.toThrow(OutdatedCodeError)
+    const { run } = await open({ code: 'plain', active: 'checked' })
+
+    await expect(run(new Pay())).rejects.toThrow(OutdatedCodeError)
   })
 
   it.each(['pay', 'total', 'pay+check', 'total+check'])('is refused by the leader while a member lacks %s', async (name) => {
-    const { manager, run } = await open('checked', 'checked')
+    const { manager, run } = await open({ code: 'checked', active: 'checked' })
 
     manager.attach({
       publish: () => undefined,
@@ -99,7 +101,7 @@ describe('During an update, a transaction', () => {
   })
 
   it('is refused as a whole before the revision of a part, and calculates with the migrated state afterwards', async () => {
-    const { manager, run } = await open('cents', 'checked')
+    const { manager, run } = await open({ code: 'cents', active: 'checked' })
     await run(new Pay())
     await expect(run(new Pay(), new Refund())).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
 
@@ -111,7 +113,7 @@ describe('During an update, a transaction', () => {
 
 describe('The name under which members announce a check', () => {
   it('stops no member if a client sends it as a command', async () => {
-    const { till } = await open('checked', 'checked')
+    const { till } = await open({ code: 'checked', active: 'checked' })
     const call = till['~context'].submitCommand((out) => out.writeString('pay+check'), String)
 
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })

@@ -21,7 +21,7 @@ describe('DistributedAtomicLong', () => {
     const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
       const { parties } = await createFixture(DistributedAtomicLong)
       let model = 0n
-      const moved = async (real: Promise<bigint>, to: bigint, returned: bigint): Promise<void> => {
+      const expectChange = async (real: Promise<unknown>, { to, returned }: { to: bigint; returned?: bigint }): Promise<void> => {
         if (BigInt.asIntN(64, to) === to) {
           expect(await real).toBe(returned)
           model = to
@@ -32,22 +32,18 @@ describe('DistributedAtomicLong', () => {
 
       for (const { kind, party, by } of steps) {
         const { resource } = parties[party]!
-        if (kind === 'add') await moved(resource.increment(by), model + by, model + by)
-        if (kind === 'getAndSet') await moved(resource.getAndSet(by), by, model)
-        if (kind === 'set')
-          await moved(
-            resource.set(by).then(() => by),
-            by,
-            by,
-          )
-
-        if (kind === 'up') await moved(resource.increment(), model + 1n, model + 1n)
-        if (kind === 'down') await moved(resource.increment(-1), model - 1n, model - 1n)
+        if (kind === 'add') await expectChange(resource.increment(by), { to: model + by, returned: model + by })
+        if (kind === 'getAndSet') await expectChange(resource.getAndSet(by), { to: by, returned: model })
+        if (kind === 'set') await expectChange(resource.set(by), { to: by })
+        if (kind === 'up') await expectChange(resource.increment(), { to: model + 1n, returned: model + 1n })
+        if (kind === 'down') await expectChange(resource.increment(-1), { to: model - 1n, returned: model - 1n })
         if (kind === 'compareAndSet') {
           expect(await resource.compareAndSet(by, 7)).toBe(model === by)
           if (model === by) model = 7n
         }
-        expect(await parties[1 - party]!.resource.get()).toBe(model)
+
+        const other = parties[1 - party]!
+        expect(await other.resource.get()).toBe(model)
       }
     })
 
@@ -56,6 +52,7 @@ describe('DistributedAtomicLong', () => {
 
   it('refuses a huge number without converting it to digits', () => {
     const session = new StateMachineTester(new LongStateMachine()).register()
+
     expect(() => session.submit(new SetLong(1n << 10_000n))).toThrow(/^the number does not fit in 64 bits$/)
   })
 

@@ -8,6 +8,8 @@ import { IdStateMachine, TakeBlock } from '../src/distributed-id-generator.ts'
 import { DistributedIdGenerator } from '../src/index.ts'
 import { givesNoIdTwice } from './id-model.ts'
 
+const blockSize = 100
+
 describe('DistributedIdGenerator', () => {
   it('returns no id twice, and ascending ids to each instance', () => givesNoIdTwice())
 
@@ -18,14 +20,15 @@ describe('DistributedIdGenerator', () => {
     await other.copycat.delete('/it')
     const again = await new ResourceClient(other.client, new Serializer()).create('/it', DistributedIdGenerator)
 
+    // Ids start at the index of their entry, and the deletion and the creation have taken one each.
     expect(await again.nextId()).toBe(first + 3)
     await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied' })
   })
 
   it('discards its fetched ids when it may have missed the event of a deletion', async () => {
     const { one, other } = await twoClients(DistributedIdGenerator)
-
     await one.resource.nextId()
+
     dropEvents(one.client)
     await other.copycat.delete('/it')
     reportGap(one.client)
@@ -35,8 +38,8 @@ describe('DistributedIdGenerator', () => {
 
   it('returns an id to a call that shares a fetch, although the call that started the fetch is aborted', async () => {
     const one = await oneClient(DistributedIdGenerator)
-
     one.client.failNext(new AbortedError('on purpose', { outcome: 'unknown' }))
+
     const [first, second] = await Promise.allSettled([one.resource.nextId(), one.resource.nextId()])
 
     expect(first).toMatchObject({ status: 'rejected', reason: { code: 'COPYCAT_ABORTED' } })
@@ -44,8 +47,7 @@ describe('DistributedIdGenerator', () => {
   })
 
   it('rejects a call by its own signal while another call fetches a block', async () => {
-    const one = await oneClient(DistributedIdGenerator)
-    const { client, resource } = one
+    const { client, resource } = await oneClient(DistributedIdGenerator)
 
     // This client gets no answers.
     client.submitCommand = (_write, _decode, options?: CallOptions) =>
@@ -61,25 +63,38 @@ describe('DistributedIdGenerator', () => {
     await expect(impatient).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 
-  it('fetches blocks for many calls at once, and rejects a call if it cannot fetch one', async () => {
-    const { cluster, ...one } = await oneClient(DistributedIdGenerator)
+  it('fetches blocks for many calls at once', async () => {
+    const { cluster, resource } = await oneClient(DistributedIdGenerator)
     const before = cluster.index
-    const ids = await Promise.all(Array.from({ length: 250 }, () => one.resource.nextId()))
+    const calls = 2.5 * blockSize
 
-    expect(ids).toEqual(Array.from({ length: 250 }, (_, at) => before + at + 1))
+    const ids = await Promise.all(Array.from({ length: calls }, () => resource.nextId()))
+
+    expect(ids).toEqual(Array.from({ length: calls }, (_, at) => before + at + 1))
     expect(cluster.index - before).toBe(3)
+  })
+
+  it('refuses an invalid block size, even while it has ids left', async () => {
+    const one = await oneClient(DistributedIdGenerator)
+    await one.resource.nextId()
+
     await expect(one.resource.nextId({ blockSize: 1_025 })).rejects.toThrow('from 1 to 1024')
     await expect(one.resource.nextId({ blockSize: 0 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'blockSize',
     })
+  })
+
+  it('uses up its block without a session, and fetches the next one in a new session', async () => {
+    const one = await oneClient(DistributedIdGenerator)
+    const first = await one.resource.nextId()
 
     one.client.end('expired')
-    await Promise.all(Array.from({ length: 50 }, () => one.resource.nextId()))
+    await Promise.all(Array.from({ length: blockSize - 1 }, () => one.resource.nextId()))
     await expect(one.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
 
     one.client.recover()
-    expect(await one.resource.nextId()).toBe(before + 301)
+    expect(await one.resource.nextId()).toBe(first + blockSize)
   })
 })
 

@@ -21,23 +21,27 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     expect(await map.size()).toBe(1)
   })
 
-  it('are equal in sets and multimaps', async () => {
+  it('are equal in sets', async () => {
     const { resource: set } = await oneClient(DistributedSet<Uint8Array>)
+
     expect(await set.add(array)).toBe(true)
     expect(await set.add(buffer)).toBe(false)
     expect(await set.has(buffer)).toBe(true)
+  })
 
+  it('are equal in multimaps', async () => {
     const { resource: multiMap } = await oneClient(DistributedMultiMap<Uint8Array, Uint8Array>)
+
     expect(await multiMap.add(array, buffer)).toBe(true)
     expect(await multiMap.add(buffer, array)).toBe(false)
   })
 
   it('are read as a Buffer that shares no memory', async () => {
     const { resource: map } = await oneClient(DistributedMap<Uint8Array, Uint8Array>)
-
     await map.set(array, array)
     const { resource: queue } = await oneClient(DistributedQueue<Uint8Array>)
     await queue.add(array)
+
     const read = [await map.get(buffer), await queue.take()]
     for await (const entry of map) read.push(...entry)
 

@@ -1,6 +1,6 @@
 import { setImmediate as settled } from 'node:timers/promises'
-import { ResourceClient } from '@copycat/core'
 import { dropEvents, reportGap } from '@copycat/resource-manager/test/worlds'
+import { ResourceClient, type Transaction } from '@copycat/core'
 import { ForbiddenError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
@@ -19,15 +19,17 @@ async function openBank() {
   const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
   const reader = connect(cluster)
   const other = connect(cluster)
-  const open = ({ copycat }: typeof reader) =>
-    Promise.all([copycat.create('/a', DistributedMap<string, unknown>), copycat.create('/b', DistributedMap<string, unknown>)])
-  const [a, b] = await open(reader)
+  const open = async ({ copycat }: typeof reader) => ({
+    a: await copycat.create('/a', DistributedMap<string, unknown>),
+    b: await copycat.create('/b', DistributedMap<string, unknown>),
+  })
+  const { a, b } = await open(reader)
   const theirs = await open(other)
 
-  const move = (toA: number, more: (t: Parameters<Parameters<typeof other.copycat.transaction>[0]>[0]) => void = () => {}) =>
+  const move = (toA: number, more: (t: Transaction) => void = () => {}) =>
     other.copycat.transaction((t) => {
-      t.on(theirs[0]).set('money', toA)
-      t.on(theirs[1]).set('money', 100 - toA)
+      t.on(theirs.a).set('money', toA)
+      t.on(theirs.b).set('money', 100 - toA)
       more(t)
     })
 
@@ -55,8 +57,8 @@ describe('The local copies of one client', () => {
   it('show a transaction before a listener of a resource hears of it', async () => {
     const { a, move, ofB } = await openBank()
     const totals: number[] = []
-
     await a.onChange(({ value }) => totals.push(Number(value) + Number(ofB.get('money'))))
+
     await move(20)
     await settled()
 
@@ -71,7 +73,8 @@ describe('The local copies of one client', () => {
     }
 
     other.serializer.register(Coin, 1)
-    await move(20, (t) => t.on(theirs[1]).set('coin', new Coin()))
+
+    await move(20, (t) => t.on(theirs.b).set('coin', new Coin()))
     await settled()
 
     expect(totals).toEqual([100, 100, 100])
@@ -79,8 +82,7 @@ describe('The local copies of one client', () => {
 
   it('swap their states together after lost events, even if one takes longer to read', { tags: 'heavy' }, async () => {
     const { client, theirs, move, totals, ofA } = await openBank()
-
-    await theirs[1].setAll(Array.from({ length: 2_500 }, (_, at) => [String(at), 0]))
+    await theirs.b.setAll(Array.from({ length: 2_500 }, (_, at) => [String(at), 0]))
     await ofA.refresh()
     totals.length = 0
 
@@ -95,13 +97,12 @@ describe('The local copies of one client', () => {
 
   it('wait for the one that reads its state again, and so do the writes of their client', { tags: 'heavy' }, async () => {
     const { a, theirs, move, totals, ofA } = await openBank()
-
-    for (const from of [0, 6_000]) await theirs[1].setAll(Array.from({ length: 6_000 }, (_, at) => [String(from + at), 0]))
+    for (const from of [0, 6_000]) await theirs.b.setAll(Array.from({ length: 6_000 }, (_, at) => [String(from + at), 0]))
     await ofA.refresh()
     totals.length = 0
 
     // So many keys are cleared with a gap in place of their events.
-    await Promise.all([theirs[1].clear(), move(20), a.set('note', 1)])
+    await Promise.all([theirs.b.clear(), move(20), a.set('note', 1)])
 
     expect(new Set(totals)).toEqual(new Set([100]))
     expect(ofA.get('money')).toBe(20)

@@ -54,6 +54,7 @@ describe('DistributedMap', () => {
         ['null', null],
       ]),
     )
+
     expect(await map.compareAndDelete('undefined', undefined)).toBe(true)
     expect(await map.has('undefined')).toBe(false)
   })
@@ -76,6 +77,7 @@ describe('DistributedMap', () => {
     const map = await newMap<string, unknown>()
 
     const put = map.set('key', () => {})
+
     await expect(put).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     expect(await map.isEmpty()).toBe(true)
   })
@@ -84,7 +86,9 @@ describe('DistributedMap', () => {
     const map = await newMap<string, unknown>()
 
     // The result for a key without a value.
-    const version = (await map.getVersioned('key'))?.version as number
+    const missing = await map.getVersioned('key')
+    const version = missing?.version as number
+
     for (const call of [map.setIfVersion('key', version, 1), map.deleteIfVersion('key', version)]) {
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'version', outcome: 'not-applied' })
     }
@@ -94,6 +98,7 @@ describe('DistributedMap', () => {
   it('sets many values in one step', async () => {
     const map = await newMap<string, number>()
     await map.set('b', 0)
+
     await map.setAll(
       new Map([
         ['a', 1],
@@ -110,13 +115,17 @@ describe('DistributedMap', () => {
 
     await map.setAll([])
     expect(await map.size()).toBe(3)
+  })
 
+  it('sets at most 10,000 values in one step', async () => {
+    const map = await newMap<string, number>()
     const many = Array.from({ length: 10_001 }, (_, at) => [String(at), at] as const)
+
     await expect(map.setAll(many)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', outcome: 'not-applied' })
-    expect(await map.size()).toBe(3)
+    expect(await map.size()).toBe(0)
 
     await map.setAll(many.slice(1))
-    expect(await map.size()).toBe(10_003)
+    expect(await map.size()).toBe(10_000)
   })
 
   it('behaves like a Map, with random operations', async () => {
@@ -126,12 +135,12 @@ describe('DistributedMap', () => {
     const property = fc.asyncProperty(
       fc.commands(
         [
-          key.chain((k) => value.map((v) => new PutStep(k, v))),
-          key.chain((k) => value.map((v) => new PutIfAbsentStep(k, v))),
+          key.chain((k) => value.map((v) => new GetAndSetStep(k, v))),
+          key.chain((k) => value.map((v) => new SetIfAbsentStep(k, v))),
           key.chain((k) => value.map((v) => new ReplaceStep(k, v))),
-          fc.tuple(key, value, value).map(([k, expected, v]) => new ReplaceValueStep(k, expected, v)),
-          key.map((k) => new RemoveStep(k)),
-          key.chain((k) => value.map((v) => new RemoveValueStep(k, v))),
+          fc.tuple(key, value, value).map(([k, expected, v]) => new CompareAndSetStep(k, expected, v)),
+          key.map((k) => new GetAndDeleteStep(k)),
+          key.chain((k) => value.map((v) => new CompareAndDeleteStep(k, v))),
           key.map((k) => new GetStep(k)),
           fc.constant(new IterateStep()),
           fc.constant(new ClearStep()),
@@ -159,7 +168,6 @@ describe('DistributedMap', () => {
       fc.integer({ min: 1, max: 7 }),
       async (writes, pageSize) => {
         const map = await newMap<number, string>()
-
         for (let key = 0; key < 20; key++) await map.set(key, 'before')
         const touched = new Set(writes.filter(({ kind }) => kind !== 'set').map(({ key }) => key))
 
@@ -183,8 +191,8 @@ describe('DistributedMap', () => {
 
   it('ends an iteration although another client adds keys faster than it reads', async () => {
     const map = await newMap<number, number>()
-
     await map.set(0, 0)
+
     let next = 1
     let seen = 0
     for await (const key of map.keys({ pageSize: 1 })) {
@@ -202,11 +210,10 @@ describe('DistributedMap', () => {
   it('ends a page early if entries are large', async () => {
     const map = await newMap<number, string>()
     const large = 'x'.repeat(200_000)
-
     for (let key = 0; key < 5; key++) await map.set(key, large)
 
     expect(await collect(map.keys())).toEqual([0, 1, 2, 3, 4])
-    expect((await collect(map.values())).every((value) => value === large)).toBe(true)
+    expect(await collect(map.values())).toEqual(Array(5).fill(large))
   })
 
   it('yields nothing for an empty map', async () => {
@@ -216,6 +223,11 @@ describe('DistributedMap', () => {
     await map.set(1, 1)
     await map.clear()
     expect(await collect(map.entries({ pageSize: 1 }))).toEqual([])
+  })
+
+  it('refuses a page size of 0', async () => {
+    const map = await newMap<number, number>()
+
     expect(() => map.keys({ pageSize: 0 })).toThrow('pageSize')
   })
 })
@@ -235,9 +247,8 @@ abstract class Step implements fc.AsyncCommand<Model, Real> {
   abstract run(model: Model, real: Real): Promise<void>
 
   toString(): string {
-    return `${this.constructor.name}(${Object.values(this)
-      .map((field) => fc.stringify(field))
-      .join(', ')})`
+    const fields = Object.values(this).map((field) => fc.stringify(field))
+    return `${this.constructor.name}(${fields.join(', ')})`
   }
 }
 
@@ -271,14 +282,14 @@ abstract class KeyValueStep extends KeyStep {
   }
 }
 
-class PutStep extends KeyValueStep {
+class GetAndSetStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     expect(await real.getAndSet(this.key, this.value)).toEqual(this.present(model))
     this.set(model, this.value)
   }
 }
 
-class PutIfAbsentStep extends KeyValueStep {
+class SetIfAbsentStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     expect(await real.setIfAbsent(this.key, this.value)).toBe(!this.has(model))
     if (!this.has(model)) this.set(model, this.value)
@@ -292,7 +303,7 @@ class ReplaceStep extends KeyValueStep {
   }
 }
 
-class ReplaceValueStep extends KeyValueStep {
+class CompareAndSetStep extends KeyValueStep {
   readonly expected: unknown
 
   constructor(key: unknown, expected: unknown, value: unknown) {
@@ -308,14 +319,14 @@ class ReplaceValueStep extends KeyValueStep {
   }
 }
 
-class RemoveStep extends KeyStep {
+class GetAndDeleteStep extends KeyStep {
   async run(model: Model, real: Real): Promise<void> {
     expect(await real.getAndDelete(this.key)).toEqual(this.present(model))
     model.delete(identity(this.key))
   }
 }
 
-class RemoveValueStep extends KeyValueStep {
+class CompareAndDeleteStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     const matches = this.has(model) && isSame(this.present(model), this.value)
 
@@ -350,7 +361,6 @@ class ClearStep extends Step {
 
 it('deleteAll removes several keys in one entry, and counts those that existed', async () => {
   const { cluster, resource: map } = await oneClient(DistributedMap<unknown, number>)
-
   await map.setAll([1, '1', { id: 1 }].map((key) => [key, 0]))
   const { index } = cluster
 

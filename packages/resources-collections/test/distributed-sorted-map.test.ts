@@ -1,5 +1,4 @@
-import { createFixture } from '@copycat/resource-manager/testing'
-import { dropEvents, numRuns, oneClient, reportGap, settled } from '@copycat/resource-manager/test/worlds'
+import { dropEvents, numRuns, oneClient, reportGap, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedSortedMap } from '../src/index.ts'
@@ -36,8 +35,11 @@ class Model {
 
   remove(key: string): boolean {
     const at = this.entries.findIndex(([each]) => each === key)
-    if (at >= 0) this.changes.push(['delete', this.entries.splice(at, 1)[0]![0], undefined])
-    return at >= 0
+    if (at < 0) return false
+
+    this.entries.splice(at, 1)
+    this.changes.push(['delete', key, undefined])
+    return true
   }
 
   within(range: KeyRange): [key: string, value: number][] {
@@ -66,9 +68,8 @@ const steps = fc.record({
 describe('DistributedSortedMap', () => {
   it('behaves like a sorted array, and so do its watches and copies by prefix', { tags: 'heavy' }, async () => {
     const property = fc.asyncProperty(fc.array(steps, { minLength: 10, maxLength: 30 }), async (script) => {
-      const { parties } = await createFixture(DistributedSortedMap<number>)
-      const { resource: map } = parties[0]!
-      const watcher = parties[1]!
+      const { one, other: watcher } = await twoClients(DistributedSortedMap<number>)
+      const map = one.resource
       const model = new Model()
       const finalChecks: (() => Promise<void>)[] = []
 
@@ -79,16 +80,23 @@ describe('DistributedSortedMap', () => {
           await map.setAll(some.map((key) => [key, at]))
           if (kind === 'gap') reportGap(watcher.client)
         } else if (kind === 'read') {
-          const expected = (paging.reverse ? model.within(range).reverse() : model.within(range)).slice(0, paging.limit)
+          const inRange = model.within(range)
+          if (paging.reverse) inRange.reverse()
+          const expected = inRange.slice(0, paging.limit)
           expect(await collect(map.entries({ ...range, ...paging }))).toEqual(expected)
           expect(await collect(map.keys({ ...range, ...paging }))).toEqual(expected.map(([key]) => key))
           expect(await collect(map.values({ ...range, ...paging }))).toEqual(expected.map(([, value]) => value))
-        } else if (kind === 'removeAll') expect(await map.deleteAll(some)).toBe(some.filter((key) => model.remove(key)).length)
-        else if (kind === 'clear' && range.prefix === '') await expect(map.clear(range)).rejects.toThrow('must not be empty')
-        else if (kind === 'clear') {
+        } else if (kind === 'removeAll') {
+          const removed = some.filter((key) => model.remove(key))
+          expect(await map.deleteAll(some)).toBe(removed.length)
+        } else if (kind === 'clear' && range.prefix === '') {
+          await expect(map.clear(range)).rejects.toThrow('must not be empty')
+        } else if (kind === 'clear') {
           for (const [key] of model.within(range)) model.remove(key)
           await map.clear(range)
-        } else finalChecks.push(await follow(watcher.resource, model, range.prefix ?? ''))
+        } else {
+          finalChecks.push(await follow(watcher.resource, model, range.prefix ?? ''))
+        }
         await settled()
       }
 
@@ -130,8 +138,9 @@ describe('DistributedSortedMap', () => {
   )
 
   it.each(['', '\ud800', 7])('refuses the key %j', async (key) => {
-    const { parties } = await createFixture(DistributedSortedMap<number>)
-    await expect(parties[0]!.resource.set(key as string, 1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    const { resource: map } = await oneClient(DistributedSortedMap<number>)
+
+    await expect(map.set(key as string, 1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })
 

@@ -1,7 +1,6 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { oneClient, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { opaqueText, permanent } from '@copycat/kit'
-import { createFixture } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedSortedMap } from '../src/index.ts'
 import { Get, Increment, SetValue } from '../src/map/map-operations.ts'
@@ -15,14 +14,22 @@ describe.each([
   ['a sorted map', DistributedSortedMap<unknown> as unknown as typeof DistributedMap<string, unknown>],
 ])('increment in %s', (_, type) => {
   it('starts at 0, returns each sum once, and takes one log entry', async () => {
-    const { cluster, parties } = await createFixture(type)
+    const { cluster, one, other } = await twoClients(type)
     const { index } = cluster
-    const sums = await Promise.all(Array.from({ length: 200 }, (_, at) => parties[at % 2]!.resource.increment('n')))
+
+    const calls = Array.from({ length: 100 }, () => [one.resource.increment('n'), other.resource.increment('n')])
+    const sums = await Promise.all(calls.flat())
 
     expect(sums).toEqual(Array.from({ length: 200 }, (_, at) => at + 1))
     expect(cluster.index - index).toBe(200)
-    expect(await parties[0]!.resource.increment('n', -201)).toBe(-1)
-    expect(await parties[0]!.resource.get('n')).toBe(-1)
+  })
+
+  it('goes below zero with a negative amount', async () => {
+    const { resource: map } = await oneClient(type)
+    await map.increment('n', 200)
+
+    expect(await map.increment('n', -201)).toBe(-1)
+    expect(await map.get('n')).toBe(-1)
   })
 
   it('reads and writes integers of every size as the serializer does', async () => {
@@ -31,6 +38,7 @@ describe.each([
 
     for (const edge of edges) {
       await map.set('n', edge - 1)
+      // Adding 0 turns -0 into 0.
       for (const sum of [edge + 0, edge + 1]) {
         expect(await map.increment('n')).toBe(sum)
         expect(await map.compareAndSet('n', sum, sum)).toBe(true)
@@ -45,7 +53,6 @@ describe.each([
     'refuses the value %o, and leaves it as it is',
     async (value) => {
       const { resource: map } = await oneClient(type)
-
       await map.set('n', value)
       const before = await map.getVersioned('n')
 
@@ -56,7 +63,6 @@ describe.each([
 
   it('refuses a sum or an amount that is not a safe integer', async () => {
     const { resource: map } = await oneClient(type)
-
     await map.setAll(Object.entries({ max, min }))
 
     await expect(map.increment('max')).rejects.toMatchObject(refusal)
@@ -85,8 +91,8 @@ describe.each([
 
   it('keeps the owner of a key', async () => {
     const { one: owner, other } = await twoClients(type)
-
     await owner.resource.increment('n', 1, { persistence: 'EPHEMERAL' })
+
     await other.resource.increment('n')
     owner.client.end('expired')
 
@@ -96,14 +102,15 @@ describe.each([
   it('is seen by listeners, local copies and transactions', async () => {
     const { one, other } = await twoClients(type)
     const changes: unknown[] = []
-
     await other.resource.onChange('n', (change) => void changes.push([change.type, change.previous, change.value]))
     const copy = await other.resource.local()
+
     await one.resource.increment('n', 5)
 
     const seen: unknown[] = []
     await other.copycat.transaction(async (t) => {
-      if (seen.push(await t.on(other.resource).get('n')) === 1) await one.resource.increment('n', 2)
+      seen.push(await t.on(other.resource).get('n'))
+      if (seen.length === 1) await one.resource.increment('n', 2)
       t.on(other.resource).set('other', 1)
     })
     await settled()
@@ -123,7 +130,6 @@ it.each(['cc05', 'cd0005', 'ce00000005', 'd005', 'd10005', 'd200000005', 'ca40a0
   'increment accepts %s, which another MessagePack encoder may write for 5',
   (hex) => {
     const session = new StateMachineTester(DistributedMap.stateMachine()).register()
-
     session.submit(new SetValue({ key: 'n', value: Buffer.from(hex, 'hex'), retention: permanent }))
 
     expect(session.submit(new Increment({ key: 'n', by: 1, retention: permanent }))).toBe(6)

@@ -82,9 +82,9 @@ describe('operations of a map', () => {
         value: Buffer.from(key, 'latin1'),
         retention: permanent,
       })
-      expect(bytesOf(asBytes)).toEqual(
-        bytesOf(new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention: permanent })),
-      )
+      const asText = new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention: permanent })
+
+      expect(bytesOf(asBytes)).toEqual(bytesOf(asText))
     })
 
     fc.assert(property)
@@ -105,10 +105,11 @@ describe('operations of a map', () => {
     const property = fc.property(operation, fc.uint8Array({ maxLength: 20 }), fc.nat(300), (written, noise, at) => {
       const type = operationTypeOf(written)
       const bytes = bytesOf(written)
-      const fields = 1 + type.operation.length
+      const fieldsStart = 1 + type.operation.length
+      const noiseStart = Math.min(bytes.length, fieldsStart + at)
+      bytes.set(noise.subarray(0, bytes.length - noiseStart), noiseStart)
 
-      bytes.set(noise.subarray(0, Math.max(0, bytes.length - fields - at)), Math.min(bytes.length, fields + at))
-      const outcomes = [0, 1].map(() => {
+      const runOnNewServer = (): string => {
         const executor = new StateMachineExecutor(new MapStateMachine())
         const run = written instanceof Query ? executor.query : executor.command
         try {
@@ -117,9 +118,9 @@ describe('operations of a map', () => {
           if (!CopycatError.is(error)) throw error
           return error.message
         }
-      })
+      }
 
-      expect(outcomes[0]).toBe(outcomes[1])
+      expect(runOnNewServer()).toBe(runOnNewServer())
     })
 
     fc.assert(property, {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedMultiMap, DistributedSet, DistributedSortedMap } from '../src/index.ts'
-import { createFixture } from '@copycat/resource-manager/testing'
 import { oneClient } from '@copycat/resource-manager/test/worlds'
 
 const refused = { code: 'COPYCAT_CONFIGURATION' }
@@ -23,6 +22,7 @@ describe('a value that is missing by mistake', () => {
   ])('does not widen clear(%o) of a sorted map', async (range) => {
     const { resource: map } = await oneClient(DistributedSortedMap<number>)
     await map.setAll(Object.entries({ 'ada/1': 1, 'bob/1': 2 }))
+
     await expect(map.clear(range)).rejects.toMatchObject(refused)
     expect(await map.size()).toBe(2)
 
@@ -31,20 +31,16 @@ describe('a value that is missing by mistake', () => {
   })
 
   it('is refused by the collections that cannot narrow clear', async () => {
-    const worlds = await Promise.all([
-      createFixture(DistributedMap),
-      createFixture(DistributedSet),
-      createFixture(DistributedMultiMap),
-    ])
-    for (const { parties } of worlds)
-      await expect(parties[0]!.resource.clear({ prefix: undefined } as never)).rejects.toMatchObject(refused)
+    const clients = await Promise.all([oneClient(DistributedMap), oneClient(DistributedSet), oneClient(DistributedMultiMap)])
+
+    for (const { resource } of clients)
+      await expect(resource.clear({ prefix: undefined } as never)).rejects.toMatchObject(refused)
   })
 
   it.each([undefined, 5, { id: 1 }, 'text'])(
     'is not taken for an empty list, so replaceValues(key, %o) removes nothing',
     async (values) => {
       const { resource: map } = await oneClient(DistributedMultiMap<string, number>)
-
       await map.add('a', 1)
 
       await expect(map.replaceValues('a', values as never)).rejects.toMatchObject(refused)

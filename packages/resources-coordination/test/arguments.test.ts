@@ -1,5 +1,5 @@
 import { describeSlips } from '@copycat/resource-manager/test/options'
-import { createFixture } from '@copycat/resource-manager/testing'
+import { oneClient } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
 import { DistributedLeaderElection, DistributedLock, DistributedReadWriteLock, DistributedSemaphore } from '../src/index.ts'
 
@@ -24,8 +24,8 @@ describeSlips(DistributedSemaphore, [
 ])
 
 it('tryLock does not wait for a default timeout', async () => {
-  const { parties } = await createFixture(DistributedLock, 1)
-  const lock = parties[0]!.resource.withOptions({ timeout: 5_000 })
+  const { resource } = await oneClient(DistributedLock)
+  const lock = resource.withOptions({ timeout: 5_000 })
   await lock.lock()
 
   expect(await lock.tryLock()).toBeUndefined()

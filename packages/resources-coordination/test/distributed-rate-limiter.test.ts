@@ -1,5 +1,5 @@
-import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
+import { settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { OverloadedError } from '@copycat/protocol'
 import { TimeoutError } from '@copycat/utils'
@@ -8,22 +8,31 @@ import { DistributedRateLimiter, type RateLimit, type RateLimitOptions } from '.
 import { LocalCounter } from '../src/rate/local-counter.ts'
 import { staysWithinLimit } from './rate-model.ts'
 
+/** By then, an instance has given back the unused tokens of a block. */
+const blockLife = 1_000
+/** These calls fetch blocks of 1, 2, 4 and 8 tokens, and one of a tenth of the rest, of which they spend only one token. */
+const warmUpCalls = 16
+const unusedTokens = 7
+
 /** Two instances with the same limit, by default 100 tokens in 10 seconds. */
 async function open(options: Partial<RateLimitOptions> = {}) {
-  const { cluster, parties } = await createFixture(DistributedRateLimiter)
-  const [one, other] = parties.map(({ resource }) => resource.of('api', { max: 100, duration: 10_000, ...options }))
+  const { cluster, one, other } = await twoClients(DistributedRateLimiter)
+  const rule = { max: 100, duration: 10_000, ...options }
   const pass = async (milliseconds: number): Promise<void> => {
     cluster.advance(milliseconds)
     await settled()
   }
 
-  return { cluster, one: one!, other: other!, pass, ...parties[0]! }
+  return { ...one, cluster, one: one.resource.of('api', rule), other: other.resource.of('api', rule), pass }
 }
 
 /** Makes calls one after the other. Returns how many were allowed. */
 async function allowedOf(limit: RateLimit, calls: number): Promise<number> {
   let allowed = 0
-  for (let call = 0; call < calls; call++) if ((await limit.take('ada')).allowed) allowed += 1
+  for (let call = 0; call < calls; call++) {
+    const result = await limit.take('ada')
+    if (result.allowed) allowed += 1
+  }
   return allowed
 }
 
@@ -61,18 +70,20 @@ describe('DistributedRateLimiter', () => {
     const { one, other, resource, pass } = await open({ max: 3 })
     expect(await one.take('ada', { cost: 2 })).toEqual({ allowed: true, remaining: 1, retryAfter: 0, isUnreachable: false })
 
+    // The rest of the window, plus one of its hundred steps.
+    const retryAfter = 6_100
     await pass(4_000)
     expect(await other.take('ada', { cost: 2 })).toEqual({
       allowed: false,
       remaining: 1,
-      retryAfter: 6_100,
+      retryAfter,
       isUnreachable: false,
     })
     expect(await other.take('ada')).toMatchObject({ allowed: true, remaining: 0 })
     expect(await other.take('bob')).toMatchObject({ allowed: true, remaining: 2 })
     expect(await resource.of('login', { max: 3, duration: 10_000 }).take('ada')).toMatchObject({ allowed: true, remaining: 2 })
 
-    await pass(6_099)
+    await pass(retryAfter - 1)
     expect(await other.take('ada', { cost: 2 })).toMatchObject({ allowed: false, retryAfter: 1 })
 
     await pass(1)
@@ -87,9 +98,15 @@ describe('DistributedRateLimiter', () => {
       return cluster.index - index
     }
 
-    expect(await entriesOf(async () => expect(await allowedOf(one, 10_000)).toBe(10_000))).toBe(14)
+    // The blocks double in size, and 2 ** 14 is more than 10,000.
+    const entriesWhileBusy = await entriesOf(async () => {
+      expect(await allowedOf(one, 10_000)).toBe(10_000)
+    })
+    expect(entriesWhileBusy).toBe(14)
+
     expect(await allowedOf(one, 90_001)).toBe(90_000)
     expect(await entriesOf(() => allowedOf(one, 1_000))).toBe(0)
+
     for (let call = 0; call < 3; call++) {
       expect(await entriesOf(() => one.take('bob'))).toBe(1)
       // The one entry is the tick.
@@ -100,6 +117,7 @@ describe('DistributedRateLimiter', () => {
   it('serves the calls that wait together with one request', async () => {
     const { cluster, one } = await open()
     const { index } = cluster
+
     const results = await Promise.all(Array.from({ length: 150 }, () => one.take('ada')))
 
     expect(results.map(({ allowed }) => allowed)).toEqual(Array.from({ length: 150 }, (_, call) => call < 100))
@@ -109,23 +127,23 @@ describe('DistributedRateLimiter', () => {
   it.each(['ends', 'drains'])('gives unused tokens to a refused instance when their block or client %s', async (how) => {
     const { one, other, client, pass } = await open()
 
-    // Blocks of 1, 2, 4 and 8 tokens, and one of a tenth of the rest.
-    expect(await allowedOf(one, 16)).toBe(16)
-    expect(await allowedOf(other, 100)).toBe(100 - 15 - 8)
+    expect(await allowedOf(one, warmUpCalls)).toBe(warmUpCalls)
+    expect(await allowedOf(other, 100)).toBe(100 - warmUpCalls - unusedTokens)
 
     if (how === 'drains') client.drain()
-    await pass(how === 'drains' ? 0 : 1_000)
-    expect(await allowedOf(other, 100)).toBe(7)
+    await pass(how === 'drains' ? 0 : blockLife)
+    expect(await allowedOf(other, 100)).toBe(unusedTokens)
   })
 
   it('ends the refusals of all instances with a reset, and takes no tokens back that were granted before it', async () => {
     const { one, other, pass } = await open()
-    await allowedOf(one, 16)
+    await allowedOf(one, warmUpCalls)
     await allowedOf(other, 100)
+
     await other.reset('ada')
     expect(await allowedOf(other, 101)).toBe(100)
 
-    await pass(1_000)
+    await pass(blockLife)
     expect(await allowedOf(one, 1)).toBe(0)
     expect(await allowedOf(other, 1)).toBe(0)
 
@@ -200,17 +218,18 @@ describe('DistributedRateLimiter', () => {
 
     for (let key = 0; key < keys; key++) isAllowed(key)
 
-    expect(isAllowed(0)).toBe(false)
-    expect(isAllowed(keys)).toBe(true)
-    expect(isAllowed(0.02 * keys)).toBe(false)
-    expect(isAllowed(0)).toBe(true)
+    expect(isAllowed(0), 'the oldest key is still counted').toBe(false)
+    expect(isAllowed(keys), 'one key too many').toBe(true)
+    expect(isAllowed(0.02 * keys), 'only a few keys are evicted').toBe(false)
+    expect(isAllowed(0), 'the oldest key is forgotten').toBe(true)
   })
 
   it('counts fewer keys by itself if each has many calls', { tags: 'heavy' }, () => {
     const counter = new LocalCounter({ max: 20, duration: 1_000 })
     for (let key = 0; key < 9_000; key++) for (let call = 0; call < 20; call++) counter.take(String(key), 1, call)
 
-    expect(['8999', '0'].map((key) => counter.take(key, 1, 20).allowed)).toEqual([false, true])
+    expect(counter.take('8999', 1, 20).allowed, 'the newest key is counted').toBe(false)
+    expect(counter.take('0', 1, 20).allowed, 'the oldest key is forgotten').toBe(true)
   })
 
   it.each([
@@ -227,8 +246,11 @@ describe('DistributedRateLimiter', () => {
       const { cluster, parties } = await createFixture(DistributedRateLimiter, instances)
       const limits = parties.map(({ resource }) => resource.of('api', { max, duration: 60_000 }))
       const start = cluster.time
+      const callsPerWindow = 0.97 * max
+
       for (let call = 0; call < 3 * max; call++) {
-        cluster.advance(start + Math.ceil((call * 60_000) / (0.97 * max)) - cluster.time)
+        const dueAt = start + Math.ceil((call * 60_000) / callsPerWindow)
+        cluster.advance(dueAt - cluster.time)
         expect(await limits[call % instances]!.take('ada'), `call ${call}`).toMatchObject({ allowed: true })
       }
     },
@@ -245,13 +267,13 @@ describe('DistributedRateLimiter', () => {
 
   it('never gives tokens back twice after an unknown outcome', async () => {
     const { client, one, other, pass } = await open()
+    await allowedOf(one, warmUpCalls)
 
-    await allowedOf(one, 16)
     client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
-    await pass(1_000)
-    await pass(1_000)
+    await pass(blockLife)
+    await pass(blockLife)
 
-    expect(await allowedOf(other, 100)).toBe(84)
+    expect(await allowedOf(other, 100)).toBe(100 - warmUpCalls)
   })
 
   it('spends nothing for a call that was cancelled', async () => {
@@ -271,8 +293,8 @@ describe('DistributedRateLimiter', () => {
 
   it('rejects calls when its client is lost, because nothing would ever count them again', async () => {
     const { client, one } = await open()
+    await allowedOf(one, warmUpCalls)
 
-    await allowedOf(one, 16)
     client.end('expired')
 
     await expect(one.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
@@ -280,23 +302,34 @@ describe('DistributedRateLimiter', () => {
 
   it('stops spending when the resource is deleted', async () => {
     const { other, copycat } = await open()
+    await allowedOf(other, warmUpCalls)
 
-    await allowedOf(other, 16)
     await copycat.delete('/it')
     await settled()
 
     await expect(other.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
-  it('refuses rules, keys and costs that make no sense', async () => {
-    const { one, resource } = await open()
+  it('refuses rules that make no sense', async () => {
+    const { resource } = await open()
     const rule = { max: 1, duration: 1_000 }
 
     for (const wrong of [{ max: 0 }, { duration: 99 }, { duration: undefined }, { onUnreachable: 'wait' }, { window: 1 }])
       expect(() => resource.of('api', { ...rule, ...wrong } as never)).toThrow(Object.keys(wrong)[0])
+  })
 
-    const calls = [one.take(7 as never), one.take('x'.repeat(1_025)), one.take('\ud800'), one.take('ada', { cost: 101 })]
-    for (const call of [...calls, one.take('ada', { cost: 0 }), one.reset('ada', { timeOut: 1 } as never)])
-      await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+  it('refuses keys, costs and options that make no sense', async () => {
+    const { one } = await open()
+
+    const calls = [
+      one.take(7 as never),
+      one.take('x'.repeat(1_025)),
+      one.take('\ud800'),
+      one.take('ada', { cost: 101 }),
+      one.take('ada', { cost: 0 }),
+      one.reset('ada', { timeOut: 1 } as never),
+    ]
+
+    for (const call of calls) await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })

@@ -53,11 +53,16 @@ describe('DistributedTopic', () => {
   it('keeps the order of the messages of one session, which gets them too', async () => {
     const one = await oneClient(DistributedTopic<{ n: number }>)
     const received: number[] = []
-
     await one.resource.onMessage(({ n }) => received.push(n))
+
     await Promise.all(Array.from({ length: 100 }, (_, n) => one.resource.publish({ n })))
 
     expect(received).toEqual(Array.from({ length: 100 }, (_, n) => n))
+  })
+
+  it('refuses a message that cannot be serialized', async () => {
+    const one = await oneClient(DistributedTopic<{ n: number }>)
+
     await expect(one.resource.publish((() => 0) as never)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })
 })

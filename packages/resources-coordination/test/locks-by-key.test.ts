@@ -37,8 +37,8 @@ describe('the lock of a key', () => {
   it('is granted in the order of the requests, with aborted calls and lost sessions', () => behavesAsAList(keyedLock))
 
   it('names its key in a timeout', async () => {
-    const { cluster, parties } = await createFixture(DistributedLock)
-    const lock = parties[0]!.resource.forKey('order-17').withOptions({})
+    const { cluster, resource } = await oneClient(DistributedLock)
+    const lock = resource.forKey('order-17').withOptions({})
     await lock.lock()
 
     const waiting = lock.withLock(() => undefined, { timeout: 100 })
@@ -48,20 +48,27 @@ describe('the lock of a key', () => {
     await expect(waiting).rejects.toThrow('lock of key "order-17" on /it: the request is still waiting')
   })
 
-  it('is independent of other keys and of the lock without a key', async () => {
+  it('can be held beside any other key and the lock without a key', async () => {
     const { one, other } = await twoClients(DistributedLock)
     const keys = ['a', 'b', '', '\ud800', '\ud801', 'é'.repeat(20_000)]
-    const handles = [await one.resource.lock()]
+    await one.resource.lock()
 
-    for (const key of keys) handles.push((await one.resource.forKey(key).tryLock())!)
+    for (const key of keys) expect(await one.resource.forKey(key).tryLock()).toBeDefined()
     for (const key of keys) expect(await other.resource.forKey(key).tryLock()).toBeUndefined()
+  })
 
+  it('has its own holders and waiters', async () => {
+    const { one, other } = await twoClients(DistributedLock)
+    const holdOfPlain = await one.resource.lock()
+    const holdOfA = await one.resource.forKey('a').lock()
+    const holdOfB = await one.resource.forKey('b').lock()
+    await one.resource.forKey('').lock()
     const a = other.resource.forKey('a')
     const b = other.resource.forKey('b')
     const next = a.lock()
 
-    await handles[0]!.release()
-    await handles[2]!.release()
+    await holdOfPlain.release()
+    await holdOfB.release()
     expect(await a.isLocked()).toBe(true)
     expect(await b.isLocked()).toBe(false)
     expect(await other.resource.isLocked()).toBe(false)
@@ -69,10 +76,10 @@ describe('the lock of a key', () => {
     expect(await a.waiting()).toBe(1)
     expect(await b.waiting()).toBe(0)
     expect(await other.resource.waiting()).toBe(0)
-    expect(await a.holders()).toEqual([{ token: handles[1]!.token, session: one.client.session }])
+    expect(await a.holders()).toEqual([{ token: holdOfA.token, session: one.client.session }])
     expect(await b.holders()).toEqual([])
 
-    await handles[1]!.release()
+    await holdOfA.release()
     await next
     await a.unlock()
     expect(await a.isLocked()).toBe(false)
@@ -97,6 +104,7 @@ describe('the lock of a key', () => {
 
   it.each([17, undefined, null, {}])('refuses the key %o', async (key) => {
     const { resource } = await oneClient(DistributedLock)
+
     expect(() => resource.forKey(key as string)).toThrow('must be a string')
   })
 

@@ -27,6 +27,8 @@ import {
 import { ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
 
 const huge = Number.MAX_SAFE_INTEGER
+const forever = -1
+const unknownRequest = 77
 
 const tokens = { name: 'n', key: 'k', max: 2, duration: 1_000, life: 100, least: 2, needed: 2, wanted: 0 }
 
@@ -39,13 +41,13 @@ const permitOperations = (
   create,
   before: [
     ...(resizable ? [new SetPermits({ permits: 2, ifUnset: true })] : []),
-    new Acquire({ request: 1, permits: resizable ? 2 : most, wait: -1, data: '' }),
-    new Acquire({ request: 2, permits: 1, wait: -1, data: '' }),
+    new Acquire({ request: 1, permits: resizable ? 2 : most, wait: forever, data: '' }),
+    new Acquire({ request: 2, permits: 1, wait: forever, data: '' }),
   ],
   refused: {
-    'no permits': new Acquire({ request: 9, permits: 0, wait: -1, data: '' }),
-    'more permits than there can be': new Acquire({ request: 9, permits: most + 1, wait: -1, data: '' }),
-    'an enormous number of permits': new Acquire({ request: 9, permits: huge, wait: -1, data: '' }),
+    'no permits': new Acquire({ request: 9, permits: 0, wait: forever, data: '' }),
+    'more permits than there can be': new Acquire({ request: 9, permits: most + 1, wait: forever, data: '' }),
+    'an enormous number of permits': new Acquire({ request: 9, permits: huge, wait: forever, data: '' }),
     'an enormous wait': new Acquire({ request: 9, permits: 1, wait: huge - 1, data: '' }),
     'a number beyond 2^53': rawOperation(new Acquire({ request: 9, permits: 1, wait: 0, data: '' }), ...tooManyBytes),
     'a request that is cut short': rawOperation(new Acquire({ request: 9, permits: 1, wait: 0, data: '' }), 1),
@@ -59,7 +61,7 @@ const permitOperations = (
         }
       : { 'other permits': new AddPermits(1), 'first permits': new SetPermits({ permits: 1, ifUnset: true }) }),
   },
-  noOps: [new Release(77), new Release(huge)],
+  noOps: [new Release(unknownRequest), new Release(huge)],
   probe: resizable ? new Permits('') : new Holders(''),
 })
 
@@ -76,21 +78,21 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
       'left-over bytes': rawOperation(new Arrive(1), 1, 1),
       'no request': rawOperation(new Arrive(1)),
     },
-    noOps: [new LeaveBarrier(77), new HasArrived(huge), new SetParties({ parties: huge, ifUnset: true })],
+    noOps: [new LeaveBarrier(unknownRequest), new HasArrived(huge), new SetParties({ parties: huge, ifUnset: true })],
     probe: new BarrierState(),
   },
   'a latch': {
     create: () => DistributedCountDownLatch.stateMachine(),
     before: [new TrySetCount(2), new AwaitOpen(1)],
     refused: { 'no count': new TrySetCount(0), 'a negative count': rawOperation(new TrySetCount(1), ...tooManyBytes) },
-    noOps: [new LeaveLatch(77), new TrySetCount(huge)],
+    noOps: [new LeaveLatch(unknownRequest), new TrySetCount(huge)],
     probe: new GetCount(),
   },
   'a group': {
     create: () => DistributedGroup.stateMachine(),
     before: [new Join({ request: 1, metadata: new Uint8Array(1) })],
     refused: { 'metadata that is cut short': rawOperation(new Join({ request: 1, metadata: new Uint8Array() }), 1, 200, 1) },
-    noOps: [new Leave(77), new Unsubscribe(huge)],
+    noOps: [new Leave(unknownRequest), new Unsubscribe(huge)],
     probe: new Members(),
   },
   'a rate limiter': {
@@ -116,7 +118,7 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
     create: () => DistributedTopic.stateMachine(),
     before: [new Subscribe({ id: 1, topic: '' })],
     refused: { 'a subscription that is cut short': rawOperation(new Subscribe({ id: 1, topic: '' }), 1, 100) },
-    noOps: [new Unsubscribe(77)],
+    noOps: [new Unsubscribe(unknownRequest)],
     probe: new Publish(Uint8Array.of(1)),
   },
 }
@@ -131,9 +133,11 @@ describe('Malformed operations of other software', () => {
     const holder = tester.register()
     const waiting = tester.register()
     const hostile = tester.register()
+    holder.submit(new Acquire({ request: 1, permits: 1, wait: forever, data: '' }))
+    const answer = waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))
+    // The answer to a request that has to wait is twice its token.
+    const token = answer! / 2
 
-    holder.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
-    const token = (waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))! - 0) / 2
     expect(() => hostile.submit(new WaitOver(token))).toThrow('clients cannot send')
 
     holder.submit(new Release(1))

@@ -1,6 +1,6 @@
 import { OverloadedError } from '@copycat/protocol'
 import { dropEvents, oneClient, reportGap, settled, twoClients } from '@copycat/resource-manager/test/worlds'
-import { type StateMachineClient } from '@copycat/resource-manager/testing'
+import type { StateMachineClient } from '@copycat/resource-manager/testing'
 import { TimeoutError } from '@copycat/utils'
 import { ResourceClient } from '@copycat/core'
 import { Serializer } from '@copycat/serializer'

@@ -21,17 +21,21 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
   const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
   const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
   const received: string[] = []
-
   await topic.onMessage((message) => received.push(message), { onGap: () => received.push('gap') })
 
   const pass = async (seconds: number): Promise<void> => {
-    for (let step = 0; step < 10 * seconds; step++) await nextTurn(client.cluster.advance(100))
+    for (let step = 0; step < 10 * seconds; step++) {
+      client.cluster.advance(100)
+      await nextTurn()
+    }
   }
 
   const submit = client.submitCommand.bind(client)
   let renewals = 0
   const spy = vi.spyOn(client, 'submitCommand').mockImplementation((write, decode) => {
-    if (++renewals < 100) fail(client)
+    renewals += 1
+    // Without this bound, a client that does not back off would hang the test.
+    if (renewals < 100) fail(client)
     return submit(write, decode)
   })
 
@@ -49,8 +53,8 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
 it('subscriptions that back off are not renewed all at once, so that their confirmations do not cause the next gap', async () => {
   const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
   const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
-
   for (let count = 0; count < 3; count++) await topic.onMessage(() => {})
+
   let now = 0
   const renewedAt: number[] = []
   vi.spyOn(client, 'submitCommand').mockImplementation(() => {
@@ -59,8 +63,11 @@ it('subscriptions that back off are not renewed all at once, so that their confi
   })
 
   reportGap(client)
-  for (; now < 1_000; now += 10) await nextTurn(client.cluster.advance(10))
-  const afterBackoff = renewedAt.filter((time) => time > 0).slice(0, 3)
+  for (; now < 1_000; now += 10) {
+    client.cluster.advance(10)
+    await nextTurn()
+  }
 
+  const afterBackoff = renewedAt.filter((time) => time > 0).slice(0, 3)
   expect(new Set(afterBackoff).size).toBe(3)
 })

@@ -7,6 +7,8 @@ import { ResetKey, ReturnTokens, TakeTokens, type TokenRequest } from '../src/ra
 import { TokenStateMachine } from '../src/rate/token-state-machine.ts'
 
 const request = { name: 'api', key: 'k', max: 1_000, duration: 1_000, life: 100, least: 1, needed: 1, wanted: 0 }
+/** A token comes back a window after the end of its block. */
+const tokenLife = request.life + request.duration
 
 function open() {
   const machine = new TokenStateMachine()
@@ -52,7 +54,7 @@ describe('the state machine of a rate limiter', () => {
     tester.advance(500)
 
     take()
-    tester.advance(1_099)
+    tester.advance(tokenLife - 1)
     expect(keys()).toBe(1)
 
     tester.advance(1_000)
@@ -62,10 +64,11 @@ describe('the state machine of a rate limiter', () => {
   it('removes many keys in slices, and then takes no more memory than at first', { tags: 'heavy' }, () => {
     const { machine, tester, fill, keys } = open()
     const bytes = memoryOf(Reflect.get(machine, 'table'))
-
+    const keysPerSlice = 1_000
     fill(2_500, 'key ')
-    tester.advance(1_100)
-    expect(keys()).toBe(1_500)
+
+    tester.advance(tokenLife)
+    expect(keys()).toBe(2_500 - keysPerSlice)
 
     for (let slice = 0; slice < 2; slice++) tester.advance(1)
     expect(keys()).toBe(0)
@@ -74,11 +77,11 @@ describe('the state machine of a rate limiter', () => {
 
   it('removes keys on time after the window of their limit was shortened', () => {
     const { tester, take, fill, keys } = open()
-
     take({ duration: 86_400_000 })
     take()
     fill(10, 'key ')
-    tester.advance(1_100)
+
+    tester.advance(tokenLife)
 
     expect(keys()).toBe(1)
   })
@@ -87,7 +90,9 @@ describe('the state machine of a rate limiter', () => {
     const { take } = open()
     for (let call = 0; call < 1_000; call++) take({ life: 10 * call })
 
-    expect(take()).toMatchObject({ remaining: 0, retryAfter: 1_000 + 10 * 600 })
+    // The account keeps the latest 400 slots, and earlier tokens come back with the first of those.
+    const firstKeptCall = 1_000 - 400
+    expect(take()).toMatchObject({ remaining: 0, retryAfter: request.duration + 10 * firstKeptCall })
   })
 })
 
@@ -99,9 +104,9 @@ describe('a rate limiter that is over quota', () => {
   ])('does not grow by %s, and evicts no more than it must (Z32)', (_, changes) => {
     const { machine, tester, take, fill } = open()
     const bytes = (): number => memoryOf(Reflect.get(machine, 'table'))
-
     fill(3_000, 'key ')
     const before = bytes()
+
     tester.isOverQuota = true
     for (let call = 0; call < 300; call++) take(changes(call))
 
@@ -140,6 +145,7 @@ describe('a rate limiter that is over quota', () => {
   it('uses the space of keys that have gone before it evicts one, and grows again after the alarm', () => {
     const { machine, tester, session, fill, keys } = open()
     fill(1_500, 'old ')
+
     tester.isOverQuota = true
     fill(1, 'one ')
     expect(machine.problems()).toMatchObject([
@@ -159,7 +165,6 @@ describe('a rate limiter that is over quota', () => {
 
   it('evicts the same keys after a snapshot', { tags: 'heavy' }, () => {
     const { tester, fill } = open()
-
     fill(1_100, 'old ')
     tester.isOverQuota = true
     fill(10, 'new ')
@@ -177,11 +182,13 @@ it.each(['k', 'k'.repeat(1_000), '€'.repeat(1_000)])(
   (text) => {
     const table = new AccountTable()
     const limit = limitId('api', 60_000)
-
     table.addLimit(limit)
+
     for (let key = 0; key < 1_100; key++)
       table.set(`${key}${text}`, { since: key, slots: [[2 ** 40, 1]], refused: [1], position: table.nextPosition(limit) })
 
-    expect(table.memoryBytes() / memoryOf(table.parts)).toSatisfy((ratio: number) => ratio >= 1 && ratio < 1.25)
+    const ratio = table.memoryBytes() / memoryOf(table.parts)
+    expect(ratio).toBeGreaterThanOrEqual(1)
+    expect(ratio).toBeLessThan(1.25)
   },
 )

@@ -1,7 +1,7 @@
 import type { OperationOptions } from '@copycat/core'
 import { dropEvents, oneClient, reportGap, settled, threeClients, twoClients } from '@copycat/resource-manager/test/worlds'
 import { OverloadedError } from '@copycat/protocol'
-import { type StateMachineClient } from '@copycat/resource-manager/testing'
+import type { StateMachineClient } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedBarrier, DistributedCountDownLatch, DistributedLeaderElection, DistributedLock } from '../src/index.ts'
 

@@ -1,18 +1,17 @@
-import { settled } from '@copycat/resource-manager/test/worlds'
-import { createFixture } from '@copycat/resource-manager/testing'
+import { settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
 
 const notStarted = { code: 'COPYCAT_CLOSED', outcome: 'not-applied' }
 
 async function openDraining() {
-  const { parties } = await createFixture(DistributedLock)
-  const { client, resource: lock } = parties[0]!
+  const { one, other } = await twoClients(DistributedLock)
+  const { client, resource: lock } = one
   const stopping = new AbortController()
   vi.spyOn(client, 'stopping', 'get').mockReturnValue(stopping.signal)
   client.drain()
 
-  return { client, lock, otherLock: parties[1]!.resource, stopping }
+  return { client, lock, otherLock: other.resource, stopping }
 }
 
 describe('withLock during a drain', () => {

@@ -12,6 +12,23 @@ interface Order {
 const newProject = useProjects()
 const patiently = { timeout: 90_000, interval: 100 }
 
+/** The orders that a program has printed as acknowledged. */
+function placedBy({ stdout }: Program): { id: string; price: number; receipt: string }[] {
+  const lines = stdout.matchAll(/^placed (\S+) (\d) (\S{36})$/gm)
+  return Array.from(lines, ([, id, price, receipt]) => ({ id: id!, price: Number(price), receipt: receipt! }))
+}
+
+async function readOrders(program: Program): Promise<Map<string, Order>> {
+  const rows = new Map<string, Order>()
+  for (;;) {
+    const lastId = [...rows.keys()].at(-1) ?? ''
+    const page = await program.ask<[string, Order][]>('page', lastId)
+    if (page.length === 0) return rows
+
+    for (const [id, order] of page) rows.set(id, order)
+  }
+}
+
 it(
   'three processes under load lose no call and repeat none through deploys, a rollback and kills',
   { timeout: 600_000 },
@@ -20,8 +37,7 @@ it(
     const ports = await freePorts(3)
     const all: Program[] = []
     const running = new Map<number, { program: Program; release: number }>()
-    const placed = (programs: readonly Program[] = all): string[][] =>
-      programs.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^placed (\S+) (\d) (\S{36})$/gm), (match) => match.slice(1)))
+    const placed = () => all.flatMap(placedBy)
     const member = (id: number): Program => running.get(id)!.program
 
     async function start(id: number, { release }: { release: number }): Promise<void> {
@@ -30,7 +46,7 @@ it(
       all.push(program)
       running.set(id, { program, release })
 
-      await expect.poll(() => placed([program]).length, patiently).toBeGreaterThan(5)
+      await expect.poll(() => placedBy(program).length, patiently).toBeGreaterThan(5)
     }
 
     async function deploy(id: number, { release }: { release: number }): Promise<void> {
@@ -86,15 +102,12 @@ it(
     await deploy(1, { release: 3 })
 
     await Promise.all([1, 2, 3].map((id) => member(id).ask('stop')))
-    const rows = new Map<string, Order>()
-    for (let size = -1; size < rows.size;) {
-      size = rows.size
-      for (const [id, order] of await member(1).ask<[string, Order][]>('page', [...rows.keys()].at(-1) ?? '')) rows.set(id, order)
-    }
+    const rows = await readOrders(member(1))
 
     const acknowledged = placed()
-    expect(acknowledged.map(([id]) => [id, String(rows.get(id!)?.price), rows.get(id!)?.receipt])).toEqual(acknowledged)
-    expect(new Set(acknowledged.map(([, price]) => price))).toEqual(new Set(['1', '2']))
+    const stored = acknowledged.map(({ id }) => ({ id, price: rows.get(id)?.price, receipt: rows.get(id)?.receipt }))
+    expect(stored).toEqual(acknowledged)
+    expect(new Set(acknowledged.map(({ price }) => price))).toEqual(new Set([1, 2]))
     expect([...rows.values()].filter(({ times }) => times !== 1)).toEqual([])
 
     const rejected = all.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^failed (\S+) not-applied/gm), (match) => match[1]!))

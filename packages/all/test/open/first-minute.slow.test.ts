@@ -19,8 +19,8 @@ async function resumeAfterSignal(program: Program): Promise<void> {
 describe('a file of six lines', { timeout }, () => {
   it('runs a job without any variable, prints one calm line, and ends by Ctrl+C', async () => {
     const project = newProject()
-
-    expect(readFileSync(join(project.folder, 'first-job.mjs'), 'utf8').trimEnd().split('\n')).toHaveLength(6)
+    const source = readFileSync(join(project.folder, 'first-job.mjs'), 'utf8')
+    expect(source.trimEnd().split('\n')).toHaveLength(6)
 
     for (let start = 1; start <= 2; start++) {
       const program = project.run('first-job.mjs')
@@ -58,13 +58,8 @@ describe('a file of six lines', { timeout }, () => {
     await expect.poll(mails, { timeout }).toBe(5)
 
     for (const program of programs) await program.prints(/^Copycat is/m)
-    expect(programs.map(({ stderr }) => /^Copycat is (a client|member \d), because/m.exec(stderr)?.[1])).toEqual([
-      'a client',
-      'member 1',
-      'member 2',
-      'member 3',
-      'a client',
-    ])
+    const roles = programs.map(({ stderr }) => /^Copycat is (a client|member \d), because/m.exec(stderr)?.[1])
+    expect(roles).toEqual(['a client', 'member 1', 'member 2', 'member 3', 'a client'])
     expect(programs[1]!.stderr).toMatch(/bootstrapped the new cluster (\w{32}) .* COPYCAT_CLUSTER_ID=\1/)
   })
 })
@@ -92,16 +87,18 @@ describe('a mistake in the variables', { timeout }, () => {
     const project = newProject()
     const ports = await freePorts(2)
     const first = project.start(deployed(ports, 1))
-
     await first.prints(/^Copycat is still opening; member 1 is waiting for member 2 to bootstrap the cluster$/m)
-    await project
-      .start(deployed(ports, 1))
-      .prints(/is a client, because process \d+ is running member 1 in .*; it does not add a member/)
-    const twice = project.start({ ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' })
 
+    // The same id with the same directory.
+    const beside = project.start(deployed(ports, 1))
+    await beside.prints(/is a client, because process \d+ is running member 1 in .*; it does not add a member/)
+
+    // The same id with the directory that is meant for member 2.
+    const twice = project.start({ ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' })
     expect(await twice.ended).toBe(1)
     expect(twice.stderr).toMatch(/Is another process running with COPYCAT_ID=1\?.*EADDRINUSE/)
 
+    // The right id, after that mistake has marked the directory.
     await project.start(deployed(ports, 2)).prints(/belongs to member 1, not to member 2.*has never been part of a cluster/)
     project.loseDisk(2)
     await project.open(deployed(ports, 2))
@@ -112,10 +109,13 @@ describe('SIGTERM', { timeout }, () => {
   it('waits for the running job, begins no other, and then ends the process without a stack trace', async () => {
     const project = newProject()
     const program = await project.open()
-
-    for (const [command, argument] of [['holdJobs'], ['add', 500], ['add', 0], ['work'], ['loop']] as const)
-      await program.ask(command, argument)
+    await program.ask('holdJobs')
+    await program.ask('add', 500)
+    await program.ask('add', 0)
+    await program.ask('work')
+    await program.ask('loop')
     await program.prints(/job began/)
+
     program.child.kill('SIGTERM')
     await resumeAfterSignal(program)
 
@@ -129,10 +129,12 @@ describe('SIGTERM', { timeout }, () => {
 
   it('leaves the end to an application with a listener of its own, whose calls keep working', async () => {
     const program = await newProject().open()
-    for (const [command, argument] of [['listen'], ['holdJobs'], ['add', 1_000], ['work']] as const)
-      await program.ask(command, argument)
-
+    await program.ask('listen')
+    await program.ask('holdJobs')
+    await program.ask('add', 1_000)
+    await program.ask('work')
     await program.prints(/job began/)
+
     program.child.kill('SIGTERM')
     await program.prints(/own listener/)
     await program.ask('add', 0)
@@ -157,9 +159,11 @@ describe('SIGTERM', { timeout }, () => {
     const project = newProject()
     const member = await project.open()
     const client = await project.open()
-
-    for (const [command, argument] of [['holdJobs'], ['add', 1_000], ['work']] as const) await client.ask(command, argument)
+    await client.ask('holdJobs')
+    await client.ask('add', 1_000)
+    await client.ask('work')
     await client.prints(/job began/)
+
     for (const { child } of [member, client]) child.kill('SIGTERM')
     await resumeAfterSignal(client)
 
@@ -181,7 +185,9 @@ describe("thread: 'worker'", { timeout }, () => {
 
     const blocked = member.ask('block', 60_000).catch(() => undefined)
     for (const ticket of [2, 3, 4]) expect(await client.ask('ticket')).toBe(ticket)
-    expect(await Promise.race([blocked.then(() => 'free'), client.ask('role')])).toBe('client')
+
+    const firstAnswer = await Promise.race([blocked.then(() => 'free'), client.ask('role')])
+    expect(firstAnswer).toBe('client')
   })
 
   it('runs from a bundle without node_modules, by the recipe of the manual', async () => {

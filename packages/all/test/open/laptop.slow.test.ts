@@ -16,8 +16,8 @@ describe('on a laptop', { timeout }, () => {
   it('tests do not reach the development server', async () => {
     const project = newProject()
     const server = await project.open()
-
     await server.ask('work')
+
     await promisify(execFile)(process.execPath, ['--test', 'mails.node-test.mjs'], { cwd: project.folder, env: {} })
 
     expect(server.stdout).toBe('ready\n')
@@ -27,7 +27,6 @@ describe('on a laptop', { timeout }, () => {
     const original = newProject()
     const copy = newProject()
     const first = await original.open()
-
     await first.ask('put', 'who', 'original')
     const filter = (path: string): boolean => !/lock\.\w+$/.test(path)
     cpSync(join(original.folder, '.copycat'), join(copy.folder, '.copycat'), { recursive: true, filter })
@@ -66,10 +65,10 @@ describe('on a laptop', { timeout }, () => {
   it("a script in a subfolder joins the project's cluster, and says which process runs its handlers", async () => {
     const project = newProject()
     const subfolder = join(project.folder, 'scripts')
-
     mkdirSync(subfolder)
     writeFileSync(join(project.folder, 'package.json'), '{}')
     const server = await project.open({}, { hasTickets: true })
+
     const script = new Program(subfolder, '../remote.mjs', { OPTIONS: '{ "hasTickets": true }' })
     await script.prints(/^ready$/m)
 
@@ -87,11 +86,10 @@ describe('on a laptop', { timeout }, () => {
     server.child.kill('SIGSTOP')
 
     const lock = join(project.folder, '.copycat/lock')
-    const owner = JSON.stringify({
-      ...(JSON.parse(readFileSync(lock, 'utf8').slice(0, -9)) as object),
-      networkNamespace: 'other',
-    })
+    const withoutChecksum = readFileSync(lock, 'utf8').slice(0, -' 00000000'.length)
+    const owner = JSON.stringify({ ...(JSON.parse(withoutChecksum) as object), networkNamespace: 'other' })
     writeFileSync(lock, `${owner} ${crc32(owner).toString(16).padStart(8, '0')}`)
+
     const second = project.start()
 
     expect(await second.ended).toBe(1)
@@ -102,14 +100,17 @@ describe('on a laptop', { timeout }, () => {
 
 describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed terminal,', { timeout }, (signal) => {
   it.each([
-    ['by default', 'role', signal],
-    ['with drainOnSignals', 'drainOnSignals', 0],
-  ])('lets the running job finish %s', async (_name, first, end) => {
+    { how: 'by default', setUp: undefined, end: signal },
+    { how: 'with drainOnSignals', setUp: 'drainOnSignals', end: 0 },
+  ])('lets the running job finish $how', async ({ setUp, end }) => {
     const project = newProject()
     const program = await project.open({}, { drainTimeout: 60_000 })
-
-    for (const [command, argument] of [[first], ['holdJobs'], ['add', 0], ['work']] as const) await program.ask(command, argument)
+    if (setUp !== undefined) await program.ask(setUp)
+    await program.ask('holdJobs')
+    await program.ask('add', 0)
+    await program.ask('work')
     await program.prints(/job began/)
+
     program.child.kill(signal)
     await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
 
@@ -121,9 +122,10 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
 
   it('is left to an application that listens for it', async () => {
     const program = await newProject().open()
+    await program.ask('drainOnSignals')
+    await program.ask('listen', signal)
+    await program.ask('work')
 
-    for (const [command, argument] of [['drainOnSignals'], ['listen', signal], ['work']] as const)
-      await program.ask(command, argument)
     program.child.kill(signal)
     await program.prints(/own listener/)
     await program.ask('add', 0)
