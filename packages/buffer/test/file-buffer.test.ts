@@ -50,7 +50,8 @@ describe('FileBuffer', () => {
 
     first.close()
 
-    expect([...readFileSync(path).subarray(0, 6)]).toEqual([4, 107, 101, 112, 116, 0])
+    // The length, the text, and the zeros that fill the page.
+    expect(readFileSync(path, 'latin1').slice(0, 6)).toBe('\u0004kept\0')
     expect(FileBuffer.allocate(path).readString()).toBe('kept')
   })
 
@@ -72,10 +73,9 @@ describe('FileBuffer', () => {
 
   it('extends a short file, keeps a long one, and refuses one above the maximum', () => {
     const path = newFile()
-
     writeFileSync(path, 'abc')
 
-    expect(FileBuffer.allocate(path, 10).readBytes(10)).toEqual(Uint8Array.of(97, 98, 99, 0, 0, 0, 0, 0, 0, 0))
+    expect(FileBuffer.allocate(path, 10).readBytes(10)).toEqual(Uint8Array.of(...Buffer.from('abc'), 0, 0, 0, 0, 0, 0, 0))
     expect(FileBuffer.allocate(path, 2).capacity).toBe(10)
     expect(() => FileBuffer.allocate(path, 2, 9)).toThrow(RangeError)
     expect(statSync(path).size).toBe(10)
@@ -83,10 +83,14 @@ describe('FileBuffer', () => {
 
   it('grows the file by pages, not by doubling', () => {
     const path = newFile()
-    const buffer = FileBuffer.allocate(path, 0).writeUint8(1, 100_000)
+    const pageBytes = 4_096
+    const offset = 100_000
 
-    expect(statSync(path).size).toBe(102_400)
-    expect(buffer.capacity).toBe(102_400)
+    const buffer = FileBuffer.allocate(path, 0).writeUint8(1, offset)
+
+    const wholePages = Math.ceil(offset / pageBytes) * pageBytes
+    expect(statSync(path).size).toBe(wholePages)
+    expect(buffer.capacity).toBe(wholePages)
   })
 
   it('works beyond 2^32 bytes (R17)', () => {
@@ -95,7 +99,7 @@ describe('FileBuffer', () => {
     const buffer = FileBuffer.allocate(path, 0).writeString('far away', at).flush()
 
     expect(buffer.readString(at)).toBe('far away')
-    expect(buffer.readUint8(5)).toBe(0)
+    expect(buffer.readUint8(at % 2 ** 32)).toBe(0)
 
     buffer.position = at
     expect(buffer.slice(9).readString()).toBe('far away')
@@ -103,7 +107,7 @@ describe('FileBuffer', () => {
     rmSync(path)
   })
 
-  it('a file that was shortened meanwhile causes an error with its name, not zeros (D18)', () => {
+  it('names a file that was shortened meanwhile, instead of reading zeros (D18)', () => {
     const path = newFile()
     const buffer = FileBuffer.allocate(path, 100_000)
 
@@ -122,10 +126,11 @@ describe('FileBuffer', () => {
   it('keeps the bytes for which a full disk had no space, and flush can be repeated (D9)', () => {
     const { file, buffer } = fragileBuffer()
     buffer.writeString('not lost')
+
     file.broken = true
     expect(() => buffer.flush()).toThrow(BufferFileError)
 
-    // A read elsewhere would need to move the window.
+    // A write elsewhere would need to move the window.
     expect(() => buffer.writeUint8(1, 500_000)).toThrow(BufferFileError)
     expect(buffer.readString(0)).toBe('not lost')
 
@@ -137,7 +142,6 @@ describe('FileBuffer', () => {
 
   it('closes the file even if the last bytes cannot be written (D22)', () => {
     const { file, buffer } = fragileBuffer()
-
     buffer.writeUint8(1)
     file.broken = true
 
@@ -150,7 +154,6 @@ describe('FileBuffer', () => {
 
   it('leaves no descriptor open, also if opening fails (D22)', { tags: 'linux' }, () => {
     const path = newFile()
-
     writeFileSync(path, 'too long')
     const before = newFile.descriptors()
 
@@ -165,6 +168,7 @@ describe('FileBuffer', () => {
 
   it('reports the file that cannot be opened', () => {
     const path = `${newFile()}/missing/file`
+
     expect(() => FileBuffer.allocate(path)).toThrow(
       expect.objectContaining({
         code: 'COPYCAT_BUFFER_FILE',
@@ -179,6 +183,7 @@ describe('FileBuffer', () => {
     const buffer = FileBuffer.allocate(newFile(), 100_000).writeUint8(7, 0)
     const view = buffer.readView(1, 0)
 
+    // This moves the window.
     buffer.readUint8(90_000)
 
     expect(view[0]).toBe(7)
@@ -201,6 +206,7 @@ describe('FileBytes', () => {
 
   it('are on the disk after sync', async () => {
     const path = newFile()
+
     await FileBytes.allocate(path, 4).writeUint8(3, 2).sync()
 
     expect([...readFileSync(path)]).toEqual([0, 0, 3, 0])
