@@ -11,6 +11,15 @@ import { MappedBuffer, MappedBytes } from '../src/index.ts'
 
 const newFile = temporaryFiles()
 const run = promisify(execFile)
+const mebibyte = 1024 * 1024
+
+/** `stat` counts blocks of 512 bytes. */
+const reservedBytes = (path: string): number => statSync(path).blocks * 512
+
+function mappingsIn(folder: string): string[] {
+  const mappings = readFileSync('/proc/self/maps', 'utf8').split('\n')
+  return mappings.filter((line) => line.includes(folder))
+}
 
 /** Runs a program in a separate process, so that a crash ends only that process. Returns its output. */
 async function inProcess(program: string): Promise<string> {
@@ -54,15 +63,15 @@ describe('MappedBuffer', () => {
   it('reserves all blocks of a short or sparse file before it maps the file (D9)', () => {
     const path = newFile()
     writeFileSync(path, 'ab')
-    truncateSync(path, 1024 * 1024)
-    expect(statSync(path).blocks * 512).toBeLessThan(1024 * 1024)
+    truncateSync(path, mebibyte)
+    expect(reservedBytes(path)).toBeLessThan(mebibyte)
 
-    const buffer = MappedBuffer.allocate(path, 2 * 1024 * 1024)
-    expect(statSync(path).size).toBe(2 * 1024 * 1024)
-    expect(statSync(path).blocks * 512).toBeGreaterThanOrEqual(2 * 1024 * 1024)
+    const buffer = MappedBuffer.allocate(path, 2 * mebibyte)
+    expect(statSync(path).size).toBe(2 * mebibyte)
+    expect(reservedBytes(path)).toBeGreaterThanOrEqual(2 * mebibyte)
     expect(buffer.readUtf8(2)).toBe('ab')
 
-    buffer.writeUint8(1, 2 * 1024 * 1024 - 1)
+    buffer.writeUint8(1, 2 * mebibyte - 1)
   })
 
   it('grows with a new mapping, together with its views', () => {
@@ -77,7 +86,6 @@ describe('MappedBuffer', () => {
 
   it('refuses a file above the maximum size, and a path that is no file', () => {
     const path = newFile()
-
     writeFileSync(path, 'too long')
 
     expect(() => MappedBuffer.allocate(path, 0, 4)).toThrow(RangeError)
@@ -87,14 +95,9 @@ describe('MappedBuffer', () => {
 
   it('leaves no descriptor and no mapping open (D22)', () => {
     const path = newFile()
-
     writeFileSync(path, 'too long')
-
-    const mapped = (): string[] =>
-      readFileSync('/proc/self/maps', 'utf8')
-        .split('\n')
-        .filter((line) => line.includes(dirname(path)))
-    const before = [newFile.descriptors(), mapped()]
+    const descriptorsBefore = newFile.descriptors()
+    const mappingsBefore = mappingsIn(dirname(path))
 
     for (let i = 0; i < 50; i++) {
       const buffer = MappedBuffer.allocate(newFile(), 10_000).writeUint8(1, 50_000)
@@ -103,7 +106,8 @@ describe('MappedBuffer', () => {
       expect(() => MappedBuffer.allocate(path, 0, 1)).toThrow(RangeError)
     }
 
-    expect([newFile.descriptors(), mapped()]).toEqual(before)
+    expect(newFile.descriptors()).toEqual(descriptorsBefore)
+    expect(mappingsIn(dirname(path))).toEqual(mappingsBefore)
   })
 
   it(
@@ -119,9 +123,8 @@ describe('MappedBuffer', () => {
         try { buffer.readUint8(90_000) } catch (error) { console.log(error.code) }
       }`)
 
-      expect(output.split('\n')).toEqual(
-        Array.from({ length: 3 }, () => ['COPYCAT_BUFFER_FILE true', 'COPYCAT_BUFFER_RELEASED']).flat(),
-      )
+      const ofEachCall = ['COPYCAT_BUFFER_FILE true', 'COPYCAT_BUFFER_RELEASED']
+      expect(output.split('\n')).toEqual([...ofEachCall, ...ofEachCall, ...ofEachCall])
     },
   )
 
@@ -160,8 +163,8 @@ describe('MappedBuffer', () => {
 
   it('shares its bytes with streams of its file', async () => {
     const path = newFile()
-
     MappedBuffer.allocate(path, 70_000).writeUint8(5, 69_999).flush()
+
     let last = 0
     for await (const chunk of createReadStream(path)) last = (chunk as Uint8Array).at(-1)!
 
@@ -172,17 +175,18 @@ describe('MappedBuffer', () => {
 describe('MappedBytes', () => {
   it('have the size of the file, and shorten it only while nothing else maps it', () => {
     const path = newFile()
-    const bytes = MappedBytes.allocate(path, 10_000).writeUint8(9, 4999)
+    const shorter = 5_000
+    const bytes = MappedBytes.allocate(path, 10_000).writeUint8(9, shorter - 1)
     const other = MappedBytes.allocate(path, 0)
 
     expect(other.size).toBe(10_000)
-    expect(() => bytes.resize(5000)).toThrow(expect.objectContaining({ code: 'COPYCAT_BUFFER_FILE', outcome: 'not-applied' }))
-    expect(bytes.readUint8(4999)).toBe(9)
+    expect(() => bytes.resize(shorter)).toThrow(expect.objectContaining({ code: 'COPYCAT_BUFFER_FILE', outcome: 'not-applied' }))
+    expect(bytes.readUint8(shorter - 1)).toBe(9)
 
     other.close()
-    expect(bytes.resize(5000).readUint8(4999)).toBe(9)
-    expect(statSync(path).size).toBe(5000)
-    expect(bytes.resize(6000).readUint8(5500)).toBe(0)
+    expect(bytes.resize(shorter).readUint8(shorter - 1)).toBe(9)
+    expect(statSync(path).size).toBe(shorter)
+    expect(bytes.resize(shorter + 1_000).readUint8(shorter + 500)).toBe(0)
     expect(bytes.resize(0).flush().size).toBe(0)
 
     bytes.close()
