@@ -7,12 +7,18 @@ import { diagnose } from '../src/diagnosis.ts'
 
 const members: readonly ClusterMember[] = [1, 2, 3].map((id) => ({ id, host: `10.0.0.${id}`, port: 5001, type: 'voter' }))
 
+const columns = 80
+
 interface Changes extends Partial<MemberReport> {
   readonly problems?: readonly HealthProblem[]
   readonly canWrite?: boolean
+  readonly isReady?: boolean
 }
 
-function report(memberId: number, { problems = [], canWrite = true, ...changes }: Changes = {}): MemberReportResult {
+function report(
+  memberId: number,
+  { problems = [], canWrite = true, isReady = canWrite, ...changes }: Changes = {},
+): MemberReportResult {
   const { host, port } = members[memberId - 1]!
   return {
     address: { host, port },
@@ -27,11 +33,11 @@ function report(memberId: number, { problems = [], canWrite = true, ...changes }
       commitIndex: 120,
       lastApplied: 120,
       snapshotIndex: 0,
-      bytesOnDisk: 1_572_864,
+      bytesOnDisk: 1.5 * 2 ** 20,
       clients: [],
       sessions: 4,
       limits: {} as MemberReport['limits'],
-      health: { isLive: true, isReady: canWrite, canWrite, problems },
+      health: { isLive: true, isReady, canWrite, problems },
       slowCommands: [],
       ...changes,
     },
@@ -55,7 +61,10 @@ function missing(...ids: readonly number[]): HealthProblem[] {
 
 describe('diagnose', () => {
   it('shows a healthy cluster in a table of at most 80 columns', () => {
-    const text = statusText(diagnose([report(1), report(2, { lastApplied: 100 }), report(3)]), 0, 80)
+    const status = diagnose([report(1), report(2, { lastApplied: 100 }), report(3)])
+
+    const text = statusText(status, 0, columns)
+
     expect(`\n${text}`).toBe(`
 The cluster can accept writes. Member 1 is the leader in term 5.
 
@@ -68,6 +77,7 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
 
   it('says when the members belong to two clusters', () => {
     const { problems } = diagnose([report(1, { clusterId: 'b' }), report(2, { clusterId: 'a' }), report(3, { clusterId: 'a' })])
+
     expect(problems).toMatchObject([
       { message: 'there are 2 clusters: b at 10.0.0.1:5001, a at 10.0.0.2:5001 and 10.0.0.3:5001' },
     ])
@@ -88,13 +98,13 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
       ...missing(1, 3),
       { code: 'COPYCAT_NOT_DURABLE', message: 'storage level MEMORY does not sync', since },
     ]
-    const last = { ...report(2, { state: 'candidate', term: 7, canWrite: false, problems }) }
+    const last = report(2, { state: 'candidate', term: 7, canWrite: false, problems })
     const { leader: _leader, ...withoutLeader } = last.report!
 
     const status = diagnose([silent(1), { ...last, report: withoutLeader }, silent(3)])
 
     expect(status).toMatchObject({ canWrite: false, term: 7 })
-    expect(`\n${statusText(status, since + 180_000, 80)}`).toBe(`
+    expect(`\n${statusText(status, since + 3 * 60_000, columns)}`).toBe(`
 The cluster cannot accept writes: it needs 2 of its 3 voters, but 1 of them can
 be reached.
 
@@ -115,13 +125,13 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   it('reports what still works when the disks are full, and lists once what several members say', () => {
     const full = {
       canWrite: false,
+      isReady: true,
       problems: [{ code: 'COPYCAT_QUOTA', message: 'the disk of member 2 is nearly full', since: 0 }, ...missing(3)],
     }
-    const asked = [report(1, full), report(2, full), silent(3)].map(({ report: one, ...rest }) =>
-      one === undefined ? rest : { ...rest, report: { ...one, health: { ...one.health, isReady: true } } },
-    )
 
-    expect(diagnose(asked)).toMatchObject({
+    const status = diagnose([report(1, full), report(2, full), silent(3)])
+
+    expect(status).toMatchObject({
       canWrite: false,
       summary: 'The cluster is rejecting writes that need more space. Reads and deletes still work.',
       problems: [
@@ -132,9 +142,9 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   })
 
   it('warns when no further member may fail', () => {
-    expect(diagnose([report(1, { problems: missing(3) }), report(2), silent(3)]).summary).toMatch(
-      'It cannot afford to lose a member.',
-    )
+    const { summary } = diagnose([report(1, { problems: missing(3) }), report(2), silent(3)])
+
+    expect(summary).toMatch('It cannot afford to lose a member.')
   })
 
   it.each([1, 2])('does not call members unreachable that only it cannot reach, through a port forward to member %d', (id) => {
@@ -155,9 +165,13 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it('believes the newest term, not a leader that has been replaced', () => {
     const status = diagnose([report(1), report(2, { term: 6, state: 'leader', leader: 2 }), report(3, { term: 6, leader: 2 })])
-    expect(status).toMatchObject({ canWrite: true, leader: 2, term: 6 })
 
+    expect(status).toMatchObject({ canWrite: true, leader: 2, term: 6 })
+  })
+
+  it('says that the cluster cannot write while the newest term has no leader', () => {
     const between = diagnose([report(1), report(2, { term: 6, canWrite: false }), report(3, { term: 6, canWrite: false })])
+
     expect(between.canWrite).toBe(false)
   })
 
@@ -168,8 +182,13 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
     expect(status.members.map(({ memberId, address: where }) => [memberId, where])).toEqual(
       members.map(({ id, host }) => [id, `${host}:5001`]),
     )
+  })
+
+  it('does not miss a member that answers only at another address than its own', () => {
+    const address = { host: 'localhost', port: 5001 }
 
     const fromOutside = diagnose([{ ...report(1), address }, silent(1), report(2), report(3)])
+
     expect(fromOutside.members).toHaveLength(3)
     expect(fromOutside.problems).toEqual([])
   })
@@ -185,6 +204,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it('does not suggest to start a cluster when one refuses the secret', () => {
     const error = new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'wrong secret')
+
     expect(diagnose([silent(1), { ...silent(2), error }]).summary).toMatch(/^No member that knows the cluster/)
   })
 })

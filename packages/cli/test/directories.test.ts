@@ -10,15 +10,23 @@ import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
 
 const day = 86_400_000
+const outageDays = 30
+const daysFromNow = (time: number): number => Math.round((time - Date.now()) / day)
 
 /** What `copycat log --json` prints, as far as the tests look at it. */
-interface Stopped {
+interface PrintedLog {
   readonly log: { readonly last: { readonly index: number } }
   readonly entries: readonly { readonly index: number; readonly timeOfDay: number }[]
 }
 
-/** Opens a cluster of one member in `directory`. @param days by how many its clock is ahead. */
-async function openMember(directory: string, restore?: string, days = 0): Promise<CopycatReplica> {
+interface MemberOptions {
+  readonly restore?: string
+  /** By how many days its clock is ahead. */
+  readonly days?: number
+}
+
+/** Opens a cluster of one member in `directory`. */
+async function openMember(directory: string, { restore, days = 0 }: MemberOptions = {}): Promise<CopycatReplica> {
   return CopycatReplica.open({
     memberId: 1,
     name: 'web-1',
@@ -32,12 +40,28 @@ async function openMember(directory: string, restore?: string, days = 0): Promis
   })
 }
 
+async function openAndClose(directory: string, options?: MemberOptions): Promise<void> {
+  const member = await openMember(directory, options)
+  await member.close()
+}
+
 async function run(args: readonly string[], answer?: string): Promise<FakeTerminal & { readonly code: number }> {
   const terminal = new FakeTerminal({}, answer)
 
   // The messages have paths, so line breaks would depend on the name of the temporary directory.
   terminal.columns = undefined
   return Object.assign(terminal, { code: await runCli(args, terminal) })
+}
+
+async function printLog(directory: string): Promise<PrintedLog> {
+  const { output } = await run(['log', directory, '--json', '--after', '0'])
+  return JSON.parse(output) as PrintedLog
+}
+
+/** The days, counted from today, on which the entries of a member were logged. */
+async function daysOf(directory: string): Promise<number[]> {
+  const { entries } = await printLog(directory)
+  return [...new Set(entries.map(({ timeOfDay }) => daysFromNow(timeOfDay)))]
 }
 
 async function newFolder(): Promise<string> {
@@ -51,27 +75,26 @@ describe('the commands for directories', () => {
     const folder = await newFolder()
     const directory = join(folder, 'member')
     const backup = join(folder, 'backup')
-    const daysOf = async (member: string): Promise<number[]> => {
-      const { entries } = JSON.parse((await run(['log', member, '--json', '--after', '0'])).output) as Stopped
-      return [...new Set(entries.map(({ timeOfDay }) => Math.round((timeOfDay - Date.now()) / day)))]
-    }
-    for (const days of [1, 30]) {
-      const stopped = await openMember(directory, undefined, days)
-      await stopped.close()
-    }
-    expect(await daysOf(directory)).toEqual([1, 30])
 
+    await openAndClose(directory, { days: 1 })
+    await openAndClose(directory, { days: outageDays })
+    expect(await daysOf(directory)).toEqual([1, outageDays])
+
+    // The backup has the date of the last entry.
     await run(['recover', directory, backup, '--yes'])
-    const [, date] = /logged (\S+Z)/.exec((await run(['restore', backup])).output)!
-    expect(Math.round((Date.parse(date!) - Date.now()) / day)).toBe(30)
+    const { output } = await run(['restore', backup])
+    const [, date] = /logged (\S+Z)/.exec(output)!
+    expect(daysFromNow(Date.parse(date!))).toBe(outageDays)
 
-    const second = Math.floor((Date.now() + 30 * day) / 1_000)
-    const restored = await openMember(join(folder, 'restored'), backup, 30)
+    // The first index of a restored log follows from the time of day.
+    const indexesPerSecond = 2 ** 20
+    const second = Math.floor((Date.now() + outageDays * day) / 1_000)
+    const restored = await openMember(join(folder, 'restored'), { restore: backup, days: outageDays })
     const { firstIndex } = restored.server.status
-
     await restored.close()
-    expect(firstIndex).toBeGreaterThan(second * 2 ** 20)
-    expect(await daysOf(join(folder, 'restored'))).toEqual([30])
+
+    expect(firstIndex).toBeGreaterThan(second * indexesPerSecond)
+    expect(await daysOf(join(folder, 'restored'))).toEqual([outageDays])
   })
 
   it('print operations with their paths and clients, also of resources that only a snapshot names', async () => {
@@ -91,35 +114,34 @@ describe('the commands for directories', () => {
     for (const what of ['create /carts as map', 'set /carts', 'transaction: set /carts', 'delete /carts'])
       expect(output).toMatch(new RegExp(` web-1 +\\d+ +${what} \\(command \\d\\)$`, 'm'))
 
-    await using member = await openMember(restored, backup)
+    // The restored log lacks the entry that created the map.
+    await using member = await openMember(restored, { restore: backup })
     const map = await member.get('/carts', DistributedMap)
     await map!.clear()
-    expect((await run(['log', restored, '--limit', '20'])).output).toMatch(/ web-1 +\d+ +clear \/carts /)
+
+    const restoredLog = await run(['log', restored, '--limit', '20'])
+    expect(restoredLog.output).toMatch(/ web-1 +\d+ +clear \/carts /)
   })
 
   it('date sessions and holds by the time of day after an outage', async () => {
     const directory = join(await newFolder(), 'member')
-
-    const stopped = await openMember(directory)
-    await stopped.close()
-    await using member = await openMember(directory, undefined, 30)
+    await openAndClose(directory)
+    await using member = await openMember(directory, { days: outageDays })
     const lock = await member.create('/lock', DistributedLock)
     await lock.lock()
 
     const daysIn = async ({ server }: CopycatReplica, ...args: string[]): Promise<number[]> => {
       const { output } = await run([...args, '--members', `127.0.0.1:${server.address.port}`])
-      return Array.from(output.matchAll(/\d{4}-\S+Z/g), ([date]) => Math.round((Date.parse(date) - Date.now()) / day))
+      return Array.from(output.matchAll(/\d{4}-\S+Z/g), ([date]) => daysFromNow(Date.parse(date)))
     }
 
-    expect(await daysIn(member, 'sessions')).toEqual([30])
-    expect(await daysIn(member, 'resources', 'show', '/lock')).toEqual([30, 30])
+    expect(await daysIn(member, 'sessions')).toEqual([outageDays])
+    expect(await daysIn(member, 'resources', 'show', '/lock')).toEqual([outageDays, outageDays])
   })
 
   it('say that recoverBackup needs a ResourceManager', async () => {
     const folder = await newFolder()
-
-    const stopped = await openMember(join(folder, 'member'))
-    await stopped.close()
+    await openAndClose(join(folder, 'member'))
     const options = { directory: join(folder, 'member'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
 
     await expect(recoverBackup({ ...options, stateMachine: allResources as never })).rejects.toThrow(
@@ -132,22 +154,25 @@ describe('the commands for directories', () => {
     const directory = join(folder, 'old')
     const backup = join(folder, 'recovered.backup')
     const old = await openMember(directory)
-
     const config = await old.create('/config', DistributedMap<string, string>)
     await config.set('color', 'blue')
 
+    // A running member can be shown, but not recovered.
     const running = await run(['log', directory, '--limit', '3'])
     expect(running.errors).toBe('')
     expect(running.output.replaceAll('\n', ' ')).toContain(`is intact. Member 1 is running as process ${process.pid}.`)
     expect(running.output).toMatch(/^ENTRY +TERM +LOGGED +SESSION +NAME +BYTES +WHAT\n( .+\n){3}$/m)
-    expect((await run(['recover', directory, backup, '--yes'])).errors).toContain('Stop it first')
 
+    const tooEarly = await run(['recover', directory, backup, '--yes'])
+    expect(tooEarly.errors).toContain('Stop it first')
+
+    // A stopped member shows every entry.
     await old.close()
-
-    const stopped = JSON.parse((await run(['log', directory, '--json', '--after', '0'])).output) as Stopped
+    const stopped = await printLog(directory)
     expect(stopped).toMatchObject({ identity: { memberId: 1 }, hardState: { currentTerm: 1 }, corruption: [] })
     expect(stopped.entries.map(({ index }) => index)).toEqual(Array.from({ length: stopped.log.last.index }, (_, at) => at + 1))
 
+    // A recovery writes its backup only after a confirmation.
     const hesitant = await run(['recover', directory, backup], 'no')
     expect(hesitant.errors).toMatch(/The last entry of member 1 is entry \d+ of term 1, logged .+ will be lost\./)
     expect(await readdir(folder)).toEqual(['old'])
@@ -155,11 +180,12 @@ describe('the commands for directories', () => {
     const recovered = await run(['recover', directory, backup, '--yes'])
     expect(recovered.output).toContain(`the state as of entry ${stopped.log.last.index}.`)
 
+    // The backup can be checked, and starts a new cluster.
     const checked = await run(['restore', backup])
     expect(checked.output.replace(/\s+/g, ' ')).toContain('/config map entries 1')
     expect(checked.output).toContain('copycat server --restore')
 
-    await using restored = await openMember(join(folder, 'new'), backup)
+    await using restored = await openMember(join(folder, 'new'), { restore: backup })
     const map = await restored.get('/config', DistributedMap<string, string>)
     expect(await map!.get('color')).toBe('blue')
   })
@@ -167,13 +193,17 @@ describe('the commands for directories', () => {
   it('say where files are corrupt, and what a recovery drops', async () => {
     const folder = await newFolder()
     const directory = join(folder, 'data')
+    await openAndClose(directory)
 
-    const stopped = await openMember(directory)
-    await stopped.close()
-
-    const [segment] = (await readdir(join(directory, 'log'))).filter((name) => name.endsWith('.seg'))
-    const file = await open(join(directory, 'log', segment!), 'r+')
-    await file.write(Buffer.from('damage'), 0, 6, 700)
+    const names = await readdir(join(directory, 'log'))
+    const segment = join(
+      directory,
+      'log',
+      names.find((name) => name.endsWith('.seg'))!,
+    )
+    const inEarlyBlock = 700
+    const file = await open(segment, 'r+')
+    await file.write('damage', inEarlyBlock)
     await file.close()
 
     const damaged = await run(['log', directory])
@@ -183,7 +213,18 @@ describe('the commands for directories', () => {
     const recovered = await run(['recover', directory, join(folder, 'backup'), '--yes'])
     expect(recovered.code).toBe(ExitCode.done)
     expect(recovered.errors).toMatch(/The log is dropped from entry \d+ on[^]+this member once had the entries up to \d+/)
-    expect((await run(['restore', join(directory, 'log', segment!)])).errors).toContain('the file is not a backup')
-    expect((await run(['log', folder])).code).toBe(ExitCode.usage)
+
+    // A segment is no substitute for that backup.
+    const fromSegment = await run(['restore', segment])
+    expect(fromSegment.errors).toContain('the file is not a backup')
+  })
+
+  it("refuse the folder above a member's directory", async () => {
+    const folder = await newFolder()
+    await openAndClose(join(folder, 'data'))
+
+    const { code } = await run(['log', folder])
+
+    expect(code).toBe(ExitCode.usage)
   })
 })

@@ -19,49 +19,62 @@ async function openFailed() {
   const added = await mails.addBulk(['ada', 'bob', 'eve'].map((to) => ({ data: { to }, name: `to ${to}` })))
   await Promise.allSettled(added.map(({ id }) => mails.result(id)))
   await worker.close()
-  return { ...opened, mails, ids: added.map(({ id }) => String(id)) as [string, string, string] }
+
+  const [ada, bob, eve] = added.map(({ id }) => String(id))
+  return { ...opened, mails, ids: { ada: ada!, bob: bob!, eve: eve! } }
 }
 
 describe('the commands for jobs', () => {
   it('list failed jobs with their errors, the newest first, page by page', async () => {
-    const { run, fail, ids } = await openFailed()
+    const { run, ids } = await openFailed()
+
     const first = await run('jobs', 'failed', '/mails', '--limit', '2')
     expect(first).toMatch(
-      new RegExp(String.raw`^ *${ids[2]} +to eve +${time} +1 +.*no mailbox\\u001b of eve +\{"to":"eve"\}$`, 'm'),
+      new RegExp(String.raw`^ *${ids.eve} +to eve +${time} +1 +.*no mailbox\\u001b of eve +\{"to":"eve"\}$`, 'm'),
     )
 
     const [, after] = /2 failed jobs\nThere are more: add --after (\d+)\n$/.exec(first)!
     expect(JSON.parse(await run('jobs', 'failed', '/mails', '--after', after!, '--json'))).toMatchObject({
-      jobs: [{ id: Number(ids[0]), data: { to: 'ada' }, attemptsMade: 1 }],
+      jobs: [{ id: Number(ids.ada), data: { to: 'ada' }, attemptsMade: 1 }],
     })
+  })
+
+  it('name a queue or a job that does not exist', async () => {
+    const { fail } = await openFailed()
+
     expect(await fail('jobs', 'failed', '/letters')).toContain('/letters does not exist.')
+    expect(await fail('jobs', 'show', '/mails', '999999')).toContain('/mails has no job 999999.')
   })
 
   it('list retrying jobs with their last errors, which status reports too', { tags: 'heavy' }, async () => {
     const { run, replica } = await openReplica()
     const mails = await replica.create('/mails', DistributedJobQueue<string>)
-
     await mails.work(() => Promise.reject(new Error('the mail server is down')))
 
     // The third backoff outlasts the test.
     const { id } = await mails.add('ada', { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
-
     await expect.poll(() => mails.get(id), { timeout: 15_000 }).toMatchObject({ state: 'retrying', attemptsMade: 3 })
+
     expect(await run('jobs', 'retrying', '/mails')).toMatch(new RegExp(`${id} +welcome +${time} +3 +.*server is down +"ada"`))
-    expect((await run('status', '--timeout', '10000')).replaceAll(/\s+/g, ' ')).toMatch(
+
+    const status = await run('status', '--timeout', '10000')
+    expect(status.replaceAll(/\s+/g, ' ')).toMatch(
       /'\/mails': 1 job keeps failing.*the mail server is down.*copycat jobs retrying/,
     )
   })
 
   it('keep the timeout for each call of a bulk change, so that they end if the cluster stops answering', async () => {
     const { run } = await openFailed()
-    const spies = [vi.spyOn(DistributedJobQueue.prototype, 'retryAll'), vi.spyOn(DistributedJobQueue.prototype, 'clean')]
+    const retryAll = vi.spyOn(DistributedJobQueue.prototype, 'retryAll')
+    const clean = vi.spyOn(DistributedJobQueue.prototype, 'clean')
     onTestFinished(() => void vi.restoreAllMocks())
 
     await run('jobs', 'retry', '/mails', '--all')
     await run('jobs', 'clean', '/mails', 'waiting', '--yes')
 
-    expect(spies.map(({ mock }) => mock.calls)).toEqual([[[{}]], [[{ state: 'waiting' }]]])
+    // Neither call overrides the timeout of the client.
+    expect(retryAll).toHaveBeenCalledExactlyOnceWith({})
+    expect(clean).toHaveBeenCalledExactlyOnceWith({ state: 'waiting' })
   })
 
   it('search page after page', async () => {
@@ -75,15 +88,14 @@ describe('the commands for jobs', () => {
   })
 
   it('show a job with its data, steps and stack, in which no stored text poses as a line of the command', async () => {
-    const { run, fail, ids } = await openFailed()
+    const { run, ids } = await openFailed()
 
-    const shown = await run('jobs', 'show', '/mails', ids[1])
+    const shown = await run('jobs', 'show', '/mails', ids.bob)
 
     expect(shown).toContain('\nData\n  {\n    "to": "bob"\n  }\n\nSteps\n  render: {"subject":"Hello"}\n')
     expect(shown).toMatch(/^Error\n {2}UnrecoverableError.*: no mailbox\\u001b of bob\n +at .*sendMail .*jobs\.test\.ts/m)
     expect(shown).toContain('\n  Caused by Error: refused\n')
     expect(shown.match(/^state +\w+/gm)).toEqual(['state     failed'])
-    expect(await fail('jobs', 'show', '/mails', '999999')).toContain('/mails has no job 999999.')
   })
 
   it('list schedules with their next occurrence', async () => {
@@ -96,19 +108,26 @@ describe('the commands for jobs', () => {
   })
 
   it('retry, remove and cancel the jobs that are named, and say which stay as they are', async () => {
-    const { run, env, mails, ids } = await openFailed()
-    expect(await run('jobs', 'retry', '/mails', ids[0])).toBe('Retried 1 job.\n')
-    expect(await run('jobs', 'waiting', '/mails')).toContain('{"to":"ada"}\n1 waiting job\n')
-    expect(await run('jobs', 'remove', '/mails', ids[0], ids[1])).toBe(
-      `Job ${ids[0]} was not changed: it does not exist or has not finished.\nRemoved 1 job.\n`,
-    )
-    expect(await run('jobs', 'cancel', '/mails', ids[0])).toBe('Cancelled 1 job.\n')
-    expect(await mails.counts()).toMatchObject({ waiting: 0, cancelled: 1, failed: 1 })
+    const { run, mails, ids } = await openFailed()
 
+    expect(await run('jobs', 'retry', '/mails', ids.ada)).toBe('Retried 1 job.\n')
+    expect(await run('jobs', 'waiting', '/mails')).toContain('{"to":"ada"}\n1 waiting job\n')
+
+    expect(await run('jobs', 'remove', '/mails', ids.ada, ids.bob)).toBe(
+      `Job ${ids.ada} was not changed: it does not exist or has not finished.\nRemoved 1 job.\n`,
+    )
+
+    expect(await run('jobs', 'cancel', '/mails', ids.ada)).toBe('Cancelled 1 job.\n')
+    expect(await mails.counts()).toMatchObject({ waiting: 0, cancelled: 1, failed: 1 })
+  })
+
+  it('exit with an error if nothing changes, or if it is unclear which jobs are meant', async () => {
+    const { env, ids } = await openFailed()
     const codeOf = (...args: string[]): Promise<number> => runCli(['jobs', ...args], new FakeTerminal(env))
-    expect(await codeOf('cancel', '/mails', ids[2])).toBe(ExitCode.failed)
-    expect(await codeOf('retry', '/mails')).toBe(2)
-    expect(await codeOf('retry', '/mails', ids[2], '--all')).toBe(2)
+
+    expect(await codeOf('cancel', '/mails', ids.eve)).toBe(ExitCode.failed)
+    expect(await codeOf('retry', '/mails')).toBe(ExitCode.usage)
+    expect(await codeOf('retry', '/mails', ids.eve, '--all')).toBe(ExitCode.usage)
   })
 
   it('retry all failed jobs, or those with a name', async () => {
@@ -165,8 +184,8 @@ describe('a worker that hangs while its process lives', () => {
     const hanging = await illQueue.work(
       ({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))),
     )
-
     await queue.work(() => 'paid')
+
     await expectShown('oldestActiveSince')
     expect(await run('jobs', 'active', '/work')).toMatch(
       new RegExp(`^ *${id} +${time} +1 +${session} +payroll-1 +"pay the salaries"$`, 'm'),

@@ -12,6 +12,29 @@ import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
 import { openReplica } from './one-replica.ts'
 
+const mebibyte = 2 ** 20
+
+function newTransport(): TcpTransport {
+  const transport = new TcpTransport()
+  onTestFinished(() => transport.close())
+  return transport
+}
+
+/** A replica with a lock that it holds, and a queue with one item left. */
+async function openWithLockAndQueue() {
+  const opened = await openReplica()
+  const { replica } = opened
+  const lock = await replica.create('/jobs/lock', DistributedLock)
+  const queue = await replica.create('/jobs/queue', DistributedQueue<string>)
+
+  await queue.add('a')
+  await queue.add('b')
+  await queue.take()
+  await lock.lock()
+
+  return opened
+}
+
 describe('the commands for resources', () => {
   it('write and read a map', async () => {
     const { replica, run } = await openReplica()
@@ -22,7 +45,9 @@ describe('the commands for resources', () => {
     await run('put', '/config', '--parse', '"limits"', '{ "users": 10 }')
     expect(await run('get', '/config', 'color')).toBe('red\n')
     expect(JSON.parse(await run('get', '/config', 'limits', '--json'))).toEqual({ users: 10 })
-    expect((await run('get', '/config')).split('\n').sort()).toEqual(['', 'color  red', 'limits  { users: 10 }'])
+
+    const listing = await run('get', '/config')
+    expect(listing.split('\n').sort()).toEqual(['', 'color  red', 'limits  { users: 10 }'])
 
     const map = await replica.get('/config', DistributedMap)
     expect(await map!.get('limits')).toEqual({ users: 10 })
@@ -53,7 +78,7 @@ describe('the commands for resources', () => {
 
   it('show the memory of resources, and which one is over quota', { tags: 'heavy', timeout: 60_000 }, async () => {
     const { replica, run } = await openReplica()
-    await run('limits', 'set', 'maxStateBytes', String(16 * 2 ** 20))
+    await run('limits', 'set', 'maxStateBytes', String(16 * mebibyte))
     const quiet = await replica.create('/quiet', DistributedMap)
     const flooded = await replica.create('/flooded', DistributedMap)
     await quiet.set(0, 'x'.repeat(500_000))
@@ -61,14 +86,16 @@ describe('the commands for resources', () => {
     const flood = async (): Promise<never> => {
       for (let key = 0; ; key++) await flooded.set(key, 'x'.repeat(100_000))
     }
-
     await expect(flood()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+
     await expect.poll(() => run('resources')).toMatch(/^\/flooded +map +1\d\.\d MiB +OVER QUOTA, entries \d+$/m)
     expect(await run('resources')).toMatch(/^\/quiet +map +\d+ KiB +entries 1$/m)
 
     expect(await run('resources', 'show', '/flooded')).toMatch(/^memory +1\d\.\d MiB\nalarm +over quota/m)
     expect(JSON.parse(await run('resources', 'show', '/flooded', '--json'))).toMatchObject({ isOverQuota: true })
-    expect((await run('resources', 'top')).split('\n')).toEqual([
+
+    const top = await run('resources', 'top')
+    expect(top.split('\n')).toEqual([
       expect.stringMatching(/^The state uses 1\d\.\d MiB of 16\.0 MiB \(\d\d %\)\.$/),
       '',
       expect.stringMatching(/^PATH +MEMORY +% +STATE$/),
@@ -77,25 +104,19 @@ describe('the commands for resources', () => {
       '',
     ])
 
-    await run('limits', 'set', 'maxStateBytes', String(8 * 2 ** 20))
+    // The limit drops below what the state already uses.
+    await run('limits', 'set', 'maxStateBytes', String(8 * mebibyte))
     await expect.poll(() => run('resources', 'top'), { timeout: 10_000 }).toContain('All resources are over quota.')
   })
 
-  it('list resources with their types, and show their state', async () => {
-    const { replica, run, fail } = await openReplica()
-    const lock = await replica.create('/jobs/lock', DistributedLock)
-    const queue = await replica.create('/jobs/queue', DistributedQueue<string>)
+  it('list resources with their types and their state, page by page', async () => {
+    const { run } = await openWithLockAndQueue()
 
-    await queue.add('a')
-    await queue.add('b')
-    await queue.take()
-    await lock.lock()
-    const { id: session } = replica.session
+    const listing = await run('resources', 'list', '/jobs')
 
     // The memory of a resource is missing until the member has counted it.
     const size = String.raw`(?:[\d.]+ \w*B)?`
-
-    expect((await run('resources', 'list', '/jobs')).split('\n')).toEqual([
+    expect(listing.split('\n')).toEqual([
       expect.stringMatching(/^PATH {9}TYPE +MEMORY +STATE$/),
       expect.stringMatching(`^/jobs/lock   lock +${size} +held 1, waiting 0, held by "web-1"$`),
       expect.stringMatching(`^/jobs/queue  queue +${size} +ready 1, waiting 0$`),
@@ -103,6 +124,12 @@ describe('the commands for resources', () => {
       '',
     ])
     expect(await run('resources', 'list', '/jobs', '--limit', '1')).toContain('There may be more: add --after /jobs/lock\n')
+  })
+
+  it('show the state and the users of one resource', async () => {
+    const { replica, run, fail } = await openWithLockAndQueue()
+    const { id: session } = replica.session
+
     expect(JSON.parse(await run('resources', 'show', '/jobs/lock', '--json'))).toMatchObject({
       type: 'lock',
       held: 1,
@@ -122,16 +149,15 @@ describe('the commands for resources', () => {
 
   it('release a lock only when confirmed, and not if it has passed to another client meanwhile', async () => {
     const { replica, env, run, fail } = await openReplica()
-    const transport = new TcpTransport()
-    onTestFinished(() => transport.close())
-
-    await using other = await CopycatClient.open({ members: [replica.server.address], transport, name: 'other' })
+    await using other = await CopycatClient.open({ members: [replica.server.address], transport: newTransport(), name: 'other' })
     const lock = await replica.create('/lock', DistributedLock)
     const first = await lock.lock()
+    const otherLock = await other.create('/lock', DistributedLock)
+    const next = otherLock.lock()
 
-    const next = (await other.create('/lock', DistributedLock)).lock()
     expect(await fail('resources', 'release', '/lock')).toMatch(/This ends session \d+ of "web-1" .* Nothing was changed/)
 
+    // The lock passes on while the operator reads the question.
     const ask = async (): Promise<string> => {
       await Promise.all([first.release(), next])
       return 'yes'
@@ -139,6 +165,8 @@ describe('the commands for resources', () => {
     const slow = Object.assign(new FakeTerminal(env, 'yes'), { ask })
     expect(await runCli(['resources', 'release', '/lock'], slow)).toBe(ExitCode.failed)
     expect(slow.errors).toContain('was released in the meantime')
+
+    // A confirmed release ends the session of the new holder.
     expect(await run('resources', 'release', '/lock', '--yes')).toMatch(/^Ended session \d+ of "other" .*\n\/lock is free/)
 
     const { signal } = await next
@@ -148,9 +176,7 @@ describe('the commands for resources', () => {
 
   it('release only the chosen session if several hold keys of a lock', async () => {
     const { replica, run, fail } = await openReplica()
-    const transport = new TcpTransport()
-    onTestFinished(() => transport.close())
-    await using stuck = await CopycatClient.open({ members: [replica.server.address], transport })
+    await using stuck = await CopycatClient.open({ members: [replica.server.address], transport: newTransport() })
     const orders = await replica.create('/orders', DistributedLock)
     const stuckOrders = await stuck.create('/orders', DistributedLock)
     await orders.forKey('healthy').lock()
@@ -169,11 +195,8 @@ describe('the commands for resources', () => {
     }
 
     const { replica, run } = await openReplica()
-    const transport = new TcpTransport()
-    onTestFinished(() => transport.close())
-
     const serializer = new Serializer().register(Invoice, 1000)
-    await using newer = await CopycatClient.open({ members: [replica.server.address], transport, serializer })
+    await using newer = await CopycatClient.open({ members: [replica.server.address], transport: newTransport(), serializer })
     const map = await newer.create('/invoices', DistributedSortedMap)
     await map.set('b', new Invoice())
     for (const key of ['c', 'aa']) await run('put', '/invoices', key, 'paid')
@@ -207,11 +230,13 @@ describe('the commands for resources', () => {
     expect(await fail('limits', 'set', '--client', 'web', 'maxStateBytes', '1')).toContain('maxStateBytes')
   })
 
-  it.each(['map', 'atomic value'])('watch a %s until they are interrupted', async (kind) => {
+  it.each([
+    { kind: 'map', key: ['color'] },
+    { kind: 'atomic value', key: [] },
+  ])('watch a $kind until they are interrupted', async ({ key }) => {
     const { env, run } = await openReplica()
-    const key = kind === 'map' ? ['color'] : []
-
     await run('put', '/watched', ...key, 'blue')
+
     const ending = new AbortController()
     const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })
     const watching = runCli(['watch', '/watched', '--initial'], terminal)

@@ -18,23 +18,61 @@ async function newFolder(): Promise<string> {
   return folder
 }
 
+const openAt = /is open at (\S+)/
+
+/** Runs `copycat server` until `stop` is called or the test ends. */
+function startServer(args: readonly string[], env: Record<string, string> = {}) {
+  const ending = new AbortController()
+  const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })
+  const exited = runCli(['server', ...args], terminal)
+
+  const stop = (): Promise<number> => {
+    ending.abort()
+    return exited
+  }
+  onTestFinished(async () => {
+    await stop()
+  })
+
+  return { terminal, exited, stop }
+}
+
+/** @returns the address of the server. */
+async function waitUntilOpen({ terminal }: { terminal: FakeTerminal }): Promise<string> {
+  await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(openAt)
+  return openAt.exec(terminal.errors)![1]!
+}
+
+/** Runs a command. @returns all that it has printed, on one line. */
+async function outputOf(args: string[], env: Record<string, string> = {}): Promise<string> {
+  const terminal = new FakeTerminal(env)
+  await runCli(args, terminal)
+  return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
+}
+
+async function writeConfig(settings: object): Promise<string> {
+  const config = join(await newFolder(), 'copycat.json')
+  await writeFile(config, JSON.stringify(settings))
+  return config
+}
+
 describe('serverSettings', () => {
+  const file = {
+    memberId: 1,
+    members: [{ id: 1, host: 'a', port: 1 }],
+    dataDir: 'from-file',
+    electionTimeout: 900,
+    secrets: { clients: { web: [{ env: 'WEB' }] } },
+  }
+  const env = { COPYCAT_ID: '2', COPYCAT_DATA_DIR: 'from-env', COPYCAT_SECRET: 'the secret of the members\n' }
+
   it('puts the command line before the environment, and that before the file', async () => {
-    const config = join(await newFolder(), 'copycat.json')
-    const file = {
-      memberId: 1,
-      members: [{ id: 1, host: 'a', port: 1 }],
-      dataDir: 'from-file',
-      electionTimeout: 900,
-      secrets: { clients: { web: [{ env: 'WEB' }] } },
-    }
+    const config = await writeConfig(file)
+    const flags = { config, id: 3, listen: '0.0.0.0:5001' }
 
-    await writeFile(config, JSON.stringify(file))
-    const env = { COPYCAT_ID: '2', COPYCAT_DATA_DIR: 'from-env', COPYCAT_SECRET: 'the secret of the members\n' }
+    const settings = await serverSettings(flags, { members: '3=c:5001, 4=d' }, env, silentLogger)
 
-    expect(
-      await serverSettings({ config, id: 3, listen: '0.0.0.0:5001' }, { members: '3=c:5001, 4=d' }, env, silentLogger),
-    ).toEqual({
+    expect(settings).toEqual({
       directory: resolve('from-env'),
       settings: expect.anything(),
       placement: expect.anything(),
@@ -53,16 +91,24 @@ describe('serverSettings', () => {
         listen: { host: '0.0.0.0', port: 5001 },
       },
     })
-    expect(await serverSettings({ config }, {}, { COPYCAT_MEMBERS: 'for-clients:5001' }, silentLogger)).toMatchObject({
-      directory: resolve('from-file'),
-      replica: { memberId: 1 },
-    })
+  })
+
+  it('takes from the file what is set nowhere else', async () => {
+    const config = await writeConfig(file)
+
+    const settings = await serverSettings({ config }, {}, { COPYCAT_MEMBERS: 'for-clients:5001' }, silentLogger)
+
+    expect(settings).toMatchObject({ directory: resolve('from-file'), replica: { memberId: 1 } })
+  })
+
+  it("does not take COPYCAT_SECRET for the members' secret if COPYCAT_CLIENT is set", async () => {
+    const config = await writeConfig(file)
+
     expect(serverAccess({ config }, {}, { ...env, COPYCAT_CLIENT: 'ops' }).transport).toEqual({ secrets: file.secrets })
   })
 
   it('rejects COPYCAT_SECRET if the file has the secrets of members', async () => {
-    const config = resolve(await newFolder(), 'copycat.json')
-    await writeFile(config, JSON.stringify({ secrets: { members: ['the new secret of members'] } }))
+    const config = await writeConfig({ secrets: { members: ['the new secret of members'] } })
 
     expect(() => serverAccess({ config }, {}, { COPYCAT_SECRET: 'the old secret of members' })).toThrow(
       'COPYCAT_SECRET must not be set together with secrets.members',
@@ -75,8 +121,8 @@ describe('serverSettings', () => {
     [{ id: 1 }, { members: 'a:5001' }, {}, /COPYCAT_DATA_DIR must name a directory/],
     [{ id: 4 }, { members: 'db-{0..2}' }, {}, /--id must be one of the ids in --members \(1, 2, 3\)/],
     [{}, {}, { COPYCAT_MEMBERS: 'db-{0..2}' }, /its host name .* is not in COPYCAT_MEMBERS.* Set --id or COPYCAT_ID/],
-  ])('says what is missing, and where to set it: %j %j %j', async (flags, common, env, message) => {
-    await expect(serverSettings(flags, common, env, silentLogger)).rejects.toThrow(message)
+  ])('says what is missing, and where to set it: %j %j %j', async (flags, common, variables, message) => {
+    await expect(serverSettings(flags, common, variables, silentLogger)).rejects.toThrow(message)
   })
 })
 
@@ -100,126 +146,96 @@ describe('copycat server', () => {
     const backup = join(folder, 'backup')
     const { run } = await openReplica()
     await run('put', '/config', 'color', 'blue')
+
     expect(await run('backup', backup)).toContain('the state as of entry')
     expect(await readdir(folder)).toEqual(['backup'])
 
-    const ending = new AbortController()
-    const terminal = Object.assign(new FakeTerminal({ COPYCAT_MEMBERS: '1=127.0.0.1:0' }), { signal: ending.signal })
-    const serving = runCli(['server', '--id', '1', '--data-dir', join(folder, 'data'), '--restore', backup], terminal)
-    const openAt = /is open at (\S+)/
-    await vi.waitFor(() => expect(terminal.errors).toMatch(openAt), 20_000)
+    const args = ['--id', '1', '--data-dir', join(folder, 'data'), '--restore', backup]
+    const server = startServer(args, { COPYCAT_MEMBERS: '1=127.0.0.1:0' })
+    const address = await waitUntilOpen(server)
 
-    const client = new FakeTerminal({ COPYCAT_MEMBERS: openAt.exec(terminal.errors)![1]! })
+    const client = new FakeTerminal({ COPYCAT_MEMBERS: address })
     expect(await runCli(['get', '/config', 'color'], client)).toBe(ExitCode.done)
     expect(client.output).toBe('blue\n')
 
-    const application = await CopycatClient.open({ members: [openAt.exec(terminal.errors)![1]!], transport: new TcpTransport() })
+    const application = await CopycatClient.open({ members: [address], transport: new TcpTransport() })
     const queues = await application.create('/bullmq', BullMQQueues)
     await queues.waitUntilCreated({ timeout: 5_000 })
 
     await application.close()
-    ending.abort()
-    expect(await serving).toBe(ExitCode.done)
+
+    expect(await server.stop()).toBe(ExitCode.done)
   })
 
   it('refuses the directory of another member that runs, and does not wait to take it over', async () => {
     const dataDir = await newFolder()
-    const ending = new AbortController()
-    const terminalOf = (id: number) =>
-      Object.assign(new FakeTerminal({ COPYCAT_MEMBERS: `${id}=127.0.0.1:0` }), { signal: ending.signal })
-    const first = terminalOf(1)
-    const second = terminalOf(2)
+    const startMember = (id: string) => startServer(['--id', id, '--data-dir', dataDir], { COPYCAT_MEMBERS: `${id}=127.0.0.1:0` })
+    await waitUntilOpen(startMember('1'))
 
-    const serving = runCli(['server', '--id', '1', '--data-dir', dataDir], first)
-    onTestFinished(async () => {
-      ending.abort()
-      await serving
-    })
+    const { exited, terminal } = startMember('2')
 
-    await expect.poll(() => first.errors).toMatch(/is open at/)
-    expect(await runCli(['server', '--id', '2', '--data-dir', dataDir], second)).toBe(ExitCode.failed)
-    expect(second.errors.replace(/\s+/g, ' ')).toContain('belongs to member 1, not to member 2. Check --id and --data-dir')
+    expect(await exited).toBe(ExitCode.failed)
+    expect(terminal.errors.replace(/\s+/g, ' ')).toContain('belongs to member 1, not to member 2. Check --id and --data-dir')
   })
 })
 
 describe('copycat server with an address', () => {
-  it(
-    'starts a cluster that a second server joins by token, and other commands need only a data directory',
-    { tags: 'heavy' },
-    async () => {
-      const folder = await newFolder()
-      const ports = await freePorts(2)
-      const config = join(folder, 'copycat.json')
-      const secretFile = join(folder, 'secret')
+  function machineAt(dataDir: string, port: number) {
+    return {
+      serve: (...args: string[]) => startServer(['--data-dir', dataDir, ...args], { COPYCAT_ADDRESS: `127.0.0.1:${port}` }),
+      run: (...args: string[]) => outputOf([...args, '--data-dir', dataDir]),
+      readMemberFile: () => readFile(join(dataDir, 'member.json'), 'utf8'),
+    }
+  }
 
-      const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
-        const ending = new AbortController()
-        const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
-        const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
-        onTestFinished(async () => {
-          ending.abort()
-          await serving
-        })
+  it('starts a cluster that a second server joins by token', { tags: 'heavy' }, async () => {
+    const folder = await newFolder()
+    const [founderPort, joinerPort] = await freePorts(2)
+    const founder = machineAt(join(folder, 'founder'), founderPort!)
+    const joiner = machineAt(join(folder, 'joiner'), joinerPort!)
+    const secretFile = join(folder, 'secret')
+    await writeFile(secretFile, 'the old secret of the members')
+    await waitUntilOpen(founder.serve('--bootstrap', 'single', '--secret-file', secretFile))
 
-        await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
+    // The second server joins without printing the token.
+    const token = await founder.run('token')
+    const config = await writeConfig({ join: token })
+    const joined = joiner.serve('--config', config)
+    await waitUntilOpen(joined)
+    expect(joined.terminal.errors).not.toContain(token)
 
-        return terminal
-      }
+    // Other commands need only a data directory, but a client gets no token from it.
+    expect(await joiner.run('status')).toMatch(/Member 1 is the only voter.* takes `copycat recover`.* 2 \S+ learner .* ready/)
+    const asClient = await joiner.run('token', '--client', 'web', '--secret-file', secretFile)
+    expect(asClient).toContain('which this process does not have')
 
-      const run = async (at: number, ...args: string[]): Promise<string> => {
-        const terminal = new FakeTerminal()
-        await runCli([...args, '--data-dir', join(folder, `${at}`)], terminal)
-        return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
-      }
-
-      await writeFile(secretFile, 'the old secret of the members')
-      await serve(0, '--bootstrap', 'single', '--secret-file', secretFile)
-
-      const token = await run(0, 'token')
-      await writeFile(config, JSON.stringify({ join: token }))
-      expect((await serve(1, '--config', config)).errors).not.toContain(token)
-      expect(await run(1, 'status')).toMatch(/Member 1 is the only voter.* takes `copycat recover`.* 2 \S+ learner .* ready/)
-      expect(await run(1, 'token', '--client', 'web', '--secret-file', secretFile)).toContain('which this process does not have')
-
-      await writeFile(secretFile, 'the old secret of the members,the new secret of the members')
-      await expect.poll(() => readFile(join(folder, '0/member.json'), 'utf8'), { timeout: 20_000 }).toContain('the new secret')
-    },
-  )
+    // The founder stores a secret that is added to its file.
+    await writeFile(secretFile, 'the old secret of the members,the new secret of the members')
+    await expect.poll(founder.readMemberFile, { timeout: 20_000 }).toContain('the new secret')
+  })
 })
 
 describe('copycat server without members', () => {
   it('runs the local cluster, which other commands find and a second server takes over', { tags: 'heavy' }, async () => {
     const dataDir = await newFolder()
-    const serve = (): { terminal: FakeTerminal; stop: () => Promise<number> } => {
-      const ending = new AbortController()
-      const terminal = Object.assign(new FakeTerminal(), { signal: ending.signal })
-      const serving = runCli(['server', '--data-dir', dataDir], terminal)
-      return {
-        terminal,
-        stop: () => {
-          ending.abort()
-          return serving
-        },
-      }
-    }
+    const env = { COPYCAT_DATA_DIR: dataDir }
+    const first = startServer(['--data-dir', dataDir])
+    await waitUntilOpen(first)
 
-    const run = async (env: Record<string, string>, ...args: string[]): Promise<string> => {
-      const terminal = new FakeTerminal({ COPYCAT_DATA_DIR: dataDir, ...env })
-      await runCli(args, terminal)
-      return (terminal.output + terminal.errors).replace(/\s+/g, ' ')
-    }
-
-    const first = serve()
-    await expect.poll(() => first.terminal.errors).toMatch(/is open at/)
-
-    const second = serve()
+    const second = startServer(['--data-dir', dataDir])
     await expect.poll(() => second.terminal.errors).toMatch(/will take over when it exits/)
+    const status = await outputOf(['status'], env)
+    const id = /Cluster id: (\w{32})/.exec(status)![1]!
 
-    const [, id] = /Cluster id: (\w{32})/.exec(await run({}, 'status'))!
     expect(await first.stop()).toBe(ExitCode.done)
-    await expect.poll(() => second.terminal.errors).toMatch(/is open at/)
-    expect(await run({ COPYCAT_CLUSTER_ID: id! }, 'status')).toContain(`Cluster id: ${id}`)
-    expect(await run({ COPYCAT_CLUSTER_ID: '0'.repeat(32) }, 'sessions')).toContain(`the id of the server's cluster, ${id}`)
+    await waitUntilOpen(second)
+
+    // It is still the same cluster.
+    const withSameId = await outputOf(['status'], { ...env, COPYCAT_CLUSTER_ID: id })
+    const withOtherId = await outputOf(['sessions'], { ...env, COPYCAT_CLUSTER_ID: '0'.repeat(32) })
+    expect(withSameId).toContain(`Cluster id: ${id}`)
+    expect(withOtherId).toContain(`the id of the server's cluster, ${id}`)
+
     expect(await second.stop()).toBe(ExitCode.done)
     expect(first.terminal.errors + second.terminal.errors).not.toMatch(/ (warn|error) /)
   })

@@ -86,10 +86,14 @@ function newFolder(): string {
   return folder
 }
 
-/** @param setup undefined: the local cluster. */
-async function startApplication(dataDir: string, setup?: Setup): Promise<Address> {
+function stubEnvironment(setup: Setup | undefined): void {
   for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
   onTestFinished(() => void vi.unstubAllEnvs())
+}
+
+/** @param setup undefined: the local cluster. */
+async function startApplication(dataDir: string, setup?: Setup): Promise<Address> {
+  stubEnvironment(setup)
 
   const place = setup && { members, memberId: 1, ...setup.options }
   const copycat = await openCopycat({ ...place, dataDir, logger: silentLogger, handleSignals: false })
@@ -98,8 +102,7 @@ async function startApplication(dataDir: string, setup?: Setup): Promise<Address
 }
 
 async function startServer(dataDir: string, setup?: Setup, flags: readonly string[] = []): Promise<Address> {
-  for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
-  onTestFinished(() => void vi.unstubAllEnvs())
+  stubEnvironment(setup)
 
   const { tls, ...options } = setup?.options ?? {}
   const files = tls && { key: fileWith(own.key), cert: fileWith(own.cert), ca: fileWith(ca) }
@@ -113,10 +116,9 @@ async function startServer(dataDir: string, setup?: Setup, flags: readonly strin
     ending.abort()
     await serving
   })
+
   const openAt = /is open at \S+:(\d+)/
-
   await expect.poll(() => terminal.errors, { timeout: 30_000 }).toMatch(openAt)
-
   return { host: '127.0.0.1', port: Number(openAt.exec(terminal.errors)![1]) }
 }
 
@@ -148,7 +150,9 @@ async function admittedAt(address: Address, { usesTls }: { usesTls: boolean }): 
   const roles: Record<string, string | undefined> = {}
   for (const [secret, options] of Object.entries(secretsOfPeers)) {
     roles[secret] = await roleOf(address, options)
-    for (const [name, certificate] of usesTls ? Object.entries(certificatesOfPeers) : [])
+    if (!usesTls) continue
+
+    for (const [name, certificate] of Object.entries(certificatesOfPeers))
       roles[`${secret}/${name}`] = await roleOf(address, { ...options, tls: { ...certificate, ca } })
   }
 
@@ -160,7 +164,10 @@ describe.each([
   ['copycat server', startServer],
 ])('Who gets in on loopback through %s', { timeout: 60_000 }, (_, start) => {
   it.each(table)('with %s', async (_, setup, admitted) => {
-    expect(await admittedAt(await start(newFolder(), setup), { usesTls: setup.options?.tls !== undefined })).toEqual(admitted)
+    const address = await start(newFolder(), setup)
+    const usesTls = setup.options?.tls !== undefined
+
+    expect(await admittedAt(address, { usesTls })).toEqual(admitted)
   })
 
   it('without any setting: only whoever can read the local directory', async () => {
@@ -176,6 +183,7 @@ describe.each([
 describe('copycat server', { timeout: 60_000 }, () => {
   it('takes the secret from --secret-file', async () => {
     const address = await startServer(newFolder(), {}, ['--secret-file', fileWith(ofMembers)])
+
     expect(await admittedAt(address, { usesTls: false })).toEqual({ members: 'member' })
   })
 
