@@ -10,6 +10,12 @@ import { decodeReadIndex } from '../src/queries/read-index.ts'
 import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '../src/sessions/session-list.ts'
 import { address, Announce, Get, Increment, LoneLeader } from './lone-leader.ts'
 
+const defaultTimeout = 3_000
+
+/** The entry that registers the first session. */
+const registerIndex = 1
+
+/** `soon` gives the result of a call, or 'waiting' if it has none after a while. */
 async function withClient(...options: Parameters<typeof LoneLeader.open>) {
   const leader = await LoneLeader.open(...options)
   const soon = (call: Promise<unknown>): Promise<unknown> => Promise.race([call, leader.time.sleep(200).then(() => 'waiting')])
@@ -31,24 +37,36 @@ describe('a command', () => {
     expect(leader.requests.waiting.commands).toBe(0)
   })
 
-  it.each(['its connection is lost', 'leadership changes'])('is logged once although %s before the answer', async (fault) => {
+  it('is logged once although its connection is lost before the answer', async () => {
     const { leader, client, soon } = await withClient()
     leader.commits = false
     const call = client.submit(new Increment())
-
     await soon(call)
-    if (fault === 'leadership changes') leader.requests.leadershipEnded()
-    else {
-      leader.connections[0]!.close()
-      await soon(call)
-    }
+
+    leader.connections[0]!.close()
+    await soon(call)
     leader.commits = true
     leader.proceed()
-    if (fault === 'leadership changes') leader.requests.leadershipStarted()
 
     expect(await soon(call)).toBe(1)
     expect(await client.submit(new Increment())).toBe(2)
-    expect(leader.state.lastApplied).toBe(3)
+    expect(leader.state.lastApplied).toBe(registerIndex + 2)
+  })
+
+  it('is logged once although leadership changes before the answer', async () => {
+    const { leader, client, soon } = await withClient()
+    leader.commits = false
+    const call = client.submit(new Increment())
+    await soon(call)
+
+    leader.requests.leadershipEnded()
+    leader.commits = true
+    leader.proceed()
+    leader.requests.leadershipStarted()
+
+    expect(await soon(call)).toBe(1)
+    expect(await client.submit(new Increment())).toBe(2)
+    expect(leader.state.lastApplied).toBe(registerIndex + 2)
   })
 
   it('delivers its events to every session, and to its own before the result', async () => {
@@ -62,6 +80,7 @@ describe('a command', () => {
     expect([...own]).toEqual([0])
     expect(await others).toBe(0)
 
+    // By now, a keep-alive has acknowledged the event.
     await leader.time.sleep(1_500)
     expect(leader.state.sessions.live(other.session.id).events?.count).toBe(0)
   })
@@ -88,41 +107,56 @@ describe('a query', () => {
   it('waits until the leader is confirmed, unless it accepts a stale answer', async () => {
     const { leader, client, soon } = await withClient()
     leader.confirmsReads = false
+
     const call = client.submit(new Get())
     const index = leader.ask('readIndex', new Uint8Array()).then(decodeReadIndex)
-
     const stale = client.submit(new Get(), { consistency: 'SERIALIZABLE' })
-    expect(await Promise.all([call, index, stale].map(soon))).toEqual(['waiting', 'waiting', 0])
+    expect(await soon(stale)).toBe(0)
+    expect(await soon(call)).toBe('waiting')
+    expect(await soon(index)).toBe('waiting')
 
     leader.confirmsReads = true
     leader.proceed()
-    expect(await Promise.all([call, index].map(soon))).toEqual([0, 1])
+    expect(await soon(call)).toBe(0)
+    expect(await soon(index)).toBe(registerIndex)
   })
 
-  it.each(['commits', 'confirmsReads'] as const)(
-    "sees its session's earlier command, and waits until the log %s",
-    async (gate) => {
-      const { leader, client, soon } = await withClient()
-      leader.commits = false
-      leader.confirmsReads = gate === 'commits'
+  it("sees its session's earlier command, and waits until that is committed", async () => {
+    const { leader, client, soon } = await withClient()
+    leader.commits = false
 
-      void client.submit(new Increment())
-      const call = client.submit(new Get())
-      await soon(call)
-      leader.commits = gate !== 'commits'
-      leader.proceed()
-      expect(await soon(call)).toBe('waiting')
+    void client.submit(new Increment())
+    const call = client.submit(new Get())
+    await soon(call)
+    leader.proceed()
+    expect(await soon(call)).toBe('waiting')
 
-      leader[gate] = true
-      leader.proceed()
-      expect(await soon(call)).toBe(1)
-    },
-  )
+    leader.commits = true
+    leader.proceed()
+    expect(await soon(call)).toBe(1)
+  })
+
+  it("still waits until the leader is confirmed once its session's earlier command is committed", async () => {
+    const { leader, client, soon } = await withClient()
+    leader.commits = false
+    leader.confirmsReads = false
+    void client.submit(new Increment())
+    const call = client.submit(new Get())
+    await soon(call)
+
+    leader.commits = true
+    leader.proceed()
+    expect(await soon(call)).toBe('waiting')
+
+    leader.confirmsReads = true
+    leader.proceed()
+    expect(await soon(call)).toBe(1)
+  })
 })
 
 describe('a session', () => {
   it.each([
-    [0, 3_000],
+    [0, defaultTimeout],
     [1_000, 1_000],
     [60_000, 6_000],
   ])('that asks for a timeout of %d ms gets %d', async (sessionTimeout, granted) => {
@@ -134,9 +168,10 @@ describe('a session', () => {
 
   it('lives on keep-alives that are not logged, until its client closes it', async () => {
     const { leader, client } = await withClient()
+
     await leader.time.sleep(20_000)
     expect(client.session.state).toBe('CONNECTED')
-    expect(leader.state.lastApplied).toBe(1)
+    expect(leader.state.lastApplied).toBe(registerIndex)
 
     await client.close()
     expect(leader.state.sessions.size).toBe(0)
@@ -144,17 +179,23 @@ describe('a session', () => {
 
   it('lives on commands alone, and frees its last result once it is idle', async () => {
     const { leader, client } = await withClient()
-    for (let turn = 0; turn < 20; turn++) await client.submit(new Increment()).then(() => leader.time.sleep(500))
-    expect(leader.state.lastApplied).toBe(21)
+    const commands = 20
 
-    await leader.time.sleep(6_000)
+    for (let turn = 0; turn < commands; turn++) {
+      await client.submit(new Increment())
+      await leader.time.sleep(500)
+    }
+    expect(leader.state.lastApplied).toBe(registerIndex + commands)
+
+    await leader.time.sleep(2 * defaultTimeout)
     expect(leader.state.sessions.live(client.session.id).resultCount).toBe(0)
   })
 
   it('expires one timeout after its client was last heard', async () => {
     const { leader } = await withClient()
     leader.service.detach()
-    await leader.time.sleep(2_900)
+
+    await leader.time.sleep(defaultTimeout - 100)
     expect(leader.state.sessions.size).toBe(1)
 
     await leader.time.sleep(300)
@@ -166,14 +207,12 @@ describe('a session', () => {
     const stranger = await leader.transport.connect(address)
     const session = client.session.id
     const key = new Uint8Array(sessionKeyBytes)
+    const keepAlive = encodeKeepAliveRequest({ session, key, binding: 2, eventIndex: 0, acknowledgedSequence: 0 })
+    const unregister = encodeUnregisterRequest(session)
+    const send = (type: number, bytes: Uint8Array) => stranger.request(type, [bytes], { timeout: 1_000 }).then(decodeResponse)
 
-    for (const [type, bytes] of [
-      [MessageType.keepAlive, encodeKeepAliveRequest({ session, key, binding: 2, eventIndex: 0, acknowledgedSequence: 0 })],
-      [MessageType.unregister, encodeUnregisterRequest(session)],
-    ] as const) {
-      const answer = stranger.request(type, [bytes], { timeout: 1_000 }).then(decodeResponse)
-      await expect(answer).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
-    }
+    await expect(send(MessageType.keepAlive, keepAlive)).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+    await expect(send(MessageType.unregister, unregister)).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
   })
 })
 
@@ -182,19 +221,30 @@ describe('an operator', () => {
     const leader = await LoneLeader.open()
     for (const name of ['a', 'b', 'c']) await leader.client({ name })
 
-    const page = decodeSessionList(await leader.ask('sessionList', encodeSessionListRequest({ after: 1, limit: 1 })))
-    expect(page).toMatchObject([{ id: 2, name: 'b', account: 'web', timeout: 3_000 }])
+    const page = await leader.ask('sessionList', encodeSessionListRequest({ after: 1, limit: 1 }))
+
+    expect(decodeSessionList(page)).toMatchObject([{ id: 2, name: 'b', account: 'web', timeout: defaultTimeout }])
     expect(leader.service.usage).toMatchObject([{ client: 'web', sessions: { used: 3 }, connections: 3 }])
+  })
+
+  it('is told when the cluster has as many sessions as it may', async () => {
+    const leader = await LoneLeader.open()
+    for (const name of ['a', 'b', 'c']) await leader.client({ name })
     expect(leader.requests.problems()).toEqual([])
 
     leader.state.limits = { ...leader.state.limits, maxSessions: 3 }
+
     expect(leader.requests.problems()).toMatchObject([{ code: 'COPYCAT_QUOTA', key: 'sessions of the cluster' }])
   })
 
   it('ends a session, and its client learns of that at once', async () => {
     const { leader, client } = await withClient()
-    const end = async (): Promise<number | undefined> => (await leader.ask('endSession', encodeEndSession(client.session.id)))[0]
-    expect([await end(), await end()]).toEqual([1, 0])
+    const request = encodeEndSession(client.session.id)
+
+    const [endedAtFirst] = await leader.ask('endSession', request)
+    const [endedAgain] = await leader.ask('endSession', request)
+    expect(endedAtFirst).toBe(1)
+    expect(endedAgain).toBe(0)
 
     await leader.time.sleep(10)
     expect(client.session.state).toBe('EXPIRED')

@@ -7,7 +7,21 @@ import { memberCaller } from '../../src/auth/permissions.ts'
 import { decodeReadIndexRequest, encodeReadIndex } from '../../src/queries/read-index.ts'
 import { fake } from '../fake.ts'
 
-/** Reads of a follower whose leader answers when the test says so. */
+const ok = 0
+
+function queryFrame(consistency: Consistency): Uint8Array {
+  const header = encodeQueryFrameHeader({ session: 5, index: 0, sequence: 0, consistency, maxStaleness: undefined, count: 1 })
+  const emptyQuery = Uint8Array.of(0, 0, 0, 0)
+  return new Uint8Array(Buffer.concat([header, emptyQuery]))
+}
+
+/** The fixture answers a query with a status and the index that it has applied. */
+function describeAnswer(bytes: Uint8Array): string {
+  const [status, index] = bytes
+  return status === ok ? `at ${index}` : 'failed'
+}
+
+/** Reads of a follower whose leader answers when the test says so. It has applied the entries up to 10. */
 class Fixture {
   readonly state = { lastApplied: 10 }
   readonly seen = { index: 0 }
@@ -25,7 +39,7 @@ class Fixture {
       scheduler: fake({ add: (_caller, _session, task) => void task.run() }),
       answerAtOnce: () => undefined,
       isInStep: () => this.isInStep,
-      answer: () => [Uint8Array.of(0, this.state.lastApplied)],
+      answer: () => [Uint8Array.of(ok, this.state.lastApplied)],
     }),
     fake(this.state),
     fake({
@@ -39,11 +53,10 @@ class Fixture {
     this.core,
   )
 
+  /** @returns whether the follower takes the query, instead of leaving it to be forwarded. */
   ask(name: string, consistency: Consistency = 'LINEARIZABLE'): boolean {
-    const header = encodeQueryFrameHeader({ session: 5, index: 0, sequence: 0, consistency, maxStaleness: undefined, count: 1 })
-    const bytes = new Uint8Array(Buffer.concat([header, Uint8Array.of(0, 0, 0, 0)]))
-    return this.reads.receive(bytes, {
-      respond: (parts) => void this.answers.push(parts[0]![0] === 0 ? `${name} at ${parts[0]![1]}` : `${name} failed`),
+    return this.reads.receive(queryFrame(consistency), {
+      respond: (parts) => void this.answers.push(`${name} ${describeAnswer(parts[0]!)}`),
       seen: this.seen,
       caller: memberCaller,
       forwardFrame: () => void this.answers.push(`${name} is handed on`),
@@ -64,6 +77,7 @@ class Fixture {
 describe('FollowerReads', () => {
   it('requests one read index for all queries of a turn, after they have arrived', async () => {
     const fixture = new Fixture()
+
     for (const name of ['a', 'b', 'c']) expect(fixture.ask(name)).toBe(true)
     expect(fixture.asked).toHaveLength(0)
 
@@ -117,9 +131,9 @@ describe('FollowerReads', () => {
 
   it('forwards a query if the leader has given the same client a newer answer', async () => {
     const fixture = new Fixture()
-
     fixture.ask('a')
     fixture.turn()
+
     fixture.seen.index = 11
     await fixture.confirm(10)
 
@@ -130,28 +144,21 @@ describe('FollowerReads', () => {
 
   it('passes on the answer of the leader, unless the client has a newer one from here', () => {
     const fixture = new Fixture()
-    const header = encodeQueryFrameHeader({
-      session: 5,
-      index: 0,
-      sequence: 0,
-      consistency: 'LINEARIZABLE_LEASE',
-      maxStaleness: undefined,
-      count: 1,
-    })
-
-    const frame = new Uint8Array(Buffer.concat([header, Uint8Array.of(0, 0, 0, 0)]))
+    const frame = queryFrame('LINEARIZABLE_LEASE')
     const passOn = (index: number): string => {
       const writer = new ResultsWriter(64)
       writer.add(undefined)
       const answer = writer.finish(index, 0)
+
       const [seen] = fixture.reads.answered(frame, answer, { seen: fixture.seen, caller: memberCaller })
-      if (seen === answer) return 'passed on'
-      return seen![0] === 0 ? `answered at ${seen![1]}` : 'failed'
+      return seen === answer ? 'passed on' : describeAnswer(seen!)
     }
 
     expect(passOn(7)).toBe('passed on')
     expect(fixture.seen.index).toBe(7)
-    expect(passOn(6)).toBe('answered at 10')
+
+    // An older answer is replaced by one of this server.
+    expect(passOn(6)).toBe('at 10')
     expect(fixture.seen.index).toBe(10)
 
     // Of a newer leader, which is ahead of this server.
@@ -161,6 +168,7 @@ describe('FollowerReads', () => {
 
   it('forwards lease reads, and all reads while it lags behind', () => {
     const fixture = new Fixture()
+
     expect(fixture.ask('a', 'LINEARIZABLE_LEASE')).toBe(false)
     expect(fixture.ask('b', 'SERIALIZABLE')).toBe(false)
 
@@ -171,7 +179,9 @@ describe('FollowerReads', () => {
 
   it('forwards the queries that exceed its limit', () => {
     const fixture = new Fixture()
-    for (let at = 0; at < 4_096; at++) fixture.ask('kept')
+    const maxWaiting = 4_096
+
+    for (let at = 0; at < maxWaiting; at++) fixture.ask('kept')
     expect(fixture.ask('more')).toBe(false)
 
     fixture.reads.failAll()
@@ -180,16 +190,17 @@ describe('FollowerReads', () => {
 
   it('notifies waiting queries once when the leader changes or does not answer (E16)', async () => {
     const fixture = new Fixture()
-
     fixture.ask('a')
     fixture.turn()
 
+    // The request for the first query fails.
     fixture.asked.shift()!.reject(new Error('gone'))
     await Promise.resolve()
     await Promise.resolve()
+
+    // The leader changes while one query waits for its answer, and another for its turn. That answer still arrives.
     fixture.ask('b')
     fixture.turn()
-
     fixture.ask('c')
     fixture.reads.failAll()
     await fixture.confirm(1)

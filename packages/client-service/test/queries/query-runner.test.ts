@@ -6,17 +6,27 @@ import { QueryRunner } from '../../src/queries/query-runner.ts'
 import { memberCaller } from '../../src/auth/permissions.ts'
 import { fake } from '../fake.ts'
 
+// The state in which each test begins.
+const start = 1_000
+const electionTimeout = 500
+const lastApplied = 10
+const lastSequence = 3
+const sessionId = 5
+
+/** A turn is over after three queries of this many milliseconds. */
+const slowQuery = 9
+
 /** A runner over a state that the test sets, with the frames that it is asked. */
 class Fixture {
-  now = 1_000
+  now = start
   /** Milliseconds that a query takes. */
   cost = 0
-  readonly core = { id: 1, leaseUntil: -Infinity, freshAt: -Infinity, commitIndex: 10 }
-  readonly state = { lastApplied: 10 }
-  readonly sessions = new Set([5])
+  readonly core = { id: 1, leaseUntil: -Infinity, freshAt: -Infinity, commitIndex: lastApplied }
+  readonly state = { lastApplied }
+  readonly sessions = new Set([sessionId])
   readonly reported: unknown[] = []
   ran = 0
-  /** At the clock. */
+  /** How often the runner has read the clock. */
   looks = 0
   readonly runner: QueryRunner
 
@@ -46,40 +56,57 @@ class Fixture {
       Object.assign(this.state, {
         query,
         accessOf: () => undefined,
-        sessions: { live, get: () => ({ lastSequence: 3 }) as never },
+        sessions: { live, get: () => ({ lastSequence }) as never },
       }),
-      { context, electionTimeout: 500 },
+      { context, electionTimeout },
       () => {},
       fake({}),
     )
   }
 
   ask(consistency: Consistency, rest: Partial<QueryFrame> = {}): readonly Uint8Array[] | undefined {
-    const { bytes, frame } = frameOf({
-      session: 5,
-      index: 10,
-      sequence: 0,
-      consistency,
-      maxStaleness: undefined,
-      count: 1,
-      ...rest,
-    })
+    const { bytes, frame } = frameOf({ consistency, ...rest })
     return this.runner.answerAtOnce(bytes, frame, memberCaller)
+  }
+
+  /** Answers a frame of linearizable queries, as if the leader had been confirmed. */
+  answer(header: Partial<QueryFrame>): Uint8Array {
+    const { bytes, frame } = frameOf(header)
+    const parts = this.runner.answer(bytes, frame, memberCaller)!
+    return new Uint8Array(Buffer.concat(parts))
+  }
+
+  /** @returns how many of `count` queries are answered in one turn. */
+  countAnswered({ count, cost }: { count: number; cost: number }): number {
+    this.cost = cost
+    this.looks = 0
+
+    const countOffset = 17
+    return new DataView(this.answer({ count }).buffer).getUint32(countOffset, true)
   }
 }
 
-function frameOf(header: QueryFrame): { bytes: Uint8Array; frame: QueryFrame } {
-  const bytes = new Uint8Array(
-    Buffer.concat([encodeQueryFrameHeader(header), ...Array.from({ length: header.count }, () => Uint8Array.of(1, 0, 0, 0, 7))]),
-  )
+function frameOf(changes: Partial<QueryFrame>): { bytes: Uint8Array; frame: QueryFrame } {
+  const header: QueryFrame = {
+    session: sessionId,
+    index: lastApplied,
+    sequence: 0,
+    consistency: 'LINEARIZABLE',
+    maxStaleness: undefined,
+    count: 1,
+    ...changes,
+  }
+  const queryOfOneByte = Uint8Array.of(1, 0, 0, 0, 7)
+  const queries = Array.from({ length: header.count }, () => queryOfOneByte)
+
+  const bytes = new Uint8Array(Buffer.concat([encodeQueryFrameHeader(header), ...queries]))
   return { bytes, frame: checkQueryFrame(bytes, new DataView(bytes.buffer)) }
 }
 
 describe('QueryRunner', () => {
   it('never answers a linearizable query at once, even with a lease', () => {
     const fixture = new Fixture()
-
-    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: 1_000 })
+    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: start })
 
     expect(fixture.ask('LINEARIZABLE')).toBeUndefined()
     expect(fixture.ran).toBe(0)
@@ -87,63 +114,41 @@ describe('QueryRunner', () => {
 
   it('answers as many queries of a frame as fit in a turn, and at least one', () => {
     const fixture = new Fixture()
-    fixture.cost = 9
 
-    const counts = [5, 1].map((count) => {
-      const { bytes, frame } = frameOf({
-        session: 5,
-        index: 10,
-        sequence: 0,
-        consistency: 'LINEARIZABLE',
-        maxStaleness: undefined,
-        count,
-      })
-      return new DataView(fixture.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
-    })
-
-    expect(counts).toEqual([3, 1])
+    expect(fixture.countAnswered({ count: 5, cost: slowQuery })).toBe(3)
+    expect(fixture.countAnswered({ count: 1, cost: slowQuery })).toBe(1)
   })
 
   it('looks at the clock seldom while queries are quick, and after each as soon as they are slow', () => {
     const fixture = new Fixture()
-    const answered = (cost: number): number => {
-      fixture.cost = cost
-      const { bytes, frame } = frameOf({
-        session: 5,
-        index: 10,
-        sequence: 0,
-        consistency: 'LINEARIZABLE',
-        maxStaleness: undefined,
-        count: 500,
-      })
+    const count = 500
+    const maxQueriesBetweenLooks = 32
 
-      fixture.looks = 0
-      return new DataView(fixture.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
-    }
-
-    expect(answered(0)).toBe(500)
-    expect(answered(0)).toBe(500)
+    expect(fixture.countAnswered({ count, cost: 0 })).toBe(count)
+    expect(fixture.countAnswered({ count, cost: 0 })).toBe(count)
     expect(fixture.looks).toBeLessThan(20)
-    expect(answered(9)).toBe(32)
-    expect(answered(9)).toBe(3)
+
+    // It notices slow queries only at its next look.
+    expect(fixture.countAnswered({ count, cost: slowQuery })).toBe(maxQueriesBetweenLooks)
+    expect(fixture.countAnswered({ count, cost: slowQuery })).toBe(3)
   })
 
   it('answers lease reads while the lease is valid', () => {
     const fixture = new Fixture()
-    fixture.core.leaseUntil = 1_001
+    fixture.core.leaseUntil = start + 1
 
     expect(fixture.ask('LINEARIZABLE_LEASE')).toBeDefined()
     expect(fixture.reported).toEqual([
-      { type: 'answered', member: 1, consistency: 'LINEARIZABLE_LEASE', through: 10, maxStaleness: 500 },
+      { type: 'answered', member: 1, consistency: 'LINEARIZABLE_LEASE', through: lastApplied, maxStaleness: electionTimeout },
     ])
 
-    fixture.now = 1_001
+    fixture.now = start + 1
     expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
   it('gives no answer by a lease that has run out while the query ran (L4)', () => {
     const fixture = new Fixture()
-    fixture.core.leaseUntil = 1_400
+    fixture.core.leaseUntil = start + 400
     fixture.cost = 10_000
 
     expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
@@ -152,69 +157,69 @@ describe('QueryRunner', () => {
 
   it('gives no answer by the lease while something that is committed is not applied: a follower may have shown it', () => {
     const fixture = new Fixture()
-    Object.assign(fixture.core, { leaseUntil: 2_000, commitIndex: 11 })
+    Object.assign(fixture.core, { leaseUntil: 2_000, commitIndex: lastApplied + 1 })
 
     expect(fixture.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
   it.each([
-    ['heard just now', 1_000, undefined, true],
-    ['heard an election timeout ago', 500, undefined, true],
-    ['heard longer ago', 499, undefined, false],
-    ['never heard', -Infinity, undefined, false],
-    ['heard within a wider bound', 100, 900, true],
-    ['heard before a narrower bound', 899, 100, false],
-    ['never heard, where that does not matter', -Infinity, Infinity, true],
-  ])('checks the staleness of a serializable query when the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
+    { when: 'heard just now', silence: 0, isAnswered: true },
+    { when: 'heard an election timeout ago', silence: electionTimeout, isAnswered: true },
+    { when: 'heard longer ago', silence: electionTimeout + 1, isAnswered: false },
+    { when: 'never heard', silence: Infinity, isAnswered: false },
+    { when: 'heard within a wider bound', silence: 900, maxStaleness: 900, isAnswered: true },
+    { when: 'heard before a narrower bound', silence: 101, maxStaleness: 100, isAnswered: false },
+    { when: 'never heard, without a bound', silence: Infinity, maxStaleness: Infinity, isAnswered: true },
+  ])('checks the staleness of a serializable query when the leader was $when (L11)', ({ silence, maxStaleness, isAnswered }) => {
     const fixture = new Fixture()
-    fixture.core.freshAt = freshAt
+    fixture.core.freshAt = start - silence
 
     expect(fixture.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)
   })
 
   it('gives no serializable answer that is older than what the client has seen, or than its session (L10)', () => {
     const fixture = new Fixture()
-    fixture.core.freshAt = 1_000
-    expect(fixture.ask('SERIALIZABLE', { index: 11 })).toBeUndefined()
+    fixture.core.freshAt = start
+    const nextIndex = lastApplied + 1
 
-    fixture.sessions.add(11)
-    expect(fixture.ask('SERIALIZABLE', { session: 11, index: 0 })).toBeUndefined()
+    expect(fixture.ask('SERIALIZABLE', { index: nextIndex })).toBeUndefined()
 
-    fixture.state.lastApplied = 11
-    expect(fixture.ask('SERIALIZABLE', { session: 11, index: 11 })).toBeDefined()
+    fixture.sessions.add(nextIndex)
+    expect(fixture.ask('SERIALIZABLE', { session: nextIndex, index: 0 })).toBeUndefined()
+
+    fixture.state.lastApplied = nextIndex
+    expect(fixture.ask('SERIALIZABLE', { session: nextIndex, index: nextIndex })).toBeDefined()
   })
 
   it.each(['LINEARIZABLE_LEASE', 'SERIALIZABLE'] as const)('gives no %s answer without the commands before it', (consistency) => {
     const fixture = new Fixture()
+    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: start })
 
-    Object.assign(fixture.core, { leaseUntil: 9_999, freshAt: 1_000 })
-
-    expect(fixture.ask(consistency, { sequence: 3 })).toBeDefined()
-    expect(fixture.ask(consistency, { sequence: 4 })).toBeUndefined()
+    expect(fixture.ask(consistency, { sequence: lastSequence })).toBeDefined()
+    expect(fixture.ask(consistency, { sequence: lastSequence + 1 })).toBeUndefined()
   })
 
-  it('returns the applied index, and refuses a session that has ended', () => {
+  it('returns the applied index with the results', () => {
     const fixture = new Fixture()
-    const { bytes, frame } = frameOf({
-      session: 5,
-      index: 0,
-      sequence: 0,
-      consistency: 'LINEARIZABLE',
-      maxStaleness: undefined,
-      count: 1,
-    })
 
     const values: string[] = []
-    const header = decodeResults(new Uint8Array(Buffer.concat(fixture.runner.answer(bytes, frame, memberCaller)!)), 1, {
+
+    const header = decodeResults(fixture.answer({ index: 0 }), 1, {
       value: (_, value) => values.push(Buffer.from(value!).toString()),
       error: (_, error) => values.push(error.code),
     })
 
-    expect(header.appliedIndex).toBe(10)
+    expect(header.appliedIndex).toBe(lastApplied)
     expect(values).toEqual(['value'])
+  })
+
+  it('refuses a session that has ended since its last query', () => {
+    const fixture = new Fixture()
+    fixture.answer({ index: 0 })
 
     fixture.sessions.clear()
-    const refusal = new Uint8Array(Buffer.concat(fixture.runner.answer(bytes, frame, memberCaller)!))
+    const refusal = fixture.answer({ index: 0 })
+
     expect(() => decodeResults(refusal, 1, { value: () => {}, error: () => {} })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_SESSION_EXPIRED' }) as CopycatError,
     )

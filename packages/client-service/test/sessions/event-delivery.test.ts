@@ -15,7 +15,7 @@ class Wire {
   readonly connection: Connection
   private drained: () => void = () => {}
 
-  constructor(name: string, maxMessageBytes: number = 1 << 20) {
+  constructor(name: string, { maxMessageBytes = 1 << 20 } = {}) {
     this.connection = {
       remoteAddress: name,
       identity: undefined,
@@ -64,7 +64,12 @@ class Fixture {
     this.delivery = new EventDelivery({ nextTurn: (turn) => void this.turns.push(turn) }, fake(registry), () => maxBindings)
   }
 
-  publish(session: number, index: number, bytes: number = 1): void {
+  /** `eventIndex` is the index of the last event that the client has. */
+  bind(wire: Wire, { session, binding = 1, eventIndex = 0 }: { session: number; binding?: number; eventIndex?: number }): void {
+    this.delivery.bind(session, binding, eventIndex, wire.connection)
+  }
+
+  publish({ session, index, bytes = 1 }: { session: number; index: number; bytes?: number }): void {
     this.sessions.get(session)!.publish(index, new Uint8Array(bytes), limits)
     this.delivery.published(session)
   }
@@ -74,10 +79,10 @@ describe('EventDelivery', () => {
   it('sends the events that a client has missed, then new ones', () => {
     const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
+    for (const index of [3, 3, 5, 9]) fixture.publish({ session: 1, index })
 
-    for (const index of [3, 3, 5, 9]) fixture.publish(1, index)
-    fixture.delivery.bind(1, 2, 3, wire.connection)
-    fixture.publish(1, 12)
+    fixture.bind(wire, { session: 1, binding: 2, eventIndex: 3 })
+    fixture.publish({ session: 1, index: 12 })
     fixture.delivery.deliver()
     fixture.delivery.deliver()
 
@@ -87,11 +92,11 @@ describe('EventDelivery', () => {
   it('repeats no event that the client has, even if this server is behind (X11)', () => {
     const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
+    fixture.publish({ session: 1, index: 3 })
 
-    fixture.publish(1, 3)
-    fixture.delivery.bind(1, 2, 9, wire.connection)
-    fixture.publish(1, 9)
-    fixture.publish(1, 11)
+    fixture.bind(wire, { session: 1, binding: 2, eventIndex: 9 })
+    fixture.publish({ session: 1, index: 9 })
+    fixture.publish({ session: 1, index: 11 })
     fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['1/2: 9<11x1'])
@@ -100,8 +105,8 @@ describe('EventDelivery', () => {
   it('goes on from a snapshot: it sends new events, and notifies sessions that ended before', () => {
     const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
+    for (const session of [1, 2, 50]) fixture.bind(wire, { session })
 
-    for (const session of [1, 2, 50]) fixture.delivery.bind(session, 1, 0, wire.connection)
     fixture.sessions.delete(1)
     fixture.sessions.get(2)!.publish(30, new Uint8Array(1), limits)
     fixture.delivery.stateReplaced(40)
@@ -113,10 +118,10 @@ describe('EventDelivery', () => {
   it('waits for a session that is not applied here yet', () => {
     const fixture = new Fixture({ count: 0 })
     const wire = new Wire('a')
+    fixture.bind(wire, { session: 7 })
 
-    fixture.delivery.bind(7, 1, 0, wire.connection)
     fixture.sessions.set(7, new Session(7, 'g', 1_000))
-    fixture.publish(7, 8)
+    fixture.publish({ session: 7, index: 8 })
     fixture.delivery.deliver()
 
     expect(wire.sent).toEqual(['7/1: 0<8x1'])
@@ -127,12 +132,12 @@ describe('EventDelivery', () => {
     const old = new Wire('old')
     const present = new Wire('present')
 
-    fixture.delivery.bind(1, 2, 0, old.connection)
-    fixture.delivery.bind(1, 3, 0, present.connection)
-    fixture.delivery.bind(1, 2, 0, old.connection)
+    fixture.bind(old, { session: 1, binding: 2 })
+    fixture.bind(present, { session: 1, binding: 3 })
+    fixture.bind(old, { session: 1, binding: 2 })
     fixture.delivery.closed(old.connection)
 
-    fixture.publish(1, 3)
+    fixture.publish({ session: 1, index: 3 })
     fixture.delivery.deliver()
     expect(old.sent).toEqual([])
     expect(present.sent).toEqual(['1/3: 0<3x1'])
@@ -141,7 +146,7 @@ describe('EventDelivery', () => {
     fixture.delivery.closed(present.connection)
     expect(fixture.delivery.addressOf(1)).toBeUndefined()
 
-    fixture.publish(1, 4)
+    fixture.publish({ session: 1, index: 4 })
     fixture.delivery.deliver()
     expect(present.sent).toHaveLength(1)
   })
@@ -150,14 +155,13 @@ describe('EventDelivery', () => {
     const fixture = new Fixture({ count: 3 })
     const slow = new Wire('slow')
     const quick = new Wire('quick')
-
-    fixture.delivery.bind(1, 1, 0, slow.connection)
-    fixture.delivery.bind(2, 1, 0, slow.connection)
-    fixture.delivery.bind(3, 1, 0, quick.connection)
+    fixture.bind(slow, { session: 1 })
+    fixture.bind(slow, { session: 2 })
+    fixture.bind(quick, { session: 3 })
     slow.room = 1
 
     for (let index = 4; index < 7; index++) {
-      for (const session of [1, 2, 3]) fixture.publish(session, index)
+      for (const session of [1, 2, 3]) fixture.publish({ session, index })
       fixture.delivery.deliver()
     }
     expect(slow.sent).toEqual(['1/1: 0<4x1'])
@@ -167,13 +171,13 @@ describe('EventDelivery', () => {
     expect(slow.sent.slice(1).sort()).toEqual(['1/1: 4<5x1 5<6x1', '2/1: 0<4x1 4<5x1 5<6x1'])
   })
 
-  it('a client that was too slow is notified of the gap, then goes on after it (K5)', () => {
+  it('notifies a client that was too slow of the gap, and goes on after it (K5)', () => {
     const fixture = new Fixture({ count: 1 })
     const wire = new Wire('a')
+    fixture.bind(wire, { session: 1 })
 
-    fixture.delivery.bind(1, 1, 0, wire.connection)
-    for (let index = 2; index < 8; index++)
-      fixture.sessions.get(1)!.publish(index, Uint8Array.of(1), { maxEventsPerSession: 2, maxEventBytes: 1_000 })
+    const twoEvents = { maxEventsPerSession: 2, maxEventBytes: 1_000 }
+    for (let index = 2; index < 8; index++) fixture.sessions.get(1)!.publish(index, Uint8Array.of(1), twoEvents)
     fixture.delivery.published(1)
     fixture.delivery.deliver()
 
@@ -183,38 +187,39 @@ describe('EventDelivery', () => {
   it('serves the sessions of one connection in turn, with messages of limited size', () => {
     const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
+    fixture.bind(wire, { session: 1 })
+    fixture.bind(wire, { session: 2 })
 
-    fixture.delivery.bind(1, 1, 0, wire.connection)
-    fixture.delivery.bind(2, 1, 0, wire.connection)
-    for (const index of [3, 4, 5]) for (const session of [1, 2]) fixture.publish(session, index, 40_000)
+    const moreThanHalfAMessage = 40_000
+    for (const index of [3, 4, 5]) {
+      for (const session of [1, 2]) fixture.publish({ session, index, bytes: moreThanHalfAMessage })
+    }
     fixture.delivery.deliver()
 
-    expect(wire.sent).toEqual(
-      [3, 4, 5].flatMap((index) => [1, 2].map((session) => `${session}/1: ${index === 3 ? 0 : index - 1}<${index}x1`)),
-    )
+    expect(wire.sent).toEqual(['1/1: 0<3x1', '2/1: 0<3x1', '1/1: 3<4x1', '2/1: 3<4x1', '1/1: 4<5x1', '2/1: 4<5x1'])
   })
 
   it('sends to ten thousand sessions in several turns', { tags: 'heavy' }, () => {
     const fixture = new Fixture({ count: 10_000 })
     const wires = Array.from({ length: 100 }, (_, at) => new Wire(String(at)))
+    for (const id of fixture.sessions.keys()) fixture.bind(wires[id % wires.length]!, { session: id })
 
-    for (const id of fixture.sessions.keys()) fixture.delivery.bind(id, 1, 0, wires[id % 100]!.connection)
-    for (const id of fixture.sessions.keys()) fixture.publish(id, 20_000)
+    for (const id of fixture.sessions.keys()) fixture.publish({ session: id, index: 20_000 })
     fixture.delivery.deliver()
-    let turns = 1
-    for (let turn = fixture.turns.shift(); turn !== undefined; turn = fixture.turns.shift(), turns++) turn()
+    // Each turn may append another.
+    for (const turn of fixture.turns) turn()
 
-    expect(turns).toBeGreaterThan(10)
-    expect(wires.every(({ sent }) => sent.length === 100)).toBe(true)
+    expect(fixture.turns.length).toBeGreaterThanOrEqual(10)
+    for (const { sent } of wires) expect(sent).toHaveLength(fixture.sessions.size / wires.length)
   })
 
   it('notifies a client whose session the cluster has ended, and sends it no more', () => {
     const fixture = new Fixture({ count: 2 })
     const wire = new Wire('a')
+    fixture.bind(wire, { session: 1 })
+    fixture.bind(wire, { session: 2 })
+    fixture.publish({ session: 1, index: 3 })
 
-    fixture.delivery.bind(1, 1, 0, wire.connection)
-    fixture.delivery.bind(2, 1, 0, wire.connection)
-    fixture.publish(1, 3)
     fixture.delivery.ended(1, new SessionExpiredError('over'))
     fixture.delivery.ended(2, undefined)
     fixture.delivery.deliver()
@@ -225,10 +230,10 @@ describe('EventDelivery', () => {
   it('drops the bindings of unknown sessions to make room for existing ones', () => {
     const fixture = new Fixture({ count: 1, maxBindings: 2 })
     const wire = new Wire('a')
+    for (const unknown of [50, 51]) fixture.bind(wire, { session: unknown, binding: 2 })
 
-    for (const unknown of [50, 51]) fixture.delivery.bind(unknown, 2, 0, wire.connection)
-    fixture.delivery.bind(1, 1, 0, wire.connection)
-    fixture.publish(1, 3)
+    fixture.bind(wire, { session: 1 })
+    fixture.publish({ session: 1, index: 3 })
     fixture.delivery.deliver()
 
     expect(wire.sent).toHaveLength(1)
@@ -236,9 +241,9 @@ describe('EventDelivery', () => {
 
   it('still applies the end of a session if the notice is too large for its connection', () => {
     const fixture = new Fixture({ count: 1 })
-    const wire = new Wire('a', 10)
+    const wire = new Wire('a', { maxMessageBytes: 10 })
+    fixture.bind(wire, { session: 1 })
 
-    fixture.delivery.bind(1, 1, 0, wire.connection)
     fixture.delivery.ended(1, new SessionExpiredError('over'))
 
     expect(wire.sent).toEqual([])
@@ -248,7 +253,7 @@ describe('EventDelivery', () => {
     const fixture = new Fixture({ count: 3, maxBindings: 2 })
     const wire = new Wire('a')
 
-    for (const id of [1, 2, 3]) fixture.delivery.bind(id, 1, 0, wire.connection)
+    for (const id of [1, 2, 3]) fixture.bind(wire, { session: id })
 
     expect([1, 2, 3].map((id) => fixture.delivery.addressOf(id))).toEqual(['a', 'a', undefined])
   })
