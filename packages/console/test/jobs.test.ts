@@ -10,6 +10,13 @@ import { serveConsole } from '../src/index.ts'
 const token = 'a token that nobody guesses'
 const clients = { console: ['the secret of the client console'] }
 
+/** How many jobs one request searches. */
+const pageSize = 250
+
+const expectStatus = async (request: Promise<Response>, status: number): Promise<void> => {
+  expect(await request).toHaveProperty('status', status)
+}
+
 /** A queue with two failed jobs, and a console that a person looks at. It may always read, and write if `mayWrite`. */
 async function open({ manageJobs = true, mayWrite = true } = {}) {
   const replica = await CopycatReplica.open({
@@ -33,8 +40,9 @@ async function open({ manageJobs = true, mayWrite = true } = {}) {
 
   const mails = await replica.create('/mails', DistributedJobQueue<string>)
   const worker = await mails.work(() => Promise.reject(new UnrecoverableError('no mailbox')))
-  const ids = (await mails.addBulk([{ data: 'ada' }, { data: 'b'.repeat(1_000) }])).map(({ id }) => id)
-  await Promise.allSettled(ids.map((id) => mails.result(id)))
+  const [short, long] = await mails.addBulk([{ data: 'ada' }, { data: 'b'.repeat(1_000) }])
+  const ids = { short: short!.id, long: long!.id }
+  await Promise.allSettled([mails.result(ids.short), mails.result(ids.long)])
   await worker.close()
 
   const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
@@ -49,7 +57,10 @@ async function open({ manageJobs = true, mayWrite = true } = {}) {
     cookie,
     leave: () => looking.body!.cancel(),
     list: (query = 'path=/mails&state=failed') => fetch(`${served.url}jobs?${query}`, { headers: { cookie } }),
-    get: async (address: string): Promise<unknown> => (await fetch(`${served.url}${address}`, { headers: { cookie } })).json(),
+    get: async (address: string): Promise<unknown> => {
+      const response = await fetch(`${served.url}${address}`, { headers: { cookie } })
+      return response.json()
+    },
     change: (action: string, id: unknown, headers: Record<string, string> = own) =>
       fetch(`${served.url}jobs?path=/mails&action=${action}&id=${String(id)}`, { method: 'POST', headers }),
   }
@@ -63,7 +74,7 @@ it('lists failed jobs with their errors, and shortens long data', async () => {
   expect(await listResponse.json()).toMatchObject({
     jobs: [
       { data: expect.stringMatching(/^"b{299}…$/) },
-      { id: ids[0], attemptsMade: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
+      { id: ids.short, attemptsMade: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
     ],
     read: 2,
   })
@@ -76,10 +87,10 @@ it('retries, cancels and removes jobs, and says whether a job changed', { tags: 
     return response.json()
   }
 
-  expect(await resultOf('retry', ids[0])).toBe(true)
-  expect(await resultOf('retry', ids[0])).toBe(false)
-  expect(await resultOf('cancel', ids[0])).toBe(true)
-  expect(await resultOf('remove', ids[1])).toBe(true)
+  expect(await resultOf('retry', ids.short)).toBe(true)
+  expect(await resultOf('retry', ids.short)).toBe(false)
+  expect(await resultOf('cancel', ids.short)).toBe(true)
+  expect(await resultOf('remove', ids.long)).toBe(true)
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
 })
 
@@ -92,7 +103,7 @@ it('has a session only while a page is open', async () => {
 
   await leave()
   await expect.poll(names).not.toContain('copycat console')
-  expect((await list()).status).toBe(503)
+  await expectStatus(list(), 503)
 })
 
 it(
@@ -102,15 +113,15 @@ it(
     const { replica, list, get } = await open()
     const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`k${at}`, inner]))
     const queue = await replica.create('/hostile', DistributedJobQueue)
-    const ids: number[] = []
+    const huge = await queue.add(wide(wide(wide(1))))
+    await queue.add(1n << 56_000_000n)
 
-    for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
     const hostileResponse = await list('path=/hostile&state=waiting')
     expect(await hostileResponse.json()).toMatchObject({
       jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
     })
 
-    const page = await get(`job?path=/hostile&id=${ids[0]}`)
+    const page = await get(`job?path=/hostile&id=${huge.id}`)
     expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })
     expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toMatchObject({ jobs: [] })
   },
@@ -129,30 +140,38 @@ it('escapes control characters, also those that reverse the direction of a text'
   }
 })
 
-it('searches one page in each request, and retries all', { tags: 'heavy' }, async () => {
-  const { mails, get, change } = await open()
-  const [oldest] = await mails.addBulk(Array.from({ length: 300 }, (_, at) => ({ data: `Customer ${at}.` })))
+it('searches one page in each request', { tags: 'heavy' }, async () => {
+  const { mails, get } = await open()
+  const [oldest] = await mails.addBulk(Array.from({ length: pageSize + 50 }, (_, at) => ({ data: `Customer ${at}.` })))
   const search = 'jobs?path=/mails&state=waiting&search=customer 0.'
-  const first = (await get(search)) as { next: number }
 
-  expect(first).toMatchObject({ jobs: [], read: 250 })
+  const first = (await get(search)) as { next: number }
+  expect(first).toMatchObject({ jobs: [], read: pageSize })
   expect(await get(`${search}&after=${first.next}`)).toEqual({ jobs: [expect.objectContaining({ id: oldest!.id })], read: 50 })
+})
+
+it('retries all failed jobs', { tags: 'heavy' }, async () => {
+  const { mails, get, change } = await open()
+  await mails.add('already waiting')
 
   const retryResponse = await change('retryAll', '')
+
   expect(await retryResponse.json()).toBe(2)
-  expect(await get('counts?path=/mails')).toMatchObject({ failed: 0, waiting: 302 })
+  expect(await get('counts?path=/mails')).toMatchObject({ failed: 0, waiting: 3 })
+})
+
+it('answers null for a job that does not exist', { tags: 'heavy' }, async () => {
+  const { get } = await open()
+
   expect(await get('job?path=/mails&id=999999')).toBeNull()
 })
 
 it('changes nothing for unauthenticated users, for forms of other pages, and for requests that make no sense', async () => {
   const { mails, ids, cookie, list, change } = await open()
-  const expectStatus = async (request: Promise<Response>, status: number): Promise<void> => {
-    expect(await request).toHaveProperty('status', status)
-  }
 
-  await expectStatus(change('remove', ids[0], { 'x-copycat-console': 'change' }), 401)
-  await expectStatus(change('remove', ids[0], { cookie }), 403)
-  await expectStatus(change('delete', ids[0]), 400)
+  await expectStatus(change('remove', ids.short, { 'x-copycat-console': 'change' }), 401)
+  await expectStatus(change('remove', ids.short, { cookie }), 403)
+  await expectStatus(change('delete', ids.short), 400)
   await expectStatus(change('remove', 'first'), 400)
   await expectStatus(list('path=/letters&state=failed'), 400)
   await expectStatus(list('path=/mails&state=lost'), 400)
@@ -163,14 +182,14 @@ it('changes nothing for unauthenticated users, for forms of other pages, and for
 it('neither shows nor changes jobs without the option', async () => {
   const { ids, list, change } = await open({ manageJobs: false })
 
-  expect((await list()).status).toBe(403)
-  expect((await change('remove', ids[0])).status).toBe(405)
+  await expectStatus(list(), 403)
+  await expectStatus(change('remove', ids.short), 405)
 })
 
 it('only shows jobs if its client may not write', async () => {
   const { mails, ids, list, change } = await open({ mayWrite: false })
 
-  expect((await list()).status).toBe(200)
-  expect((await change('remove', ids[0])).status).toBe(403)
+  await expectStatus(list(), 200)
+  await expectStatus(change('remove', ids.short), 403)
   expect(await mails.counts()).toMatchObject({ failed: 2 })
 })

@@ -5,7 +5,7 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { chromium, type Page } from 'playwright-core'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { serveConsole } from '../src/index.ts'
 import { Cluster } from './cluster.ts'
 
@@ -17,17 +17,23 @@ const skipped =
 
 const sizes = { wide: { width: 1280, height: 800 }, narrow: { width: 390, height: 800 } }
 
+async function saveScreenshots(page: Page, prefix: string): Promise<void> {
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme })
+    await page.screenshot({ path: `${prefix}-${colorScheme}.png` })
+  }
+}
+
 /** Checks that nothing is cut off, in both sizes. If SCREENSHOTS names a folder, saves pictures there, light and dark. */
 async function checkLayout(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS']
+
+  const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
+
   for (const size of ['narrow', 'wide'] as const) {
     await page.setViewportSize(sizes[size])
-    const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
+    if (folder !== undefined) await saveScreenshots(page, path.join(folder, `${name}-${size}`))
 
-    for (const colorScheme of folder === undefined ? [] : (['dark', 'light'] as const)) {
-      await page.emulateMedia({ colorScheme })
-      await page.screenshot({ path: path.join(folder!, `${name}-${size}-${colorScheme}.png`) })
-    }
     expect.soft(await page.evaluate(tooWide), `${name}, ${size}`).toBe(0)
   }
 }
@@ -38,7 +44,7 @@ function openCluster(): Promise<Cluster> {
   return Cluster.open(directory)
 }
 
-/** Opens the page, and logs in with the keyboard alone. @returns the page, and the errors in its console. */
+/** @returns the page with its login form, and the errors in the browser's console. */
 async function openPage(url: string): Promise<{ page: Page; errors: string[] }> {
   const errors: string[] = []
   const browser = await chromium.launch({ executablePath: executablePath! })
@@ -51,59 +57,67 @@ async function openPage(url: string): Promise<{ page: Page; errors: string[] }> 
   page.on('pageerror', ({ message }) => errors.push(message))
 
   await page.goto(url)
-  await page.keyboard.type('not the token')
-  await page.keyboard.press('Enter')
-
-  await page.getByText('That token is not valid.').waitFor()
-  await page.locator('input').focus()
-  await page.keyboard.type(token)
-  await page.keyboard.press('Enter')
   return { page, errors }
 }
 
-it.skipIf(executablePath === undefined)(
-  `the page shows within 2 s that the leader is gone${skipped}`,
-  async () => {
+/** Uses the keyboard alone, so the form must have the focus. */
+async function logIn(page: Page, typedToken: string): Promise<void> {
+  await page.keyboard.type(typedToken)
+  await page.keyboard.press('Enter')
+}
+
+// A cluster and a browser are expensive to start, so each test is a whole visit, in phases.
+describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 240_000 }, () => {
+  it('shows a cluster to whoever has the token, up to the loss of its leader', async () => {
     await using cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token })
     const { page, errors } = await openPage(served.url)
+
+    // A wrong token is refused, and the visitor can try again.
+    await logIn(page, 'not the token')
+    await page.getByText('That token is not valid.').waitFor()
+    await page.locator('input').focus()
+    await logIn(page, token)
+
+    // The application creates resources, one with markup in its path.
     const { leader } = cluster
     const { memberId } = leader.server
     const follower = cluster.replicas.find((replica) => replica !== leader)!
-
     await follower.create('/<b>bold</b>', DistributedMap)
     const lock = await follower.create('/lock', DistributedLock)
     await lock.lock()
 
+    // The overview names the leader.
     await page.getByText(`member ${memberId} is the leader in term`).waitFor()
     await checkLayout(page, 'healthy')
-    await page.getByRole('link', { name: 'Resources' }).click()
 
-    await page
-      .getByRole('row', { name: new RegExp(`^/lock lock held: 1 holder ".+/${process.pid}" \\(from member \\d\\)`) })
-      .waitFor()
+    // The list of resources names the lock's holder, and shows markup as text.
+    const heldLock = new RegExp(`^/lock lock held: 1 holder ".+/${process.pid}" \\(from member \\d\\)`)
+    await page.getByRole('link', { name: 'Resources' }).click()
+    await page.getByRole('row', { name: heldLock }).waitFor()
     await page.getByRole('row', { name: '/<b>bold</b> map entries: 0' }).waitFor()
     await checkLayout(page, 'resources')
 
+    // A search hides the paths that do not match.
     await page.getByRole('searchbox').fill('/l')
     await page.getByRole('row', { name: '/<b>bold</b>' }).waitFor({ state: 'detached' })
+
+    // The application's session is listed.
     await page.getByRole('link', { name: 'Sessions' }).click()
     await page.getByRole('row', { name: new RegExp(`^${follower.session.id} `) }).waitFor()
     await checkLayout(page, 'sessions')
 
+    // The loss of the leader shows within two seconds, and then its successor.
     await page.getByRole('link', { name: 'Overview' }).click()
     await cluster.kill(leader)
     await page.getByRole('row', { name: `${memberId} no answer` }).waitFor({ timeout: 2_000 })
     await page.getByText(new RegExp(`2 of 3 members online · member [^${memberId}] is the leader`)).waitFor()
     await checkLayout(page, 'member-gone')
-    expect(errors).toEqual([])
-  },
-  240_000,
-)
 
-it.skipIf(executablePath === undefined)(
-  `among 500 failed jobs, a person finds the one that failed last, reads its stack, retries it, and retries all${skipped}`,
-  async () => {
+    expect(errors).toEqual([])
+  })
+
+  it('helps to find, understand and retry the latest of 500 failed jobs, and then the rest', { timeout: 400_000 }, async () => {
     await using cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const mails = await cluster.leader.create('/mails', DistributedJobQueue<{ to: string }>)
@@ -121,8 +135,10 @@ it.skipIf(executablePath === undefined)(
     await expect.poll(() => mails.counts(), { timeout: 120_000 }).toMatchObject({ failed: 500 })
 
     const { page, errors } = await openPage(served.url)
+    await logIn(page, token)
     const links = page.getByRole('link', { name: /^#\d+ receipt$/ })
 
+    // The overview leads to the failed jobs, with the latest failure first.
     await page.getByText('/mails has 500 failed jobs').waitFor()
     await checkLayout(page, 'overview')
     await page.getByRole('link', { name: 'Show failed jobs' }).click()
@@ -130,42 +146,43 @@ it.skipIf(executablePath === undefined)(
     expect(await links.first().textContent()).toBe(`#${last!.id} receipt`)
 
     await checkLayout(page, 'failed')
+
+    // Older jobs are loaded on demand.
     await page.getByRole('button', { name: 'Show older jobs' }).click()
     await links.nth(99).waitFor()
+
+    // A search covers all jobs, and ignores case.
     await page.getByRole('searchbox').fill('Customer-1@')
     await page.getByText('1 found in 500 jobs').waitFor()
     await page.getByRole('searchbox').clear()
 
+    // The job's page shows its stack, the cause, its data and its steps.
+    const stackFrames = page.getByText(/at .*sendMail .*page\.long\.test\.ts/)
     await page.getByRole('link', { name: `#${last!.id} receipt`, exact: true }).click()
-    await page
-      .getByText(/at .*sendMail .*page\.long\.test\.ts/)
-      .first()
-      .waitFor()
+    await stackFrames.first().waitFor()
     await page.getByText('Caused by Error: <b>refused</b>').waitFor()
     await page.getByText('"to": "last@example.org"').waitFor()
-
     await page.getByRole('row', { name: 'render {"subject":"Your receipt"}' }).waitFor()
     await checkLayout(page, 'job')
+
+    // Once the cause is repaired, a retry completes the job.
     isRepaired = true
     await page.getByRole('button', { name: `Retry job ${last!.id}` }).click()
     await page.getByRole('heading', { name: `Job ${last!.id} receipt completed` }).waitFor()
 
+    // One click retries all others.
     await page.goBack()
     await page.getByRole('link', { name: 'Failed 499' }).waitFor()
     await page.getByRole('button', { name: 'Retry all' }).click()
-
     await page.getByText('Retried 499 jobs.').waitFor()
     await page.getByRole('link', { name: 'Completed 500' }).waitFor({ timeout: 120_000 })
     await page.getByText('No failed jobs.').waitFor()
     await checkLayout(page, 'retried')
-    expect(errors).toEqual([])
-  },
-  400_000,
-)
 
-it.skipIf(executablePath === undefined)(
-  `a person sees who has a job, requeues, cancels and removes it, and sees when a schedule runs next${skipped}`,
-  async () => {
+    expect(errors).toEqual([])
+  })
+
+  it('lets an operator manage a queue whose job hangs', async () => {
     await using cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const reports = await cluster.leader.create('/reports', DistributedJobQueue<string>)
@@ -177,31 +194,35 @@ it.skipIf(executablePath === undefined)(
     })
     await reports.schedule('new year', { cron: '0 0 1 1 *', timeZone: 'Europe/Lisbon' }, 'turnover')
 
+    // Long data and a long name must not break the layout.
     const { id } = await reports.add('x'.repeat(1_000), { name: 'n'.repeat(1_000) })
     const { page, errors } = await openPage(served.url)
+    await logIn(page, token)
 
+    // The active job names the process that runs it.
     await page.getByRole('link', { name: '/reports' }).click()
     await page.getByRole('row', { name: new RegExp(`^#${id} .+ ".+/${process.pid}" `) }).waitFor()
     await checkLayout(page, 'active')
+
+    // Requeuing starts it again.
     await page.getByRole('button', { name: `Requeue job ${id}` }).click()
     await expect.poll(() => starts, { timeout: 10_000 }).toBe(2)
 
+    // It can be cancelled, and then removed.
     await page.getByRole('button', { name: `Cancel job ${id}` }).click()
     await page.getByRole('link', { name: 'Cancelled 1' }).click()
     await page.getByRole('button', { name: `Remove job ${id}` }).click()
-
     await page.getByText('No cancelled jobs.').waitFor()
+
+    // The queue's schedule says when it runs next.
     await page.getByRole('link', { name: 'Schedules' }).click()
     await page.getByRole('row', { name: /^new year "turnover" 0 0 1 1 \* Europe\/Lisbon in \d+ / }).waitFor()
     await checkLayout(page, 'schedules')
-    expect(errors).toEqual([])
-  },
-  240_000,
-)
 
-it.skipIf(executablePath === undefined)(
-  `an address with the token logs in, and the token leaves the address bar${skipped}`,
-  async () => {
+    expect(errors).toEqual([])
+  })
+
+  it('logs in with a token in the address, and removes it from the address bar', { timeout: 120_000 }, async () => {
     const cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token })
     const browser = await chromium.launch({ executablePath: executablePath! })
@@ -214,13 +235,9 @@ it.skipIf(executablePath === undefined)(
       await page.locator('#members').waitFor()
       await expect.poll(() => page.url(), { timeout: 20_000 }).toBe(served.url)
     }
-  },
-  120_000,
-)
+  })
 
-it.skipIf(executablePath === undefined)(
-  `a job that keeps failing is a problem, and is listed as retrying with its last error${skipped}`,
-  async () => {
+  it('shows a job that keeps failing as a problem, with its last error', async () => {
     await using cluster = await openCluster()
     await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
     const mails = await cluster.leader.create('/mails', DistributedJobQueue<{ to: string }>)
@@ -233,23 +250,28 @@ it.skipIf(executablePath === undefined)(
     // The third backoff outlasts the test.
     const { id } = await mails.add({ to: 'ada@example.org' }, { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
     const { page, errors } = await openPage(served.url)
+    await logIn(page, token)
 
+    // The overview reports the problem.
     await page.getByText(/has failed 3 times, most recently with Error: the mail server is down/).waitFor()
     await checkLayout(page, 'retrying-overview')
+
+    // The queue lists the job as retrying.
     await page.getByRole('link', { name: '/mails' }).click()
     await page.getByRole('link', { name: 'Retrying 1' }).waitFor()
     await page.getByRole('row', { name: /welcome Error: the mail server is down \{"to":"ada@example.org"\}/ }).waitFor()
-
     await checkLayout(page, 'retrying')
+
+    // The job's page shows the stack.
     await page.getByRole('link', { name: `#${id} welcome` }).click()
     await page.getByText(/at .*sendMail/).waitFor()
-
     await checkLayout(page, 'retrying-job')
+
+    // The other job is listed as completed.
     await page.goBack()
     await page.getByRole('link', { name: 'Completed 1' }).click()
     await page.getByRole('row', { name: /receipt \{"to":"grace@example.org"\}/ }).waitFor()
 
     expect(errors).toEqual([])
-  },
-  240_000,
-)
+  })
+})
