@@ -7,6 +7,9 @@ import { id, refusal, Shelf } from './shelf.ts'
 
 const creation = encodeCreation({ id, type: 'shelf' })
 
+/** The arguments of a call, which follow its first byte. */
+const argumentsOf = ({ bytes }: { bytes: Uint8Array }): HeapBuffer => HeapBuffer.wrap(bytes.subarray(1))
+
 describe('ResourceClient', () => {
   it.each([
     ['a slash', true, '/'],
@@ -36,12 +39,18 @@ describe('ResourceClient', () => {
   it('looks up resources without creating them', async () => {
     const client = new ScriptedClient()
     const { resources } = client
-    const found = [resources.exists('/a'), resources.typeOf('/a'), resources.get('/a', Shelf), resources.get('/b', Shelf)]
+    const exists = resources.exists('/a')
+    const type = resources.typeOf('/a')
+    const existing = resources.get('/a', Shelf)
+    const missing = resources.get('/b', Shelf)
 
     await client.answer('exists', Uint8Array.of(1))
     for (const answer of [creation, creation, undefined]) await client.answer('get', answer)
 
-    expect(await Promise.all(found)).toEqual([true, 'shelf', expect.any(Shelf), undefined])
+    expect(await exists).toBe(true)
+    expect(await type).toBe('shelf')
+    expect(await existing).toBeInstanceOf(Shelf)
+    expect(await missing).toBeUndefined()
   })
 
   it('refuses to open a resource of another type', async () => {
@@ -69,21 +78,25 @@ describe('ResourceClient', () => {
 
   it('lists paths in pages, each after the last path of the page before', async () => {
     const client = new ScriptedClient()
-    const page = Array.from({ length: 1_000 }, (_, at) => `/a/${at}`)
+    const fullPage = Array.from({ length: 1_000 }, (_, at) => `/a/${at}`)
     const keys = client.resources.keys('/a')
 
-    await client.answer('keys', encodeKeys(page))
-    const second = HeapBuffer.wrap((await client.answer('keys', encodeKeys(['/a/z']))).bytes.subarray(1))
+    await client.answer('keys', encodeKeys(fullPage))
+    const second = await client.answer('keys', encodeKeys(['/a/z']))
 
-    expect([second.readString(), second.readString()]).toEqual(['/a', '/a/999'])
-    expect(await keys).toEqual([...page, '/a/z'])
+    const sent = argumentsOf(second)
+    expect(sent.readString(), 'prefix').toBe('/a')
+    expect(sent.readString(), 'after').toBe(fullPage.at(-1))
+    expect(await keys).toEqual([...fullPage, '/a/z'])
   })
 
   it.each([true, false])('deletes with force: %s', async (force) => {
     const client = new ScriptedClient()
     const deleted = client.resources.delete('/a', { force })
-    const sent = HeapBuffer.wrap((await client.answer('delete', Uint8Array.of(0))).bytes.subarray(1))
 
+    const call = await client.answer('delete', Uint8Array.of(0))
+
+    const sent = argumentsOf(call)
     expect(sent.readString()).toBe('/a')
     expect(readForce(sent)).toEqual(force)
     expect(await deleted).toBe(false)
@@ -107,7 +120,8 @@ describe('ResourceClient', () => {
     await client.fail('create', refusal('COPYCAT_TYPE_ACTIVATING', 'in the words of another release'))
     await client.answer('get')
 
-    expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
+    const repeated = await client.answer('create', creation)
+    expect(repeated.options).toEqual({ timeout: 100 - 40 })
 
     const resource = await created
     await resource.waitUntilCreated()
@@ -115,6 +129,8 @@ describe('ResourceClient', () => {
 })
 
 describe('a resource whose type some members lack', () => {
+  const pollInterval = 250
+
   async function createPostponed(): Promise<{ client: ScriptedClient; shelf: Shelf }> {
     const client = new ScriptedClient()
     const created = client.resources.create('/shelf', Shelf)
@@ -126,15 +142,15 @@ describe('a resource whose type some members lack', () => {
   }
 
   async function finishUpdate(client: ScriptedClient): Promise<void> {
-    await client.advance(250)
+    await client.advance(pollInterval)
     await client.answer('unavailableReason', '')
   }
 
   it('rejects calls with the latest reason, and warns once a minute', async () => {
     const { client, shelf } = await createPostponed()
 
-    for (let round = 0; round < 300; round++) {
-      await client.advance(250)
+    for (let elapsed = 0; elapsed < 75_000; elapsed += pollInterval) {
+      await client.advance(pollInterval)
       await client.answer('unavailableReason', 'member 2 lacks it')
     }
 
@@ -146,15 +162,16 @@ describe('a resource whose type some members lack', () => {
 
   it('is created after the update despite a passing error, and then starts its listeners and takers', async () => {
     const { client, shelf } = await createPostponed()
-
     await shelf.onAdded('', () => {})
     void shelf.take({}, { isForWork: true })
+
     await finishUpdate(client)
     await client.fail('create', refusal('COPYCAT_SESSION_EXPIRED'))
     await finishUpdate(client)
     await client.answer('create', creation)
 
-    expect(operationResource((await client.next('subscribe')).bytes, 0)).toBe(id)
+    const subscription = await client.next('subscribe')
+    expect(operationResource(subscription.bytes, 0)).toBe(id)
     expect(await client.waiting()).toEqual(['take'])
     expect(client.resources.waits).toEqual([])
   })

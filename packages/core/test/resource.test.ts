@@ -2,8 +2,13 @@ import { readOperation } from '@copycat/protocol'
 import { describe, expect, it } from 'vitest'
 import { ResourceDeletedError } from '../src/index.ts'
 import { deletion, operationHeaderBytes, operationResource } from '../src/internal.ts'
-import { serializer, watch } from './scripted-client.ts'
+import { type ScriptedClient, serializer, watch } from './scripted-client.ts'
 import { added, delivered, id, openShelf, Put, refusal } from './shelf.ts'
+
+async function optionsOfNext(client: ScriptedClient, operation: string): Promise<unknown> {
+  const { options } = await client.next(operation)
+  return options
+}
 
 describe('a call on a resource', () => {
   it('sends a command with the id of the resource, and resolves to its result', async () => {
@@ -12,9 +17,10 @@ describe('a call on a resource', () => {
 
     const { bytes, isQuery } = await client.answer('put', serializer.encode(3))
 
+    const fieldsStart = operationHeaderBytes + 1 + 'put'.length
     expect(isQuery).toBe(false)
     expect(operationResource(bytes, 0)).toEqual(id)
-    expect(readOperation(Put, bytes, operationHeaderBytes + 1 + 'put'.length, bytes.length, serializer)).toEqual(new Put('jam'))
+    expect(readOperation(Put, bytes, fieldsStart, bytes.length, serializer)).toEqual(new Put('jam'))
     expect(await put).toBe(3)
   })
 
@@ -51,15 +57,18 @@ describe('withOptions', () => {
     const { client, shelf } = await openShelf()
     const hasty = shelf.withOptions({ timeout: 9 }).withOptions({ consistency: 'SERIALIZABLE' }).withOptions({ timeout: 10 })
 
-    void [hasty.count('a'), hasty.count('a', { timeout: 20 }), shelf.count('a')]
+    void hasty.count('a')
+    void hasty.count('a', { timeout: 20 })
+    void shelf.count('a')
 
-    expect((await client.next('count')).options).toEqual({ timeout: 10, consistency: 'SERIALIZABLE' })
-    expect((await client.next('count')).options).toEqual({ timeout: 20, consistency: 'SERIALIZABLE' })
-    expect((await client.next('count')).options).toBeUndefined()
+    expect(await optionsOfNext(client, 'count')).toEqual({ timeout: 10, consistency: 'SERIALIZABLE' })
+    expect(await optionsOfNext(client, 'count')).toEqual({ timeout: 20, consistency: 'SERIALIZABLE' })
+    expect(await optionsOfNext(client, 'count')).toBeUndefined()
   })
 
   it.each([{ ttl: 5 }, { consistency: 'EVENTUAL' }, { timeout: -1 }])('rejects %o', async (options) => {
     const { shelf } = await openShelf()
+
     expect(() => shelf.withOptions(options as never)).toThrow(Object.keys(options)[0])
   })
 
@@ -69,9 +78,10 @@ describe('withOptions', () => {
     [{ consistency: 'LINEARIZABLE' }, { consistency: 'LINEARIZABLE_LEASE' }, { consistency: 'LINEARIZABLE_LEASE' }],
   ] as const)('turns a serializable query with the defaults %o and the options %o into %o', async (defaults, options, sent) => {
     const { client, shelf } = await openShelf()
+
     void shelf.withOptions(defaults).estimate(options)
 
-    expect((await client.next('estimate')).options).toEqual(sent)
+    expect(await optionsOfNext(client, 'estimate')).toEqual(sent)
   })
 })
 
@@ -82,7 +92,8 @@ describe('submitWithRetry', () => {
 
     await client.fail('put', refusal('COPYCAT_OVERLOADED'))
 
-    expect((await client.answer('put', serializer.encode(1))).options).toEqual({ timeout: Infinity })
+    const repeated = await client.answer('put', serializer.encode(1))
+    expect(repeated.options).toEqual({ timeout: Infinity })
     expect(await call).toBe(1)
   })
 
@@ -103,11 +114,12 @@ describe('submitRelease', () => {
   it('keeps trying after the call has timed out, even while the client drains', async () => {
     const { client, shelf } = await openShelf()
     const call = watch(shelf.withdraw({ timeout: 100 }))
+
     await client.advance(100)
     expect(call.error).toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
 
     await client.fail('withdraw', refusal('COPYCAT_QUOTA'))
-    expect((await client.next('withdraw')).options).toEqual({ timeout: Infinity, whileDraining: true, isRelease: true })
+    expect(await optionsOfNext(client, 'withdraw')).toEqual({ timeout: Infinity, whileDraining: true, isRelease: true })
   })
 
   it('sends the release even if the signal has fired', async () => {
@@ -146,8 +158,8 @@ describe('the events of a resource', () => {
     const { client, shelf } = await openShelf()
     const received: string[] = []
     const listener = shelf.overhear((item) => received.push(item))
-
     shelf.overhear((item) => received.push(item.toUpperCase()))
+
     client.publish(id + 1, added.of('elsewhere'))
     client.publish(id, delivered.of({ request: 1, item: 'other' }), added.of('jam'))
     listener.close()

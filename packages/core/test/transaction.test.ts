@@ -7,7 +7,8 @@ import { type Call, serializer, watch } from './scripted-client.ts'
 import { Count, openShelf, Put, type Shelf } from './shelf.ts'
 
 const encoded = (value: unknown): string => opaqueText(serializer.encode(value))
-const unmet = optionalCountResult.encodeResult
+/** The answer to a transaction whose first condition does not hold. */
+const firstUnmet = optionalCountResult.encodeResult(0)
 const guardOf = (resource: Shelf): Guard => ({ precondition: () => ({ resource, query: new Count('key'), answer: 1 }) })
 
 function partsOf({ bytes }: Call): { expects: string[]; puts: unknown[] } {
@@ -19,9 +20,12 @@ function partsOf({ bytes }: Call): { expects: string[]; puts: unknown[] } {
   }
 }
 
+/** The function of a transaction that reads a count, and writes the next one. */
 const increment = (shelf: Shelf, onCommit: (count: number) => void = () => {}) =>
   async function (t: Transaction): Promise<number> {
-    const count = ((await t.on(shelf).read(new Count('jam'))) ?? 0) + 1
+    const before = await t.on(shelf).read(new Count('jam'))
+    const count = (before ?? 0) + 1
+
     t.on(shelf).write(new Put(count))
     t.on(shelf).onCommit(() => onCommit(count))
     return count
@@ -34,10 +38,12 @@ describe('a transaction', () => {
     const result = client.resources.transaction(increment(shelf, onCommit))
 
     await client.answer('count')
-    expect(partsOf(await client.answer('transaction', unmet(0)))).toEqual({ expects: ['absent'], puts: [1] })
+    const conflicting = await client.answer('transaction', firstUnmet)
+    expect(partsOf(conflicting)).toEqual({ expects: ['absent'], puts: [1] })
 
     await client.answer('readAll', encodeAnswers([encoded(5)]))
-    expect(partsOf(await client.answer('transaction'))).toEqual({ expects: [encoded(5)], puts: [6] })
+    const repeated = await client.answer('transaction')
+    expect(partsOf(repeated)).toEqual({ expects: [encoded(5)], puts: [6] })
     expect(await result).toBe(6)
     expect(onCommit.mock.calls).toEqual([[6]])
   })
@@ -48,8 +54,8 @@ describe('a transaction', () => {
 
     await client.answer('count')
     await client.answer('count')
-    await client.answer('transaction', unmet(0))
-    await client.answer('transaction', unmet(0))
+    await client.answer('transaction', firstUnmet)
+    await client.answer('transaction', firstUnmet)
 
     for (const count of [5, 6]) {
       await client.answer('readAll', encodeAnswers([encoded(count)]))
@@ -63,7 +69,9 @@ describe('a transaction', () => {
     const { client, shelf } = await openShelf()
 
     void client.resources.transaction((t) => {
-      for (const item of ['a1', 'b1', 'a2']) t.on(shelf).write(new Put(item), item[0])
+      t.on(shelf).write(new Put('a1'), 'a')
+      t.on(shelf).write(new Put('b1'), 'b')
+      t.on(shelf).write(new Put('a2'), 'a')
     })
     void shelf.put('later')
 
@@ -85,12 +93,14 @@ describe('a transaction', () => {
     const result = watch(
       client.resources.transaction(async (t) => {
         t.on(shelf).write(new Put('never'))
-        throw new Error(`${await t.on(shelf).read(new Count('a'))} and ${await t.on(shelf).read(new Count('b'))}`)
+        const a = await t.on(shelf).read(new Count('a'))
+        const b = await t.on(shelf).read(new Count('b'))
+        throw new Error(`${a} and ${b}`)
       }),
     )
 
     for (const count of [1, 2]) await client.answer('count', encoded(count))
-    await client.answer('verify', unmet(0))
+    await client.answer('verify', firstUnmet)
     await client.answer('readAll', encodeAnswers([encoded(3), undefined]))
 
     expect(await client.waiting()).toEqual([])
@@ -99,11 +109,16 @@ describe('a transaction', () => {
 
   it('checks its guards first, and does not run again when one is lost', async () => {
     const { client, shelf } = await openShelf()
-    const result = watch(client.resources.transaction((t) => increment(shelf)(t).then(() => t.require(guardOf(shelf)))))
+    const guarded = async (t: Transaction): Promise<void> => {
+      await increment(shelf)(t)
+      t.require(guardOf(shelf))
+    }
+    const result = watch(client.resources.transaction(guarded))
 
     await client.answer('count')
+    const sent = await client.answer('transaction', firstUnmet)
 
-    expect(partsOf(await client.answer('transaction', unmet(0))).expects).toEqual([encoded(1), 'absent'])
+    expect(partsOf(sent).expects).toEqual([encoded(1), 'absent'])
     expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'not-applied' })
   })
 
@@ -129,7 +144,7 @@ describe('a transaction', () => {
     )
 
     await client.fail('transaction', new SessionExpiredError('ended', { outcome: 'unknown' }))
-    await client.answer('transaction', unmet(0))
+    await client.answer('transaction', firstUnmet)
 
     expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
   })
@@ -182,7 +197,9 @@ describe('a condition', () => {
     ['startsWith', 'ab', 'abc', true],
     ['startsWith', 'ab', 'a', false],
   ] as const)('%s %o is met by %o: %s', (comparison, expected, answer, met) => {
-    for (const form of [answer, answer === undefined ? undefined : Buffer.from(answer)])
-      expect(isMet({ comparison, expected }, form)).toBe(met)
+    const asBytes = answer === undefined ? undefined : Buffer.from(answer)
+
+    expect(isMet({ comparison, expected }, answer)).toBe(met)
+    expect(isMet({ comparison, expected }, asBytes)).toBe(met)
   })
 })
