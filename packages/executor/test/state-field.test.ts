@@ -51,6 +51,14 @@ function copyOf<S>(tester: StateMachineTester<Holder<never>> | StateMachineTeste
   return copy.machine.state
 }
 
+/** An executor whose snapshots seem to take these milliseconds, one after the other. */
+function withSnapshotDurations(machine: StateMachine, durations: readonly number[]) {
+  const warnings: string[] = []
+  const times = durations.flatMap((duration) => [0, duration])
+  const host = { publish: () => {}, cpuTime: () => times.shift()!, warn: (message: string) => warnings.push(message) }
+  return { executor: new StateMachineExecutor(machine, { host }), warnings }
+}
+
 describe('the field `state`', () => {
   it.each<[string, unknown, unknown]>([
     ['a number', 0, 7],
@@ -59,8 +67,9 @@ describe('the field `state`', () => {
     ['more than a chunk', '', 'x'.repeat(2_000_000)],
   ])('is restored from a snapshot: %s', (_name, first, later) => {
     const tester = afterOneRun(first, (machine) => (machine.state = later))
+    const unchanged = afterOneRun(first, () => {})
 
-    expect(tester.stateHash()).not.toBe(afterOneRun(first, () => {}).stateHash())
+    expect(tester.stateHash()).not.toBe(unchanged.stateHash())
     expect(copyOf(tester, first)).toEqual(later)
   })
 
@@ -77,11 +86,12 @@ describe('the field `state`', () => {
 
   it('keeps two references to one object identical', () => {
     const create = (): { list: object[]; last?: object } => ({ list: [] })
+    const tester = afterOneRun(create(), ({ state }) => {
+      state.last = { n: 1 }
+      state.list.push(state.last)
+    })
 
-    const { list, last } = copyOf(
-      afterOneRun(create(), ({ state }) => state.list.push((state.last = { n: 1 }))),
-      create(),
-    )
+    const { list, last } = copyOf(tester, create())
 
     expect(list[0]).toBe(last)
   })
@@ -93,12 +103,16 @@ describe('the field `state`', () => {
     expect(copyOf(tester, new VersionedMap<string>()).size).toBe(1_000)
 
     const executor = new StateMachineExecutor(new Holder(new VersionedMap()))
-    expect([...executor.installInSlices(tester.snapshot().chunks)].length).toBeGreaterThan(10)
+    const slices = [...executor.installInSlices(tester.snapshot().chunks)]
+    expect(slices.length).toBeGreaterThan(10)
   })
 
   it('a snapshot shows nothing of the commands that are applied while it is written (S4)', () => {
     const create = () => ({ list: [] as number[], map: new VersionedMap<number>() })
-    const tester = afterOneRun(create(), ({ state }) => state.map.set('n', state.list.push(1)))
+    const tester = afterOneRun(create(), ({ state }) => {
+      state.list.push(1)
+      state.map.set('n', state.list.length)
+    })
     const snapshot = tester.snapshot()
 
     tester.register().submit(new Run())
@@ -130,16 +144,15 @@ describe('the field `state`', () => {
   })
 
   it('must not be changed by a query, which fails in tests and in development', () => {
-    const session = new StateMachineTester(new Holder({ n: 0 }, ({ state }) => state.n++)).register()
+    const machine = new Holder({ n: 0 }, ({ state }) => state.n++)
+    const session = new StateMachineTester(machine).register()
+
     expect(() => session.submit(new Look())).toThrow('changed the state of Holder, but queries must not change anything')
   })
 
   it('is reported if its copy makes the server wait twice in a row', () => {
-    const warnings: string[] = []
-    const times = [0, 900, 0, 100, 0, 101, 0, 101]
-    const executor = new StateMachineExecutor(new Holder({}), {
-      host: { publish: () => {}, cpuTime: () => times.shift()!, warn: (message) => warnings.push(message) },
-    })
+    const tolerated = 100
+    const { executor, warnings } = withSnapshotDurations(new Holder({}), [900, tolerated, tolerated + 1, tolerated + 1])
 
     for (let capture = 0; capture < 3; capture++) executor.snapshot()
     expect(warnings).toEqual([])
@@ -153,10 +166,8 @@ describe('the field `state`', () => {
       static override readonly deterministic = true
     }
 
-    const warnings: string[] = []
-    const times = [0, 1_000, 0, 1_000]
-    const host = { publish: () => {}, cpuTime: () => times.shift()!, warn: (message: string) => warnings.push(message) }
-    const executor = new StateMachineExecutor(new BuiltIn({}), { host })
+    const { executor, warnings } = withSnapshotDurations(new BuiltIn({}), [1_000, 1_000])
+
     for (let capture = 0; capture < 2; capture++) executor.snapshot()
 
     expect(warnings).toEqual([])
@@ -167,19 +178,21 @@ describe('two releases of a class', () => {
   const older = () => ({ n: 0 })
   const newer = () => ({ map: new VersionedMap<number>(), n: 0, fee: 50, parts: new SnapshotParts(new VersionedMap()) })
 
-  it('read the snapshots of each other and have the same hash, while new properties have their first values', () => {
-    expect(
-      copyOf(
-        afterOneRun(newer(), ({ state }) => state.n++),
-        older(),
-      ),
-    ).toEqual({ n: 1 })
+  it('let the older one read a snapshot of the newer, with the same hash, while new properties are unchanged', () => {
+    const tester = afterOneRun(newer(), ({ state }) => state.n++)
 
+    expect(copyOf(tester, older())).toEqual({ n: 1 })
+  })
+
+  it('let the newer one install a snapshot of the older, which resets the new properties', () => {
+    const { chunks } = afterOneRun(older(), ({ state }) => state.n++).snapshot()
     const used = newer()
     const executor = new StateMachineExecutor(new Holder(used))
+    used.map.set('a', used.fee)
+    used.fee += 1
 
-    used.map.set('a', used.fee++)
-    executor.install(afterOneRun(older(), ({ state }) => state.n++).snapshot().chunks)
+    executor.install(chunks)
+
     expect(used.n).toBe(1)
     expect(used.fee).toBe(50)
     expect(used.map.size).toBe(0)

@@ -80,6 +80,25 @@ class Journal extends StateMachine {
   }
 }
 
+/** The time and the session of every command and query. */
+const now = 1_000
+const sessionId = 3
+
+/** Operations follow one foreign byte, because in a block they do not start at 0 either. */
+const operationStart = 1
+
+const throwing = (error: Error) => (): never => {
+  throw error
+}
+
+/** Work that sets a timer, which throws one millisecond later. */
+const throwingInTimer =
+  (journal: Journal, error: Error) =>
+  (executor: Executor): void => {
+    executor.schedule(1, new Do())
+    journal.work = throwing(error)
+  }
+
 function bytesOf(operation: Operation<unknown>): Uint8Array {
   const out = HeapBuffer.allocate(64)
   out.writeUint8(0xee)
@@ -91,7 +110,7 @@ function start() {
   const journal = new Journal()
   const errors: unknown[] = []
   const executor = new StateMachineExecutor(journal, { onTimerError: (error) => errors.push(error) })
-  const position = { index: 5, time: 1000 }
+  const position = { index: 5, time: now }
 
   const decode = (operation: Operation<unknown>, result: EncodedResult): unknown =>
     decodeResult(
@@ -107,11 +126,11 @@ function start() {
     position,
     command: (operation: Operation<unknown>): unknown => {
       const bytes = bytesOf(operation)
-      return decode(operation, executor.command(bytes, 1, bytes.length, position, 3))
+      return decode(operation, executor.command(bytes, operationStart, bytes.length, position, sessionId))
     },
     query: (operation: Operation<unknown>): unknown => {
       const bytes = bytesOf(operation)
-      return decode(operation, executor.query(bytes, 1, bytes.length, position, 3))
+      return decode(operation, executor.query(bytes, operationStart, bytes.length, position, sessionId))
     },
   }
 }
@@ -125,22 +144,34 @@ describe('StateMachineExecutor', () => {
     expect(query(new Read())).toEqual(['a at 5, 1000, by 3', 'b at 5, 1000, by 3'])
   })
 
-  it('refuses a query as a command, a command as a query, and operations that are unknown or unreadable', () => {
-    const { command, query, executor, position, journal } = start()
+  const unknown = { code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' }
 
+  it('refuses a query as a command, and a command as a query', () => {
+    const { command, query, journal } = start()
+
+    expect(() => command(new Read())).toThrow(expect.objectContaining(unknown))
+    expect(() => query(new Append('a'))).toThrow(expect.objectContaining(unknown))
+    expect(journal.state.lines).toEqual([])
+  })
+
+  it('refuses an unknown operation', () => {
     class Unknown extends Command {
       static readonly operation = 'unknown'
     }
 
-    const unknown = { code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' }
-    expect(() => command(new Read())).toThrow(expect.objectContaining(unknown))
-    expect(() => query(new Append('a'))).toThrow(expect.objectContaining(unknown))
+    const { command, journal } = start()
+
     expect(() => command(new Unknown())).toThrow(expect.objectContaining(unknown))
     expect(() => command(new Unknown())).toThrow("this state machine has no operation 'unknown'")
+    expect(journal.state.lines).toEqual([])
+  })
 
+  it('refuses an operation that is cut short', () => {
+    const { executor, position, journal } = start()
     const bytes = bytesOf(new Append('text'))
+
     for (let end = 1; end < bytes.length; end++) {
-      expect(() => executor.command(bytes, 1, end, position, 1)).toThrow(expect.objectContaining(unknown))
+      expect(() => executor.command(bytes, operationStart, end, position, 1)).toThrow(expect.objectContaining(unknown))
     }
     expect(journal.state.lines).toEqual([])
   })
@@ -164,6 +195,7 @@ describe('StateMachineExecutor', () => {
 
   it('refuses a result that a codec encoded to neither bytes nor a string', () => {
     const { command, journal } = start()
+
     for (const result of [null, 7]) {
       journal.work = () => result
       expect(() => command(new Miscoded())).toThrow(
@@ -172,42 +204,51 @@ describe('StateMachineExecutor', () => {
     }
   })
 
-  it('stops the server when an error depends on the machine', () => {
+  it('stops the server when the stack overflows', () => {
     const { command, journal } = start()
     const recurse = (): number => recurse() + 1
     journal.work = recurse
+
     expect(() => command(new Do())).toThrow(HaltError)
+  })
 
-    for (const cause of [
-      'Array buffer allocation failed',
-      'Invalid string length',
-      'Cannot create a string longer than 0x1fffffe8 characters',
-      'Map maximum size exceeded',
-    ]) {
-      journal.work = () => {
-        throw new RangeError(cause)
-      }
-      expect(() => command(new Do()), cause).toThrow(HaltError)
-    }
+  it.each([
+    'Array buffer allocation failed',
+    'Invalid string length',
+    'Cannot create a string longer than 0x1fffffe8 characters',
+    'Map maximum size exceeded',
+  ])('stops the server at "%s", which depends on the machine', (message) => {
+    const { command, journal } = start()
+    journal.work = throwing(new RangeError(message))
 
-    journal.work = () => {
-      throw new Error('cannot serialize', { cause: new RangeError('Array buffer allocation failed') })
-    }
-    expect(() => command(new Do()), 'also where it was wrapped').toThrow(HaltError)
+    expect(() => command(new Do())).toThrow(HaltError)
+  })
 
-    for (const own of [
-      'an ordinary one',
-      'the name is longer than 10 characters',
-      'the maximum size of a page is 5',
-      'no allocation is left',
-      'the call stack of a task',
-    ]) {
-      journal.work = () => {
-        throw new RangeError(own)
-      }
-      expect(() => command(new Do()), own).toThrow(RangeError)
-    }
-    expect([new HaltError(''), new InvariantError(''), new RangeError('')].map(stopsServer)).toEqual([true, true, false])
+  it('stops the server at a failed allocation that was wrapped in another error', () => {
+    const { command, journal } = start()
+    const cause = new RangeError('Array buffer allocation failed')
+    journal.work = throwing(new Error('cannot serialize', { cause }))
+
+    expect(() => command(new Do())).toThrow(HaltError)
+  })
+
+  it.each([
+    'an ordinary one',
+    'the name is longer than 10 characters',
+    'the maximum size of a page is 5',
+    'no allocation is left',
+    'the call stack of a task',
+  ])('fails only the command at a RangeError of the handler that says "%s"', (message) => {
+    const { command, journal } = start()
+    journal.work = throwing(new RangeError(message))
+
+    expect(() => command(new Do())).toThrow(RangeError)
+  })
+
+  it('counts halts and broken invariants as reasons to stop the server, but no ordinary error', () => {
+    expect(stopsServer(new HaltError(''))).toBe(true)
+    expect(stopsServer(new InvariantError(''))).toBe(true)
+    expect(stopsServer(new RangeError(''))).toBe(false)
   })
 
   it('fires timers without a session, at their due time and the index of the next entry', () => {
@@ -218,12 +259,12 @@ describe('StateMachineExecutor', () => {
     }
 
     command(new Do())
-    expect(executor.nextDue).toBe(1005)
+    expect(executor.nextDue).toBe(now + 5)
 
-    executor.advance(1004, 8)
-    executor.advance(1012, 9)
+    executor.advance(now + 4, 8)
+    executor.advance(now + 12, 9)
     expect(journal.state.lines).toEqual(['again at 9, 1005, by 0', 'again at 9, 1009, by 0', 'later at 9, 1011, by 0'])
-    expect(executor.nextDue).toBe(1013)
+    expect(executor.nextDue).toBe(now + 13)
   })
 
   it('ends although a timer sets itself again at once, or for a time that has passed', () => {
@@ -231,30 +272,34 @@ describe('StateMachineExecutor', () => {
     let fired = 0
     journal.work = ({ schedule }) => {
       fired += 1
-      schedule.call(executor, fired % 2 === 0 ? 0 : -5, new Do())
+      const delay = fired % 2 === 0 ? 0 : -5
+      schedule.call(executor, delay, new Do())
     }
 
     command(new Do())
 
-    // The first timer is due one millisecond after the command that sets it, at 1001.
-    expect(executor.nextDue).toBe(1_001)
+    // The first timer is due one millisecond after the command that sets it.
+    expect(executor.nextDue).toBe(now + 1)
 
-    executor.advance(1_010, 6)
+    executor.advance(now + 10, 6)
+    // Once as the command, and then once per millisecond.
     expect(fired).toBe(11)
   })
 
   it('fires no timer that was cancelled, and none after close()', () => {
     const { command, executor, journal } = start()
-    const scheduled: Scheduled[] = []
-    journal.work = (each) =>
-      scheduled.push(each.schedule(1, new Append('a')), each.schedule({ delay: 2, interval: 1 }, new Append('b')))
+    let timer!: Scheduled
+    journal.work = (each) => {
+      timer = each.schedule(1, new Append('a'))
+      each.schedule({ delay: 2, interval: 1 }, new Append('b'))
+    }
 
     command(new Do())
-    expect(() => scheduled[0]!.cancel()).toThrow(/^only commands, timers and session hooks may/)
+    expect(() => timer.cancel()).toThrow(/^only commands, timers and session hooks may/)
 
-    journal.work = () => scheduled[0]!.cancel()
+    journal.work = () => timer.cancel()
     command(new Do())
-    expect(executor.nextDue).toBe(1002)
+    expect(executor.nextDue).toBe(now + 2)
 
     executor.close()
     expect(executor.nextDue).toBe(Infinity)
@@ -263,53 +308,56 @@ describe('StateMachineExecutor', () => {
     expect(journal.state.lines).toEqual([])
   })
 
-  it('fails the handler, and does not stop the server, when a timer cannot be set', () => {
-    const { command, query, journal } = start()
-
-    for (const delay of [NaN, Infinity, { delay: 1, interval: NaN }, { delay: 1, interval: -1 }]) {
+  it.each([NaN, Infinity, { delay: 1, interval: NaN }, { delay: 1, interval: -1 }])(
+    'fails a handler that sets a timer for %o',
+    (delay) => {
+      const { command, journal } = start()
       journal.work = (executor) => executor.schedule(delay, new Append('a'))
+
       expect(() => command(new Do())).toThrow(TypeError)
-    }
+    },
+  )
+
+  it('fails a handler that schedules anything but a registered command', () => {
+    const { command, journal } = start()
 
     for (const operation of [new Read(), new (class extends Command {})()]) {
       journal.work = (executor) => executor.schedule(1, operation as never)
       expect(() => command(new Do())).toThrow(/is not a registered command/)
     }
+  })
 
+  it('refuses a timer in a query, and outside of handlers', () => {
+    const { query, journal } = start()
     journal.onQuery = (executor) => executor.schedule(1, new Append('a'))
 
     expect(() => query(new Read())).toThrow(/^only commands, timers and session hooks may/)
     expect(() => journal.executor!.schedule(1, new Append('a'))).toThrow(/^only commands, timers and session hooks may/)
   })
 
-  it('reports what timers and hooks throw, but stops at an error that must stop the server', () => {
+  it('reports what timers and hooks throw', () => {
     const { command, executor, journal, errors, position } = start()
-    journal.work = (each) => {
-      each.schedule(1, new Do())
-      journal.work = () => {
-        throw new Error('failed in a timer')
-      }
-    }
+    journal.work = throwingInTimer(journal, new Error('failed in a timer'))
 
     command(new Do())
-    executor.advance(1001, 6)
-
+    executor.advance(now + 1, 6)
     executor.sessionRegistered(4, position)
     executor.sessionEnded(4, 'expired', position)
+
     expect(errors).toMatchObject([{ message: 'failed in a timer' }, { message: 'failed at the end' }])
     expect(journal.state.lines).toEqual(['registered 4', 'expired 4'])
-
-    journal.work = (each) => {
-      each.schedule(1, new Do())
-      journal.work = () => {
-        throw new InvariantError('broken')
-      }
-    }
-    command(new Do())
-    expect(() => executor.advance(1001, 7)).toThrow(InvariantError)
   })
 
-  it('refuses classes without a valid name, with the name of another class, or after configure()', () => {
+  it('stops at a broken invariant in a timer', () => {
+    const { command, executor, journal } = start()
+    journal.work = throwingInTimer(journal, new InvariantError('broken'))
+
+    command(new Do())
+
+    expect(() => executor.advance(now + 1, 7)).toThrow(InvariantError)
+  })
+
+  it('refuses classes without a valid name, or with the name of another class', () => {
     class Nameless extends Command {
       static readonly operation = 'no spaces'
     }
@@ -337,13 +385,16 @@ describe('StateMachineExecutor', () => {
       const wrong = { code: 'COPYCAT_CONFIGURATION', value: type.operation }
       expect(() => new StateMachineExecutor(new Broken(type))).toThrow(expect.objectContaining(wrong))
     }
+  })
 
+  it('refuses to register a class after configure()', () => {
     const { journal } = start()
-    expect(() => journal.executor!.register(Twin, () => {})).toThrow(/must be registered in configure/)
+
+    expect(() => journal.executor!.register(Append, () => 1)).toThrow(/must be registered in configure/)
   })
 
   it('replays one list of operations on two instances to the same results', () => {
-    const runs = [start(), start()].map(({ command, executor, journal, query }) => {
+    const [first, second] = [start(), start()].map(({ command, executor, journal, query }) => {
       journal.work = (each) => {
         each.schedule(3, new Append('timer'))
       }
@@ -351,14 +402,14 @@ describe('StateMachineExecutor', () => {
       const results = [
         command(new Append('a')),
         command(new Do()),
-        executor.advance(1003, 6),
+        executor.advance(now + 3, 6),
         command(new Append('b')),
         query(new Read()),
       ]
       return JSON.stringify(results)
     })
 
-    expect(runs[0]).toBe(runs[1])
-    expect(runs[0]).toContain('timer at 6, 1003')
+    expect(first).toBe(second)
+    expect(first).toContain('timer at 6, 1003')
   })
 })

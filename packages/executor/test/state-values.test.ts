@@ -58,6 +58,13 @@ function objectsOf(root: unknown): object[] {
   return [...found].filter((value) => typeof value === 'object' && value !== null)
 }
 
+/** What an object holds outside of its properties and entries. */
+function internalValueOf(value: object): number | string | undefined {
+  if (value instanceof Date) return value.getTime()
+  if (value instanceof RegExp || value instanceof URL) return String(value)
+  return undefined
+}
+
 /** Everything that a handler can find out about a value, including which of its objects are the same. */
 function observe(root: unknown): unknown {
   const objects = objectsOf(root)
@@ -72,9 +79,10 @@ function observe(root: unknown): unknown {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([key, descriptor]) => [key, { ...descriptor, value: name(descriptor.value) }]),
     entries: value instanceof Map || value instanceof Set ? [...value.keys(), ...value.values()].map(name) : undefined,
-    text: value instanceof Date ? value.getTime() : value instanceof RegExp || value instanceof URL ? String(value) : undefined,
+    internalValue: internalValueOf(value),
   }))
-  return [name(root), details]
+
+  return { root: name(root), details }
 }
 
 /** Changes every object of a value in place, as far as it allows. */
@@ -109,46 +117,44 @@ const wrappers: readonly ((item: unknown) => unknown)[] = [
   (item) => new RangeError('no', { cause: item }),
 ]
 
+const primitive = fc.oneof(text, fc.double(), fc.maxSafeInteger(), fc.bigInt(), fc.constantFrom(null, undefined, true, -0, 1n))
+
+const storableLeaves: readonly fc.Arbitrary<Build>[] = [
+  primitive.map((value) => () => value),
+  fc.date().map((date) => () => new Date(date)),
+  bytes.chain((items) =>
+    fc.constantFrom<Build>(
+      () => items.slice(),
+      () => Buffer.from(items),
+      () => Float64Array.from(items),
+    ),
+  ),
+  fc.constantFrom<Build>(
+    () => /(?<word>a)/.exec('ba'),
+    () => Object.assign(/a/g, { lastIndex: 1 }),
+    () => new URL('https://example.com/'),
+  ),
+]
+
+/** Nested values of every kind that can be stored, with further leaves if given. */
 function values(...leaves: fc.Arbitrary<Build>[]): fc.Arbitrary<Build> {
   return fc.letrec<{ value: Build }>((tie) => {
     const list = fc.array(tie('value'), { maxLength: 3 }).map((items) => () => items.map((build) => build()))
     const fields = fc
       .array(fc.tuple(text, tie('value')), { maxLength: 3 })
       .map((pairs) => () => pairs.map(([key, build]) => [key, build()] as const))
-    const leaf = fc.oneof(
-      fc
-        .oneof(text, fc.double(), fc.maxSafeInteger(), fc.bigInt(), fc.constantFrom(null, undefined, true, -0, 1n))
-        .map((value) => () => value),
-      fc.date().map((date) => () => new Date(date)),
-      bytes.chain((items) =>
-        fc.constantFrom<Build>(
-          () => items.slice(),
-          () => Buffer.from(items),
-          () => Float64Array.from(items),
-        ),
-      ),
-      fc.constantFrom<Build>(
-        () => /(?<word>a)/.exec('ba'),
-        () => Object.assign(/a/g, { lastIndex: 1 }),
-        () => new URL('https://example.com/'),
-      ),
-      ...leaves,
-    )
+    const wrapped = fc.record({ build: tie('value'), wrap: fc.constantFrom(...wrappers) })
 
     return {
       value: fc.oneof(
         { maxDepth: 3 },
-        leaf,
+        fc.oneof(...storableLeaves, ...leaves),
         list,
         list.map((build) => () => new Set(build())),
         fields.map((build) => () => new Map(build())),
         fields.map((build) => () => Object.fromEntries(build())),
         fields.map((build) => (): unknown => Object.setPrototypeOf(Object.fromEntries(build()), null)),
-        fc.tuple(tie('value'), fc.constantFrom(...wrappers)).map(
-          ([build, wrap]) =>
-            () =>
-              wrap(build()),
-        ),
+        wrapped.map((parts) => () => parts.wrap(parts.build())),
       ),
     }
   }).value
@@ -167,9 +173,15 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
   ['Holder.state.plain', (state, value) => (state.plain = value), (state) => state.plain],
   ["VersionedMap.get('key')", (state, value) => state.map.set('key', value), (state) => state.map.get('key')],
 ])('a value in %s', (path, write, read) => {
+  const changeInPlace: Holder['step'] = (state) => change(read(state))
+  const wrapInArray: Holder['step'] = (state) => write(state, [read(state)])
+  const observeIn = ({ machine }: Tester): unknown => observe(read(machine.state))
+
+  /** Stores a value, and checks that restored copies cannot be told from the original, whatever a handler does next. */
   function check(build: Build, { mayBeRejected }: { mayBeRejected: boolean }): void {
     const original = new StateMachineTester(new Holder())
     const value = build()
+
     try {
       run(original, (state) => write(state, value))
     } catch (error) {
@@ -178,28 +190,27 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
     }
 
     const copy = restoreInto(original)
-    for (const step of [read, (state) => change(read(state)), (state) => write(state, [read(state)])] as Holder['step'][]) {
+    for (const step of [read, changeInPlace, wrapInArray]) {
       for (const tester of [original, copy]) run(tester, step)
+
       for (const other of [copy, restoreInto(original)]) {
-        expect(observe(read(other.machine.state)), inspect(value)).toEqual(observe(read(original.machine.state)))
+        expect(observeIn(other), inspect(value)).toEqual(observeIn(original))
         expect(other.stateHash()).toBe(original.stateHash())
       }
     }
   }
 
   it('behaves the same after a snapshot if it is data', () => {
-    fc.assert(
-      fc.property(values(), (build) => check(build, { mayBeRejected: false })),
-      { numRuns: 100 },
-    )
+    const property = fc.property(values(), (build) => check(build, { mayBeRejected: false }))
+
+    fc.assert(property, { numRuns: 100 })
   })
 
   it('behaves the same after a snapshot, or is rejected with its path when it enters the state', () => {
     const any = values(...unstorable.map(([, build]) => fc.constant(build)))
-    fc.assert(
-      fc.property(any, (build) => check(build, { mayBeRejected: true })),
-      { numRuns: 100 },
-    )
+    const property = fc.property(any, (build) => check(build, { mayBeRejected: true }))
+
+    fc.assert(property, { numRuns: 100 })
   })
 
   it.each(unstorable)('is rejected for what it has at %s, and later commands still work', (rest, build) => {
@@ -230,8 +241,10 @@ describe('a Set in a VersionedMap', () => {
     const snapshot = tester.snapshot()
     run(tester, ({ map }) => join(map as Rooms, 'bob'))
 
-    expect(restoreInto(tester).machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
-    expect(new StateMachineTester(new Holder(), { snapshot }).machine.state.map.get('lobby')).toEqual(new Set(['ada']))
+    const after = restoreInto(tester)
+    const before = new StateMachineTester(new Holder(), { snapshot })
+    expect(after.machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
+    expect(before.machine.state.map.get('lobby')).toEqual(new Set(['ada']))
   })
 
   it.each<[string, (map: VersionedMap<unknown>) => unknown, unknown]>([
@@ -240,19 +253,30 @@ describe('a Set in a VersionedMap', () => {
     ['replaced', (map) => map.set('a', 1), 1],
   ])('does not come back after it was %s', (_, remove, expected) => {
     const tester = new StateMachineTester(new Holder())
-    run(tester, ({ map }) => [map.set('a', new Set()), remove(map)])
+
+    run(tester, ({ map }) => {
+      map.set('a', new Set())
+      remove(map)
+    })
 
     expect(tester.machine.state.map.get('a')).toBe(expected)
   })
 })
 
-it('a key of a VersionedMap survives a snapshot or is rejected', () => {
+it('a VersionedMap rejects a key that would not survive a snapshot', () => {
   const tester = new StateMachineTester(new Holder())
-  for (const key of ['😀'.slice(0, 1), 7])
-    expect(() => run(tester, ({ map }) => map.set(key as string, 1))).toThrow('well-formed string')
+  const loneSurrogate = '😀'.slice(0, 1)
 
+  for (const key of [loneSurrogate, 7])
+    expect(() => run(tester, ({ map }) => map.set(key as string, 1))).toThrow('well-formed string')
+})
+
+it('keys with surrogate pairs and byte order marks survive a snapshot', () => {
+  const tester = new StateMachineTester(new Holder())
   const keys = ['😀', '\ufeffa', '\ufeff'.repeat(200)]
+
   run(tester, ({ map }) => keys.map((key) => map.set(key, 1)))
+
   expect([...restoreInto(tester).machine.state.map.keys()]).toEqual(keys)
 })
 
@@ -260,28 +284,39 @@ it('an initial value that differs between instances keeps its value and its hash
   const later = new Holder()
   later.state.last = 1_700_000_000_000
 
-  expect(restoreInto(restoreInto(new StateMachineTester(new Holder()), later)).machine.state.last).toBe(0)
+  const restored = restoreInto(new StateMachineTester(new Holder()), later)
+  const restoredAgain = restoreInto(restored)
+
+  expect(restoredAgain.machine.state.last).toBe(0)
 })
 
-it.each([Object, Object.seal, Object.freeze])(
-  'the state object keeps its order and its protection after a snapshot: %o',
-  (protect) => {
-    const one = new Holder()
-    const other = new Holder()
+it.each<{ kind: string; protect: (state: object) => unknown; isSealed: boolean; isFrozen: boolean }>([
+  { kind: 'plain', protect: () => {}, isSealed: false, isFrozen: false },
+  { kind: 'sealed', protect: Object.seal, isSealed: true, isFrozen: false },
+  { kind: 'frozen', protect: Object.freeze, isSealed: true, isFrozen: true },
+])('a $kind state object keeps its order and its protection after a snapshot', ({ protect, isSealed, isFrozen }) => {
+  const one = new Holder()
+  const other = new Holder()
+  for (const holder of [one, other]) {
+    holder.state.plain = []
+    protect(holder.state)
+  }
 
-    for (const each of [one, other]) Reflect.apply(protect, undefined, [Object.assign(each.state, { plain: [] })])
-    const { state } = restoreInto(new StateMachineTester(one), other).machine
+  const { state } = restoreInto(new StateMachineTester(one), other).machine
 
-    expect(Object.keys(state)).toEqual(['plain', 'map', 'last'])
-    expect(Object.isFrozen(state)).toBe(protect === Object.freeze)
-    expect(Object.isSealed(state)).toBe(protect !== Object)
-  },
-)
+  expect(Object.keys(state)).toEqual(['plain', 'map', 'last'])
+  expect(Object.isFrozen(state)).toBe(isFrozen)
+  expect(Object.isSealed(state)).toBe(isSealed)
+})
 
 it('a timer shares no objects with the state, just as after a snapshot', () => {
   const tester = new StateMachineTester(new Holder())
+  run(tester, (state, executor) => {
+    const command = new Later()
+    state.plain = command.items
+    executor.schedule(1, command)
+  })
 
-  run(tester, (state, executor) => executor.schedule(1, Object.assign(new Later(), { items: (state.plain = []) })))
   const copy = restoreInto(tester)
   for (const each of [tester, copy]) each.advance(1)
 
