@@ -27,7 +27,8 @@ describe('the methods of a store', () => {
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
-    map = await cluster.until((await cluster.client()).create('/sessions', DistributedMap))
+    const client = await cluster.client()
+    map = await cluster.until(client.create('/sessions', DistributedMap))
   })
   afterAll(() => cluster.close())
   beforeEach(() => cluster.until(map.clear()))
@@ -55,6 +56,7 @@ describe('the methods of a store', () => {
 
   it('set, get and destroy sessions', async () => {
     const store = promised(new CopycatStore(map))
+
     await store.set('a', sessionOf(null, { name: 'Ada' }))
     expect(await store.get('a')).toEqual({ cookie: { originalMaxAge: null, maxAge: null, path: '/' }, name: 'Ada' })
 
@@ -64,6 +66,7 @@ describe('the methods of a store', () => {
 
   it('list, count and clear sessions', async () => {
     const store = promised(new CopycatStore(map))
+
     await store.set('a', sessionOf(null, { name: 'Ada' }))
     await store.set('b', sessionOf(1_000, { name: 'Bob' }))
     expect(await store.all()).toMatchObject({ a: { name: 'Ada' }, b: { name: 'Bob' } })
@@ -75,14 +78,16 @@ describe('the methods of a store', () => {
 
   it('remove a session after the time of its cookie, or after `ttl`', async () => {
     const store = promised(new CopycatStore(map, { ttl: 3_000 }))
+    const storedIds = async (): Promise<string[]> => Object.keys((await store.all())!)
+
     await store.set('by its cookie', sessionOf(1_000))
     await store.set('by default', sessionOf(null))
     await store.set('over', sessionOf(60_000))
     await store.set('over', sessionOf(0))
-    expect(Object.keys((await store.all())!)).toEqual(['by its cookie', 'by default'])
+    expect(await storedIds()).toEqual(['by its cookie', 'by default'])
 
     await cluster.advance(2_000)
-    expect(Object.keys((await store.all())!)).toEqual(['by default'])
+    expect(await storedIds()).toEqual(['by default'])
 
     await cluster.advance(2_000)
     expect(await store.length()).toBe(0)
@@ -90,14 +95,14 @@ describe('the methods of a store', () => {
 
   it('touch a session, without bringing back old data or an ended session', async () => {
     const store = promised(new CopycatStore(map))
+    const maxAge = 3_000
+    await store.set('untouched', sessionOf(maxAge, { visits: 1 }))
+    await store.set('touched', sessionOf(maxAge, { visits: 1 }))
+    await store.set('changed', sessionOf(maxAge, { visits: 2 }))
+    await cluster.advance(maxAge - 1_000)
 
-    await store.set('untouched', sessionOf(3_000, { visits: 1 }))
-    await store.set('touched', sessionOf(3_000, { visits: 1 }))
-    await store.set('changed', sessionOf(3_000, { visits: 2 }))
-    await cluster.advance(2_000)
-
-    for (const sid of ['touched', 'changed', 'ended']) await store.touch(sid, sessionOf(3_000, { visits: 1 }))
-    await cluster.advance(2_000)
+    for (const sid of ['touched', 'changed', 'ended']) await store.touch(sid, sessionOf(maxAge, { visits: 1 }))
+    await cluster.advance(maxAge - 1_000)
 
     expect(await store.all()).toMatchObject({ touched: { visits: 1 }, changed: { visits: 2 } })
     expect(await store.length()).toBe(2)
@@ -105,55 +110,85 @@ describe('the methods of a store', () => {
 
   it('neither return nor revive a session whose time ran out while the cluster was switched off', async () => {
     const store = promised(new CopycatStore(map))
-    await store.set('a', sessionOf(900_000))
+    const maxAge = 900_000
+    await store.set('a', sessionOf(maxAge))
 
-    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 1_000_000)
+    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + maxAge + 100_000)
     onTestFinished(() => clock.mockRestore())
     expect(await store.get('a')).toBeUndefined()
     expect(await store.all()).toEqual({})
     expect(await store.length()).toBe(0)
 
-    await store.touch('a', sessionOf(900_000))
+    await store.touch('a', sessionOf(maxAge))
     expect(await store.get('a')).toBeUndefined()
   })
 
   it('pass the errors of the map on', async () => {
     const store = promised(new CopycatStore(map.withOptions({ signal: AbortSignal.abort() })))
+
     for (const call of [store.get('a'), store.set('a', sessionOf(null)), store.touch('a', sessionOf(null)), store.length()])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 })
 
+/** An application that counts the visits of each session. */
+function createApp(store: CopycatStore) {
+  const app = express()
+  const secret = 'a secret of the test'
+  const cookie = { maxAge: 60_000 }
+  app.use(session({ store, secret, cookie, resave: false, saveUninitialized: false }))
+
+  app.post('/visits', ({ session: mine }, response) => {
+    mine.visits = (mine.visits ?? 0) + 1
+    response.json(mine.visits)
+  })
+  app.get('/visits', ({ session: mine }, response) => {
+    response.json({ visits: mine.visits, hasFreshMaxAge: mine.cookie.maxAge! > cookie.maxAge - 10_000 })
+  })
+  app.put('/visits', ({ session: mine }, response) => {
+    // The README of express-session gives this value for a cookie that lasts until the browser closes.
+    mine.cookie.expires = false as never
+    mine.visits = 1
+    response.json(mine.visits)
+  })
+  app.delete('/visits', ({ session: mine }, response) => void mine.destroy(() => response.json('gone')))
+
+  return app
+}
+
+/** Makes a first request. @returns a function that makes further ones with the cookie that it got. */
+async function startBrowsing(firstMethod: string, firstUrl: string) {
+  const first = await fetch(firstUrl, { method: firstMethod })
+  await first.json()
+  const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
+
+  return async (method: string, url: string): Promise<unknown> => {
+    const response = await fetch(url, { method, headers })
+    return response.json()
+  }
+}
+
 describe('an application on two servers', () => {
   const servers: Server[] = []
   let cluster: TestCluster
-  let urls: string[]
+  let one: string
+  let other: string
+
+  /** @returns the URL of the server's counter. */
+  async function startServer(): Promise<string> {
+    const client = await cluster.client()
+    const sessions = await client.create('/sessions', DistributedMap)
+    const server = createApp(new CopycatStore(sessions)).listen(0, '127.0.0.1')
+    servers.push(server)
+    await once(server, 'listening')
+
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}/visits`
+  }
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
-    for (let count = 0; count < 2; count++) {
-      const client = await cluster.client()
-      const sessions = await client.create('/sessions', DistributedMap)
-      const app = express()
-      const secret = 'a secret of the test'
-      const cookie = { maxAge: 60_000 }
-
-      app.use(session({ store: new CopycatStore(sessions), secret, cookie, resave: false, saveUninitialized: false }))
-      app.post('/visits', ({ session: mine }, response) => void response.json((mine.visits = (mine.visits ?? 0) + 1)))
-      app.get('/visits', ({ session: mine }, response) => void response.json([mine.visits, mine.cookie.maxAge! > 50_000]))
-      app.put('/visits', ({ session: mine }, response) => {
-        // The README of express-session gives this value for a cookie that lasts until the browser closes.
-        mine.cookie.expires = false as never
-        response.json((mine.visits = 1))
-      })
-
-      app.delete('/visits', ({ session: mine }, response) => void mine.destroy(() => response.json('gone')))
-      const server = app.listen(0, '127.0.0.1')
-      servers.push(server)
-      await once(server, 'listening')
-    }
-
-    urls = servers.map((server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/visits`)
+    one = await startServer()
+    other = await startServer()
   })
   afterAll(async () => {
     for (const server of servers) server.close()
@@ -161,27 +196,21 @@ describe('an application on two servers', () => {
   })
 
   it('keeps one session for a browser', async () => {
-    const first = await fetch(urls[0]!, { method: 'POST' })
-    const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
-    const visits = async (at: number, method = 'GET'): Promise<unknown> => (await fetch(urls[at]!, { method, headers })).json()
+    const request = await startBrowsing('POST', one)
 
-    expect(await visits(1, 'POST')).toBe(2)
-    expect(await visits(0, 'POST')).toBe(3)
-    expect(await visits(0)).toEqual([3, true])
-    expect(await visits(1)).toEqual([3, true])
+    expect(await request('POST', other)).toBe(2)
+    expect(await request('POST', one)).toBe(3)
+    expect(await request('GET', one)).toEqual({ visits: 3, hasFreshMaxAge: true })
+    expect(await request('GET', other)).toEqual({ visits: 3, hasFreshMaxAge: true })
 
-    await visits(0, 'DELETE')
-    expect(await visits(1)).toEqual([null, true])
+    await request('DELETE', one)
+    expect(await request('GET', other)).toEqual({ visits: undefined, hasFreshMaxAge: true })
   })
 
   it('keeps a session whose cookie has `expires = false`', async () => {
-    const first = await fetch(urls[0]!, { method: 'PUT' })
-    await first.json()
-    const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
-    const readResponse = await fetch(urls[1]!, { headers })
-    expect(await readResponse.json()).toEqual([1, false])
+    const request = await startBrowsing('PUT', one)
 
-    const writeResponse = await fetch(urls[0]!, { method: 'POST', headers })
-    expect(await writeResponse.json()).toBe(2)
+    expect(await request('GET', other)).toEqual({ visits: 1, hasFreshMaxAge: false })
+    expect(await request('POST', one)).toBe(2)
   })
 })
