@@ -35,17 +35,19 @@ describe.each([
   it('shares values between processes', async () => {
     const client = await cluster.client()
     const elsewhere = await client.create('/cache', DistributedMap)
+    const writer = new Keyv({ store: store(), namespace: 'prices' })
+    const reader = new Keyv({ store: new KeyvCopycat(elsewhere), namespace: 'prices' })
 
-    await new Keyv({ store: store(), namespace: 'prices' }).set('apple', { cents: 30 })
+    await writer.set('apple', { cents: 30 })
 
-    expect(await new Keyv({ store: new KeyvCopycat(elsewhere), namespace: 'prices' }).get('apple')).toEqual({ cents: 30 })
+    expect(await reader.get('apple')).toEqual({ cents: 30 })
   })
 
   it('lets the cluster remove what has expired', async () => {
     const keyv = new Keyv({ store: store(), ttl: 100 })
-
     await keyv.set('short', 1)
     await keyv.set('long', 2, 60_000)
+
     await cluster.advance(1_000)
 
     expect(await map.size()).toBe(1)
@@ -54,9 +56,10 @@ describe.each([
 
   it('does not find what has expired while the cluster was switched off', async () => {
     const keyv = new Keyv({ store: store() })
+    const ttl = 900_000
+    await keyv.set('link', 1, ttl)
 
-    await keyv.set('link', 1, 900_000)
-    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 901_000)
+    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + ttl + 1_000)
     onTestFinished(() => clock.mockRestore())
 
     expect(await keyv.has('link')).toBe(false)
@@ -102,9 +105,9 @@ describe.each([
   it('does not clear the namespaces of others when its own is missing, unless it is configured to', async () => {
     await new Keyv({ store: store(), namespace: 'ada' }).set('key', 1)
     const nameless = new Keyv({ store: store(), namespace: undefined as never })
-
     const errors: unknown[] = []
     nameless.on('error', (error) => errors.push(error))
+
     await nameless.clear()
     expect(await map.size()).toBe(1)
     expect(errors).toMatchObject([{ code: 'COPYCAT_CONFIGURATION', option: 'namespace' }])
@@ -112,6 +115,7 @@ describe.each([
     await new Keyv({ store: new KeyvCopycat(map, { noNamespaceAffectsAll: true }), namespace: '' }).clear()
     expect(await map.size()).toBe(0)
 
+    // With no other namespace left, it may clear its own keys.
     await nameless.set('key', 1)
     await nameless.clear()
     expect(await map.size()).toBe(0)
@@ -128,16 +132,18 @@ describe.each([
 })
 
 it.each([
-  [2_500, 10, 3],
-  [100, 100_000, 50],
-])('clears a namespace of %i keys with %i characters in %i commands', { tags: 'heavy' }, async (count, length, commands) => {
+  { count: 2_500, length: 10, commands: 3 },
+  { count: 100, length: 100_000, commands: 50 },
+])('clears $count keys of $length characters in $commands commands', { tags: 'heavy' }, async ({ count, length, commands }) => {
   await map.clear()
   const keyv = new Keyv5({ store: store(), namespace: 'pages' })
   await keyv.setMany(Array.from({ length: count }, (_, at) => ({ key: `${at}`.padEnd(length), value: at })))
   await map.set('other:key', [1])
 
+  // The changes of one command share a version.
   const versions = new Set<number>()
   const listener = await map.onChange(({ version }) => void versions.add(version))
+
   await keyv.clear()
   listener.close()
 
@@ -150,7 +156,9 @@ it('serves cache-manager', async () => {
   const cache = createCache({ stores: [new Keyv5({ store: store() })], ttl: 60_000 })
   let calls = 0
   const price = (): Promise<number> => cache.wrap('price', () => ++calls)
-  expect([await price(), await price()]).toEqual([1, 1])
+
+  expect(await price()).toBe(1)
+  expect(await price()).toBe(1)
 
   await cache.mset([
     { key: 'a', value: 1 },
