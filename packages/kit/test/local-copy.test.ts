@@ -26,8 +26,13 @@ type Row = readonly [type: ChangeType, version: number, key: string, value?: Uin
 const id = 7
 const Rows = defineQuery('rows', noField, plainResult<Row[]>())
 const Write = defineCommand('write', noField, noResult)
-const put = (version: number, key: string, value: unknown): Row => ['set', version, key, serializer.encode(value)]
-const garbled = (version: number, key: string): Row => ['set', version, key, Uint8Array.of(0xc1)]
+const invalidBytes = Uint8Array.of(0xc1)
+
+// Rows of the state, and events.
+const put = (key: string, value: unknown, { version = 1 } = {}): Row => ['set', version, key, serializer.encode(value)]
+const garbled = (key: string, { version = 1 } = {}): Row => ['set', version, key, invalidBytes]
+const deleted = (key: string, { version = 1 } = {}): Row => ['delete', version, key]
+const expired = (key: string, { version = 1 } = {}): Row => ['expire', version, key]
 
 class LocalPrices extends LocalCopy<string, unknown> {
   get(key: string): unknown {
@@ -77,7 +82,8 @@ class Client extends ScriptedClient {
     await this.answer(Subscribe.operation)
     this.change(...meanwhile)
 
-    expect((await this.answer('rows', serializer.encode(rows))).options).toMatchObject({ consistency: 'LINEARIZABLE' })
+    const query = await this.answer('rows', serializer.encode(rows))
+    expect(query.options).toMatchObject({ consistency: 'LINEARIZABLE' })
 
     await this.answer('exists')
   }
@@ -100,11 +106,18 @@ async function open(rows: Row[], options?: LocalOptions) {
 
 describe('a local copy', () => {
   it('follows the events of its resource, and tells listeners the previous values', async () => {
-    const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2)])
+    const { client, copy, changes } = await open([put('apple', 1), put('pear', 2, { version: 2 })])
 
-    client.change(put(3, 'apple', 5), ['expire', 3, 'pear'], put(3, 'fig', 6), ['delete', 3, 'unknown'])
+    client.change(
+      put('apple', 5, { version: 3 }),
+      expired('pear', { version: 3 }),
+      put('fig', 6, { version: 3 }),
+      deleted('unknown', { version: 3 }),
+    )
 
-    expect(['apple', 'pear', 'fig'].map((key) => copy.get(key))).toEqual([5, undefined, 6])
+    expect(copy.get('apple')).toBe(5)
+    expect(copy.get('pear')).toBeUndefined()
+    expect(copy.get('fig')).toBe(6)
     expect(changes).toEqual([
       { type: 'update', key: 'apple', value: 5, previous: 1 },
       { type: 'expire', key: 'pear', previous: 2 },
@@ -113,19 +126,21 @@ describe('a local copy', () => {
   })
 
   it('cannot be changed through an object that it has returned', async () => {
-    const { copy } = await open([put(1, 'apple', { cents: 1 })])
+    const { copy } = await open([put('apple', { cents: 1 })])
+
     Object.assign(copy.get('apple')!, { cents: 2 })
 
     expect(copy.get('apple')).toEqual({ cents: 1 })
   })
 
   it('keeps its state after lost events until it has read the new one, and reports only the differences', async () => {
-    const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2), put(3, 'fig', 3)])
+    const { client, copy, changes } = await open([put('apple', 1), put('pear', 2, { version: 2 }), put('fig', 3, { version: 3 })])
+
     client.loseEvents()
     await client.answer(Unsubscribe.operation)
     expect(copy.get('pear')).toBe(2)
 
-    await client.load([put(1, 'apple', 1), put(5, 'fig', 4)])
+    await client.load([put('apple', 1), put('fig', 4, { version: 5 })])
     expect(changes).toEqual([
       { type: 'update', key: 'fig', value: 4, previous: 3 },
       { type: 'delete', key: 'pear', previous: 2 },
@@ -134,9 +149,11 @@ describe('a local copy', () => {
 
   it('prefers the events that arrive during a reload to the rows that it reads', async () => {
     const { client, copy } = await open([])
+    const rows = [put('apple', 1), put('pear', 2, { version: 2 })]
+    const eventsMeanwhile = [put('apple', 9, { version: 3 }), deleted('pear', { version: 3 })]
 
     await client.skipEvents()
-    await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['delete', 3, 'pear'])
+    await client.load(rows, ...eventsMeanwhile)
 
     expect(copy.get('apple')).toBe(9)
     expect(copy.get('pear')).toBeUndefined()
@@ -153,7 +170,7 @@ describe('a local copy', () => {
     expect(await client.waiting()).toEqual([])
 
     await client.advance(1)
-    await client.load([put(1, 'apple', 1)])
+    await client.load([put('apple', 1)])
     expect(copy.get('apple')).toBe(1)
   })
 
@@ -164,30 +181,33 @@ describe('a local copy', () => {
 
     await client.skipEvents()
     await write.answer()
-    await client.load([put(1, 'apple', 1)])
+    await client.load([put('apple', 1)])
     await client.answer('exists')
 
     expect(shown).toEqual({ value: 1 })
   })
 
   it('counts its age from when the last answered request was sent, and refuses reads above maxAge', async () => {
-    const { client, copy } = await open([put(1, 'apple', 1)], { maxAge: 400 })
-    await client.advance(400)
+    const maxAge = 400
+    const requestSentAt = maxAge / 4
+    const { client, copy } = await open([put('apple', 1)], { maxAge })
+
+    await client.advance(maxAge)
     expect(copy.get('apple')).toBe(1)
 
     await client.advance(1)
     expect(() => copy.get('apple')).toThrow(StaleCopyError)
 
     await client.answer('exists')
-    expect(copy.age).toBe(301)
+    expect(copy.age).toBe(maxAge + 1 - requestSentAt)
     expect(copy.get('apple')).toBe(1)
   })
 
   it('stays readable after it is closed, but neither changes nor sends requests', async () => {
-    const { client, copy } = await open([put(1, 'apple', 1)])
+    const { client, copy } = await open([put('apple', 1)])
 
     await copy.close()
-    client.change(put(2, 'apple', 2))
+    client.change(put('apple', 2, { version: 2 }))
     await client.advance(10_000)
 
     expect(copy.get('apple')).toBe(1)
@@ -228,23 +248,23 @@ describe('a local copy', () => {
 describe('an undecodable value', () => {
   it('counts as removed, and is reported once, even if a reload finds it again', async () => {
     const onDecodeError = vi.fn()
-    const { client, changes } = await open([put(1, 'apple', 1)], { onDecodeError })
+    const { client, changes } = await open([put('apple', 1)], { onDecodeError })
 
-    client.change(garbled(2, 'apple'))
+    client.change(garbled('apple', { version: 2 }))
     await client.skipEvents()
-    await client.load([garbled(2, 'apple')])
+    await client.load([garbled('apple', { version: 2 })])
 
-    expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: Uint8Array.of(0xc1) }]])
+    expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: invalidBytes }]])
     expect(changes).toEqual([{ type: 'delete', key: 'apple', previous: 1 }])
     expect(client.logged).toEqual([])
   })
 
   it('is logged without onDecodeError, eight times at first and then once a minute', async () => {
-    const { client } = await open(Array.from({ length: 20 }, (_, at) => garbled(1, `key ${at}`)))
+    const { client } = await open(Array.from({ length: 20 }, (_, at) => garbled(`key ${at}`)))
     expect(client.logged).toHaveLength(8)
 
     await client.advance(60_000)
-    client.change(garbled(2, 'apple'), garbled(2, 'pear'))
+    client.change(garbled('apple', { version: 2 }), garbled('pear', { version: 2 }))
     expect(client.logged.slice(8)).toEqual([expect.stringMatching(/apple.*21 so far/)])
   })
 })

@@ -113,8 +113,12 @@ describe('StoredValues', () => {
         } else if ('clear' in step) {
           submit(new Clear())
           for (const key of model.keys) model.delete(key)
-        } else if ('advance' in step) for (const each of [steady, restored]) each.advance(step.advance)
-        else restored = restarted(restored)
+        } else if ('advance' in step) {
+          steady.advance(step.advance)
+          restored.advance(step.advance)
+        } else {
+          restored = restarted(restored)
+        }
 
         const ended = model.advance(steady.time)
         const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
@@ -131,18 +135,20 @@ describe('StoredValues', () => {
   })
 
   it('have another hash if a value expires at another time, even if it is not the first to expire', () => {
-    const hashes = [20, 30].map((ttl) => {
+    const hashWithSecondTtl = (ttl: number) => {
       const tester = new StateMachineTester(new Shelf())
       const session = tester.register()
       session.submit(new Store({ keys: ['first'], retention: { ttl: 10, isEphemeral: false } }))
       session.submit(new Store({ keys: ['second'], retention: { ttl, isEphemeral: false } }))
       return tester.stateHash()
-    })
-    expect(hashes[0]).not.toBe(hashes[1])
+    }
+
+    expect(hashWithSecondTtl(20)).not.toBe(hashWithSecondTtl(30))
   })
 
   it('keep the place of a key that is overwritten', () => {
     const tester = new StateMachineTester(new Shelf())
+
     tester.register().submit(new Store({ keys: ['b', 'a', 'b'], retention: permanent }))
 
     expect(restarted(tester).machine.keys).toEqual(['b', 'a'])
@@ -150,8 +156,8 @@ describe('StoredValues', () => {
 
   it('expire after a snapshot, unless a later write has replaced their time to live', () => {
     const before = new StateMachineTester(new Shelf())
-
     before.register().submit(new Store({ keys: ['left', 'kept', 'replaced'], retention: { ttl: 100, isEphemeral: false } }))
+
     const tester = restarted(before)
     const session = tester.register()
     session.submit(new Store({ keys: ['kept'], retention: { ...permanent, keepsTtl: true } }))
@@ -166,10 +172,9 @@ describe('StoredValues', () => {
     const before = new StateMachineTester(new Shelf())
     const owner = before.register()
     const keys = Array.from({ length: 5_000 }, (_, at) => String(at))
-
     owner.submit(new Store({ keys, retention: { ttl: 0, isEphemeral: true } }))
-    before.expire(owner)
 
+    before.expire(owner)
     const tester = restarted(before)
     const { values } = tester.machine
     expect(values.size).toBe(0)
