@@ -8,6 +8,11 @@ import { Registry } from 'prom-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 
+// What is written to the map. It takes more than 1 % of the quota.
+const writes = 20
+const valueBytes = 20_000
+const maxMemoryBytes = 16 * 2 ** 20
+
 const packageFile = (name: string): string => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')
 
 /** What a metric is: its name, type and help. */
@@ -35,8 +40,10 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
   const scrape = async (): Promise<void> => {
     const response = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`)
-    metrics = await getMetricsFromIterator((await response.text()).split('\n')[Symbol.iterator]())
+    const text = await response.text()
+    metrics = await getMetricsFromIterator(text.split('\n').values())
   }
+
   /** The values of a metric by member, or by another label. Of a histogram, how often it was observed. */
   const values = (name: string, label = 'copycat_member_id'): Record<string, number> => {
     const samples = metrics[name]!.data as (PromData | PromHistogramData)[]
@@ -48,14 +55,14 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
   beforeAll(async () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    cluster = await TestCluster.open({ size: 3, resources: [DistributedMap, DistributedQueue], maxMemoryBytes: 2 ** 24 })
+    cluster = await TestCluster.open({ size: 3, resources: [DistributedMap, DistributedQueue], maxMemoryBytes })
     leader = await cluster.leader()
     const client = await cluster.client()
     map = await client.create('/map', DistributedMap<number, string>)
 
     const queue = await client.create('/mails', DistributedQueue<string>)
     for (const mail of ['a', 'b', 'c']) await cluster.until(queue.add(mail))
-    for (let key = 0; key < 20; key++) await cluster.until(map.set(key, 'x'.repeat(20_000)))
+    for (let key = 0; key < writes; key++) await cluster.until(map.set(key, 'x'.repeat(valueBytes)))
     await cluster.advance(2_000)
     await scrape()
   }, 60_000)
@@ -68,20 +75,36 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
   it('are those of the table in the README', () => {
     const exported = Object.entries(metrics).map(([name, { type, help }]): Description => [name, type, help])
+
     expect(new Set(exported)).toEqual(new Set(metricsOfReadme()))
   })
 
-  it('report the role and the status of each member', () => {
+  it('report the role of each member', () => {
     const states = (metrics['copycat_member_state']!.data as PromData[]).filter(({ value }) => value === 1)
-    expect(Object.fromEntries(states.map(({ labels }) => [labels['copycat_member_id'], labels['copycat_member_state']]))).toEqual(
-      byMember((id) => (id === leader ? 'leader' : 'follower')),
-    )
-    for (const name of ['ready', 'writable']) expect(values(`copycat_member_${name}`), name).toEqual(byMember(() => 1))
-    expect(values('copycat_session_count')).toEqual(byMember(() => 4))
-    expect(new Set(Object.values(values('copycat_term'))).size).toBe(1)
-    for (const length of Object.values(values('copycat_log_length'))) expect(length).toBeGreaterThan(20)
+    const roles = Object.fromEntries(states.map(({ labels }) => [labels['copycat_member_id']!, labels['copycat_member_state']]))
 
+    expect(roles).toEqual(byMember((id) => (id === leader ? 'leader' : 'follower')))
+  })
+
+  it('report each member as ready and writable', () => {
+    for (const name of ['ready', 'writable']) expect(values(`copycat_member_${name}`), name).toEqual(byMember(() => 1))
+  })
+
+  it('count the sessions of the members and of the client', () => {
+    expect(values('copycat_session_count')).toEqual(byMember(() => cluster.members.length + 1))
+  })
+
+  it('show that all members are in one term, and have the writes in their logs', () => {
+    const terms = new Set(Object.values(values('copycat_term')))
+    const logLengths = Object.values(values('copycat_log_length'))
+
+    expect(terms.size).toBe(1)
+    for (const length of logLengths) expect(length).toBeGreaterThan(writes)
+  })
+
+  it('show that no follower lags', () => {
     const others = cluster.members.filter((id) => id !== leader)
+
     expect(values('copycat_replication_lag', 'copycat_peer_id')).toEqual(Object.fromEntries(others.map((id) => [id, 0])))
   })
 
@@ -95,7 +118,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     const memory = values('copycat_resource_memory_usage_bytes', 'copycat_resource_path')
 
     expect(Object.keys(memory)).toEqual(['/map'])
-    expect(memory['/map']).toBeGreaterThan(20 * 20_000)
+    expect(memory['/map']).toBeGreaterThan(writes * valueBytes)
     expect(values('copycat_resource_over_quota', 'copycat_resource_path')).toEqual({ '/map': 0 })
     expect(values('copycat_memory_over_quota')).toEqual(byMember(() => 0))
   })
@@ -111,12 +134,13 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     const committed = values('copycat_commit_duration_seconds')
 
     expect(Object.keys(committed)).toEqual([String(leader)])
-    expect(committed[leader]).toBeGreaterThan(20)
+    expect(committed[leader]).toBeGreaterThan(writes)
     for (const name of ['apply_duration', 'sync_duration', 'event_loop_delay'])
       expect(Object.keys(values(`copycat_${name}_seconds`)).sort(), name).toEqual(['1', '2', '3'])
     expect(values('copycat_leader_changes_total')).toEqual(byMember(() => 1))
   })
 
+  // This test ends the cluster, so it comes last.
   it('name problems and refusals by their codes, and nothing of a member that was closed', async () => {
     const [closed, killed] = cluster.members.filter((id) => id !== leader)
     await cluster.until(cluster.replica(closed!).close())
