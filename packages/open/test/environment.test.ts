@@ -33,6 +33,7 @@ describe('a list of members', () => {
     ['db{09..10}', '1=db09:5001 2=db10:5001'],
   ])('%s is %s', (list, members) => {
     const parsed = parseMembers(list, 'list').map(({ id, host, port }) => `${id}=${host}:${port}`)
+
     expect(parsed.join(' ')).toBe(members)
   })
 
@@ -73,7 +74,9 @@ describe('a process', () => {
     { COPYCAT_CLUSTER_ID: 'a'.repeat(32) },
     { COPYCAT_BOOTSTRAP: 'single' },
   ])('refuses to run alone with %j', (env) => {
-    expect(() => place(env)).toThrow(new RegExp(`because ${Object.keys(env)[0]} is .*COPYCAT_SECRET and COPYCAT_DATA_DIR`))
+    const [reason] = Object.keys(env)
+
+    expect(() => place(env)).toThrow(new RegExp(`because ${reason} is .*COPYCAT_SECRET and COPYCAT_DATA_DIR`))
   })
 
   it.each([
@@ -98,7 +101,10 @@ describe('a process', () => {
 
   it("is a client with the role 'client', whatever its name and id are", () => {
     const env = { ...shop, COPYCAT_ID: '1' }
-    expect(placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' }).kind).toBe('client')
+
+    const { kind } = placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' })
+
+    expect(kind).toBe('client')
   })
 
   it('takes an option before its variable, and names the option in errors', () => {
@@ -140,11 +146,22 @@ describe('a process', () => {
 describe('the local cluster', () => {
   it('draws its secret once, also for callers at the same time, and hides them from git and other users', async () => {
     const directory = join(newFolder(), '.copycat')
-    const [first, ...others] = await Promise.all([1, 2, 3, 4].map(() => ensureLocalCluster(directory)))
+    const groupAndOthers = 0o077
 
-    expect([...others, await ensureLocalCluster(directory)]).toEqual([first, first, first, first])
+    const [first, ...others] = await Promise.all([1, 2, 3, 4].map(() => ensureLocalCluster(directory)))
+    const later = await ensureLocalCluster(directory)
+
+    expect(others).toEqual([first, first, first])
+    expect(later).toEqual(first)
     expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
-    expect(statSync(join(directory, 'local.json')).mode & 0o077).toBe(0)
+    expect(statSync(join(directory, 'local.json')).mode & groupAndOthers).toBe(0)
+  })
+
+  it('is recognized in a directory that COPYCAT_DATA_DIR names', async () => {
+    const directory = join(newFolder(), '.copycat')
+
+    await ensureLocalCluster(directory)
+
     expect(place({ COPYCAT_DATA_DIR: directory }).kind).toBe('local')
   })
 
@@ -168,6 +185,7 @@ describe('a variable with a mistake in its name', () => {
 
   it('is not assumed for the variables that Kubernetes sets, or if the setting has a value', () => {
     const env = { ...shop, COPYCAT_PORT: 'tcp://10.0.0.1:5001', COPYCAT_SERVICE_HOST: '10.0.0.1', COPYCAT_SECRETS: 'of the app' }
+
     expect(place(env)).toMatchObject({ kind: 'client' })
   })
 })

@@ -28,26 +28,22 @@ async function problemsOf(copycat: CopycatInstance): Promise<string[]> {
   return (await copycat.health()).problems.map(({ code }) => code)
 }
 
-/** Starts a cluster on the first box and stores a value. The others join at the same time. */
-async function grow([first, ...others]: readonly Box[]): Promise<{
-  founder: CopycatInstance
-  all: CopycatInstance[]
-  token: string
-}> {
+/** Starts a cluster on the first box and stores a value. The others join at the same time; `joiner` is the first of them. */
+async function grow([first, ...others]: readonly Box[]) {
   const founder = await first!.open({ bootstrap: 'single' })
   await write(founder, 'stored')
 
   const token = await founder.joinToken()
   const joined = await Promise.all(others.map((box) => box.open({ join: token })))
-  return { founder, all: [founder, ...joined], token }
+  return { founder, joiner: joined[0]!, all: [founder, ...joined], token }
 }
 
 describe('a member with an address', () => {
   it('starts a cluster without a warning, and later needs only its address and directory', async () => {
     const [box] = await boxes(1)
-
     const { founder } = await grow([box])
     await founder.close()
+
     const again = await box.open()
 
     expect(await read(again)).toBe('stored')
@@ -65,10 +61,14 @@ describe('a member with an address', () => {
       await founder.server!.cluster.backup(join(both[0].dataDir, 'backup'))
 
       for (const { dataDir, file, lines } of both) {
+        const secret = file.secrets[0]!
+        const memberFile = join(dataDir, 'member.json')
         const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
-        const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(file.secrets[0]!))
-        expect(holders.map((path) => [path, statSync(path).mode & 0o777])).toEqual([[join(dataDir, 'member.json'), 0o600]])
-        expect(lines.filter((line) => line.includes(file.secrets[0]!) || line.includes(token))).toEqual([])
+        const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(secret))
+
+        expect(holders).toEqual([memberFile])
+        expect(statSync(memberFile).mode & 0o777).toBe(0o600)
+        expect(lines.filter((line) => line.includes(secret) || line.includes(token))).toEqual([])
       }
     },
   )
@@ -91,22 +91,23 @@ describe('a member with an address', () => {
 
   it('still counts as empty if its first start ended before the bootstrap, and not if it ended just after', async () => {
     const [box, other] = await boxes(2)
-
     const { founder } = await grow([box])
     await founder.close()
-    for (const { dataDir } of [box, other])
-      writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box.file, clusterId: undefined }))
+
+    // The file gets the cluster's id only after the bootstrap. Only `box` also has a log.
+    const unfinishedFile = JSON.stringify({ ...box.file, clusterId: undefined })
+    for (const { dataDir } of [box, other]) writeFileSync(join(dataDir, 'member.json'), unfinishedFile)
 
     await expect(other.open()).rejects.toMatchObject({ option: 'bootstrap' })
-    expect(await read(await box.open())).toBe('stored')
+
+    const reopened = await box.open()
+    expect(await read(reopened)).toBe('stored')
   })
 
   it('does not take a directory that it cannot read for an empty one', { tags: 'posix' }, async () => {
     const [box] = await boxes(1)
-
     // Unlike missing permissions, a loop also stops root.
     const dataDir = join(box.dataDir, 'loop')
-
     symlinkSync(dataDir, dataDir)
 
     await expect(box.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
@@ -154,19 +155,20 @@ describe('a member with an address', () => {
 
   it('may change its address while it is the only member', async () => {
     const [box, other] = await boxes(2)
-
     const { founder } = await grow([box])
     await founder.close()
 
-    expect(await read(await box.open({ address: other.address }))).toBe('stored')
+    const moved = await box.open({ address: other.address })
+
+    expect(await read(moved)).toBe('stored')
     expect(box.file.members).toEqual([{ id: 1, ...parseAddress(other.address) }])
   })
 
   it('refuses to start as a copy of the only member if it is meant to join that member', async () => {
     const [first, clone] = await boxes(2)
     const { founder, token } = await grow([first])
-
     await founder.close()
+
     cpSync(first.dataDir, clone.dataDir, { recursive: true })
 
     await expect(clone.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
@@ -177,48 +179,58 @@ describe('a member with an address', () => {
     const original = await image.open({ bootstrap: 'single' })
     await original.close()
     cpSync(image.dataDir, first.dataDir, { recursive: true })
-    const { founder, all, token } = await grow([first, second])
+    const { founder, joiner, token } = await grow([first, second])
+
     await expect(image.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
-    await all[1]!.close()
+    await joiner.close()
     const asReplacement = { join: await founder.joinToken(), address: second.address }
     await expect(image.open(asReplacement)).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
-  it.each([0, 1])('starts with its old token after the cluster has shrunk to box %i', async (kept) => {
+  it.each([
+    { keptId: 1, removedId: 2 },
+    { keptId: 2, removedId: 1 },
+  ])('starts with its old token after the cluster has shrunk to member $keptId', async ({ keptId, removedId }) => {
     const both = await boxes(2)
     const { founder, all } = await grow(both)
     const token = await founder.joinToken()
-    await all[kept]!.server!.cluster.remove(2 - kept)
-    await expect.poll(() => both[kept]!.file.members.length, eventually).toBe(1)
+    const kept = all.find(({ server }) => server!.memberId === keptId)!
+    const box = both[all.indexOf(kept)]!
+    await kept.server!.cluster.remove(removedId)
+    await expect.poll(() => box.file.members.length, eventually).toBe(1)
 
-    await all[kept]!.close()
+    await kept.close()
+    const reopened = await box.open({ join: token })
 
-    expect(await read(await both[kept]!.open({ join: token }))).toBe('stored')
+    expect(await read(reopened)).toBe('stored')
   })
 
   it('refuses to start as a clone, and moves with the member list from its error', async () => {
     const [first, second, clone] = await boxes(3)
-    const { all } = await grow([first, second])
-    await all[1]!.close()
+    const { joiner } = await grow([first, second])
+    await joiner.close()
     cpSync(second.dataDir, clone.dataDir, { recursive: true })
 
     const error = (await clone.open().catch((thrown: unknown) => thrown)) as Error
     expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'address' })
     await expect(clone.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
 
-    const reopened = await clone.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })
-    await reopened.close()
-    expect(await read(await clone.open())).toBe('stored')
+    const suggestedMembers = /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]!
+    const moved = await clone.open({ members: suggestedMembers })
+    await moved.close()
+
+    const reopened = await clone.open()
+    expect(await read(reopened)).toBe('stored')
     await expect.poll(() => first.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone.address) })
   })
 
   it('remembers a move of all members, even if they close as soon as they have opened', async () => {
     const [first, second, ...places] = await boxes(4)
     const { founder, all } = await grow([first, second])
-
     await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
+
     const [one, two] = places.map(({ address }) => address)
 
     // One process cannot open the same list twice, so the second list has a spare entry.
@@ -248,22 +260,22 @@ describe('a member with an address', () => {
 
   it('reports a peer that has started a second cluster with another secret', async () => {
     const [first, second] = await boxes(2)
-    const { founder, all } = await grow([first, second])
+    const { founder, joiner } = await grow([first, second])
 
     await founder.close()
     const reinstalled = await new Box(first.address).open({ bootstrap: 'single' })
 
     await expect.poll(() => problemsOf(reinstalled), eventually).toContain('COPYCAT_SPLIT_BRAIN')
-    await expect.poll(() => problemsOf(all[1]!), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
+    await expect.poll(() => problemsOf(joiner), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
     expect(second.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
   })
 
   it('stores an explicit list of secrets, but only once it has opened with them', async () => {
     const [first, second] = await boxes(2)
     const founder = await first.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
-
     const joined = await second.open({ join: await founder.joinToken() })
     await joined.close()
+
     await expect(second.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
     expect(second.file.secrets).toEqual([oldSecret, newSecret])
 
@@ -277,13 +289,16 @@ describe('a member with an address', () => {
     const [first, second] = await boxes(2)
     const { founder, token } = await grow([first])
     const restore = join(first.dataDir, 'backup')
-
     await founder.server!.cluster.backup(restore)
     await founder.close()
+
     const restored = await new Box(first.address).open({ bootstrap: 'single', restore })
 
     await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
-    expect(await read(await second.open({ join: await restored.joinToken() }))).toBe('stored')
+
+    const newToken = await restored.joinToken()
+    const joiner = await second.open({ join: newToken })
+    expect(await read(joiner)).toBe('stored')
   })
 })
 
@@ -296,16 +311,17 @@ describe('joining with a token', () => {
     await expect.poll(() => membersOf(founder), eventually).toBe('1 voter, 2 voter, 3 voter')
     expect(await Promise.all(all.map(read))).toEqual(['stored', 'stored', 'stored'])
     await expect.poll(() => three.map(({ file }) => file.members.length), eventually).toEqual([3, 3, 3])
-    expect([...three[1].warnings, ...three[2].warnings]).toEqual([])
+    expect(three.slice(1).flatMap(({ warnings }) => warnings)).toEqual([])
   })
 
   it('replaces a dead member at its address, even with a token that names no other', { tags: 'heavy' }, async () => {
     const three = await boxes(3)
-    const { founder, all, token } = await grow(three)
-    await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
+    const { founder, joiner, token } = await grow(three)
+    await expect.poll(() => membersOf(joiner), eventually).toBe('1 voter, 2 voter, 3 voter')
 
     await founder.drain()
     const replacement = await new Box(three[0].address).open({ join: token, bootstrap: 'single' })
+
     expect(replacement.server!.memberId).toBe(1)
     expect(await read(replacement)).toBe('stored')
     await expect.poll(() => membersOf(replacement), eventually).toBe('1 voter, 2 voter, 3 voter')
@@ -313,24 +329,27 @@ describe('joining with a token', () => {
 
   it('only checks the cluster of a token that is left in the settings, and does not undo a removal', async () => {
     const [first, second] = await boxes(2)
-    const { founder, all } = await grow([first, second])
+    const { founder, joiner } = await grow([first, second])
     const outdated = encodeJoinToken(first.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
 
-    await all[1]!.close()
+    // Neither the members nor the secret of this token are right.
+    await joiner.close()
     const rejoined = await second.open({ join: outdated })
     await rejoined.close()
-    await founder.server!.cluster.remove(2)
 
-    await expect(second.open({ join: await founder.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+    await founder.server!.cluster.remove(2)
+    const current = await founder.joinToken()
+    await expect(second.open({ join: current })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
 
   it('forgets a removed member, whose machine can join again under a new id', async () => {
     const [first, second] = await boxes(2)
     const { all, token } = await grow([first, second])
-
     await Promise.all(all.map((copycat) => copycat.close()))
+
     const founder = await first.open()
     await founder.server!.cluster.remove(2)
+
     const again = new Box(second.address)
     await again.open({ join: token })
 
@@ -344,13 +363,19 @@ describe('joining with a token', () => {
     const { founder, token } = await grow([first])
     const { clusterId, members, secrets } = first.file
 
-    const elsewhere = [{ id: 1, ...parseAddress(nobody.address) }]
+    const tokens = {
+      truncated: token.slice(0, -1),
+      ofOtherCluster: encodeJoinToken('a'.repeat(32), members, secrets),
+      withWrongSecret: encodeJoinToken(clusterId!, members, [oldSecret]),
+      ofDeadMember: encodeJoinToken(clusterId!, [{ id: 1, ...parseAddress(nobody.address) }], secrets),
+      ofRemoteMember: encodeJoinToken(clusterId!, [{ id: 1, host: 'box1', port: 5001 }], secrets),
+    }
     const mistakes = [
-      ['COPYCAT_INVALID_TOKEN', { join: token.slice(0, -1) }],
-      ['COPYCAT_INVALID_TOKEN', { join: encodeJoinToken('a'.repeat(32), members, secrets) }],
-      ['COPYCAT_TRANSPORT_AUTHENTICATION', { join: encodeJoinToken(clusterId!, members, [oldSecret]) }],
-      ['COPYCAT_TRANSPORT_CONNECT_FAILED', { join: encodeJoinToken(clusterId!, elsewhere, secrets) }],
-      ['COPYCAT_UNREACHABLE_ADDRESS', { join: encodeJoinToken(clusterId!, [{ id: 1, host: 'box1', port: 5001 }], secrets) }],
+      ['COPYCAT_INVALID_TOKEN', { join: tokens.truncated }],
+      ['COPYCAT_INVALID_TOKEN', { join: tokens.ofOtherCluster }],
+      ['COPYCAT_TRANSPORT_AUTHENTICATION', { join: tokens.withWrongSecret }],
+      ['COPYCAT_TRANSPORT_CONNECT_FAILED', { join: tokens.ofDeadMember }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: tokens.ofRemoteMember }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: 'box2:5001' }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: first.address, listen: second.address }],
       ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: nobody.address, listen: second.address }],
@@ -362,24 +387,25 @@ describe('joining with a token', () => {
       expect(membersOf(founder)).toBe('1 voter')
     }
 
-    expect((await second.open({ join: token })).server!.memberId).toBe(2)
+    const joiner = await second.open({ join: token })
+    expect(joiner.server!.memberId).toBe(2)
   })
 
   it("refuses an address that leads to a running member, and leaves that member's place alone", async () => {
     const [first, second, third] = await boxes(3)
-    const { all, token } = await grow([first, second])
+    const { joiner, token } = await grow([first, second])
 
-    await expect(third.open({ join: token, address: second.address, listen: third.address })).rejects.toMatchObject({
-      code: 'COPYCAT_UNREACHABLE_ADDRESS',
-    })
-    expect(await read(all[1]!)).toBe('stored')
+    const joining = third.open({ join: token, address: second.address, listen: third.address })
+
+    await expect(joining).rejects.toMatchObject({ code: 'COPYCAT_UNREACHABLE_ADDRESS' })
+    expect(await read(joiner)).toBe('stored')
   })
 
   it('gives a new id to a machine at the address that a member has only just left', async () => {
     const [first, second] = await boxes(2)
-
     const { founder } = await grow([first])
     await founder.close()
+
     const moved = await first.open({ address: second.address })
     const joined = await new Box(first.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
 
@@ -390,18 +416,19 @@ describe('joining with a token', () => {
   it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
     const [first, second] = await boxes(2)
     const { token } = await grow([first])
+    const onBusyPort = second.open({ bootstrap: 'single', address: first.address })
+    await expect(onBusyPort).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE' })
 
-    await expect(second.open({ bootstrap: 'single', address: first.address })).rejects.toMatchObject({
-      code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE',
-    })
     await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
-    expect(membersOf(await second.open({ bootstrap: 'single' }))).toBe('1 voter')
+
+    const bootstrapped = await second.open({ bootstrap: 'single' })
+    expect(membersOf(bootstrapped)).toBe('1 voter')
   })
 
   it('says that a majority is missing', { tags: 'heavy' }, async () => {
     const [first, second, third] = await boxes(3)
-    const { founder, all } = await grow([first, second])
-    const token = await all[1]!.joinToken()
+    const { founder, joiner } = await grow([first, second])
+    const token = await joiner.joinToken()
 
     await founder.close()
 
@@ -417,7 +444,8 @@ describe('joining with a token', () => {
     await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
 
     await founder.close()
-    expect(await read(await second.open())).toBe('stored')
+    const reopened = await second.open()
+    expect(await read(reopened)).toBe('stored')
 
     rmSync(join(second.dataDir, 'member.json'))
     await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
@@ -440,13 +468,19 @@ describe('joinToken', () => {
     expect(await client.joinToken()).toBe(await founder.joinToken())
   })
 
+  const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
+
+  it('is out of reach for a script whose directory holds no member', async () => {
+    const [empty] = await boxes(1)
+
+    await expect(empty.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
+  })
+
   it("works in a script that only knows a member's directory, and fails at once if no member runs", async () => {
     const [box, copy] = await boxes(2)
-    const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
-    await expect(copy.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
-
     const { founder, token } = await grow([box])
     cpSync(join(box.dataDir, 'member.json'), join(copy.dataDir, 'member.json'))
+
     const script = await copy.open(asScript)
     expect(await script.joinToken()).toBe(token)
 
@@ -466,9 +500,9 @@ describe('a member that is still opening', () => {
   it('has a server, which can remove a lost voter by force', async () => {
     const [first, second] = await boxes(2)
     const { founder, all } = await grow([first, second])
-
     await founder.server!.cluster.promote(2)
     for (const copycat of all.toReversed()) await copycat.close()
+
     const survivor = await first.open({ waitForCluster: false })
     await survivor.server!.cluster.remove(2, { force: true })
 

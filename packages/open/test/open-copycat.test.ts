@@ -32,16 +32,10 @@ function newProject(): Project {
   })
 
   const open = async (options: OpenCopycatOptions = {}): Promise<CopycatInstance> => {
-    opened.push(
-      await openCopycat({
-        dataDir,
-        resources: [DistributedMap],
-        logger: Object.fromEntries(levels),
-        handleSignals: false,
-        ...options,
-      }),
-    )
-    return opened.at(-1)!
+    const logger = Object.fromEntries(levels)
+    const copycat = await openCopycat({ dataDir, resources: [DistributedMap], logger, handleSignals: false, ...options })
+    opened.push(copycat)
+    return copycat
   }
 
   return { dataDir, lines, open }
@@ -56,9 +50,9 @@ describe('openCopycat', () => {
   it('runs alone without a warning, says so in one line, and keeps the data', async () => {
     const { open, lines, dataDir } = newProject()
     const first = await open()
-
     const map = await first.create('/a', DistributedMap)
     await map.set('key', 1)
+
     expect(first.role).toBe('member')
     expect(first.server?.memberId).toBe(1)
     expect((await first.health()).problems).toEqual([])
@@ -80,7 +74,8 @@ describe('openCopycat', () => {
 
   it('hides the directory of a member from git, unless it was there before', async () => {
     const { open, dataDir } = newProject()
-    const members = `127.0.0.1:${(await freePorts(1))[0]}`
+    const [port] = await freePorts(1)
+    const members = `127.0.0.1:${port}`
     const created = join(dataDir, 'data', '1')
 
     for (const directory of [created, created, dataDir]) {
@@ -111,8 +106,8 @@ describe('openCopycat', () => {
     await expect(first.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
-  it('refuses other options and another version, and says when a definition has changed', async () => {
-    const { open, lines, dataDir } = newProject()
+  it('refuses a second call with other options', async () => {
+    const { open, lines } = newProject()
     const first = await open({ resources: [seatsWith(() => 1)] })
 
     await expect(open()).rejects.toMatchObject({ option: 'resources' })
@@ -121,11 +116,24 @@ describe('openCopycat', () => {
     })
     expect(await open({ resources: [seatsWith(() => 1)] })).toBe(first)
     expect(lines.filter((line) => line.startsWith('warn'))).toEqual([])
+  })
+
+  it('warns once if a later call brings a changed definition', async () => {
+    const { open, lines } = newProject()
+    const first = await open({ resources: [seatsWith(() => 1)] })
+
     for (let reload = 1; reload <= 2; reload++) expect(await open({ resources: [seatsWith(() => 2)] })).toBe(first)
+
     expect(lines.filter((line) => line.startsWith('warn'))).toEqual([expect.stringMatching(/seats has changed.*restart/)])
+  })
+
+  it('refuses a second call from another version of the package', async () => {
+    const { open, dataDir } = newProject()
+    await open({ resources: [seatsWith(() => 1)] })
 
     const registry = Reflect.get(globalThis, Symbol.for('copycat.instances')) as Map<string, { version: string }>
     registry.get(dataDir)!.version = '0.0.1'
+
     await expect(open({ resources: [seatsWith(() => 1)] })).rejects.toThrow(/@copycat\/open must be 0\.0\.1/)
   })
 
@@ -135,9 +143,9 @@ describe('openCopycat', () => {
     // Only classes can be missing, because a member follows a defined resource without its code.
     const Seats = Object.assign(class extends DistributedMap<string, string> {}, { type: 'seats' } as object)
     const first = await open({ resources: [Seats] })
-
     await first.create('/seats', Seats)
     await first.close()
+
     const opening = open()
 
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'resources' })
@@ -157,9 +165,12 @@ describe('openCopycat', () => {
 
     await copycat.close()
     await waiting
+  })
 
+  it('completes a call that was made before a local cluster had opened', async () => {
     const local = await newProject().open({ waitForCluster: false })
     expect(local.isOpen).toBe(false)
+
     expect(await local.keys()).toEqual([])
     expect(local.isOpen).toBe(true)
   })
@@ -169,8 +180,8 @@ describe('openCopycat', () => {
     const [port] = await freePorts(1)
     const stranger = createServer().listen(port, '127.0.0.1')
     onTestFinished(() => void stranger.close())
-
     await once(stranger, 'listening')
+
     const copycat = await open({ members: `127.0.0.1:${port}`, memberId: 1, waitForCluster: false })
     const failure = await new Promise<Error>((resolve) => void copycat.onFailure(resolve))
 
@@ -197,13 +208,7 @@ describe('openCopycat', () => {
     [{ transport: () => new TcpTransport() }, /must pass its settings on/],
     [{ transport: () => new TcpTransport(), thread: 'worker' }, /transport must be the URL of its module/],
     [{ transport: new URL('missing.js', import.meta.url) }, /must be a module that can be loaded/],
-    [
-      {
-        thread: 'worker',
-        resources: [seatsWith(() => 1)],
-      },
-      /URL of its module/,
-    ],
+    [{ thread: 'worker', resources: [seatsWith(() => 1)] }, /URL of its module/],
   ])('refuses %j', async (options, message) => {
     await expect(newProject().open(options as OpenCopycatOptions)).rejects.toThrow(message)
   })
@@ -231,15 +236,18 @@ describe('openCopycat', () => {
 
   it.each(Object.keys(variables))('has the option %s for the matching variable', async (option) => {
     const opening = newProject().open({ members: '127.0.0.1:0', memberId: 1, [option]: '' })
+
     await expect(opening).rejects.toThrow(new RegExp(`^option ${option} must`))
   })
 
-  it('passes COPYCAT_ELECTION_TIMEOUT to the member', async () => {
+  it('passes COPYCAT_ELECTION_TIMEOUT to the member, unless the option is given', async () => {
     vi.stubEnv('COPYCAT_ELECTION_TIMEOUT', '400')
     onTestFinished(() => void vi.unstubAllEnvs())
 
     await expect(newProject().open()).rejects.toThrow('COPYCAT_ELECTION_TIMEOUT must be at least')
-    expect((await newProject().open({ electionTimeout: 2_000 })).isOpen).toBe(true)
+
+    const withOption = await newProject().open({ electionTimeout: 2_000 })
+    expect(withOption.isOpen).toBe(true)
   })
 
   it('does not open while `next build` runs', async () => {
@@ -254,8 +262,9 @@ describe('openCopycat', () => {
 
 describe('a local cluster whose definition is edited in place', () => {
   const base = { name: 'stock', state: { n: 0 } }
+  const editedLimit = 5
   const Before = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += n) } })
-  const Edited = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += Math.min(n, 5)) } })
+  const Edited = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += Math.min(n, editedLimit)) } })
   const warningsOf = ({ lines }: Project): string[] => lines.filter((line) => !line.startsWith('info'))
 
   async function add(project: Project, type: typeof Before, n: number): Promise<{ total: number; copycat: CopycatInstance }> {
@@ -282,7 +291,7 @@ describe('a local cluster whose definition is edited in place', () => {
 
     const { total } = await add(project, Edited, 10)
 
-    expect(total).toBe(15)
+    expect(total).toBe(10 + editedLimit)
     expect(warningsOf(project)).toEqual([])
   })
 
@@ -291,7 +300,7 @@ describe('a local cluster whose definition is edited in place', () => {
 
     const { total } = await add(project, Edited, 10)
 
-    expect(total).toBe(15)
+    expect(total).toBe(10 + editedLimit)
     expect(warningsOf(project)).toEqual([])
   })
 })
