@@ -19,6 +19,15 @@ function adminOf({ network, members }: Pick<Cluster, 'network' | 'members'>, con
   return admin
 }
 
+async function saveToFile(bytes: Uint8Array): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'copycat-backup-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
+
+  const file = join(directory, 'backup')
+  await writeFile(file, bytes)
+  return file
+}
+
 it('refuses over the network what only the application of a server may call', async () => {
   const { network, members } = await openCluster(1)
   const connection = await transportOn(network).connect(members[0]!)
@@ -61,8 +70,10 @@ describe('AdminClient', () => {
     })
     const { id } = client.session
 
-    expect((await admin.sessions()).map((session) => session.id)).toContain(id)
-    expect([await admin.endSession(id), await admin.endSession(id)]).toEqual([true, false])
+    expect(await admin.sessions()).toContainEqual(expect.objectContaining({ id }))
+
+    expect(await admin.endSession(id)).toBe(true)
+    expect(await admin.endSession(id)).toBe(false)
     await expect(client.exists('/x')).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 
@@ -90,26 +101,29 @@ describe('AdminClient', () => {
     const admin = adminOf(await openCluster(3))
 
     await admin.setLimits({ maxSessions: 77 })
-    await time().waitFor(async () =>
-      expect((await admin.reports()).map(({ report }) => report?.limits.maxSessions)).toEqual([77, 77, 77]),
-    )
+    await time().waitFor(async () => {
+      const reports = await admin.reports()
+      expect(reports.map(({ report }) => report?.limits.maxSessions)).toEqual([77, 77, 77])
+    })
+
     await expect(admin.setLimits({ maxSessions: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('adds, promotes, demotes and removes a member', async () => {
     const cluster = await openCluster(1)
     const admin = adminOf(cluster)
-    const members = [...cluster.members, { id: 2, host: 'member-2', port: 5001 }]
-    const joining = CopycatReplica.open({ ...replicaOptions(cluster.network, members, 2), join: true })
-
-    await admin.join(members[1]!)
-    const joined = await joining
-    onTestFinished(() => joined.close())
 
     const types = async (): Promise<string[]> => {
       const [first] = await admin.reports()
       return first!.report!.members.map(({ id, type }) => `${id} ${type}`)
     }
+
+    const newcomer = { id: 2, host: 'member-2', port: 5001 }
+    const members = [...cluster.members, newcomer]
+    const joining = CopycatReplica.open({ ...replicaOptions(cluster.network, members, 2), join: true })
+    await admin.join(newcomer)
+    const joined = await joining
+    onTestFinished(() => joined.close())
     expect(await types()).toContainEqual('2 learner')
 
     await admin.promote(2)
@@ -134,28 +148,26 @@ describe('AdminClient', () => {
     const context = new SystemContext()
     const cluster = await openCluster(1, undefined, { context })
     const map = await cluster.replicas[0]!.create('/map', DistributedMap<string, string>)
+    const entries = 300
+    await Promise.all(Array.from({ length: entries }, (_, at) => map.set(`key ${at}`, 'x'.repeat(10_000))))
 
-    await Promise.all(Array.from({ length: 300 }, (_, at) => map.set(`key ${at}`, 'x'.repeat(10_000))))
     const parts: Uint8Array[] = []
     const { size } = await adminOf(cluster, context).backup((bytes, offset) => {
       if (offset === 0) parts.length = 0
       parts.push(bytes)
     })
-    expect(parts.length).toBeGreaterThan(1)
 
+    expect(parts.length).toBeGreaterThan(1)
     const bytes = Buffer.concat(parts)
     expect(bytes).toHaveLength(size)
 
-    const directory = await mkdtemp(join(tmpdir(), 'copycat-backup-'))
-    onTestFinished(() => rm(directory, { recursive: true }))
-    const file = join(directory, 'backup')
-    await writeFile(file, bytes)
-
+    const file = await saveToFile(bytes)
     const members = [{ id: 1, host: 'other', port: 5001 }]
     const restored = await CopycatReplica.open({ ...replicaOptions(new LocalNetwork(), members, 1, context), restore: file })
     onTestFinished(() => restored.close())
+
     const restoredMap = await restored.get('/map', DistributedMap)
-    expect(await restoredMap!.size()).toBe(300)
+    expect(await restoredMap!.size()).toBe(entries)
   })
 
   it('is refused without the permission to operate', async () => {
@@ -165,28 +177,32 @@ describe('AdminClient', () => {
       transport: new TcpTransport({ secrets, logger: silentLogger }),
     })
     onTestFinished(() => replica.close())
-    const wrong = { clients: { web: ['this is not the secret of web'] } }
 
-    const [members, web, stranger] = [{ members: secrets.members }, { clients: secrets.clients }, wrong].map((own) => {
+    const adminWith = (own: Partial<typeof secrets>): AdminClient => {
       const admin = new AdminClient({
         members: [replica.server.address],
         transport: new TcpTransport({ secrets: own, logger: silentLogger }),
       })
       onTestFinished(() => admin.close())
       return admin
-    })
-    expect(await members!.sessions()).toHaveLength(1)
+    }
 
+    const member = adminWith({ members: secrets.members })
+    expect(await member.sessions()).toHaveLength(1)
+
+    const web = adminWith({ clients: secrets.clients })
     const forbidden = {
       code: 'COPYCAT_FORBIDDEN',
       message: "client 'web' may not administer the cluster: no entry in the permissions option allows it",
     }
-    await expect(web!.sessions()).rejects.toMatchObject(forbidden)
-    expect((await web!.reports())[0]!.error).toMatchObject(forbidden)
-    await expect(web!.backup(() => {})).rejects.toMatchObject(forbidden)
+    await expect(web.sessions()).rejects.toMatchObject(forbidden)
+    const [answer] = await web.reports()
+    expect(answer!.error).toMatchObject(forbidden)
+    await expect(web.backup(() => {})).rejects.toMatchObject(forbidden)
 
+    const stranger = adminWith({ clients: { web: ['this is not the secret of web'] } })
     const start = performance.now()
-    await expect(stranger!.sessions()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
+    await expect(stranger.sessions()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
     // Asking again would be of no use.
     expect(performance.now() - start).toBeLessThan(4_000)
   })

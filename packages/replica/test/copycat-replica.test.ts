@@ -20,19 +20,47 @@ class Registry extends Resource {
   }
 }
 
+const loneMember = { id: 1, host: 'a', port: 1 }
+
+function singleMemberOptions(): CopycatReplicaOptions {
+  return replicaOptions(new LocalNetwork(), [loneMember], 1)
+}
+
+/** Options of one member of three. The others do not run, so it never finishes opening. */
+function leaderlessOptions(): CopycatReplicaOptions {
+  const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
+  const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem() })
+  return { ...replicaOptions(new LocalNetwork(), members, 1), storage, openTimeout: Infinity }
+}
+
+async function openReplica(options: CopycatReplicaOptions): Promise<CopycatReplica> {
+  const replica = await CopycatReplica.open(options)
+  onTestFinished(() => replica.close())
+  return replica
+}
+
+async function openThree(typesOf?: (memberId: number) => ResourceType[]) {
+  const { replicas } = await openCluster(3, typesOf)
+  return { one: replicas[0]!, two: replicas[1]!, three: replicas[2]! }
+}
+
+async function problemOf(replica: CopycatReplica, code: string) {
+  const { problems } = await replica.health()
+  return problems.find((problem) => problem.code === code)
+}
+
 describe('CopycatReplica', () => {
   it('forms a cluster in which every replica sees what another wrote', async () => {
-    const { replicas } = await openCluster(3)
-    const one = replicas[0]!
-    const two = replicas[1]!
-    const three = replicas[2]!
+    const { one, two, three } = await openThree()
     const users = await one.create('/users', DistributedMap<string, { name: string }>)
     expect(await users.set('ada', { name: 'Ada' })).toBeUndefined()
 
     const same = await two.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
+
     expect(await same!.getAndSet('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
     expect(await users.get('ada')).toEqual({ name: 'Ada Lovelace' })
+
     expect(await three.keys('/')).toEqual(['/users'])
     expect(await three.exists('/users')).toBe(true)
 
@@ -43,22 +71,24 @@ describe('CopycatReplica', () => {
   it('applies many concurrent writes of all replicas', async () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/numbers', DistributedMap<number, number>)))
+    const keys = Array.from({ length: 900 }, (_, key) => key)
+    const valueOf = (key: number): number => Math.floor(key / maps.length)
 
-    await Promise.all(maps.flatMap((map, side) => Array.from({ length: 300 }, (_, at) => map.set(at * 3 + side, at))))
-    expect(await maps[0]!.size()).toBe(900)
+    // The replicas take turns.
+    await Promise.all(keys.map((key) => maps[key % maps.length]!.set(key, valueOf(key))))
+
+    expect(await maps[0]!.size()).toBe(keys.length)
 
     const seen: number[] = []
     for await (const [key, value] of maps[1]!.entries({ pageSize: 100 })) {
-      expect(value).toBe(Math.floor(key / 3))
+      expect(value).toBe(valueOf(key))
       seen.push(key)
     }
-    expect(seen.sort((a, b) => a - b)).toEqual(Array.from({ length: 900 }, (_, at) => at))
+    expect(seen.sort((a, b) => a - b)).toEqual(keys)
   })
 
   it('keeps instances of a deleted resource unusable on every replica', async () => {
-    const { replicas } = await openCluster(3)
-    const one = replicas[0]!
-    const two = replicas[1]!
+    const { one, two } = await openThree()
     const old = await one.create('/a', DistributedMap<string, number>)
     const other = await two.create('/a', DistributedMap<string, number>)
 
@@ -67,37 +97,35 @@ describe('CopycatReplica', () => {
 
     const fresh = await one.create('/a', DistributedMap<string, number>)
     expect(await fresh.get('key')).toBeUndefined()
+
     for (const dead of [old, other]) {
       await expect(dead.set('key', 2)).rejects.toMatchObject({ name: 'ResourceDeletedError', outcome: 'not-applied', path: '/a' })
       await expect(dead.get('key')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     }
+
     expect(await fresh.size()).toBe(0)
   })
 
   it('closes within seconds while it drains with a long timeout', async () => {
-    const {
-      replicas: [one, ...others],
-    } = await openCluster(3)
-    const map = await one!.create('/a', DistributedMap<string, number>)
+    const { one, two, three } = await openThree()
+    const map = await one.create('/a', DistributedMap<string, number>)
+    await two.close()
+    await three.close()
 
-    for (const other of others) await other.close()
-    const put = map.set('key', 1)
+    // Without a majority, the drain waits for this write.
+    const writing = map.set('key', 1)
     const start = time().now()
-    const drained = one!.drain({ timeout: 600_000 })
-
+    const draining = one.drain({ timeout: 600_000 })
     await time().nextTurn()
-    await Promise.all([one!.close(), drained, expect(put).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
+
+    await Promise.all([one.close(), draining, expect(writing).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
 
     expect(time().now() - start).toBeLessThan(5_000)
   })
 
   it('stops opening when it is closed or its signal fires, and unlocks its directory', async () => {
-    const network = new LocalNetwork()
-    const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
-    const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem() })
-
-    // No other member runs, so the replica finds no leader.
-    const alone = { ...replicaOptions(network, members, 1), storage, openTimeout: Infinity }
+    // All attempts share one directory, so each needs the one before to have unlocked it.
+    const alone = leaderlessOptions()
 
     for (const end of ['close', 'drain'] as const) {
       const replica = new CopycatReplica(alone)
@@ -121,18 +149,19 @@ describe('CopycatReplica', () => {
   })
 
   it('rejects at once with the reason when its server fails before it has a session', async () => {
-    const network = new LocalNetwork()
+    const syncsToCreateSegment = 2
     let logSyncs = 0
-
-    // The first two syncs create the segment; the others write entries.
     const fileSystem = new MemoryFileSystem({
       before: (operation, path) => {
-        if (operation === 'sync' && path.includes('/log/') && ++logSyncs > 2) throw new Error('EIO')
+        if (operation !== 'sync' || !path.includes('/log/')) return
+
+        logSyncs += 1
+        if (logSyncs > syncsToCreateSegment) throw new Error('EIO')
       },
     })
 
     const options = {
-      ...replicaOptions(network, [{ id: 1, host: 'member-1', port: 5001 }], 1),
+      ...singleMemberOptions(),
       storage: new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 }),
     }
     const start = time().now()
@@ -157,11 +186,7 @@ describe('CopycatReplica', () => {
 
   it('creates no resource of a type that one voter does not know', async () => {
     const typesOf = (memberId: number): ResourceType[] => (memberId === 3 ? [DistributedMap] : [DistributedMap, Registry])
-
-    const { replicas } = await openCluster(3, typesOf)
-    const one = replicas[0]!
-    const two = replicas[1]!
-    const three = replicas[2]!
+    const { one, two, three } = await openThree(typesOf)
 
     for (const replica of [one, two, three]) {
       const created = replica.create('/a', Registry).then((registry) => registry.waitUntilCreated({ timeout: 600 }))
@@ -173,6 +198,7 @@ describe('CopycatReplica', () => {
     }
     expect(await one.exists('/a')).toBe(false)
 
+    // The path is still free for a type that all know.
     await one.create('/a', DistributedMap)
   })
 
@@ -185,18 +211,11 @@ describe('CopycatReplica', () => {
       logger: silentLogger,
     })
     const map = await client.create('/a', DistributedMap<string, number>)
+    const entries = new Map(Object.entries({ a: 1, b: 2 }))
 
-    await map.setAll([
-      ['a', 1],
-      ['b', 2],
-    ])
+    await map.setAll([...entries])
 
-    expect(await map.getAll(['a', 'b', 'c'])).toEqual(
-      new Map([
-        ['a', 1],
-        ['b', 2],
-      ]),
-    )
+    expect(await map.getAll(['a', 'b', 'c'])).toEqual(entries)
     expect(await map.withOptions({ consistency: 'SERIALIZABLE' }).get('b')).toBe(2)
     expect(client.isOpen).toBe(true)
   })
@@ -215,9 +234,10 @@ describe('CopycatReplica', () => {
     onTestFinished(async () => {
       await Promise.all(replicas.map((replica) => replica.close()))
     })
-    const map = await replicas[0]!.create('/a', DistributedMap<string, string>)
 
+    const map = await replicas[0]!.create('/a', DistributedMap<string, string>)
     await map.set('key', 'value')
+
     await using client = await CopycatClient.open({
       members: ports.map((port) => `127.0.0.1:${port}`),
       transport: new TcpTransport({ logger: silentLogger }),
@@ -239,15 +259,9 @@ describe('CopycatReplica', () => {
       members.map(({ id }) => {
         const transport = new TcpTransport({ logger: silentLogger, secrets: { members: ['the secret of members'] } })
         onTestFinished(() => transport.close())
-        return CopycatReplica.open({
-          ...replicaOptions(
-            new LocalNetwork(),
-            members.map((member) => (member.id === id ? { ...member, host: '0.0.0.0' } : member)),
-            id,
-            new SystemContext(),
-          ),
-          transport,
-        })
+
+        const ownList = members.map((member) => (member.id === id ? { ...member, host: '0.0.0.0' } : member))
+        return CopycatReplica.open({ ...replicaOptions(new LocalNetwork(), ownList, id, new SystemContext()), transport })
       }),
     )
     onTestFinished(async () => void (await Promise.all([one!.close(), two!.close()])))
@@ -261,15 +275,17 @@ describe('CopycatReplica', () => {
     const leader = replicas.find((replica) => replica.server.memberId === replica.server.leader)!
     const [one, two] = replicas.filter((replica) => replica !== leader)
     const map = await one!.create('/a', DistributedMap<number, number>)
+    const earlyKeys = Array.from({ length: 20 }, (_, at) => at)
+    const keysInFlight = Array.from({ length: 50 }, (_, at) => earlyKeys.length + at)
+    for (const key of earlyKeys) await map.set(key, key)
 
-    for (let key = 0; key < 20; key++) await map.set(key, key)
-    const writes = Array.from({ length: 50 }, (_, at) => map.set(100 + at, at))
+    const writes = keysInFlight.map((key) => map.set(key, key))
     await leader.close()
     await Promise.all(writes)
-    const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
 
-    expect(await mapOnTwo!.size()).toBe(70)
-    expect(await map.setIfAbsent(100, -1)).toBe(false)
+    const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
+    expect(await mapOnTwo!.size()).toBe(earlyKeys.length + keysInFlight.length)
+    expect(await map.setIfAbsent(keysInFlight[0]!, -1)).toBe(false)
   })
 
   it('opens alone when an operator forces it after the only other voter is lost', async () => {
@@ -283,20 +299,19 @@ describe('CopycatReplica', () => {
 
     const replicas = await Promise.all([1, 2].map((id) => CopycatReplica.open(optionsOf(id))))
     const map = await replicas[0]!.create('/map', DistributedMap<string, number>)
-
     await map.set('key', 1)
     await Promise.all(replicas.map((replica) => replica.close()))
+
     const survivor = new CopycatReplica(optionsOf(1))
     onTestFinished(() => survivor.close())
-
     const opening = survivor.open()
     await time().waitFor(async () => {
       await survivor.server.cluster.remove(2, { force: true, timeout: 1_000 })
       expect(survivor.server.leader).toBe(1)
     }, 10_000)
     await opening
-    const survivorMap = await survivor.create('/map', DistributedMap<string, number>)
 
+    const survivorMap = await survivor.create('/map', DistributedMap<string, number>)
     expect(await survivorMap.get('key')).toBe(1)
   })
 
@@ -347,26 +362,22 @@ describe('CopycatReplica', () => {
 
   it('reports whether it can write, and if not, why and since when', async () => {
     const before = time().context.wall()
-    const { replicas } = await openCluster(3)
+    const { one, two, three } = await openThree()
     const well = { isLive: true, isReady: true, canWrite: true, problems: [{ code: 'COPYCAT_NOT_DURABLE' }] }
+    await time().waitFor(async () => {
+      const healths = await Promise.all([one, two, three].map((replica) => replica.health()))
+      expect(healths).toMatchObject([well, well, well])
+    })
 
-    await time().waitFor(async () =>
-      expect(await Promise.all(replicas.map((replica) => replica.health()))).toMatchObject([well, well, well]),
-    )
-    const [one, two, three] = replicas
-    await Promise.all([two!.drain({ timeout: 0 }), three!.drain({ timeout: 0 })])
-
+    await Promise.all([two.drain({ timeout: 0 }), three.drain({ timeout: 0 })])
     // Other errors may come first, but this one comes in the end and stays.
-    await time().waitFor(async () =>
-      expect((await one!.health()).problems.map(({ code }) => code)).toContain('COPYCAT_NO_LEADER'),
-    )
-    const { isLive, isReady, canWrite, problems } = await one!.health()
+    await time().waitFor(async () => expect(await problemOf(one, 'COPYCAT_NO_LEADER')).toBeDefined())
 
-    expect(isLive).toBe(true)
-    expect(isReady).toBe(false)
-    expect(canWrite).toBe(false)
-    for (const { code, since } of problems) if (code !== 'COPYCAT_NOT_DURABLE') expect(since).toBeGreaterThan(before - 1_000)
-    expect(await two!.health()).toMatchObject({ isLive: false, problems: [{ code: 'COPYCAT_CLOSED' }] })
+    const health = await one.health()
+    const newProblems = health.problems.filter(({ code }) => code !== 'COPYCAT_NOT_DURABLE')
+    expect(health).toMatchObject({ isLive: true, isReady: false, canWrite: false })
+    for (const { since } of newProblems) expect(since).toBeGreaterThan(before - 1_000)
+    expect(await two.health()).toMatchObject({ isLive: false, problems: [{ code: 'COPYCAT_CLOSED' }] })
   })
 
   it('reports since when its session has been in doubt', async () => {
@@ -376,8 +387,8 @@ describe('CopycatReplica', () => {
     await two.close()
 
     const age = async (): Promise<number> => {
-      const { problems } = await one.health()
-      return time().context.wall() - (problems.find(({ code }) => code === 'COPYCAT_SESSION_SUSPENDED')?.since ?? Infinity)
+      const problem = await problemOf(one, 'COPYCAT_SESSION_SUSPENDED')
+      return problem === undefined ? 0 : time().context.wall() - problem.since
     }
 
     // The session is certain for three quarters of its timeout.
@@ -399,33 +410,36 @@ describe('CopycatReplica', () => {
   })
 
   it('lets calls in flight settle when it is drained, and refuses new ones', async () => {
-    const { replicas } = await openCluster(3)
-    const one = replicas[0]!
-    const two = replicas[1]!
+    const { one, two } = await openThree()
     const map = await one.create('/a', DistributedMap<number, number>)
+
     const writes = Promise.all(Array.from({ length: 20 }, (_, key) => map.set(key, key)))
     const drained = one.drain()
-
     await expect(one.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
 
     await writes
     await drained
+
     const mapOnTwo = await two.get('/a', DistributedMap<number, number>)
     expect(await mapOnTwo!.size()).toBe(20)
-    await expect(two.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
+  })
+
+  it('refuses to drain with a negative timeout', async () => {
+    const replica = await openReplica(singleMemberOptions())
+
+    await expect(replica.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
   })
 
   it('lets the application finish its work when it is drained, with all calls that the work needs', async () => {
-    const { replicas } = await openCluster(3, () => [DistributedMap, DistributedJobQueue])
-    const one = replicas[0]!
-    const two = replicas[1]!
+    const { one, two } = await openThree(() => [DistributedMap, DistributedJobQueue])
     const queue = await one.create('/jobs', DistributedJobQueue<number>)
     const results = await one.create('/done', DistributedMap)
-
     for (const job of [1, 2]) await queue.add(job)
+
     const watch = results.watch()
     const change = watch.next()
 
+    // The handler of the first job starts the drain, and goes on making calls.
     const jobs: number[] = []
     await new Promise<void>((resolve, reject) => {
       const handler = async ({ data }: { readonly data: number }): Promise<void> => {
@@ -453,17 +467,16 @@ describe('CopycatReplica', () => {
   })
 
   it('rejects iterations when its server fails', async () => {
-    const options = replicaOptions(new LocalNetwork(), [{ id: 1, host: 'a', port: 1 }], 1)
     const resources = [Misbehaving, DistributedMap, DistributedQueue]
-    const replica = await CopycatReplica.open({ ...options, resources, checkDeterminism: true })
-    onTestFinished(() => replica.close())
-
+    const replica = await openReplica({ ...singleMemberOptions(), resources, checkDeterminism: true })
     const map = await replica.create('/map', DistributedMap)
     const queue = await replica.create('/queue', DistributedQueue)
     const ends = [map.watch().next(), queue.take()].map((next) => expect(next).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' }))
     await map.size()
 
+    // With checkDeterminism, a handler that reads the clock stops the server.
     const misbehaving = await replica.create('/a', Misbehaving)
+
     await misbehaving.readClock().catch(() => undefined)
     await Promise.all(ends)
   })
@@ -472,9 +485,7 @@ describe('CopycatReplica', () => {
     [true, 'failed'],
     [false, 'leader'],
   ])('with checkDeterminism %s a replica whose handler reads the clock is %s', async (checkDeterminism, state) => {
-    const options = replicaOptions(new LocalNetwork(), [{ id: 1, host: 'a', port: 1 }], 1)
-    const replica = await CopycatReplica.open({ ...options, resources: [Misbehaving], checkDeterminism })
-    onTestFinished(() => replica.close())
+    const replica = await openReplica({ ...singleMemberOptions(), resources: [Misbehaving], checkDeterminism })
 
     const misbehaving = await replica.create('/a', Misbehaving)
     await misbehaving.readClock().catch(() => undefined)
@@ -486,10 +497,8 @@ describe('CopycatReplica', () => {
     const warnings: string[] = []
     const logger = { warn: (message: string) => void warnings.push(message) }
     // The default applies only without a custom context.
-    const members = [{ id: 1, host: 'a', port: 1 }]
-    const { context: _context, ...options } = replicaOptions(new LocalNetwork(), members, 1, new SystemContext())
-    const replica = await CopycatReplica.open({ ...options, resources: [Misbehaving], logger })
-    onTestFinished(() => replica.close())
+    const { context: _context, ...options } = replicaOptions(new LocalNetwork(), [loneMember], 1, new SystemContext())
+    const replica = await openReplica({ ...options, resources: [Misbehaving], logger })
 
     const misbehaving = await replica.create('/a', Misbehaving)
     await misbehaving.readClock().catch(() => undefined)
@@ -499,12 +508,9 @@ describe('CopycatReplica', () => {
   })
 
   it('closes without a majority', async () => {
-    const { replicas } = await openCluster(3)
-    const one = replicas[0]!
-    const two = replicas[1]!
-    const three = replicas[2]!
-
+    const { one, two, three } = await openThree()
     await Promise.all([two.close(), three.close()])
+
     await one.close()
 
     expect(one.isOpen).toBe(false)
@@ -513,15 +519,7 @@ describe('CopycatReplica', () => {
   it.each<[string, Partial<Record<keyof CopycatReplicaOptions, unknown>>]>([
     ['memberId', { memberId: 9 }],
     ['memberId', { memberId: 1.5 }],
-    [
-      'members[].id',
-      {
-        members: [
-          { id: 1, host: 'a', port: 1 },
-          { id: 1, host: 'b', port: 1 },
-        ],
-      },
-    ],
+    ['members[].id', { members: [loneMember, { ...loneMember, host: 'b' }] }],
     ['members', { members: [] }],
     ['electionTimeout', { electionTimeout: 100, heartbeatInterval: 50 }],
     ['storage', { storage: {} }],
@@ -535,10 +533,8 @@ describe('CopycatReplica', () => {
     ['callTimeout', { callTimeout: 0 }],
     ['electionTimeOut', { electionTimeOut: 500 } as object],
   ])('names the option %s where it is wrong: %j', async (option, wrong) => {
-    const options = {
-      ...replicaOptions(new LocalNetwork(), [{ id: 1, host: 'a', port: 1 }], 1),
-      ...wrong,
-    } as CopycatReplicaOptions
+    const options = { ...singleMemberOptions(), ...wrong } as CopycatReplicaOptions
+
     await expect(CopycatReplica.open(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
   })
 
@@ -547,17 +543,19 @@ describe('CopycatReplica', () => {
     const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const lines: string[] = []
     const warnings: string[] = []
-
     const logger = { info: (line: string) => void lines.push(line), warn: (line: string) => void warnings.push(line) }
     const replica = new CopycatReplica({ ...replicaOptions(network, members, 1), logger })
+
     const begun = time().context.wall()
     const opening = replica.open()
 
-    await time().waitFor(async () =>
-      expect((await replica.health()).problems.slice(0, 1)).toMatchObject([
-        { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/) },
-      ]),
-    )
+    await time().waitFor(async () => {
+      const { problems } = await replica.health()
+      expect(problems[0]).toMatchObject({
+        code: 'COPYCAT_STARTING',
+        message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/),
+      })
+    })
 
     const waiting = /^member 1: still opening; member 1 is waiting for member 2 to bootstrap the cluster/
     await time().waitFor(() => expect(lines).toContainEqual(expect.stringMatching(waiting)))

@@ -7,6 +7,7 @@ import { Machines, memberAt } from './machines.ts'
 
 const first = release({})
 const second = release({ revision: 2 })
+const upgradeAfter = 10_000
 
 type Options = Partial<CopycatReplicaOptions>
 
@@ -60,8 +61,14 @@ async function open({ size = 3, ...options }: Options & { size?: number } = {}) 
     client,
     counter,
     add: (count: number) => cluster.until(Promise.all(Array.from({ length: count }, () => counter.add()))),
-    problems: async (id: number) => (await cluster.replica(id).health()).problems.map(({ message }) => message).join('\n'),
-    upgrade: async () => cluster.until(cluster.replica(await cluster.leader()).server.cluster.upgrade()),
+    problems: async (id: number) => {
+      const { problems } = await cluster.replica(id).health()
+      return problems.map(({ message }) => message).join('\n')
+    },
+    upgrade: async () => {
+      const { server } = cluster.replica(await cluster.leader())
+      return cluster.until(server.cluster.upgrade())
+    },
     update: async (ids: number[], ...types: ResourceType[]) => {
       for (const id of ids) await cluster.update(id, types)
     },
@@ -81,18 +88,20 @@ describe('a new operation', () => {
 
       const present = await cluster.leader()
       if (present !== leader) await cluster.until(cluster.replica(present).server.cluster.transferLeadership(leader))
+
       await expect(cluster.until(counter.double())).rejects.toMatchObject({
         code: 'COPYCAT_UNKNOWN_OPERATION',
         outcome: 'not-applied',
         message: "operation 'double' of counter is not known to member 3",
       })
 
-      await add(1_100)
+      const laterAdds = 1_100
+      await add(laterAdds)
       await cluster.time.sleep(1_500)
       expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
 
       await update([3], doubling)
-      expect(await cluster.until(counter.double())).toBe(2_202)
+      expect(await cluster.until(counter.double())).toBe(2 * (1 + laterAdds))
     },
   )
 
@@ -109,6 +118,7 @@ describe('a new operation', () => {
 
   it('fails the call without stopping a member if no member has it', async () => {
     const { cluster, counter, problems } = await open()
+
     await expect(counter.double()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
 
     await cluster.time.sleep(500)
@@ -119,6 +129,7 @@ describe('a new operation', () => {
     const { cluster, counter, update, add } = await open({ resources: [doubling] })
     await add(1)
     await counter.double()
+
     await expect(update([3], first)).rejects.toThrow(/entry \d+ needs operation 'double' of counter/)
 
     await cluster.time.sleep(100)
@@ -130,21 +141,23 @@ describe('a new operation', () => {
 
 describe('a new revision', () => {
   it('waits for all members and for upgradeAfter, which a rollback starts anew', async () => {
-    const { cluster, counter, add, update, problems, upgrade } = await open({ upgradeAfter: 10_000 })
+    const { cluster, counter, add, update, problems, upgrade } = await open({ upgradeAfter })
+
     await update([1, 3], second)
     expect(await problems(1)).toBe('counter: revision 2 is waiting for member 2, which is running an older release')
     await expect(upgrade()).rejects.toMatchObject({ code: 'COPYCAT_VERSION' })
 
     await update([2], second)
-    await cluster.time.sleep(7_000)
+    await cluster.time.sleep(0.7 * upgradeAfter)
     await expect(counter.reset()).rejects.toThrow('needs revision 2, but revision 1 is active')
 
+    // Without this rollback, the wait would be over by the end of the next pause.
     await update([2], first)
     await update([2], second)
-    await cluster.time.sleep(7_000)
+    await cluster.time.sleep(0.7 * upgradeAfter)
     expect(await add(1)).toEqual([1])
 
-    await cluster.time.sleep(5_000)
+    await cluster.time.sleep(0.5 * upgradeAfter)
     expect(await problems(1)).toBe('')
     expect(await counter.look()).toEqual({ value: 1, revision: 1 })
     expect(await add(1)).toEqual([200])
@@ -153,8 +166,8 @@ describe('a new revision', () => {
 
   it('waits for a member that is not connected', async () => {
     const { cluster, update, upgrade } = await open()
-
     await update([1, 2, 3], second)
+
     await cluster.kill(3)
     await cluster.time.sleep(2_000)
 
@@ -163,16 +176,23 @@ describe('a new revision', () => {
 
   it('applies to new resources at once, and stops old code after the upgrade', async () => {
     const { cluster, client, update, upgrade, problems } = await open()
+
     await update([1, 2, 3], second)
     expect(await upgrade()).toEqual([{ type: 'counter', revision: 2 }])
     expect(await upgrade()).toEqual([])
 
     const later = await cluster.until(client.create('/later', first))
     expect(await later.look()).toEqual({ value: 0, revision: 2 })
+
+    // A member that is rolled back now stops, and the others go on.
     await expect(update([2], first)).rejects.toThrow('Start it with a release that has revision 2 of counter')
     expect(await cluster.until(later.reset())).toBe(0)
-    expect(await problems(await cluster.leader())).toMatch(/member 2 has stopped: entry \d+ needs revision 2/)
-    expect((await cluster.replica(1).health()).revisions).toMatchObject([{ type: 'counter', active: 2, oldest: 1 }])
+
+    const leader = await cluster.leader()
+    expect(await problems(leader)).toMatch(/member 2 has stopped: entry \d+ needs revision 2/)
+
+    const { revisions } = await cluster.replica(1).health()
+    expect(revisions).toMatchObject([{ type: 'counter', active: 2, oldest: 1 }])
   })
 
   it('is active from the start in a new cluster', async () => {
@@ -185,7 +205,7 @@ describe('a new revision', () => {
 
 describe('a learner that is switched off', () => {
   async function withLearnerOff(next: ResourceType, type: 'voter' | 'learner' = 'voter') {
-    const opened = await open({ size: 1, bootstrap: 'single', upgradeAfter: 10_000 })
+    const opened = await open({ size: 1, bootstrap: 'single', upgradeAfter })
     const { cluster, add, update } = opened
     const startLearner = () => cluster.start(2, [memberAt(1), memberAt(2)], { join: true, type })
     await startLearner()
@@ -198,10 +218,11 @@ describe('a learner that is switched off', () => {
 
   it('holds up a new operation only for upgradeAfter, and stops if it returns with the old release', async () => {
     const { cluster, counter, startLearner } = await withLearnerOff(release({ hasDouble: true }))
-    await cluster.time.sleep(7_000)
+
+    await cluster.time.sleep(0.7 * upgradeAfter)
     await expect(counter.double()).rejects.toThrow('is not known to member 2')
 
-    await cluster.time.sleep(5_000)
+    await cluster.time.sleep(0.5 * upgradeAfter)
     expect(await counter.double()).toBe(2)
 
     await expect(startLearner()).rejects.toThrow(/needs operation 'double'/)
@@ -212,7 +233,7 @@ describe('a learner that is switched off', () => {
   it('does not hold up a new revision for good', async () => {
     const { cluster, counter, startLearner } = await withLearnerOff(second)
 
-    await cluster.time.sleep(23_000)
+    await cluster.time.sleep(2.3 * upgradeAfter)
 
     expect(await counter.reset()).toBe(0)
     await expect(startLearner()).rejects.toThrow('Start it with a release that has revision 2')
@@ -220,17 +241,18 @@ describe('a learner that is switched off', () => {
 
   it('counts again after a reboot, however long it then runs the old release', async () => {
     const { cluster, startLearner, upgrade } = await withLearnerOff(second)
-    await cluster.time.sleep(7_000)
+    await cluster.time.sleep(0.7 * upgradeAfter)
 
     await startLearner()
-    await cluster.time.sleep(23_000)
+    await cluster.time.sleep(2.3 * upgradeAfter)
 
     await expect(upgrade()).rejects.toThrow('member 2, which is running an older release')
   })
 
   it('still counts if it was configured as a learner', async () => {
     const { cluster, counter } = await withLearnerOff(release({ hasDouble: true }), 'learner')
-    await cluster.time.sleep(12_000)
+
+    await cluster.time.sleep(1.2 * upgradeAfter)
 
     await expect(counter.double()).rejects.toThrow('is not known to member 2')
   })
@@ -240,6 +262,7 @@ describe('a state machine that was changed without a new revision', () => {
   it.each([2, 3])('keeps one of %i members from opening if its log shows the change', async (size) => {
     const { add, update } = await open({ size })
     await add(3)
+
     await expect(update([1], release({ marksFrom: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
 
     await update([1], first)
@@ -269,8 +292,9 @@ describe('a state machine that was changed without a new revision', () => {
 
   it('stops the member at its first command, also deep in a large state, and the others say why', async () => {
     const { cluster, add, update, problems } = await open()
-    await add(500)
-    await update([1], release({ marksFrom: 500 }))
+    const earlierAdds = 500
+    await add(earlierAdds)
+    await update([1], release({ marksFrom: earlierAdds }))
     expect(await cluster.leader()).not.toBe(1)
 
     await add(1)
@@ -281,7 +305,7 @@ describe('a state machine that was changed without a new revision', () => {
       /Since the hashes last matched, the resource '\/c' \(counter\) ran 'add' at entry \d+\. If a state machine/,
     )
     expect(await problems(2)).toContain(`member 1 has stopped: ${message}`)
-    expect(await add(1)).toEqual([502])
+    expect(await add(1)).toEqual([earlierAdds + 2])
   })
 })
 
@@ -290,9 +314,9 @@ describe('create', () => {
 
   it('does not wait for a member that was never heard', async () => {
     const { cluster, client, update } = await open()
-
     await cluster.kill(3)
     await update([1, 2], first, added)
+
     await cluster.until(client.create('/new', added).then((counter) => counter.add()))
 
     await expect(cluster.restart(3)).rejects.toThrow('needs the type added')

@@ -14,6 +14,8 @@ const source = (path: string): URL => new URL(`../../${path}`, import.meta.url)
 const loaderCode = `import { register } from ${JSON.stringify(import.meta.resolve('tsx/esm/api'))}; register()`
 const loader = `data:text/javascript,${encodeURIComponent(loaderCode)}`
 
+const electionTimeout = 300
+
 const options: WorkerReplicaOptions = {
   thread: 'worker',
   memberId: 1,
@@ -24,10 +26,45 @@ const options: WorkerReplicaOptions = {
     { module: source('resources-collections/src/index.ts'), export: 'DistributedMap' },
     { module: new URL('./misbehaving.ts', import.meta.url), export: 'Misbehaving' },
   ],
-  electionTimeout: 300,
+  electionTimeout,
   heartbeatInterval: 60,
   logger: silentLogger,
   threadOptions: { imports: [loader], execArgv: ['--conditions=@copycat/source'] },
+}
+
+const withAbsentMember: WorkerReplicaOptions = {
+  ...options,
+  members: [...options.members, { id: 2, host: '127.0.0.1', port: 1 }],
+}
+
+function recordMetrics(): MetricEvent[] {
+  const measured: MetricEvent[] = []
+  const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)
+
+  subscribe(metricsChannel, listener)
+  onTestFinished(() => void unsubscribe(metricsChannel, listener))
+  return measured
+}
+
+function blockEventLoop(milliseconds: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds)
+}
+
+/** Writes until the storage of a replica fails. @returns the states that it went through, and the codes of its problems. */
+async function writeUntilFailure(replicaOptions: CopycatReplicaOptions | WorkerReplicaOptions) {
+  const replica = await CopycatReplica.open(replicaOptions)
+  const states: string[] = []
+  replica.server.onStateChange((state) => states.push(state))
+  const map = await replica.create('/b', DistributedMap<string, number>)
+
+  const puts = async (): Promise<void> => {
+    for (;;) await map.set('a', 1)
+  }
+  await expect(puts()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+
+  await replica.close()
+  const { problems } = await replica.health()
+  return { states, codes: problems.map(({ code }) => code) }
 }
 
 async function openReplica(): Promise<CopycatReplica> {
@@ -37,19 +74,15 @@ async function openReplica(): Promise<CopycatReplica> {
 }
 
 /** Threads and channels that keep the process alive. */
-function handles(): number {
+function countHandles(): number {
   return process.getActiveResourcesInfo().filter((name) => name === 'Worker' || name === 'MessagePort').length
 }
 
 describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   it('publishes metrics to listeners in the thread of the application, until it is closed', async () => {
-    const measured: MetricEvent[] = []
-    const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)
-
-    subscribe(metricsChannel, listener)
-    onTestFinished(() => void unsubscribe(metricsChannel, listener))
-
+    const measured = recordMetrics()
     const replica = await openReplica()
+
     await replica.create('/a', DistributedMap)
     await expect.poll(() => measured.some((one) => one.type === 'duration' && one.of === 'commit')).toBe(true)
     await expect.poll(() => measured.some((one) => one.type === 'status' && one.status.state === 'leader')).toBe(true)
@@ -59,12 +92,9 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   })
 
   it('publishes metrics while it still waits for the other initial members', async () => {
-    const measured: MetricEvent[] = []
-    const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)
+    const measured = recordMetrics()
+    const replica = new CopycatReplica(withAbsentMember)
 
-    subscribe(metricsChannel, listener)
-    onTestFinished(() => void unsubscribe(metricsChannel, listener))
-    const replica = new CopycatReplica({ ...options, members: [...options.members, { id: 2, host: '127.0.0.1', port: 1 }] })
     const opening = expect(replica.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect.poll(() => measured[0], { timeout: 18_000 }).toMatchObject({ cluster: '', status: { state: 'starting' } })
 
@@ -73,21 +103,24 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     expect(measured.at(-1)).toEqual({ type: 'closed', cluster: '', member: 1 })
   })
 
+  // A thread is expensive to start, so this test follows one through its whole life.
   it('serves while the application blocks its event loop, and releases everything', async () => {
-    const before = handles()
+    const before = countHandles()
     const replica = await openReplica()
     const map = await replica.create('/a', DistributedMap<string, number>)
-
-    await Promise.all(Array.from({ length: 200 }, (_, at) => map.set(`key ${at}`, at)))
+    const writes = 200
+    await Promise.all(Array.from({ length: writes }, (_, at) => map.set(`key ${at}`, at)))
     const { term } = replica.server.status
-    for (const end = performance.now() + 700; performance.now() < end;);
 
-    expect(await map.size()).toBe(200)
-    await expect.poll(() => replica.server.status.lastApplied).toBeGreaterThan(200)
+    // It stays the leader of its term through a pause that outlasts any election timeout.
+    blockEventLoop(2 * electionTimeout + 100)
+    expect(await map.size()).toBe(writes)
+    await expect.poll(() => replica.server.status.lastApplied).toBeGreaterThan(writes)
     expect(replica.server).toMatchObject({ memberId: 1, state: 'leader', leader: 1, status: { term } })
     expect(replica.server.address.port).toBeGreaterThan(0)
     expect(replica.server.cluster).toMatchObject({ term, leader: 1, leaseReadsEnabled: false, members: [{ id: 1 }] })
 
+    // Calls of the server reach the thread, except for `accept`, whose connection cannot be sent there.
     await replica.server.cluster.setLeaseReads(true)
     await expect(replica.server.cluster.transferLeadership(2)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
     expect(await replica.health()).toMatchObject({
@@ -100,6 +133,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }),
     )
 
+    // Draining ends the thread.
     await replica.drain({ timeout: 100 })
     expect(replica.server.state).toBe('closed')
     expect(await replica.health()).toMatchObject({
@@ -108,23 +142,19 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       canWrite: false,
       problems: [{ code: 'COPYCAT_CLOSED' }],
     })
-    await expect.poll(handles).toBeLessThanOrEqual(before)
+    await expect.poll(countHandles).toBeLessThanOrEqual(before)
   })
 
   it('stops opening when it is aborted, and its thread ends by itself', async () => {
-    const before = handles()
-    const replica = new CopycatReplica({
-      ...options,
-      members: [...options.members, { id: 2, host: '127.0.0.1', port: 1 }],
-      openTimeout: Infinity,
-    })
+    const before = countHandles()
+    const replica = new CopycatReplica({ ...withAbsentMember, openTimeout: Infinity })
     const opening = replica.open()
-
     opening.catch(() => undefined)
+
     await replica.close()
 
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    await expect.poll(handles).toBeLessThanOrEqual(before)
+    await expect.poll(countHandles).toBeLessThanOrEqual(before)
   })
 
   it('halts when a handler reads the clock, and names the line', async () => {
@@ -144,7 +174,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       transport: new LocalTransport({ network: new LocalNetwork() }),
       storage: shortLivedStorage(),
       resources: [DistributedMap],
-      electionTimeout: 300,
+      electionTimeout,
       heartbeatInterval: 60,
       logger: silentLogger,
     }
@@ -153,33 +183,16 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       storage: { module: new URL('./misbehaving.ts', import.meta.url), export: 'shortLivedStorage' },
     }
 
-    const reported = await Promise.all(
-      [here, inThread].map(async (either) => {
-        const replica = await CopycatReplica.open(either)
-        const states: string[] = []
-        replica.server.onStateChange((state) => states.push(state))
-        const map = await replica.create('/b', DistributedMap<string, number>)
+    const [reportedHere, reportedInThread] = await Promise.all([writeUntilFailure(here), writeUntilFailure(inThread)])
 
-        const puts = async (): Promise<void> => {
-          for (;;) await map.set('a', 1)
-        }
-
-        await expect(puts()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-
-        await replica.close()
-        return { states, codes: (await replica.health()).problems.map(({ code }) => code) }
-      }),
-    )
-
-    expect(reported[0]).toEqual({ states: ['failed', 'closed'], codes: ['COPYCAT_STORAGE_FAILED'] })
-    expect(reported[1]).toEqual(reported[0])
+    expect(reportedHere).toEqual({ states: ['failed', 'closed'], codes: ['COPYCAT_STORAGE_FAILED'] })
+    expect(reportedInThread).toEqual(reportedHere)
   })
 
   it('fails when its thread ends, and rejects waiting calls', async () => {
     const replica = await openReplica()
     const states: string[] = []
     replica.server.onStateChange((state) => states.push(state))
-
     const misbehaving = await replica.create('/c', Misbehaving)
 
     await expect(misbehaving.exit()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'unknown' })
@@ -197,6 +210,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
     const misbehaving = await replica.create('/d', Misbehaving)
     const stalledSince = async (): Promise<number | undefined> =>
       (await replica.health()).problems.find(({ code }) => code === 'COPYCAT_THREAD_STALLED')?.since
+
     const blocked = misbehaving.block()
     await expect.poll(stalledSince).toBeDefined()
 
@@ -209,13 +223,12 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   })
 
   it('releases everything when Node.js refuses to start the thread', async () => {
-    const before = handles()
+    const before = countHandles()
 
-    await expect(CopycatReplica.open({ ...options, threadOptions: { execArgv: ['--no-such-option'] } })).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'threadOptions',
-    })
-    await expect.poll(handles).toBeLessThanOrEqual(before)
+    const opening = CopycatReplica.open({ ...options, threadOptions: { execArgv: ['--no-such-option'] } })
+
+    await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'threadOptions' })
+    await expect.poll(countHandles).toBeLessThanOrEqual(before)
   })
 
   it('does not open when a module lacks the named export', async () => {
@@ -223,6 +236,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       ...options,
       resources: [{ module: source('resources-collections/src/index.ts'), export: 'NoSuchMap' }],
     }
+
     await expect(CopycatReplica.open(wrong)).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
       option: 'resources[0].export',
