@@ -44,7 +44,7 @@ function apply({ state }: Server, blocks: readonly Block[]): void {
 }
 
 /** All that clients and other servers could tell of a state. */
-function visible({ state, diary }: Server): unknown {
+function visibleState({ state, diary }: Server): unknown {
   const sessions = [...state.sessions.all()].map((session) => {
     const { id, client, timeout, lastSequence, acknowledgedSequence, lastRenewal, eventIndex, events, resultBytes } = session
     const results = Array.from({ length: session.resultCount }, (_, at) =>
@@ -149,21 +149,27 @@ class History {
     if (this.open.length === 0) return
 
     const id = this.open[step.session % this.open.length]!
-    if (step.type === 'end') this.close(id, { kind: 'unregister', session: id })
-    else if (step.type === 'expire') this.close(id, { kind: 'expire', session: id, lastRenewal: index })
-    else if (step.type === 'keepAlive')
-      this.record({
-        kind: 'keepAlive',
-        session: id,
-        acknowledgedSequence: this.sequences.get(id)!,
-        eventIndex: Math.max(0, index - 3),
-      })
-    else if (!('page' in step)) this.commands(id, Math.max(1, this.sequences.get(id)!), undefined, new Write('a', 'again'))
-    else {
-      const sequence = this.sequences.get(id)! + 1
-      this.sequences.set(id, sequence)
-      const operation = step.type === 'write' ? new Write(step.page, `line ${index}`) : new WriteLater(step.delay, step.page)
-      this.commands(id, sequence, step.acks === 0 ? undefined : Math.max(0, sequence - step.acks), operation)
+    const lastSequence = this.sequences.get(id)!
+
+    switch (step.type) {
+      case 'end':
+        return this.close(id, { kind: 'unregister', session: id })
+      case 'expire':
+        return this.close(id, { kind: 'expire', session: id, lastRenewal: index })
+      case 'keepAlive': {
+        const eventIndex = Math.max(0, index - 3)
+        return this.record({ kind: 'keepAlive', session: id, acknowledgedSequence: lastSequence, eventIndex })
+      }
+      case 'repeat':
+        return this.commands(id, Math.max(1, lastSequence), undefined, new Write('a', 'again'))
+      case 'write':
+      case 'later': {
+        const sequence = lastSequence + 1
+        const acknowledged = step.acks === 0 ? undefined : Math.max(0, sequence - step.acks)
+        const operation = step.type === 'write' ? new Write(step.page, `line ${index}`) : new WriteLater(step.delay, step.page)
+        this.sequences.set(id, sequence)
+        return this.commands(id, sequence, acknowledged, operation)
+      }
     }
   }
 
@@ -207,15 +213,15 @@ describe('ReplicatedState', () => {
       const original = start()
 
       apply(original, blocks.slice(0, middle))
-      const expected = visible(original)
+      const expected = visibleState(original)
       const copy = start()
 
       // The original goes on while the chunks are made: nothing of that may show in them.
       copy.state.install(whileApplying(original, blocks.slice(middle)))
-      expect(visible(copy)).toEqual(expected)
+      expect(visibleState(copy)).toEqual(expected)
 
       apply(copy, blocks.slice(middle))
-      expect(visible(copy)).toEqual(visible(original))
+      expect(visibleState(copy)).toEqual(visibleState(original))
     })
 
     fc.assert(property, { numRuns: runCount(300) })
@@ -226,11 +232,12 @@ describe('ReplicatedState', () => {
       const { blocks } = new History(turns)
       const whole = start()
 
-      apply(whole, blocks)
       const cut = start()
-      apply(cut, blocks.flatMap(singles))
 
-      expect(visible(cut)).toEqual(visible(whole))
+      apply(whole, blocks)
+      apply(cut, blocks.flatMap(splitIntoEntries))
+
+      expect(visibleState(cut)).toEqual(visibleState(whole))
     })
 
     fc.assert(property, { numRuns: runCount(200) })
@@ -248,7 +255,8 @@ describe('ReplicatedState', () => {
       const whole = start(new StillContext())
       apply(whole, blocks)
       const cut = start()
-      apply(cut, blocks.flatMap(singles))
+      apply(cut, blocks.flatMap(splitIntoEntries))
+
       expect(cut.state.hash()).toEqual(whole.state.hash())
     },
   )
@@ -276,12 +284,13 @@ describe('ReplicatedState', () => {
 
   it('checks a hash that a busy leader reports only in its next hash entry (R19)', () => {
     const { blocks } = new History([[{ type: 'register', session: 0 }]])
-    const reportLater = (difference: number): Server => {
+    const reportLater = ({ difference }: { difference: number }): Server => {
       const server = start()
       apply(server, blocks)
 
       const { index, hash } = server.state.hash()
-      for (const [at, hashes] of [[], [{ index, hash: (hash + difference) >>> 0 }]].entries()) {
+      const emptyThenLate = [[], [{ index, hash: (hash + difference) >>> 0 }]]
+      for (const [at, hashes] of emptyThenLate.entries()) {
         expect(server.state.hashes.covers(index)).toBe(false)
         const body = encodeControlRecord({ kind: 'stateHash', format: hashFormat, hashes })
         apply(server, [{ ...blocks.at(-1)!, kind: 'control', firstIndex: index + 1 + at, count: 1, body }])
@@ -290,24 +299,24 @@ describe('ReplicatedState', () => {
       return server
     }
 
-    expect(reportLater(0).state.hashes.covers(1)).toBe(true)
-    expect(() => reportLater(1)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
+    expect(reportLater({ difference: 0 }).state.hashes.covers(1)).toBe(true)
+    expect(() => reportLater({ difference: 1 })).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
   })
 
   it('copies nothing for a snapshot that was aborted', () => {
     const server = start()
     const { blocks } = new History([[{ type: 'register', session: 0 }], [{ type: 'keepAlive', session: 0 }]])
-
     apply(server, blocks.slice(0, 1))
     const chunks = server.state.snapshot()
     const [session] = server.state.sessions.all()
+
     let copies = 0
     const { copy } = session!
-
     session!.copy = function () {
       copies += 1
       return copy.call(this)
     }
+
     chunks.return!()
     apply(server, blocks.slice(1))
 
@@ -326,7 +335,7 @@ describe('ReplicatedState', () => {
 
     const copy = start()
     copy.state.install(chunks)
-    expect(visible(copy)).toEqual(visible(original))
+    expect(visibleState(copy)).toEqual(visibleState(original))
   })
 
   it('refuses chunks that are no snapshot, or one that is cut short', () => {
@@ -356,19 +365,19 @@ describe('ReplicatedState', () => {
 /** The chunks of a snapshot, between which its server applies the blocks. */
 function* whileApplying(server: Server, blocks: readonly Block[]): Generator<Uint8Array> {
   const chunks = server.state.snapshot()
-  const releaseEmptyRing = [...blocks]
-  const first = releaseEmptyRing.splice(0, Math.ceil(releaseEmptyRing.length / 2))
+  const remaining = [...blocks]
+  const first = remaining.splice(0, Math.ceil(remaining.length / 2))
   apply(server, first)
 
   for (const chunk of chunks) {
     yield chunk
-    apply(server, releaseEmptyRing.splice(0, 1))
+    apply(server, remaining.splice(0, 1))
   }
-  apply(server, releaseEmptyRing)
+  apply(server, remaining)
 }
 
 /** The same entries, each in a block of its own. */
-function singles(block: Block): readonly Block[] {
+function splitIntoEntries(block: Block): readonly Block[] {
   const view = new DataView(block.body.buffer, block.body.byteOffset, block.body.length)
   const blocks: Block[] = []
   let at = 0
@@ -384,34 +393,39 @@ function singles(block: Block): readonly Block[] {
 describe('late timers', () => {
   it('fire only at ticks, and others at the same entries wherever a server has cut its blocks', () => {
     const record = encodeSessionRecord({ kind: 'unregister', session: 99 })
-    const firedAt = (counts: readonly number[]): unknown[] => {
+    const firedAt = ({ blockSizes }: { blockSizes: readonly number[] }): unknown[] => {
       const fired: unknown[] = []
       const runtime = fake<StateMachineRuntime>({
         attach() {},
         nextDue: 0,
-        advance: (_, index, withLate) => void fired.push([index, withLate]),
+        advance: (_, index, withLate) => void fired.push({ index, withLate }),
       })
 
       const state = new ReplicatedState(runtime, { ...options, context: new StillContext() })
       const next = (kind: Block['kind'], count: number, body: Uint8Array): number =>
         state.apply({ kind, firstIndex: state.lastApplied + 1, count, term: 1, time: 5, body, bodyCrc: 0 })
-      for (const count of counts) next('session', count, joinBytes(new Array<Uint8Array>(count).fill(record)))
+
+      for (const count of blockSizes) next('session', count, joinBytes(new Array<Uint8Array>(count).fill(record)))
       next('tick', 1, new Uint8Array(0))
 
       return fired
     }
 
-    expect(firedAt([3])).toEqual([
-      [1, false],
-      [4, true],
+    const whole = firedAt({ blockSizes: [3] })
+    const cut = firedAt({ blockSizes: [1, 2] })
+
+    expect(whole).toEqual([
+      { index: 1, withLate: false },
+      { index: 4, withLate: true },
     ])
-    expect(firedAt([1, 2])).toEqual(firedAt([3]))
+    expect(cut).toEqual(whole)
   })
 })
 
 describe('applied bytes', () => {
   // A leader answers the first commands of such a block at once. Uncounted, they let a state outgrow its memory by half.
   it('include the first part of a block whose turn was over', () => {
+    // Each look at this clock uses up much of a turn.
     let now = 0
     const context = Object.assign(new StillContext(), { monotonic: () => (now += 15) })
     const { state } = start(context)
@@ -421,9 +435,10 @@ describe('applied bytes', () => {
     const block: Block = { kind: 'session', firstIndex: 1, count: 10, term: 1, time: 5, body, bodyCrc: 0 }
     const counted: number[] = []
 
-    while (state.lastApplied < 10) {
+    while (state.lastApplied < block.count) {
       state.turn.begin()
-      expect(state.apply(block) * record.length).toBe(state.appliedBytes)
+      const lastApplied = state.apply(block)
+      expect(state.appliedBytes).toBe(lastApplied * record.length)
       counted.push(state.appliedBytes)
     }
 
