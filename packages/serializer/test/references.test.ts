@@ -48,6 +48,10 @@ const box: TypeSerializer<Box> = {
 const create = (): Serializer =>
   new Serializer({ keepReferences: true }).register(Node, 1).register(Link, 2).register(Box, box, 3)
 
+const unusedTypeId = 9
+const manyParts = 20_000
+const emptyObjects = (): object[] => Array.from({ length: manyParts }, () => ({}))
+
 describe('a serializer that keeps references', () => {
   it('returns one object for every shared object, of every kind', () => {
     const kinds: object[] = [
@@ -66,8 +70,10 @@ describe('a serializer that keeps references', () => {
       new Link(),
       new Box(1),
     ]
+
     for (const kind of kinds) {
       const copy = create().copy({ first: kind, inner: [new Map([['k', kind]])], other: structuredClone({}) })
+
       expect(copy.inner[0]!.get('k')).toBe(copy.first)
       expect(isDeepStrictEqual(copy.first, kind)).toBe(true)
     }
@@ -78,7 +84,6 @@ describe('a serializer that keeps references', () => {
     const node = new Node('a')
     node.next = new Map([['back', node]])
     const array: unknown[] = [node]
-
     array.push(array, { array })
     const set = new Set<unknown>([array])
     set.add(set)
@@ -86,14 +91,15 @@ describe('a serializer that keeps references', () => {
     set.add(error)
 
     const copy = serializer.copy(error)
-    const [first, second, third] = copy.cause as Set<unknown>
-    expect(second).toEqual(copy.cause)
-    expect(third).toEqual(copy)
 
-    const copied = first as [Node, unknown, { array: unknown }]
-    expect(copied[1]).toEqual(first)
-    expect(copied[2].array).toEqual(first)
-    expect((copied[0].next as Map<string, unknown>).get('back')).toEqual(copied[0])
+    const [copiedArray, innerSet, innerError] = copy.cause as Set<unknown>
+    expect(innerSet).toBe(copy.cause)
+    expect(innerError).toBe(copy)
+
+    const [copiedNode, innerArray, wrapper] = copiedArray as [Node, unknown, { array: unknown }]
+    expect(innerArray).toBe(copiedArray)
+    expect(wrapper.array).toBe(copiedArray)
+    expect((copiedNode.next as Map<string, unknown>).get('back')).toBe(copiedNode)
   })
 
   it('keeps them within classes that write themselves, in both directions', () => {
@@ -106,24 +112,26 @@ describe('a serializer that keeps references', () => {
     expect(copy.after).toBe(copy.before)
 
     const [inner, self, boxed] = copy.link.to as [object, Link, Box]
-    expect([inner, self, boxed.content].map((one, i) => one === [copy.before, copy.link, copy.before][i])).toEqual([
-      true,
-      true,
-      true,
-    ])
+    expect(inner).toBe(copy.before)
+    expect(self).toBe(copy.link)
+    expect(boxed.content).toBe(copy.before)
 
     const [back, last] = (copy.link.note as { again: Box }).again.content as [Link, Box]
     expect(back).toBe(copy.link)
     expect(last.content).toBe(copy.before)
   })
 
-  it('refuses an instance within itself if a TypeSerializer creates it', () => {
+  it('accepts a cycle through an instance of a TypeSerializer if it begins outside of that instance', () => {
     const content: unknown[] = []
     content.push(new Box(content))
-    expect(create().copy(content)).toHaveLength(1)
 
+    expect(create().copy(content)).toHaveLength(1)
+  })
+
+  it('refuses an instance within itself if a TypeSerializer creates it', () => {
     const inner: { me?: Box } = {}
     inner.me = new Box(inner)
+
     expect(() => create().copy(inner.me)).toThrow(/Box contains itself: add writeObject/)
   })
 
@@ -145,30 +153,27 @@ describe('a serializer that keeps references', () => {
       content: unknown
     }
 
-    const serializer = create().register(
-      Envelope,
-      {
-        write: (value, output, inner) => {
-          const bytes = inner.encode([value.content, value.content])
-          inner.writeObject(value.content, HeapBuffer.allocate())
-          inner.writeObject(bytes, output)
-        },
-        read: (input, inner) =>
-          Object.assign(new Envelope(), { content: inner.readObject<unknown[]>(inner.readObject<Uint8Array>(input)) }),
+    const writesTwice: TypeSerializer<Envelope> = {
+      write: (value, output, inner) => {
+        const bytes = inner.encode([value.content, value.content])
+        inner.writeObject(value.content, HeapBuffer.allocate())
+        inner.writeObject(bytes, output)
       },
-      9,
-    )
-
+      read: (input, inner) => {
+        const bytes = inner.readObject<Uint8Array>(input)
+        return Object.assign(new Envelope(), { content: inner.readObject(bytes) })
+      },
+    }
+    const serializer = create().register(Envelope, writesTwice, unusedTypeId)
     const shared = { s: 1 }
-    const copy = serializer.copy([shared, Object.assign(new Envelope(), { content: shared }), shared]) as [
-      object,
-      { content: [object, object] },
-      object,
-    ]
+    const envelope = Object.assign(new Envelope(), { content: shared })
 
-    expect(copy[2]).toBe(copy[0])
-    expect(copy[1].content[0]).toBe(copy[1].content[1])
-    expect(copy[1].content[0]).not.toBe(copy[0])
+    const copy = serializer.copy({ before: shared, envelope, after: shared })
+
+    const [first, second] = copy.envelope.content as unknown as object[]
+    expect(copy.after).toBe(copy.before)
+    expect(first).toBe(second)
+    expect(first).not.toBe(copy.before)
   })
 
   it('writes independent values that can be read separately, also with many small parts', () => {
@@ -176,36 +181,43 @@ describe('a serializer that keeps references', () => {
       bytes: unknown
     }
 
-    const serializer = create().register(
-      Stored,
-      {
-        write: (_value, output, inner) =>
-          void inner.writeObject(inner.encode(Array.from({ length: 20_000 }, () => ({}))), output),
-        read: (input, inner) => Object.assign(new Stored(), { bytes: inner.readObject<Uint8Array>(input) }),
-      },
-      9,
-    )
+    const keepsBytes: TypeSerializer<Stored> = {
+      write: (_value, output, inner) => void inner.writeObject(inner.encode(emptyObjects()), output),
+      read: (input, inner) => Object.assign(new Stored(), { bytes: inner.readObject<Uint8Array>(input) }),
+    }
+    const serializer = create().register(Stored, keepsBytes, unusedTypeId)
+
     const { bytes } = serializer.copy(new Stored())
 
-    expect(serializer.readObject<unknown[]>(bytes as Uint8Array)).toHaveLength(20_000)
+    expect(serializer.readObject<unknown[]>(bytes as Uint8Array)).toHaveLength(manyParts)
   })
 
-  it('refuses references to no object, to a later one, or to an unfinished one', () => {
-    const serializer = new Serializer()
-    const reference = (number: number): number[] => [0xd4, 0x43, 0, 0x92, 0xcc, 128, number]
+  describe('reading references', () => {
+    // Objects are numbered from 0, in the order in which they begin.
+    const referenceType = 128
+    const regExpType = 134
+    const emptyString = [0xa0]
+    const minusOne = 0xff
 
-    expect(serializer.readObject(Uint8Array.of(0x92, 0x90, ...reference(1)))).toEqual([[], []])
-    for (const bytes of [
-      reference(0),
-      [0x91, ...reference(1)],
-      [0x92, ...reference(1), 0x90],
-      [0x92, 1, ...reference(0xff)],
-      [0xd4, 0x43, 0, 0x91, 0xcc, 128],
-      // A RegExp as its own source.
-      [0xd4, 0x43, 0, 0x93, 0xcc, 134, ...reference(0), 0xa0],
-    ]) {
-      expect(() => serializer.readObject(Uint8Array.from(bytes))).toThrow(SerializationError)
-    }
+    const array = (...items: number[][]): number[] => [0x90 + items.length, ...items.flat()]
+    const typed = (type: number, ...fields: number[][]): number[] => [0xd4, 0x43, 0, ...array([0xcc, type], ...fields)]
+    const reference = (number: number): number[] => typed(referenceType, [number])
+    const read = (bytes: number[]): unknown => new Serializer().readObject(Uint8Array.from(bytes))
+
+    it('accepts one to an earlier object', () => {
+      expect(read(array(array(), reference(1)))).toEqual([[], []])
+    })
+
+    it.each([
+      ['before any object', reference(0)],
+      ['to no object', array(reference(1))],
+      ['to a later object', array(reference(1), array())],
+      ['with a negative number', array([1], reference(minusOne))],
+      ['without a number', typed(referenceType)],
+      ['to an unfinished RegExp, as its own source', typed(regExpType, reference(0), emptyString)],
+    ])('refuses one %s', (_, bytes) => {
+      expect(() => read(bytes)).toThrow(SerializationError)
+    })
   })
 
   it('remembers nothing of earlier values, also after a failure', () => {
@@ -216,7 +228,10 @@ describe('a serializer that keeps references', () => {
 
     expect(() => serializer.encode([object, () => 1])).toThrow(SerializationError)
     expect(serializer.copy([object])).toEqual([object])
-    expect(serializer.encode(object)[0]).toBe(0x81)
+
+    const [tag] = serializer.encode(object)
+    const mapOfOneEntry = 0x81
+    expect(tag).toBe(mapOfOneEntry)
   })
 
   it('writes readable bytes if a class continues after a value that cannot be written', () => {
@@ -224,46 +239,49 @@ describe('a serializer that keeps references', () => {
       content: unknown
     }
 
-    const serializer = create().register(
-      Careful,
-      {
-        write: (value, output, inner) => {
-          expect(() => inner.writeObject([value.content, value.content, () => 1], output)).toThrow(SerializationError)
-          inner.writeObject(value.content, output)
-        },
-        read: (input, inner) => Object.assign(new Careful(), { content: inner.readObject(input) }),
+    const failsFirst: TypeSerializer<Careful> = {
+      write: (value, output, inner) => {
+        expect(() => inner.writeObject([value.content, value.content, () => 1], output)).toThrow(SerializationError)
+        inner.writeObject(value.content, output)
       },
-      9,
-    )
-
+      read: (input, inner) => Object.assign(new Careful(), { content: inner.readObject(input) }),
+    }
+    const serializer = create().register(Careful, failsFirst, unusedTypeId)
     const shared = { s: 1 }
     const careful = Object.assign(new Careful(), { content: shared })
+
     for (const value of [careful, [shared, careful], [shared, shared, careful], [shared, shared, careful, careful, shared]]) {
       expect(serializer.copy<unknown>(value)).toStrictEqual(value)
     }
 
-    const tiny = Array.from({ length: 20_000 }, () => ({}))
-    expect(serializer.copy([shared, shared, tiny, careful])[2]).toHaveLength(20_000)
+    const [, , parts] = serializer.copy([shared, shared, emptyObjects(), careful])
+    expect(parts).toHaveLength(manyParts)
   })
 
   it('reads values with very many small shared parts', () => {
-    const value: object[] = Array.from({ length: 20_000 }, (_, i) => (i % 2 === 0 ? {} : []))
+    const value: object[] = Array.from({ length: manyParts }, (_, i) => (i % 2 === 0 ? {} : []))
 
-    const copy = create().copy([value, value, ...value])
+    const [whole, again, ...parts] = create().copy([value, value, ...value])
 
-    expect(copy[0]).toBe(copy[1])
-    expect((copy[1] as object[])[7]).toBe(copy[9])
+    expect(again).toBe(whole)
+    expect(parts.every((part, at) => part === whole[at])).toBe(true)
+    expect(parts).toHaveLength(manyParts)
   })
 })
 
 describe('a serializer that does not keep references', () => {
-  it('writes a shared object twice, and fails if this never ends or needs too much memory', () => {
+  it('writes a shared object twice', () => {
     const object = { a: 1 }
-    const copy = new Serializer().copy([object, object])
-    expect(copy[0]).not.toBe(copy[1])
 
+    const [first, second] = new Serializer().copy([object, object])
+
+    expect(first).not.toBe(second)
+  })
+
+  it('stops at maxSize if a small value would become huge', () => {
     let doubled: unknown = 'some text that is a little long'
     for (let i = 0; i < 60; i++) doubled = [doubled, doubled]
+
     expect(() => new Serializer({ maxSize: 1 << 20 }).encode(doubled)).toThrow(/larger than the maxSize of 1048576 bytes/)
     expect(() => new Serializer({ maxSize: 1 << 20 }).encode(new Array(1e9))).toThrow(/maxSize/)
   })

@@ -63,14 +63,25 @@ const box: TypeSerializer<Box<unknown>> = {
   read: (input, serializer) => new Box(serializer.readObject(input)),
 }
 
+/** The bytes of a `Box` with the id 1 around an encoded value, made by hand because no serializer nests too deeply. */
+function inBox(content: readonly number[]): number[] {
+  const boxHeader = [0xd4, 0x43, 0, 0x93, 1, 0]
+  const contentHeader = [0xc8, content.length >> 8, content.length & 0xff, 0x52]
+  return [...boxHeader, ...contentHeader, ...content]
+}
+
+function throwError(): never {
+  throw new Error('boom')
+}
+
 describe('a registered class', () => {
-  it('is read as an instance with its own fields, by id or by name', () => {
-    for (const id of [undefined, 0, 127, 256, 65_535]) {
-      const serializer = new Serializer().register(Point, id)
-      const copy = serializer.copy({ at: [new Point(1, new Point(2, 3))] })
-      expect(copy).toStrictEqual({ at: [new Point(1, new Point(2, 3))] })
-      expect(copy.at[0]!.y).toBeInstanceOf(Point)
-    }
+  it.each([undefined, 0, 127, 256, 65_535])('is read as an instance with its own fields if its id is %s', (id) => {
+    const serializer = new Serializer().register(Point, id)
+
+    const copy = serializer.copy({ at: [new Point(1, new Point(2, 3))] })
+
+    expect(copy).toStrictEqual({ at: [new Point(1, new Point(2, 3))] })
+    expect(copy.at[0]!.y).toBeInstanceOf(Point)
   })
 
   it('can have a serializer or its own two methods, and contain others', () => {
@@ -96,7 +107,7 @@ describe('a registered class', () => {
     expect(() => serializer.encode(endless)).toThrow(SerializationError)
 
     let bytes: number[] = [1]
-    for (let i = 0; i < 30; i++) bytes = [0xd4, 0x43, 0, 0x93, 1, 0, 0xc8, bytes.length >> 8, bytes.length & 0xff, 0x52, ...bytes]
+    for (let level = 0; level < 30; level++) bytes = inBox(bytes)
     expect(() => serializer.readObject(Uint8Array.from(bytes))).toThrow(/deeper than 20/)
   })
 
@@ -106,13 +117,15 @@ describe('a registered class', () => {
     class Point3 extends Point {}
     class Registry extends Map {}
 
-    for (const value of [
+    const unregistered = [
       new Temperature(1),
       new Point3(1, 2),
       new Registry(),
       new (class extends Array {})(),
       new (class extends Error {})(),
-    ]) {
+    ]
+
+    for (const value of unregistered) {
       for (const whole of [value, [value], { a: new Map([['b', value]]) }, new Point(1, value)]) {
         expect(() => serializer.encode(whole)).toThrow(/is not registered: call serializer\.register\(/)
       }
@@ -122,9 +135,11 @@ describe('a registered class', () => {
 
   it('causes an error with its id or name if the reader does not know it', () => {
     const point = new Point(1, 2)
+    const byId = new Serializer().register(Point, 4711).encode(point)
+    const byName = new Serializer().register(Point).encode([point])
 
-    expect(() => new Serializer().readObject(new Serializer().register(Point, 4711).encode(point))).toThrow(/id 4711/)
-    expect(() => new Serializer().readObject(new Serializer().register(Point).encode([point]))).toThrow(/"Point"/)
+    expect(() => new Serializer().readObject(byId)).toThrow(/id 4711/)
+    expect(() => new Serializer().readObject(byName)).toThrow(/"Point"/)
   })
 
   it('has setters that bytes can never call', () => {
@@ -134,27 +149,15 @@ describe('a registered class', () => {
     expect(Object.keys(serializer.readObject<Point>(bytes))).toEqual(['degrees', 'sum'])
   })
 
-  it('causes a SerializationError if its own code throws or reads beyond its bytes', () => {
-    const faults: TypeSerializer<Temperature>[] = [
-      {
-        ...temperature,
-        write: () => {
-          throw new Error('boom')
-        },
-      },
-      {
-        ...temperature,
-        read: () => {
-          throw new Error('boom')
-        },
-      },
-      { ...temperature, read: (input) => new Temperature(input.skip(8).readDouble()) },
-    ]
-    for (const fault of faults) {
-      const serializer = new Serializer().register(Temperature, fault, 1)
-      expect(() => serializer.copy([new Temperature(1)])).toThrow(SerializationError)
-      expect(serializer.copy([1])).toEqual([1])
-    }
+  it.each<[string, TypeSerializer<Temperature>]>([
+    ['throws while it writes', { ...temperature, write: throwError }],
+    ['throws while it reads', { ...temperature, read: throwError }],
+    ['reads beyond its bytes', { ...temperature, read: (input) => new Temperature(input.skip(8).readDouble()) }],
+  ])('causes a SerializationError if its own code %s', (_, fault) => {
+    const serializer = new Serializer().register(Temperature, fault, 1)
+
+    expect(() => serializer.copy([new Temperature(1)])).toThrow(SerializationError)
+    expect(serializer.copy([1])).toEqual([1])
   })
 })
 
@@ -173,25 +176,33 @@ describe('register', () => {
     expect(() => new Serializer().register(Point, id)).toThrow(RegistrationError)
   })
 
-  it('refuses built-in classes, classes without name and id, and other values', () => {
+  it.each([Map, Date, Object, Array, Uint8Array, Buffer, TypeError, URL])('refuses the built-in class %o', (type) => {
+    expect(() => new Serializer().register(type, 1)).toThrow(RegistrationError)
+  })
+
+  it('refuses a class without name and id', () => {
+    const anonymousClass = () => class {}
+
+    expect(() => new Serializer().register(anonymousClass())).toThrow(/without a name/)
+  })
+
+  it('refuses values that are no classes', () => {
     const serializer = new Serializer()
 
-    for (const type of [Map, Date, Object, Array, Uint8Array, Buffer, TypeError, URL]) {
-      expect(() => serializer.register(type, 1)).toThrow(RegistrationError)
-    }
-    expect(() => serializer.register((() => class {})())).toThrow(/without a name/)
     expect(() => serializer.register((() => 1) as never)).toThrow(RegistrationError)
     expect(() => serializer.register({} as never)).toThrow(RegistrationError)
+  })
 
-    for (const second of ['name', null, true])
-      expect(() => serializer.register(Point, second as never)).toThrow(/with an id, a TypeSerializer or options/)
-    expect(() =>
-      serializer.register(
-        class Half {
-          writeObject(): void {}
-        },
-      ),
-    ).toThrow(/only one of/)
+  it.each(['name', null, true])('refuses %j in place of an id', (id) => {
+    expect(() => new Serializer().register(Point, id as never)).toThrow(/with an id, a TypeSerializer or options/)
+  })
+
+  it('refuses a class that has writeObject but no readObject', () => {
+    class Half {
+      writeObject(): void {}
+    }
+
+    expect(() => new Serializer().register(Half)).toThrow(/only one of/)
   })
 
   it('affects only one serializer', () => {

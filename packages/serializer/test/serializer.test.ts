@@ -17,15 +17,19 @@ function nested(depth: number): unknown {
   return value
 }
 
+/** Compares by the rules of Node.js, which include prototypes, and is quick for large values. */
+function expectSame(actual: unknown, expected: unknown): void {
+  const isSame = isDeepStrictEqual(actual, expected)
+  expect(isSame).toBe(true)
+}
+
 describe('Serializer', () => {
   it('round-trips any nested value', () => {
     const serializer = new Serializer()
-    fc.assert(
-      fc.property(anyValue, (value) => {
-        expect(isDeepStrictEqual(serializer.copy(value), value)).toBe(true)
-      }),
-      { numRuns: runCount(2000) },
-    )
+
+    const property = fc.property(anyValue, (value) => expectSame(serializer.copy(value), value))
+
+    fc.assert(property, { numRuns: runCount(2000) })
   })
 
   it('always writes the same bytes for the same value, in any serializer', () => {
@@ -35,9 +39,12 @@ describe('Serializer', () => {
       const bytes = new Uint8Array(serializer.encode(value))
 
       serializer.encode(other)
+      const again = new Uint8Array(serializer.encode(value))
+      const decoded = serializer.readObject(bytes)
+      const elsewhere = new Uint8Array(new Serializer().encode(decoded))
 
-      expect(isDeepStrictEqual(new Uint8Array(serializer.encode(value)), bytes)).toBe(true)
-      expect(isDeepStrictEqual(new Uint8Array(new Serializer().encode(serializer.readObject(bytes))), bytes)).toBe(true)
+      expectSame(again, bytes)
+      expectSame(elsewhere, bytes)
     })
 
     fc.assert(property, { numRuns: runCount(500) })
@@ -61,16 +68,11 @@ describe('Serializer', () => {
         }
       }
 
-      expect(
-        isDeepStrictEqual(
-          given.map((bytes) => serializer.readObject(bytes)),
-          expected,
-        ),
-      ).toBe(true)
+      const decoded = given.map((bytes) => serializer.readObject(bytes))
+      expectSame(decoded, expected)
 
       output.flip()
-      for (const [value, wentToOutput] of values)
-        if (wentToOutput) expect(isDeepStrictEqual(serializer.readObject(output), value)).toBe(true)
+      for (const [value, wentToOutput] of values) if (wentToOutput) expectSame(serializer.readObject(output), value)
     })
 
     fc.assert(property, { numRuns: runCount(500) })
@@ -96,9 +98,11 @@ describe('Serializer', () => {
         values.push(2 ** power + offset, -(2 ** power) + offset, BigInt(2 ** power) + BigInt(offset))
     }
 
-    for (const length of [
+    // 10, 85 and 21,845 characters of three bytes are the most that fit into 31, 255 and 65,535 bytes.
+    const lengths = [
       0, 1, 10, 11, 15, 16, 31, 32, 63, 64, 85, 86, 127, 128, 255, 256, 4095, 4096, 21_845, 65_535, 65_536, 100_000,
-    ]) {
+    ]
+    for (const length of lengths) {
       values.push(
         'x'.repeat(length),
         'é'.repeat(length),
@@ -108,11 +112,12 @@ describe('Serializer', () => {
       )
     }
 
-    for (const value of values) expect(isDeepStrictEqual(serializer.copy(value), value)).toBe(true)
+    for (const value of values) expectSame(serializer.copy(value), value)
   })
 
-  it('keeps the class of built-in values, and the fields of errors', () => {
+  it('keeps the class of built-in values', () => {
     const serializer = new Serializer()
+
     const copy = serializer.copy([
       new Uint8Array(3),
       Buffer.from('abc'),
@@ -123,8 +128,12 @@ describe('Serializer', () => {
 
     expect(copy.map((value) => value.constructor)).toEqual([Buffer, Buffer, ArrayBuffer, DataView, Uint8ClampedArray])
     expect(serializer.copy(new Date(NaN)).getTime()).toBe(NaN)
+  })
 
+  it('keeps the class and the fields of an error', () => {
+    const serializer = new Serializer()
     const error = Object.assign(new RangeError('too far', { cause: new Map([[1, 2]]) }), { code: 'E_FAR' })
+
     const read = serializer.copy(error)
 
     expect(read).toBeInstanceOf(RangeError)
@@ -132,29 +141,40 @@ describe('Serializer', () => {
     expect(read.code).toBe('E_FAR')
     expect(read.cause).toEqual(new Map([[1, 2]]))
     expect(Object.keys(read)).toEqual(['code'])
+  })
+
+  it('keeps the errors of an AggregateError', () => {
+    const serializer = new Serializer()
 
     const aggregate = serializer.copy(new AggregateError([new Error('a'), 7], 'both'))
+
     expect(aggregate.constructor).toEqual(AggregateError)
     expect(aggregate.message).toBe('both')
     expect(aggregate.errors).toEqual([new Error('a'), 7])
-    expect(Object.hasOwn(serializer.copy(new Error()), 'message')).toBe(false)
   })
 
-  it('converts the message of an error to a string', () => {
-    const serializer = new Serializer()
+  it('gives no message to an error that had none', () => {
+    const copy = new Serializer().copy(new Error())
 
-    for (const [message, text] of [
-      [5, '5'],
-      [null, 'null'],
-      [{ a: 1 }, '[object Object]'],
-      [['a', 'b'], 'a,b'],
-      [Symbol('s'), 'Symbol(s)'],
-    ]) {
-      expect(serializer.copy(Object.assign(new Error('e'), { message })).message).toBe(text)
-    }
-    expect(() => serializer.encode(Object.assign(new Error('e'), { message: Object.create(null) as unknown }))).toThrow(
-      SerializationError,
-    )
+    expect(Object.hasOwn(copy, 'message')).toBe(false)
+  })
+
+  it.each<[message: unknown, text: string]>([
+    [5, '5'],
+    [null, 'null'],
+    [{ a: 1 }, '[object Object]'],
+    [['a', 'b'], 'a,b'],
+    [Symbol('s'), 'Symbol(s)'],
+  ])('converts the error message %o to the string %j', (message, text) => {
+    const error = Object.assign(new Error('e'), { message })
+
+    expect(new Serializer().copy(error).message).toBe(text)
+  })
+
+  it('refuses an error whose message cannot be converted to a string', () => {
+    const error = Object.assign(new Error('e'), { message: Object.create(null) as unknown })
+
+    expect(() => new Serializer().encode(error)).toThrow(SerializationError)
   })
 
   it('writes the same bytes for every NaN', () => {
@@ -196,33 +216,33 @@ describe('Serializer', () => {
     expect(serializer.readObject(serializer.encodeLenient({ foreign }))).toStrictEqual({ foreign: serializer.copy(own) })
   })
 
-  it('accepts plain objects and arrays of other realms, but no classes', () => {
-    for (const keepReferences of [false, true]) {
-      const serializer = new Serializer({ keepReferences })
-      const foreign: unknown = runInNewContext('({ a: [1, , { b: [] }], c: Object.create(null) })')
-      const own = { a: [1, , { b: [] }], c: {} } // eslint-disable-line no-sparse-arrays
-      expect(new Uint8Array(serializer.encode(foreign))).toEqual(new Uint8Array(serializer.encode(own)))
-      expect(serializer.copy(foreign)).toStrictEqual(own)
-    }
+  it.each([false, true])('accepts plain objects and arrays of other realms, with keepReferences %s', (keepReferences) => {
+    const serializer = new Serializer({ keepReferences })
+    const foreign: unknown = runInNewContext('({ a: [1, , { b: [] }], c: Object.create(null) })')
+    const own = { a: [1, , { b: [] }], c: {} } // eslint-disable-line no-sparse-arrays
 
-    for (const code of [
-      'new (class Point {})',
-      'new (class Point extends Array {})',
-      'new (class Date {})',
-      'new (class Day extends Date {})',
-      'new WeakMap()',
-      'Object.create({})',
-      'Object.create([])',
-      'Object.create(Array.prototype)',
-      'Object.create(Object.create(null))',
-    ]) {
-      expect(() => new Serializer().encode(runInNewContext(code))).toThrow(/is not registered/)
-    }
+    expect(new Uint8Array(serializer.encode(foreign))).toEqual(new Uint8Array(serializer.encode(own)))
+    expect(serializer.copy(foreign)).toStrictEqual(own)
+  })
+
+  it.each([
+    'new (class Point {})',
+    'new (class Point extends Array {})',
+    'new (class Date {})',
+    'new (class Day extends Date {})',
+    'new WeakMap()',
+    'Object.create({})',
+    'Object.create([])',
+    'Object.create(Array.prototype)',
+    'Object.create(Object.create(null))',
+  ])('refuses %s of another realm', (code) => {
+    expect(() => new Serializer().encode(runInNewContext(code))).toThrow(/is not registered/)
   })
 
   it('keeps keys with the names of inherited properties, and changes no prototype', () => {
     const serializer = new Serializer()
     const value = JSON.parse('{"__proto__":{"polluted":true},"constructor":1,"toJSON":2,"hasOwnProperty":3}') as object
+
     const copy = serializer.copy(value)
 
     expect(Object.keys(copy)).toEqual(['__proto__', 'constructor', 'toJSON', 'hasOwnProperty'])
@@ -261,56 +281,79 @@ describe('Serializer', () => {
     expect(shallow.copy(nested(10))).toEqual(nested(10))
     expect(() => shallow.encode(nested(11))).toThrow(/deeper than 10/)
     expect(() => shallow.readObject(deep.encode(nested(11)))).toThrow(/deeper than 10/)
+  })
+
+  it('limits nesting to 100 levels by default', () => {
+    const deep = new Serializer()
+
     expect(deep.copy(nested(100))).toEqual(nested(100))
     expect(() => deep.encode(nested(101))).toThrow(SerializationError)
+  })
+
+  it('refuses a maxDepth of zero', () => {
     expect(() => new Serializer({ maxDepth: 0 })).toThrow(CopycatError)
   })
 
   it('reads a value within a larger buffer, and does not keep the buffer', () => {
     const serializer = new Serializer()
+    const invalidTag = 0xc1
+    const trailingBytes = 9
 
     const property = fc.property(anyValue, fc.nat({ max: 20 }), (value, at) => {
       const bytes = serializer.encode(value)
-      const block = new Uint8Array(at + bytes.length + 9).fill(0xc1)
-
+      const block = new Uint8Array(at + bytes.length + trailingBytes).fill(invalidTag)
       block.set(bytes, at)
+
       const read = serializer.readObject(block, at, at + bytes.length)
       block.fill(0)
 
-      expect(isDeepStrictEqual(read, value)).toBe(true)
+      expectSame(read, value)
     })
 
     fc.assert(property, { numRuns: runCount(300) })
+  })
 
-    expect(() => serializer.readObject(new Uint8Array(3), 2, 1)).toThrow(SerializationError)
-    expect(() => serializer.readObject(new Uint8Array(3), 0, 4)).toThrow(SerializationError)
-    expect(() => serializer.readObject(new Uint8Array(3), 3)).toThrow(SerializationError)
+  it.each([
+    { range: 'ends before it starts', start: 2, end: 1 },
+    { range: 'ends after the bytes', start: 0, end: 4 },
+    { range: 'is empty', start: 3, end: undefined },
+  ])('refuses to read a range that $range', ({ start, end }) => {
+    expect(() => new Serializer().readObject(new Uint8Array(3), start, end)).toThrow(SerializationError)
   })
 
   it('writes consecutive values to an output, and reads them one by one', () => {
     const serializer = new Serializer()
     const values = [1, 'two', [3], new Map([[4, 'four']]), Array.from({ length: 20_000 }, () => ({}))]
-
     const buffer = HeapBuffer.allocate(4)
+
     for (const value of values) expect(serializer.writeObject(value, buffer)).toBe(buffer)
 
     buffer.flip()
-    for (const value of values) expect(isDeepStrictEqual(serializer.readObject(buffer), value)).toBe(true)
+    for (const value of values) expectSame(serializer.readObject(buffer), value)
     expect(buffer.remaining).toBe(0)
     expect(() => serializer.readObject(buffer)).toThrow(SerializationError)
   })
 
-  it('does not move the output or the input if it fails', () => {
+  it('does not move the output if writing fails', () => {
     const serializer = new Serializer()
     const output = HeapBuffer.allocate(4, 4)
+
     expect(() => serializer.writeObject('longer than that', output)).toThrow(BufferOverflowError)
     expect(() => serializer.writeObject(() => 1, output)).toThrow(SerializationError)
 
-    const input = HeapBuffer.wrap(Uint8Array.of(0x92, 1))
-    expect(() => serializer.readObject(input)).toThrow(SerializationError)
-    expect(() => serializer.readObject(HeapBuffer.allocate(8))).toThrow(/call flip/)
     expect(output.position).toBe(0)
-    expect(input.position).toBe(0)
+  })
+
+  it('does not move the input if reading fails', () => {
+    const arrayOfTwo = 0x92
+    const truncated = HeapBuffer.wrap(Uint8Array.of(arrayOfTwo, 1))
+
+    expect(() => new Serializer().readObject(truncated)).toThrow(SerializationError)
+    expect(truncated.position).toBe(0)
+  })
+
+  it('says so if a buffer was not flipped before reading', () => {
+    expect(() => new Serializer().readObject(HeapBuffer.allocate(8))).toThrow(/call flip/)
   })
 
   it('never changes bytes that it has returned', () => {

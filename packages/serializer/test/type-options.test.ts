@@ -1,5 +1,5 @@
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import {
   BuiltinTypeResolver,
   PooledObject,
@@ -40,13 +40,15 @@ class Row extends PooledObject {
 
 describe('a registered class', () => {
   it('is created by its factory', () => {
-    const made: Money[] = []
-    const serializer = new Serializer().register(Money, { id: 1, factory: () => made[made.push(new Money(0n)) - 1]! })
+    const made = new Money(0n)
+    const factory = vi.fn(() => made)
+    const serializer = new Serializer().register(Money, { id: 1, factory })
 
     const copy = serializer.copy([new Money(5n)])
 
     expect(copy).toEqual([new Money(5n)])
-    expect(copy[0]).toBe(made[0])
+    expect(copy[0]).toBe(made)
+    expect(factory).toHaveBeenCalledOnce()
   })
 
   it('can have a serializer that is created for it', () => {
@@ -64,16 +66,17 @@ describe('a registered class', () => {
   })
 
   it('is written with a given name', () => {
-    const serializer = new Serializer().register(Money, { name: 'shop.Money' })
-    expect(Buffer.from(serializer.encode(new Money(1n))).includes('shop.Money')).toBe(true)
-
     class Renamed {
       declare amount: bigint
     }
 
-    expect(new Serializer().register(Renamed, { name: 'shop.Money' }).readObject(serializer.encode(new Money(7n)))).toEqual(
-      Object.assign(new Renamed(), { amount: 7n }),
-    )
+    const writer = new Serializer().register(Money, { name: 'shop.Money' })
+    const reader = new Serializer().register(Renamed, { name: 'shop.Money' })
+
+    const bytes = writer.encode(new Money(7n))
+
+    expect(Buffer.from(bytes).includes('shop.Money')).toBe(true)
+    expect(reader.readObject(bytes)).toEqual(Object.assign(new Renamed(), { amount: 7n }))
   })
 
   it('keeps the hidden fields of an error, and is a real error', () => {
@@ -96,31 +99,39 @@ describe('a registered class', () => {
     expect(Object.prototype.toString.call(copy)).toBe('[object Error]')
   })
 
-  it('is refused if its contents would be lost, or options contradict each other', () => {
+  it('is refused if its contents would be lost', () => {
     const serializer = new Serializer()
-    for (const type of [
+    const types: Type[] = [
       class A extends Map {},
       class B extends Array {},
       class C extends Date {},
       class D extends Float32Array {},
-    ] as Type[]) {
-      expect(() => serializer.register(type, 1)).toThrow(/whose contents are not in its fields/)
-    }
+    ]
 
-    const typeSerializer = { write: () => undefined, read: () => new Money(1n) }
-    expect(() => serializer.register(Money, { serializer: typeSerializer, factory: () => new Money(1n) })).toThrow(
-      RegistrationError,
-    )
+    for (const type of types) expect(() => serializer.register(type, 1)).toThrow(/whose contents are not in its fields/)
+  })
+
+  it('may extend a built-in collection if it writes its contents itself', () => {
+    class Named extends Map {
+      writeObject(): void {}
+      readObject(): void {}
+    }
+    const serializer = new Serializer()
+
+    expect(serializer.register(Named, 1)).toBe(serializer)
+  })
+
+  it('is refused with both a serializer and a factory', () => {
+    const factory = () => new Money(1n)
+    const serializer = { write: () => undefined, read: factory }
+
+    expect(() => new Serializer().register(Money, { serializer, factory })).toThrow(RegistrationError)
+  })
+
+  it('is refused with a serializer that can only read', () => {
+    const serializer = new Serializer()
+
     expect(() => serializer.register(Money, { read: () => new Money(1n) } as never)).toThrow(/must have write and read/)
-    expect(
-      serializer.register(
-        class Named extends Map {
-          writeObject(): void {}
-          readObject(): void {}
-        },
-        1,
-      ),
-    ).toBe(serializer)
   })
 })
 
@@ -150,20 +161,22 @@ describe('a class with a pool', () => {
     expect(Frame.pool.idle).toBe(1)
   })
 
-  it('gets its object back if reading fails, and keeps no more than the limit', () => {
+  it('gets its objects back if reading fails', () => {
     const serializer = new Serializer().register(Frame, 1)
     const frame = new Frame(Frame.pool)
     const bytes = new Serializer()
       .register(Frame, 1)
       .register(Money, 2)
       .encode([frame, frame, frame, new Money(1n)])
-    const idle = Frame.pool.idle
+    expect(Frame.pool.idle).toBe(1)
 
     expect(() => serializer.readObject(bytes)).toThrow(/id 2 is not registered/)
-    expect(idle).toBe(1)
     expect(Frame.pool.idle).toBe(3)
+  })
 
+  it('keeps no more than 256 idle objects', () => {
     for (let count = 0; count < 300; count++) new Frame(Frame.pool).release()
+
     expect(Frame.pool.idle).toBe(256)
   })
 
@@ -187,25 +200,33 @@ describe('a resolver', () => {
     expect(() => new Serializer().resolve(shop, shop)).toThrow(RegistrationError)
   })
 
-  it('adds the built-in types, also repeatedly; without it, they are refused', () => {
+  it('is not needed for plain values', () => {
     const bare = new Serializer({ resolvers: [] })
     const plain = [null, undefined, true, -0, 'ä', '\ud800', 2n ** 64n, Buffer.of(1), new Date(1), { a: [], __proto__: null }]
+
     expect(bare.copy(plain)).toEqual(plain)
+  })
 
-    const primitives = [new Float32Array(1), new ArrayBuffer(1)]
-    const classes = [new Map(), new Set(), new Error('e'), /x/, new URL('a:b')]
+  const primitives = [new Float32Array(1), new ArrayBuffer(1)]
+  const classes = [new Map(), new Set(), new Error('e'), /x/, new URL('a:b')]
+
+  it('may add the built-in types a second time', () => {
     const whole = new Serializer().resolve(new PrimitiveTypeResolver(), new BuiltinTypeResolver())
-    expect(whole.copy([...primitives, ...classes])).toStrictEqual([...primitives, ...classes])
 
-    for (const [values, own, other] of [
-      [primitives, new PrimitiveTypeResolver(), new BuiltinTypeResolver()],
-      [classes, new BuiltinTypeResolver(), new PrimitiveTypeResolver()],
-    ] as const) {
-      for (const value of values) {
-        expect(new Serializer({ resolvers: [own] }).copy(value)).toStrictEqual(value)
-        expect(() => new Serializer({ resolvers: [other] }).encode(value)).toThrow(SerializationError)
-        expect(() => new Serializer({ resolvers: [other] }).readObject(whole.encode(value))).toThrow(/built-in type/)
-      }
+    expect(whole.copy([...primitives, ...classes])).toStrictEqual([...primitives, ...classes])
+  })
+
+  it.each([
+    { kind: 'primitives', values: primitives, own: new PrimitiveTypeResolver(), other: new BuiltinTypeResolver() },
+    { kind: 'classes', values: classes, own: new BuiltinTypeResolver(), other: new PrimitiveTypeResolver() },
+  ])('adds the built-in $kind, which are refused without it', ({ values, own, other }) => {
+    const withOwn = new Serializer({ resolvers: [own] })
+    const withOther = new Serializer({ resolvers: [other] })
+
+    for (const value of values) {
+      expect(withOwn.copy(value)).toStrictEqual(value)
+      expect(() => withOther.encode(value)).toThrow(SerializationError)
+      expect(() => withOther.readObject(withOwn.encode(value))).toThrow(/built-in type/)
     }
   })
 })
