@@ -9,57 +9,71 @@ import { io as connect, type Socket } from 'socket.io-client'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createAdapter } from '../src/index.ts'
 
+/** A server with one client. */
+interface Site {
+  readonly name: string
+  readonly server: Server
+  readonly client: Socket
+  /** What the client has received: each event's name, followed by its arguments. */
+  readonly received: unknown[][]
+}
+
 /** Three servers with a client each, as three processes would have them. */
 describe('Socket.IO on three servers', () => {
   let cluster: TestCluster
   const request = new AsyncLocalStorage<string>()
-  const servers: Server[] = []
-  const clients: Socket[] = []
-  const [first, second, third] = [0, 1, 2] as const
+  const sites: Site[] = []
+  let first: Site
+  let second: Site
+  let third: Site
 
-  /** What a client has received, as `event: arguments`. */
-  const received: unknown[][][] = [[], [], []]
+  async function openSite(name: string): Promise<Site> {
+    const copycat = await cluster.client()
+    const topic = await copycat.create('/socket.io', DistributedTopic)
+    const http = createServer().listen(0, '127.0.0.1')
+    await once(http, 'listening')
+    const adapter = await request.run('starter', createAdapter, topic)
+    const server = new Server(http, { adapter })
+
+    const client = connect(`http://127.0.0.1:${(http.address() as AddressInfo).port}`, { transports: ['websocket'] })
+    const site: Site = { name, server, client, received: [] }
+    sites.push(site)
+    client.onAny((...event) => site.received.push(event))
+    client.on('question', (answer: (name: string) => void) => answer(name))
+    await once(client as never, 'connect')
+
+    return site
+  }
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 3, resources: [DistributedTopic] })
+    first = await openSite('first')
+    second = await openSite('second')
+    third = await openSite('third')
 
-    for (const at of [first, second, third]) {
-      const copycat = await cluster.client()
-      const topic = await copycat.create('/socket.io', DistributedTopic)
-      const http = createServer().listen(0, '127.0.0.1')
-      await once(http, 'listening')
-
-      const server = new Server(http, { adapter: await request.run('starter', createAdapter, topic) })
-      servers.push(server)
-
-      const client = connect(`http://127.0.0.1:${(http.address() as AddressInfo).port}`, { transports: ['websocket'] })
-      client.onAny((...event) => received[at]!.push(event))
-      client.on('question', (answer: (value: number) => void) => answer(at))
-      clients.push(client)
-      await once(client as never, 'connect')
+    for (const { server } of sites) {
+      const { adapter } = server.of('/')
+      await vi.waitFor(async () => expect(await adapter.serverCount()).toBe(3), 10_000)
     }
-
-    for (const server of servers) await vi.waitFor(async () => expect(await adapterOf(server).serverCount()).toBe(3), 10_000)
   })
 
   afterAll(async () => {
-    for (const client of clients) client.disconnect()
-    for (const server of servers) await server.close()
+    for (const { client } of sites) client.disconnect()
+    for (const { server } of sites) await server.close()
     await cluster.close()
   })
 
-  beforeEach(() => received.forEach((events) => events.splice(0)))
-  afterEach(() => servers.forEach((server) => server.removeAllListeners()))
+  beforeEach(() => sites.forEach(({ received }) => received.splice(0)))
+  afterEach(() => sites.forEach(({ server }) => server.removeAllListeners()))
 
-  const adapterOf = (server: Server) => server.of('/').adapter
-  const idOf = (at: number): string => clients[at]!.id!
+  const idOf = ({ client }: Site): string => client.id!
 
   /** What the clients have received when everything has arrived that this server has sent. */
-  async function eventsFrom(server: Server): Promise<unknown[][][]> {
-    const ends = Promise.all(clients.map((client) => once(client as never, 'end')))
+  async function eventsFrom(server: Server): Promise<Record<string, unknown[][]>> {
+    const ends = Promise.all(sites.map(({ client }) => once(client as never, 'end')))
     server.emit('end')
     await ends
-    return received.map((events) => events.slice(0, -1))
+    return Object.fromEntries(sites.map(({ name, received }) => [name, received.slice(0, -1)]))
   }
 
   it('broadcasts to all clients, with binary data and objects of classes', async () => {
@@ -69,15 +83,16 @@ describe('Socket.IO on three servers', () => {
       }
     }
 
-    servers[first]!.emit('hello', 1, { data: Buffer.from('bytes'), price: new Price() })
-    const event = ['hello', 1, { data: Buffer.from('bytes'), price: '3 €' }]
+    first.server.emit('hello', 1, { data: Buffer.from('bytes'), price: new Price() })
 
-    expect(await eventsFrom(servers[first]!)).toEqual([[event], [event], [event]])
+    const event = ['hello', 1, { data: Buffer.from('bytes'), price: '3 €' }]
+    expect(await eventsFrom(first.server)).toEqual({ first: [event], second: [event], third: [event] })
   })
 
   it('calls the listeners of another server in an empty async context', async () => {
-    const seen = new Promise((resolve) => servers[second]!.on('news', () => resolve(request.getStore())))
-    request.run('sender', () => servers[first]!.serverSideEmit('news'))
+    const seen = new Promise((resolve) => second.server.on('news', () => resolve(request.getStore())))
+
+    request.run('sender', () => first.server.serverSideEmit('news'))
 
     expect(await seen).toBeUndefined()
   })
@@ -85,70 +100,78 @@ describe('Socket.IO on three servers', () => {
   it('broadcasts what a message was when it was sent', async () => {
     const message = { n: 1 }
 
-    servers[first]!.emit('hello', message)
+    first.server.emit('hello', message)
     message.n = 2
 
-    expect((await eventsFrom(servers[first]!))[second]).toEqual([['hello', { n: 1 }]])
+    expect(await eventsFrom(first.server)).toHaveProperty('second', [['hello', { n: 1 }]])
   })
 
   it('joins, leaves and addresses rooms on all servers', async () => {
-    servers[first]!.in([idOf(first), idOf(second)]).socketsJoin('room')
-    await expect.poll(async () => (await servers[third]!.in('room').fetchSockets()).length).toBe(2)
+    first.server.in([idOf(first), idOf(second)]).socketsJoin('room')
+    await expect.poll(() => third.server.in('room').fetchSockets()).toHaveLength(2)
 
-    servers[third]!.to('room').emit('to the room')
-    servers[third]!.to('room').except(idOf(first)).emit('to the second')
-    servers[third]!.local.emit('to the third')
-    expect(await eventsFrom(servers[third]!)).toEqual([
-      [['to the room']],
-      [['to the room'], ['to the second']],
-      [['to the third']],
-    ])
+    third.server.to('room').emit('to the room')
+    third.server.to('room').except(idOf(first)).emit('to the second')
+    third.server.local.emit('to the third')
+    expect(await eventsFrom(third.server)).toEqual({
+      first: [['to the room']],
+      second: [['to the room'], ['to the second']],
+      third: [['to the third']],
+    })
 
-    servers[second]!.socketsLeave('room')
-    await expect.poll(async () => servers[first]!.in('room').fetchSockets()).toEqual([])
+    second.server.socketsLeave('room')
+    await expect.poll(async () => first.server.in('room').fetchSockets()).toEqual([])
   })
 
   it('fetches the sockets of all servers, with their data', async () => {
-    for (const [at, server] of servers.entries()) for (const socket of server.of('/').sockets.values()) socket.data = { at }
-    const sockets = await servers[second]!.fetchSockets()
+    for (const { name, server } of sites) {
+      for (const socket of server.of('/').sockets.values()) socket.data = { name }
+    }
 
-    expect(new Map(sockets.map(({ id, data }) => [id, data as unknown]))).toEqual(
-      new Map(clients.map(({ id }, at) => [id, { at }])),
-    )
+    const sockets = await second.server.fetchSockets()
+
+    const dataById = new Map(sockets.map(({ id, data }) => [id, data as unknown]))
+    expect(dataById).toEqual(new Map(sites.map(({ client, name }) => [client.id, { name }])))
   })
 
   it('collects the answers of all clients', async () => {
-    const answers = (await servers[first]!.timeout(10_000).emitWithAck('question')) as number[]
+    const answers = (await first.server.timeout(10_000).emitWithAck('question')) as string[]
 
-    expect(new Set(answers)).toEqual(new Set([first, second, third]))
+    expect(new Set(answers)).toEqual(new Set(['first', 'second', 'third']))
   })
 
   it('lets servers talk to each other', async () => {
     const heard: unknown[] = []
-    servers[second]!.on('news', (...news: unknown[]) => heard.push(news))
-    servers[first]!.serverSideEmit('news', 'text', 1)
-    await expect.poll(() => heard).toEqual([['text', 1]])
+    second.server.on('news', (...news: unknown[]) => heard.push(news))
 
-    for (const at of [second, third]) servers[at]!.on('who', (answer: (at: number) => void) => answer(at))
-    const answers = (await servers[first]!.serverSideEmitWithAck('who')) as number[]
-    expect(new Set(answers)).toEqual(new Set([second, third]))
+    first.server.serverSideEmit('news', 'text', 1)
+    await expect.poll(() => heard).toEqual([['text', 1]])
+  })
+
+  it('collects the answers of the other servers', async () => {
+    for (const { name, server } of [second, third]) server.on('who', (answer: (name: string) => void) => answer(name))
+
+    const answers = (await first.server.serverSideEmitWithAck('who')) as string[]
+
+    expect(new Set(answers)).toEqual(new Set(['second', 'third']))
   })
 
   it('delivers 10 000 broadcasts of one turn to all clients, in order', { tags: 'heavy' }, async () => {
     const numbers = Array.from({ length: 10_000 }, (_, at) => at)
 
-    for (const number of numbers) servers[first]!.emit('number', number)
-    const events = numbers.map((number) => ['number', number])
+    for (const number of numbers) first.server.emit('number', number)
 
-    expect(await eventsFrom(servers[first]!)).toEqual([events, events, events])
+    const events = numbers.map((number) => ['number', number])
+    expect(await eventsFrom(first.server)).toEqual({ first: events, second: events, third: events })
   })
 
   it('disconnects clients of other servers', async () => {
-    const gone = once(clients[third] as never, 'disconnect')
+    const gone = once(third.client as never, 'disconnect')
 
-    servers[first]!.in(idOf(third)).disconnectSockets()
+    first.server.in(idOf(third)).disconnectSockets()
     await gone
 
-    expect(clients.map(({ connected }) => connected)).toEqual([true, true, false])
+    const connected = sites.filter(({ client }) => client.connected)
+    expect(connected.map(({ name }) => name)).toEqual(['first', 'second'])
   })
 })
