@@ -65,9 +65,10 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
+    const ttl = 60_000
+    await map.set('a', 1, { ttl })
 
-    await map.set('a', 1, { ttl: 60_000 })
-    await cluster.advance(59_000)
+    await cluster.advance(ttl - 1_000)
     expect(await map.get('a')).toBe(1)
 
     await cluster.advance(1_250)
@@ -78,8 +79,8 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
-
     await map.set('a', 1)
+
     const leader = await cluster.leader()
     await cluster.kill(leader)
     expect(() => cluster.replica(leader)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
@@ -89,22 +90,24 @@ describe('TestCluster', () => {
     await cluster.restart(leader)
 
     const same = await cluster.replica(leader).create('/map', DistributedMap<string, number>)
-    expect(await same.getAll(['a', 'b'])).toEqual(
-      new Map([
-        ['a', 1],
-        ['b', 2],
-      ]),
-    )
+    expect(await same.getAll(['a', 'b'])).toEqual(new Map(Object.entries({ a: 1, b: 2 })))
+
+    // It runs now, so it cannot be restarted once more.
     await expect(cluster.restart(leader)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+  })
+
+  it('refuses to restart a member that it does not have', async () => {
+    await using cluster = await TestCluster.open({ size: 1, resources })
+
     await expect(cluster.restart(9)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('keeps acknowledged writes when all members are killed', async () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
-
     const clientMap = await client.create('/map', DistributedMap<string, number>)
     await clientMap.set('a', 1)
+
     for (const id of cluster.members) await cluster.kill(id)
     await expect(cluster.leader(1_000)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
@@ -140,11 +143,11 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const one = await cluster.client()
     const other = await cluster.client()
-
     const lock = await one.create('/lock', DistributedLock)
     const handle = await lock.lock()
     const { token } = handle
-    const waiting = (await other.create('/lock', DistributedLock)).lock()
+    const otherLock = await other.create('/lock', DistributedLock)
+    const waiting = otherLock.lock()
 
     cluster.pause(one)
     const next = await cluster.until(waiting)
@@ -164,16 +167,17 @@ describe('TestCluster', () => {
     const one = await cluster.client()
     const other = await cluster.client()
     const lock = await one.create('/lock', DistributedLock)
-
     await lock.lock()
     const second = lock.lock()
-    const waiting = (await other.create('/lock', DistributedLock)).lock()
+    const otherLock = await other.create('/lock', DistributedLock)
+    const waiting = otherLock.lock()
     const rejected = expect(second).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
 
     await cluster.kill(one)
     await cluster.until(rejected)
 
-    expect((await cluster.until(waiting)).token).toBeGreaterThan(0)
+    const handle = await cluster.until(waiting)
+    expect(handle.token).toBeGreaterThan(0)
     await expect(cluster.kill(one)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
@@ -181,8 +185,8 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
     const client = await cluster.client()
     const map = await client.create('/map', DistributedMap<string, number>)
-
     await cluster.kill(1)
+
     const controller = new AbortController()
     const change = map.watch({ signal: controller.signal }).next()
     await cluster.advance(100)
@@ -196,37 +200,36 @@ describe('TestCluster', () => {
       await using cluster = await TestCluster.open({ resources, seed })
       const first = await cluster.leader()
       await cluster.kill(first)
-      return [first, await cluster.leader(), cluster.now()]
+      const second = await cluster.leader()
+      return { first, second, time: cluster.now() }
     }
+
     expect(await run(7)).toEqual(await run(7))
   })
 
   it('runs on real time too', async () => {
     await using cluster = await TestCluster.open({ size: 1, resources, time: 'real', electionTimeout: 60, heartbeatInterval: 20 })
     const client = await cluster.client()
-
     const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1, { ttl: 20 })
+
+    // A real timer may fire a millisecond early.
     const start = cluster.now()
     await cluster.advance(20)
-
     expect(cluster.now() - start).toBeGreaterThanOrEqual(19)
-    await expect(cluster.until(new Promise(() => undefined), 5)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
+    const never = new Promise(() => undefined)
+    await expect(cluster.until(never, 5)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     expect(await cluster.leader()).toBe(1)
   })
 
-  it('refuses invalid options and participants', async () => {
-    await expect(TestCluster.open({ resources, size: 0 })).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'size',
-    })
-    await expect(TestCluster.open({ resources, time: 'none' as never })).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'time',
-    })
-    await expect(TestCluster.open({ resources: [] })).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-      option: 'resources',
-    })
+  it.each([
+    { option: 'size', value: 0 },
+    { option: 'time', value: 'none' },
+    { option: 'resources', value: [] },
+  ])('refuses $value as the option $option', async ({ option, value }) => {
+    const opening = TestCluster.open({ resources, [option]: value })
+
+    await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
   })
 })
