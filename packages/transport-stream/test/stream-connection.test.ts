@@ -3,7 +3,7 @@ import { checksumTable } from '@copycat/utils'
 import type { Logger } from '@copycat/utils'
 import { VirtualContext } from '@copycat/utils/testing'
 import { describe, expect, it } from 'vitest'
-import { FrameKind } from '../src/framing/frame.ts'
+import { batchHeaderBytes, frameHeaderBytes, FrameKind } from '../src/framing/frame.ts'
 import { OutgoingFrames } from '../src/framing/outgoing-frames.ts'
 import { ConnectionLoad } from '../src/connection-load.ts'
 import { ConnectionScheduler } from '../src/connection-scheduler.ts'
@@ -14,21 +14,30 @@ import { StreamConnection } from '../src/stream-connection.ts'
 import type { StreamLimits } from '../src/stream-options.ts'
 import { joined, PipeEnd } from './pipe.ts'
 
+// The defaults of a connection.
+const heartbeatInterval = 1_000
+const handshakeTimeout = 5_000
+const closeTimeout = 1_000
+const frameTimeoutSeconds = 60
+
+/** What precedes the body of a frame that is sent alone. */
+const headerBytes = batchHeaderBytes + frameHeaderBytes
+
 const preface: Preface = {
   minVersion: 2,
   maxVersion: 2,
   flags: 0,
-  heartbeatInterval: 1000,
+  heartbeatInterval,
   maxFrameBytes: 16 * 1024 * 1024,
   transportName: 'pipe/1',
 }
 
 describe('StreamConnection progress', () => {
   it.each([
-    [3_000, 0],
-    [65_000, 0],
-    [65_536, 28],
-  ])('of two messages of %i bytes that arrive in pieces is reported %i times', (size, expected) => {
+    { size: 3_000, expected: 0 },
+    { size: 65_000, expected: 0 },
+    { size: 65_536, expected: 28 },
+  ])('of two messages of $size bytes that arrive in pieces is reported $expected times', ({ size, expected }) => {
     const { context, wire, connection } = single()
     let reports = 0
     connection.onProgress(() => (reports += 1))
@@ -80,7 +89,8 @@ describe('StreamConnection handshake', () => {
   it('disconnects a peer that sends nothing within the handshake timeout (T9)', () => {
     const { context, wire, opened, lines } = single()
     wire.deliver(encodePreface(preface, checksumTable).subarray(0, 20))
-    context.runFor(4_999)
+
+    context.runFor(handshakeTimeout - 1)
     expect(opened).toEqual([])
 
     context.runFor(1)
@@ -89,22 +99,28 @@ describe('StreamConnection handshake', () => {
     expect(context.timerCount).toBe(0)
   })
 
-  it('logs garbage once, and a peer that leaves without sending anything not at all (T7)', () => {
-    const garbage = single()
-    garbage.wire.deliver(new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'))
-    garbage.context.runAll()
-    expect(garbage.lines).toEqual([expect.stringContaining('look like HTTP')])
+  it('logs garbage once (T7)', () => {
+    const { context, wire, lines } = single()
 
-    const scan = single()
-    scan.wire.peer!.end()
-    scan.context.runAll()
-    expect(scan.opened).toEqual([expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })])
-    expect(scan.lines).toEqual([])
+    wire.deliver(new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'))
+    context.runAll()
+
+    expect(lines).toEqual([expect.stringContaining('look like HTTP')])
+  })
+
+  it('logs nothing about a peer that leaves without sending anything (T7)', () => {
+    const { context, wire, opened, lines } = single()
+
+    wire.peer!.end()
+    context.runAll()
+
+    expect(opened).toEqual([expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })])
+    expect(lines).toEqual([])
   })
 
   it('uses the smaller of both limits for messages', async () => {
-    const { context, client } = pair({}, { maxFrameBytes: 2000 })
-    context.runAll()
+    const { context, client } = openPair({ serverLimits: { maxFrameBytes: 2000 } })
+
     expect(() => client.send(1, [new Uint8Array(2001)])).toThrow(
       expect.objectContaining({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' }),
     )
@@ -117,10 +133,9 @@ describe('StreamConnection handshake', () => {
 
 describe('StreamConnection', () => {
   it('sends all messages of one turn in one write', () => {
-    const { context, client, clientWire } = pair()
-
-    context.runAll()
+    const { context, client, clientWire } = openPair()
     clientWire.written.length = 0
+
     for (let count = 0; count < 100; count++) client.send(1, [new Uint8Array(10)])
     context.runAll()
 
@@ -131,9 +146,9 @@ describe('StreamConnection', () => {
     const { context, client, server, clientWire, serverWire } = pair()
     clientWire.chunkBytes = 1
     serverWire.chunkBytes = 1
-
     context.runAll()
     server.handle(1, (body, respond) => respond?.([body.slice()]))
+
     const answer = client.request(1, [new Uint8Array([1, 2, 3])], { timeout: 1000 })
     context.runAll()
 
@@ -141,23 +156,22 @@ describe('StreamConnection', () => {
   })
 
   it('needs only one timer for any number of requests', () => {
-    const { context, client } = pair()
+    const { context, client } = openPair()
 
-    context.runAll()
     for (let count = 0; count < 100; count++) client.request(1, [], { timeout: 10 + count }).catch(() => {})
 
+    // One for each end of the connection.
     expect(context.timerCount).toBe(2)
   })
 
   it.each([
-    ['a flipped bit', (batch: Uint8Array) => batch.with(20, batch[20]! ^ 1), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
+    ['a flipped bit', (batch: Uint8Array) => batch.with(headerBytes, batch[headerBytes]! ^ 1), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
     ['a claim of 4 GiB', (batch: Uint8Array) => batch.with(7, 0xff), 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE'],
     ['an unknown kind', () => frame(200 as FrameKind), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
   ])('ends at %s, with one line and every request failed (T6, T7, T8)', async (_, damage, code) => {
-    const { context, client, clientWire, lines, closed } = pair()
-
-    context.runAll()
+    const { context, client, clientWire, lines, closed } = openPair()
     const failed = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error)
+
     clientWire.deliver(damage(message(1, 'hello')))
     context.runAll()
 
@@ -167,33 +181,31 @@ describe('StreamConnection', () => {
   })
 
   it('distinguishes requests that were never sent from those that may have been', async () => {
-    const { context, client, clientWire } = pair()
-
-    context.runAll()
+    const { context, client, clientWire } = openPair()
     clientWire.isStuck = true
-    const first = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
+
+    const written = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
     context.runAll()
 
-    const second = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
+    const queued = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error.outcome)
     context.runAll()
+
     clientWire.break(new Error('reset'))
     context.runAll()
 
-    expect(await first).toBe('unknown')
-    expect(await second).toBe('not-applied')
+    expect(await written).toBe('unknown')
+    expect(await queued).toBe('not-applied')
   })
 
   it('disconnects a peer that does not read, and never queues more than the limit (T5)', () => {
-    const { context, client, clientWire, closed } = pair()
-
-    context.runAll()
+    const { context, client, clientWire, closed } = openPair()
     clientWire.isStuck = true
 
     let sent = 0
     while (client.isOpen) {
       client.send(1, [new Uint8Array(100_000)])
       context.runAll()
-      sent += 100_020
+      sent += headerBytes + 100_000
     }
 
     context.runAll()
@@ -203,9 +215,7 @@ describe('StreamConnection', () => {
   })
 
   it('reads received bytes after a pause before it checks timeouts and heartbeats', async () => {
-    const { context, client, server, clientWire } = pair()
-
-    context.runAll()
+    const { context, client, server, clientWire } = openPair()
     server.handle(1, (_, respond) => respond?.([]))
     const answer = client.request(1, [], { timeout: 500 })
 
@@ -223,17 +233,16 @@ describe('StreamConnection', () => {
   })
 
   it('completes close even if the peer does not react', () => {
-    const { context, client, clientWire, closed } = pair()
-    context.runAll()
+    const { context, client, clientWire, closed } = openPair()
     clientWire.isStuck = true
-
     client.send(1, [new Uint8Array(1000)])
     context.runAll()
+
     client.close()
-    context.runFor(999)
+    context.runFor(closeTimeout - 1)
     expect(closed).toEqual([])
 
-    context.runFor(1001)
+    context.runFor(closeTimeout + 1)
     expect(closed).toEqual([{}])
     expect(context.timerCount).toBe(0)
   })
@@ -250,14 +259,12 @@ describe('StreamConnection heartbeat', () => {
   })
 
   it('notices within four intervals that a peer has vanished, although sending succeeds (T2)', () => {
-    const { context, wire, connection, opened, lines } = single()
-    wire.deliver(encodePreface(preface, checksumTable))
-    context.runAll()
+    const { context, connection, opened, lines } = openSingle()
     expect(opened).toEqual([undefined])
 
     const closed: CloseReason[] = []
     connection.onClose((reason) => closed.push(reason))
-    for (let step = 0; step < 40; step++) {
+    for (let elapsed = 0; elapsed < 4 * heartbeatInterval; elapsed += 100) {
       connection.send(1, [new Uint8Array(100)])
       context.runFor(100)
     }
@@ -268,9 +275,7 @@ describe('StreamConnection heartbeat', () => {
   })
 
   it('keeps a peer that is still reading a large message, and disconnects one that has stopped (T11)', () => {
-    const { context, wire, connection } = single()
-    wire.deliver(encodePreface(preface, checksumTable))
-    context.runAll()
+    const { context, wire, connection } = openSingle()
     wire.isStuck = true
     connection.send(1, [new Uint8Array(8_000_000)])
 
@@ -280,18 +285,15 @@ describe('StreamConnection heartbeat', () => {
     }
     expect(connection.isOpen).toBe(true)
 
-    context.runFor(4000)
+    context.runFor(4 * heartbeatInterval)
     expect(connection.isOpen).toBe(false)
   })
 
   it('ends a connection whose frame arrives too slowly (T9)', () => {
-    const { context, wire, connection, lines } = single()
-
-    wire.deliver(encodePreface(preface, checksumTable))
-    context.runAll()
+    const { context, wire, connection, lines } = openSingle()
 
     const slow = message(1, 'a long text, byte by byte'.repeat(3))
-    for (let second = 0; second < 62 && connection.isOpen; second++) {
+    for (let second = 0; second < frameTimeoutSeconds + 2 && connection.isOpen; second++) {
       wire.deliver(slow.subarray(second, second + 1))
       context.runFor(1000)
     }
@@ -301,10 +303,7 @@ describe('StreamConnection heartbeat', () => {
   })
 
   it('answers a flood of pings with one pong per write', () => {
-    const { context, wire, connection } = single()
-
-    wire.deliver(encodePreface(preface, checksumTable))
-    context.runAll()
+    const { context, wire, connection } = openSingle()
     wire.isStuck = true
     connection.send(1, [])
     context.runAll()
@@ -316,7 +315,7 @@ describe('StreamConnection heartbeat', () => {
     wire.drain()
     context.runAll()
 
-    expect(wire.written.slice(before).map(({ length }) => length)).toEqual([20])
+    expect(wire.written.slice(before).map(({ length }) => length)).toEqual([headerBytes])
   })
 })
 
@@ -358,9 +357,8 @@ describe('StreamConnection of a server', () => {
     modest.deliver(requests({ first: 0, count: 2 }))
     context.runAll()
 
-    expect(handled.filter((name) => name.startsWith('a') && name !== 'a8')).toEqual(
-      Array.from({ length: 8 }, (_, at) => `a${at}`),
-    )
+    const ofGreedy = handled.filter((name) => name.startsWith('a') && name !== 'a8')
+    expect(ofGreedy).toEqual(['a0', 'a1', 'a2', 'a3', 'a4', 'a5', 'a6', 'a7'])
     // After the first turn, each client has its turn.
     expect(handled.indexOf('b1')).toBeLessThan(7)
     expect(handled).toHaveLength(11)
@@ -387,24 +385,28 @@ function single(limits: StreamLimits = {}): Single {
   return { context, wire, connection, opened, lines }
 }
 
+/** Like `single`, after the handshake. */
+function openSingle(): Single {
+  const fixture = single()
+  fixture.wire.deliver(encodePreface(preface, checksumTable))
+  fixture.context.runAll()
+  return fixture
+}
+
+/** Like `pair`, after the handshake. */
+function openPair({ serverLimits }: { serverLimits?: StreamLimits } = {}) {
+  const fixture = pair(serverLimits)
+  fixture.context.runAll()
+  return fixture
+}
+
 /** Two connections with a pipe between them. */
-function pair(
-  clientLimits: StreamLimits = {},
-  serverLimits: StreamLimits = {},
-): {
-  context: VirtualContext
-  client: StreamConnection
-  server: StreamConnection
-  clientWire: PipeEnd
-  serverWire: PipeEnd
-  lines: string[]
-  closed: CloseReason[]
-} {
+function pair(serverLimits: StreamLimits = {}) {
   const context = new VirtualContext()
   const [clientWire, serverWire] = PipeEnd.pair(context)
   const lines: string[] = []
   const options = { context, logger: collector(lines), transportName: 'pipe/1' }
-  const client = new StreamConnection(clientWire, { ...options, ...clientLimits })
+  const client = new StreamConnection(clientWire, options)
   const server = new StreamConnection(serverWire, { ...options, ...serverLimits })
 
   const closed: CloseReason[] = []

@@ -53,12 +53,30 @@ class Pipes extends StreamTransport {
   }
 }
 
+const secrets = { members: ['the secret of the members'] }
+
+/** Lets a stream write its preface, and runs `action` in place of writing its proof of the secret. */
+function insteadOfProof(stream: ByteStream, action: () => void): void {
+  const write = stream.write.bind(stream)
+  vi.spyOn(stream, 'write')
+    .mockImplementationOnce(write)
+    .mockImplementationOnce(() => {
+      queueMicrotask(action)
+      return true
+    })
+}
+
+/** An address that accepts streams and never answers. */
+function silentAddress(hub: PipeHub): Address {
+  return { host: 'here', port: hub.bind(0, () => {}) }
+}
+
 describe('StreamTransport', () => {
   testTransport({
     test: { describe, it },
     create: async () => {
       const hub = new PipeHub()
-      const unreachable = { host: 'here', port: hub.bind(0, () => {}) }
+      const unreachable = silentAddress(hub)
       return {
         server: new Pipes(hub),
         client: new Pipes(hub),
@@ -75,23 +93,14 @@ describe('StreamTransport', () => {
     const hub = new PipeHub()
     const warn = vi.fn<(line: string) => void>()
     const debug = vi.fn<(line: string) => void>()
-    const secrets = { members: ['s'.repeat(32)] }
     const server = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug, warn, error: warn } })
     const client = new Pipes(hub, { secrets })
-
     for (const transport of [client, server]) onTestFinished(() => transport.close())
     const { address } = await server.listen({ host: 'here', port: 0 }, () => {})
+
     const attempt = new AbortController()
     const connecting = client.connect(address, { signal: attempt.signal })
-
-    const stream = client.dialed[0]!
-    const write = stream.write.bind(stream)
-    vi.spyOn(stream, 'write')
-      .mockImplementationOnce(write)
-      .mockImplementationOnce(() => {
-        queueMicrotask(() => attempt.abort())
-        return true
-      })
+    insteadOfProof(client.dialed[0]!, () => attempt.abort())
 
     await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
     await vi.waitFor(() => expect(debug).toHaveBeenCalledWith(expect.stringContaining('during the handshake')))
@@ -101,22 +110,13 @@ describe('StreamTransport', () => {
   it('does not warn of a server that closes before it has proved its secret', async () => {
     const hub = new PipeHub()
     const warn = vi.fn<(line: string) => void>()
-    const secrets = { members: ['s'.repeat(32)] }
     const server = new Pipes(hub, { secrets })
     const client = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug() {}, warn, error: warn } })
-
     for (const transport of [client, server]) onTestFinished(() => transport.close())
     const listener = await server.listen({ host: 'here', port: 0 }, () => {})
 
     const connecting = client.connect(listener.address)
-    const stream = client.dialed[0]!
-    const write = stream.write.bind(stream)
-    vi.spyOn(stream, 'write')
-      .mockImplementationOnce(write)
-      .mockImplementationOnce(() => {
-        queueMicrotask(() => void listener.close())
-        return true
-      })
+    insteadOfProof(client.dialed[0]!, () => void listener.close())
 
     await expect(connecting).rejects.toThrow('the peer ended the connection during the handshake')
     expect(warn).not.toHaveBeenCalled()
@@ -125,7 +125,8 @@ describe('StreamTransport', () => {
   it('destroys a stream that opens after the timeout', async () => {
     const hub = new PipeHub()
     const { transport, open } = gatedTransport(hub)
-    const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 10 })
+
+    const connecting = transport.connect(silentAddress(hub), { timeout: 10 })
     await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' })
 
     const destroy = vi.spyOn(transport.dialed[0]!, 'destroy')
@@ -139,12 +140,14 @@ describe('StreamTransport', () => {
     const context = new VirtualContext()
     const { transport, open } = gatedTransport(hub, { context, insecure: true })
     const failed = vi.fn<(error: unknown) => void>()
-    const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 1_000 }).catch(failed)
-    context.runFor(900)
+    const timeout = 1_000
+
+    const connecting = transport.connect(silentAddress(hub), { timeout }).catch(failed)
+    context.runFor(0.9 * timeout)
 
     open()
     await setImmediate()
-    context.runFor(999)
+    context.runFor(timeout - 1)
     await setImmediate()
     expect(failed).not.toHaveBeenCalled()
 
@@ -168,7 +171,6 @@ describe('StreamTransport', () => {
 })
 
 describe('A subclass of StreamTransport', () => {
-  const secrets = { members: ['the secret of the members'] }
   const address = { host: '127.0.0.1', port: 7 }
 
   async function startListening(options: StreamTransportOptions): Promise<{ server: Pipes; client: Pipes }> {
@@ -181,13 +183,19 @@ describe('A subclass of StreamTransport', () => {
     return { server, client }
   }
 
+  it('refuses to listen on a public address without a secret', async () => {
+    const { server } = await startListening({})
+
+    await expect(server.listen({ host: 'public', port: 8 }, () => {})).rejects.toMatchObject({ option: 'secrets' })
+  })
+
   it('lets in no peer of unknown origin unless it reports an identity', async () => {
     const { server, client } = await startListening({})
-    await expect(server.listen({ host: 'public', port: 8 }, () => {})).rejects.toMatchObject({ option: 'secrets' })
     await expect(client.connect(address)).rejects.toThrow('requires a secret')
 
     server.reported = { identity: { role: 'client', name: 'shop' } }
-    expect((await client.connect(address)).isOpen).toBe(true)
+    const connection = await client.connect(address)
+    expect(connection.isOpen).toBe(true)
   })
 
   it('does not take a listener with the identity of a client for a member', async () => {
@@ -200,8 +208,8 @@ describe('A subclass of StreamTransport', () => {
   it('accepts a secret only if both ends report the same channel binding', async () => {
     const { server, client } = await startListening({ secrets })
     server.reported = client.reported = { channelBinding: new Uint8Array(32).fill(1) }
-
     await client.connect(address)
+
     client.reported = { channelBinding: new Uint8Array(32).fill(2) }
 
     await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
@@ -238,24 +246,27 @@ describe('A subclass of StreamTransport', () => {
 
   it('survives an incoming stream that throws on the first write, and frees its place', async () => {
     const { server, client } = await startListening({ secrets, maxConnections: 1 })
+
     server.onIncoming = throwOnNextWrite
     await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
 
     server.onIncoming = () => {}
-    expect((await client.connect(address)).isOpen).toBe(true)
+    const connection = await client.connect(address)
+    expect(connection.isOpen).toBe(true)
   })
 
   it('survives an incoming stream without an address, like that of a socket which was reset', async () => {
     const { server, client } = await startListening({ secrets })
     server.onIncoming = (stream) => Object.defineProperty(stream, 'remoteAddress', { value: undefined })
 
-    expect((await client.connect(address)).isOpen).toBe(true)
+    const connection = await client.connect(address)
+    expect(connection.isOpen).toBe(true)
   })
 
   it('reads from a Duplex that its own handshake has left paused', async () => {
     const duplex = new PassThrough().pause()
-
     duplex.write(Uint8Array.of(7))
+
     const onData = vi.fn()
     new DuplexByteStream(duplex, 'a peer').onData(onData)
 
@@ -277,13 +288,12 @@ describe('A subclass of StreamTransport', () => {
       create: async () => ({ ...pipeSetup(), createTransport: (options) => make(hub, options) }),
     })
 
-    await expect(cases.get('a peer without a secret is rejected even if only members have one')!()).rejects.toThrow(
-      'expected a rejection',
-    )
+    const runCase = cases.get('a peer without a secret is rejected even if only members have one')!
+    await expect(runCase()).rejects.toThrow('expected a rejection')
   })
 })
 
-/** A transport whose `dial` and `bind` wait until the returned function is called. */
+/** A transport whose `dial` and `bind` wait until `open` is called. */
 function gatedTransport(hub: PipeHub, options?: StreamTransportOptions): { transport: Pipes; open: () => void } {
   const transport = new Pipes(hub, options)
   let open!: () => void

@@ -17,6 +17,12 @@ interface Frame {
 }
 
 const maxFrameBytes = 1_000_000
+const frameError = /^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/
+
+// Offsets in the header of a batch, and in that of a frame, which begins with its length.
+const batchLengthOffset = 4
+const kindOffset = 4
+const reservedOffset = 5
 
 const frames: fc.Arbitrary<readonly Frame[]> = fc.array(
   fc.record({
@@ -35,7 +41,7 @@ const frames: fc.Arbitrary<readonly Frame[]> = fc.array(
 const cuts = fc.array(fc.integer({ min: 0, max: 12_000 }), { maxLength: 4 })
 
 /** Start of the second frame in a batch of two frames with bodies of five bytes. */
-const second = batchHeaderBytes + frameHeaderBytes + 5
+const secondFrame = batchHeaderBytes + frameHeaderBytes + 5
 
 describe('frames', () => {
   const goldenFrames: readonly Frame[] = [
@@ -48,11 +54,11 @@ describe('frames', () => {
   ]
 
   it('have the bytes of the golden file', () => {
-    expectGoldenBytes('frames', encode(goldenFrames, [1], Infinity))
+    expectGoldenBytes('frames', encode(goldenFrames, { partCuts: [1] }))
   })
 
   it('are read from the golden file', () => {
-    expect(told(decode(golden('frames'), [5]))).toEqual(told(goldenFrames))
+    expect(asText(decode(golden('frames'), [5]))).toEqual(asText(goldenFrames))
   })
 
   it('are decoded correctly for any parts, portions and chunks (T10)', () => {
@@ -62,13 +68,12 @@ describe('frames', () => {
       fc.integer({ min: 1, max: 50_000 }),
       fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1 }),
       (sent, partCuts, portion, chunkSizes) => {
-        const wire = encode(sent, partCuts, portion)
-
+        const wire = encode(sent, { partCuts, portion })
         const frameBytes = sent.reduce((sum, { body }) => sum + frameHeaderBytes + body.length, 0)
 
         expect(wire.length).toBeGreaterThanOrEqual(frameBytes + batchHeaderBytes)
         expect(wire.length).toBeLessThanOrEqual(frameBytes + batchHeaderBytes * sent.length)
-        expect(told(decode(wire, chunkSizes))).toEqual(told(sent))
+        expect(asText(decode(wire, chunkSizes))).toEqual(asText(sent))
       },
     )
 
@@ -77,17 +82,17 @@ describe('frames', () => {
 
   it('are decoded correctly byte by byte, and in one chunk (T10)', () => {
     const property = fc.property(frames, (sent) => {
-      const wire = encode(sent, [7], Infinity)
+      const wire = encode(sent, { partCuts: [7] })
 
-      expect(told(decode(wire, [1]))).toEqual(told(sent))
-      expect(told(decode(wire, [wire.length]))).toEqual(told(sent))
+      expect(asText(decode(wire, [1]))).toEqual(asText(sent))
+      expect(asText(decode(wire, [wire.length]))).toEqual(asText(sent))
     })
 
     fc.assert(property, { numRuns: runCount(20) })
   })
 
   it('are views of a chunk if they lie in one', () => {
-    const wire = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(100) }], [], Infinity)
+    const wire = encode([messageOf({ bodyBytes: 100 })])
     const buffers: ArrayBufferLike[] = []
 
     new FrameDecoder(checksumTable, maxFrameBytes, (_, __, ___, body) => buffers.push(body.buffer)).decode(wire)
@@ -97,24 +102,20 @@ describe('frames', () => {
 
   it('are never delivered with a flipped bit, and end the stream (T8)', () => {
     const sent: Frame = { kind: FrameKind.message, type: 7, correlation: 0, body: new Uint8Array([1, 2, 3, 4, 5]) }
-    const wire = encode([sent, { ...sent, type: 8 }], [], Infinity)
+    const wire = encode([sent, { ...sent, type: 8 }])
+
     for (let bit = 0; bit < wire.length * 8; bit++) {
       const corrupt = wire.slice()
       corrupt[bit >> 3]! ^= 1 << (bit & 7)
       const seen: unknown[] = []
       const decoder = new FrameDecoder(checksumTable, maxFrameBytes, (...frame) => seen.push(frame))
 
-      let error: unknown
-      try {
-        decoder.decode(corrupt)
-      } catch (thrown) {
-        error = thrown
-      }
+      const code = errorCodeOf(corrupt, decoder)
 
       expect(seen).toEqual([])
       // If the length has grown, the decoder waits for the rest. The timeout for frames ends this.
-      if (error === undefined) expect(decoder.partialBytes).toBeGreaterThan(0)
-      else expect((error as { code: string }).code).toMatch(/^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/)
+      if (code === undefined) expect(decoder.partialBytes).toBeGreaterThan(0)
+      else expect(code).toMatch(frameError)
     }
   })
 
@@ -124,17 +125,17 @@ describe('frames', () => {
       fc.uint8Array({ minLength: batchHeaderBytes, maxLength: 200 }),
       fc.integer({ min: 1, max: 300 }),
       (sent, garbage, size) => {
-        const wire = joined([encode(sent, [], Infinity), garbage])
+        const wire = joined([encode(sent), garbage])
         const seen: Frame[] = []
-        const decoder = collect(seen)
+        const decoder = decoderInto(seen)
 
         try {
           for (let at = 0; at < wire.length; at += size) decoder.decode(wire.subarray(at, at + size))
         } catch (error) {
-          expect((error as { code: string }).code).toMatch(/^COPYCAT_TRANSPORT_FRAME_(INVALID|TOO_LARGE)$/)
+          expect((error as { code: string }).code).toMatch(frameError)
         }
 
-        expect(told(seen)).toEqual(told(sent))
+        expect(asText(seen)).toEqual(asText(sent))
       },
     )
 
@@ -143,79 +144,72 @@ describe('frames', () => {
 
   it('are refused at the header if they announce 4 GiB, before memory is allocated (T6)', () => {
     const header = new Uint8Array(batchHeaderBytes)
-
-    new DataView(header.buffer).setUint32(4, 0xffffffff, true)
+    new DataView(header.buffer).setUint32(batchLengthOffset, 0xffffffff, true)
     const decoder = new FrameDecoder(checksumTable, maxFrameBytes, () => {})
-    decoder.decode(header.subarray(0, 7))
 
-    expect(() => decoder.decode(header.subarray(7))).toThrow(
-      expect.objectContaining({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' }),
-    )
+    decoder.decode(header.subarray(0, -1))
+
+    expect(errorCodeOf(header.subarray(-1), decoder)).toBe('COPYCAT_TRANSPORT_FRAME_TOO_LARGE')
   })
 
   it('are refused at the header if their batch is too large, and accepted up to the limit (T6)', () => {
-    const largest = encode(
-      [{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(maxFrameBytes) }],
-      [],
-      Infinity,
-    )
+    const largest = encode([messageOf({ bodyBytes: maxFrameBytes })])
     expect(decode(largest, [65_536])).toHaveLength(1)
 
     const header = largest.slice(0, batchHeaderBytes)
-    new DataView(header.buffer).setUint32(4, frameHeaderBytes + maxFrameBytes + 1, true)
-    expect(refusal(header)).toBe('COPYCAT_TRANSPORT_FRAME_TOO_LARGE')
+    new DataView(header.buffer).setUint32(batchLengthOffset, frameHeaderBytes + maxFrameBytes + 1, true)
+    expect(errorCodeOf(header)).toBe('COPYCAT_TRANSPORT_FRAME_TOO_LARGE')
   })
 
   it.each<[string, (batch: Uint8Array, view: DataView) => void]>([
-    ['is longer than its batch', (_, view) => view.setUint32(second, 6, true)],
-    ['claims 4 GiB', (_, view) => view.setUint32(second, 0xffffffff, true)],
-    ['is of kind 0', (batch) => batch.set([0], second + 4)],
-    ['is of kind 7', (batch) => batch.set([7], second + 4)],
-    ['has its reserved byte set', (batch) => batch.set([1], second + 5)],
+    ['is longer than its batch', (_, view) => view.setUint32(secondFrame, 6, true)],
+    ['claims 4 GiB', (_, view) => view.setUint32(secondFrame, 0xffffffff, true)],
+    ['is of kind 0', (batch) => batch.set([0], secondFrame + kindOffset)],
+    ['is of kind 7', (batch) => batch.set([7], secondFrame + kindOffset)],
+    ['has its reserved byte set', (batch) => batch.set([1], secondFrame + reservedOffset)],
   ])('are delivered before a frame that %s, which ends the stream although the checksum is correct (T7)', (_, change) => {
-    const batch = encode(
-      [1, 2].map((type) => ({ kind: FrameKind.message, type, correlation: 0, body: new Uint8Array(5) })),
-      [],
-      Infinity,
-    )
-
+    const batch = encode([1, 2].map((type) => messageOf({ type, bodyBytes: 5 })))
     change(batch, new DataView(batch.buffer))
     const seen: Frame[] = []
 
-    expect(refusal(withChecksum(batch), collect(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
+    expect(errorCodeOf(withChecksum(batch), decoderInto(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
     expect(seen.map(({ type }) => type)).toEqual([1])
   })
 
   it('are delivered before a rest that is shorter than a header, which ends the stream (T7)', () => {
-    const batch = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(16) }], [], Infinity)
-
-    new DataView(batch.buffer).setUint32(batchHeaderBytes, 5, true)
+    const claimedBytes = 5
+    const restBytes = frameHeaderBytes - 1
+    const batch = encode([messageOf({ bodyBytes: claimedBytes + restBytes })])
+    new DataView(batch.buffer).setUint32(batchHeaderBytes, claimedBytes, true)
     const seen: Frame[] = []
 
-    expect(refusal(withChecksum(batch), collect(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
-    expect(seen.map(({ body }) => body.length)).toEqual([5])
+    expect(errorCodeOf(withChecksum(batch), decoderInto(seen))).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
+    expect(seen.map(({ body }) => body.length)).toEqual([claimedBytes])
   })
 
   it('end the stream if they are too large, also within a batch of allowed size (T6)', () => {
-    const frame = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(1025) }], [], Infinity)
+    const limit = 1024
+    const batch = encode([messageOf({ bodyBytes: limit + 1 })])
     const seen: unknown[] = []
+    const decoder = new FrameDecoder(checksumTable, limit, (...frame) => seen.push(frame))
 
-    expect(refusal(frame, new FrameDecoder(checksumTable, 1024, (...all) => seen.push(all)))).toBe(
-      'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
-    )
+    expect(errorCodeOf(batch, decoder)).toBe('COPYCAT_TRANSPORT_FRAME_TOO_LARGE')
     expect(seen).toEqual([])
   })
 
-  it.each([0, 11])('end the stream at the header of a batch of %d bytes, which is too short for a frame (T7)', (bytes) => {
-    const header = new Uint8Array(batchHeaderBytes)
-    header[4] = bytes
+  it.each([0, frameHeaderBytes - 1])(
+    'end the stream at the header of a batch of %d bytes, which is too short for a frame (T7)',
+    (bytes) => {
+      const header = new Uint8Array(batchHeaderBytes)
+      header[batchLengthOffset] = bytes
 
-    expect(refusal(header)).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
-  })
+      expect(errorCodeOf(header)).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
+    },
+  )
 
   it('are delivered one at a time if each pauses the decoder, in the same order and for any chunks', () => {
     const property = fc.property(frames, fc.integer({ min: 1, max: 50_000 }), (sent, size) => {
-      const wire = encode(sent, [], Infinity)
+      const wire = encode(sent)
       const seen: Frame[] = []
       const decoder: FrameDecoder = new FrameDecoder(checksumTable, maxFrameBytes, (kind, type, correlation, body) => {
         expect(decoder.isPaused).toBe(false)
@@ -228,19 +222,14 @@ describe('frames', () => {
         while (decoder.isPaused) decoder.resume()
       }
 
-      expect(told(seen)).toEqual(told(sent))
+      expect(asText(seen)).toEqual(asText(sent))
     })
 
     fc.assert(property)
   })
 
   it('are dropped after stop, also within a chunk', () => {
-    const wire = encode(
-      Array.from({ length: 5 }, () => ({ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(3) })),
-      [],
-      Infinity,
-    )
-
+    const wire = encode(Array.from({ length: 5 }, () => messageOf({ bodyBytes: 3 })))
     let count = 0
     const decoder: FrameDecoder = new FrameDecoder(checksumTable, maxFrameBytes, () => {
       count += 1
@@ -259,7 +248,7 @@ describe('OutgoingFrames', () => {
   it('puts the small frames of a turn into one piece', () => {
     const outgoing = new OutgoingFrames(checksumTable)
 
-    for (let count = 0; count < 10; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(30)], 30)
+    for (let count = 0; count < 10; count++) add(outgoing, messageOf({ bodyBytes: 30 }))
 
     expect(outgoing.bytes).toBe(batchHeaderBytes + 10 * (frameHeaderBytes + 30))
     expect(outgoing.take(Infinity)).toHaveLength(1)
@@ -272,10 +261,9 @@ describe('OutgoingFrames', () => {
       sums += 1
       return checksumTable(bytes, seed)
     }
-
     const outgoing = new OutgoingFrames(checksum)
 
-    for (let count = 0; count < 100; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(30)], 30)
+    for (let count = 0; count < 100; count++) add(outgoing, messageOf({ bodyBytes: 30 }))
     const wire = joined(outgoing.take(Infinity))
     expect(sums).toBe(1)
 
@@ -287,19 +275,21 @@ describe('OutgoingFrames', () => {
 
   it('begins a new batch when one is full, and puts a larger frame into its own batch', () => {
     const bodyBytes = 1000
-    const fit = Math.floor(maxBatchBytes / (frameHeaderBytes + bodyBytes))
+    const smallFrameBytes = frameHeaderBytes + bodyBytes
+    const framesPerBatch = Math.floor(maxBatchBytes / smallFrameBytes)
+    const parts = Array.from({ length: 100 }, () => new Uint8Array(bodyBytes))
+    const largeBodyBytes = parts.length * bodyBytes
     const outgoing = new OutgoingFrames(checksumTable)
 
-    for (let count = 0; count < fit + 1; count++) outgoing.add(FrameKind.message, 1, 0, [new Uint8Array(bodyBytes)], bodyBytes)
-    const parts = Array.from({ length: 100 }, () => new Uint8Array(bodyBytes))
-    outgoing.add(FrameKind.message, 2, 0, parts, 100 * bodyBytes)
+    for (let count = 0; count < framesPerBatch + 1; count++) add(outgoing, messageOf({ bodyBytes }))
+    outgoing.add(FrameKind.message, 2, 0, parts, largeBodyBytes)
     outgoing.add(FrameKind.message, 3, 0, [], 0)
-    const frame = frameHeaderBytes + bodyBytes
 
-    expect(batchLengths(joined(outgoing.take(Infinity)))).toEqual([
-      fit * frame,
-      frame,
-      frameHeaderBytes + 100 * bodyBytes,
+    const lengths = batchLengths(joined(outgoing.take(Infinity)))
+    expect(lengths).toEqual([
+      framesPerBatch * smallFrameBytes,
+      smallFrameBytes,
+      frameHeaderBytes + largeBodyBytes,
       frameHeaderBytes,
     ])
   })
@@ -310,7 +300,8 @@ describe('OutgoingFrames', () => {
 
     outgoing.add(FrameKind.message, 1, 0, [part], part.length)
 
-    expect(outgoing.take(Infinity)[1]).toBe(part)
+    const [, body] = outgoing.take(Infinity)
+    expect(body).toBe(part)
   })
 
   it('puts a ping before frames that are still queued, and never into one that is partly sent (T11)', () => {
@@ -321,8 +312,8 @@ describe('OutgoingFrames', () => {
       (sent, partCuts, portions) => {
         const outgoing = new OutgoingFrames(checksumTable)
         const bodies = sent.filter(({ kind }) => kind !== FrameKind.ping)
-
         for (const frame of bodies) add(outgoing, frame, partCuts)
+
         const wire: Uint8Array[] = []
         for (const portion of portions) {
           outgoing.addUrgent(FrameKind.ping)
@@ -332,7 +323,7 @@ describe('OutgoingFrames', () => {
         wire.push(...outgoing.take(Infinity))
         const seen = decode(joined(wire), [1000])
 
-        expect(told(seen.filter(({ kind }) => kind !== FrameKind.ping))).toEqual(told(bodies))
+        expect(asText(seen.filter(({ kind }) => kind !== FrameKind.ping))).toEqual(asText(bodies))
         expect(seen).toHaveLength(bodies.length + portions.length)
         if (portions.length > 0) expect(seen[0]!.kind).toBe(FrameKind.ping)
       },
@@ -343,7 +334,6 @@ describe('OutgoingFrames', () => {
 
   it('never writes to bytes that it has returned', () => {
     const outgoing = new OutgoingFrames(checksumTable)
-
     outgoing.add(FrameKind.message, 1, 0, [new Uint8Array([1])], 1)
     const first = outgoing.take(Infinity)
     const before = joined(first)
@@ -357,15 +347,27 @@ describe('OutgoingFrames', () => {
   })
 })
 
-function encode(sent: readonly Frame[], partCuts: readonly number[], portion: number): Uint8Array {
+function messageOf({ type = 1, bodyBytes }: { type?: number; bodyBytes: number }): Frame {
+  return { kind: FrameKind.message, type, correlation: 0, body: new Uint8Array(bodyBytes) }
+}
+
+interface Splitting {
+  /** The offsets at which each body is cut into parts. */
+  readonly partCuts?: readonly number[]
+  /** How many bytes are taken at a time. */
+  readonly portion?: number
+}
+
+function encode(sent: readonly Frame[], { partCuts = [], portion = Infinity }: Splitting = {}): Uint8Array {
   const outgoing = new OutgoingFrames(checksumTable)
   for (const frame of sent) add(outgoing, frame, partCuts)
+
   const taken: Uint8Array[] = []
   while (outgoing.bytes > 0) taken.push(...outgoing.take(portion))
   return joined(taken)
 }
 
-function add(outgoing: OutgoingFrames, { kind, type, correlation, body }: Frame, partCuts: readonly number[]): void {
+function add(outgoing: OutgoingFrames, { kind, type, correlation, body }: Frame, partCuts: readonly number[] = []): void {
   const ends = [0, ...partCuts.filter((cut) => cut < body.length).sort((a, b) => a - b), body.length]
   const parts = ends.slice(1).map((end, place) => body.subarray(ends[place], end))
   outgoing.add(kind, type, correlation, parts, body.length)
@@ -373,7 +375,7 @@ function add(outgoing: OutgoingFrames, { kind, type, correlation, body }: Frame,
 
 function decode(wire: Uint8Array, chunkSizes: readonly number[]): Frame[] {
   const seen: Frame[] = []
-  const decoder = collect(seen)
+  const decoder = decoderInto(seen)
 
   for (let at = 0, count = 0; at < wire.length; count++) {
     const size = chunkSizes[count % chunkSizes.length]!
@@ -387,7 +389,7 @@ function decode(wire: Uint8Array, chunkSizes: readonly number[]): Frame[] {
 }
 
 /** The code of the error with which `bytes` end the stream. */
-function refusal(bytes: Uint8Array, decoder: FrameDecoder = collect([])): string | undefined {
+function errorCodeOf(bytes: Uint8Array, decoder: FrameDecoder = decoderInto([])): string | undefined {
   try {
     decoder.decode(bytes)
     return undefined
@@ -406,16 +408,22 @@ function withChecksum(batch: Uint8Array): Uint8Array {
 function batchLengths(wire: Uint8Array): number[] {
   const lengths: number[] = []
   const view = new DataView(wire.buffer)
-  for (let at = 0; at < wire.length; at += batchHeaderBytes + lengths.at(-1)!) lengths.push(view.getUint32(at + 4, true))
+
+  for (let at = 0; at < wire.length;) {
+    const length = view.getUint32(at + batchLengthOffset, true)
+    lengths.push(length)
+    at += batchHeaderBytes + length
+  }
+
   return lengths
 }
 
 /** Frames as strings, which are quick to compare. */
-function told(of: readonly Frame[]): string[] {
+function asText(of: readonly Frame[]): string[] {
   return of.map(({ kind, type, correlation, body }) => `${kind} ${type} ${correlation} ${Buffer.from(body).toString('latin1')}`)
 }
 
-function collect(seen: Frame[]): FrameDecoder {
+function decoderInto(seen: Frame[]): FrameDecoder {
   return new FrameDecoder(checksumTable, maxFrameBytes, (kind, type, correlation, body) =>
     seen.push({ kind, type, correlation, body: body.slice() }),
   )

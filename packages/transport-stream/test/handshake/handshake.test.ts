@@ -9,6 +9,14 @@ import { mac } from '../node-mac.ts'
 import { expectGoldenBytes } from '../golden/golden.ts'
 
 const secret = 'a secret of many bytes'
+const otherSecret = 'another secret of many bytes'
+const failedProof = { code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }
+
+// Each side sends a greeting, which is a preface and a nonce, and then a proof.
+const prefaceBytes = 40
+const nonceBytes = 32
+const greetingBytes = prefaceBytes + nonceBytes
+const proofBytes = 32
 
 describe('Handshake', () => {
   it('is complete after both prefaces if no secret is required', () => {
@@ -24,38 +32,31 @@ describe('Handshake', () => {
     expect(dialing.isComplete).toBe(true)
     expect(accepting.isComplete).toBe(true)
     expect(said.map(({ by, bytes }) => [by, bytes.length])).toEqual([
-      ['dialing', 72],
-      ['accepting', 72],
-      ['dialing', 32],
-      ['accepting', 32],
+      ['dialing', greetingBytes],
+      ['accepting', greetingBytes],
+      ['dialing', proofBytes],
+      ['accepting', proofBytes],
     ])
   })
 
   it.each(['dialing', 'accepting'] as const)('has the bytes of the golden file at the %s side', (role) => {
-    const { said } = exchange(
-      create('dialing', [secret], counting(0), 'tcp/1'),
-      create('accepting', [secret], counting(0x80), 'tcp/1'),
-    )
+    const { said } = goldenExchange()
 
-    const bytes = Buffer.concat(said.filter(({ by }) => by === role).map((one) => one.bytes))
-
-    expectGoldenBytes(`authentication-${role}`, bytes)
+    expectGoldenBytes(`authentication-${role}`, Buffer.concat(sentBy(role, said)))
   })
 
   it('leads to the tags that the description of the protocol gives', () => {
-    const { dialing } = exchange(
-      create('dialing', [secret], counting(0), 'tcp/1'),
-      create('accepting', [secret], counting(0x80), 'tcp/1'),
-    )
-    const next = (): string =>
-      Buffer.from(dialing.tags!.outgoing.next([Buffer.from('0d00000001000000040001000000000007', 'hex')])).toString('hex')
+    const { dialing } = goldenExchange()
+    const batch = Buffer.from('0d00000001000000040001000000000007', 'hex')
+    const nextTag = (): string => Buffer.from(dialing.tags!.outgoing.next([batch])).toString('hex')
 
-    expect([next(), next()]).toEqual(['64344db7a639bbc10e491cd0ce2c7596', 'c9f3d1ffb6e3a3a0a2aa3fa2be0dfa0b'])
+    expect(nextTag()).toBe('64344db7a639bbc10e491cd0ce2c7596')
+    expect(nextTag()).toBe('c9f3d1ffb6e3a3a0a2aa3fa2be0dfa0b')
   })
 
   it('speaks of another secret only if the peer has said so', () => {
     const client = create('dialing', [secret], nonce(1))
-    const server = create('accepting', ['another secret of many bytes'], nonce(2))
+    const server = create('accepting', [otherSecret], nonce(2))
     const sent = [client.initialBytes]
 
     client.push(server.initialBytes, (proof) => sent.push(proof))
@@ -66,9 +67,10 @@ describe('Handshake', () => {
       message: expect.not.stringContaining('secret'),
     })
 
+    // A server with another secret says so, by sending ones in place of its proof.
     const answers: Uint8Array[] = []
     expect(() => server.push(Buffer.concat(sent), (answer) => answers.push(answer))).toThrow('does not know the secret')
-    expect(answers).toEqual([new Uint8Array(32).fill(1)])
+    expect(answers).toEqual([new Uint8Array(proofBytes).fill(1)])
     expect(() => client.push(answers[0]!, () => {})).toThrow('it has a different secret')
   })
 
@@ -85,29 +87,28 @@ describe('Handshake', () => {
 
   it('leaves the bytes behind the proof to the frames', () => {
     const { accepting, said } = run([secret], [secret])
-    const again = create('accepting', [secret], accepting.initialBytes.slice(40))
+    const [greeting, proof] = sentBy('dialing', said)
+    const again = create('accepting', [secret], accepting.initialBytes.slice(prefaceBytes))
 
-    expect(again.push(said[0]!.bytes, () => {})).toBe(72)
-    expect(again.push(new Uint8Array([...said[2]!.bytes, 1, 2, 3]), () => {})).toBe(32)
+    expect(again.push(greeting!, () => {})).toBe(greetingBytes)
+    expect(again.push(new Uint8Array([...proof!, 1, 2, 3]), () => {})).toBe(proofBytes)
     expect(again.isComplete).toBe(true)
   })
 
   it('ends at a wrong secret, before the accepting side has sent a proof', () => {
-    const { error, said } = run(['another secret of many bytes'], [secret])
+    const { error, said } = run([otherSecret], [secret])
 
     expect(error).toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION', outcome: 'not-applied' })
-    expect(said.filter(({ by }) => by === 'accepting').map(({ bytes }) => bytes.length)).toEqual([72])
+    expect(sentBy('accepting', said).map(({ length }) => length)).toEqual([greetingBytes])
   })
 
   it('ends at a server that accepts any proof but does not know the secret', () => {
     const client = create('dialing', [secret], nonce(1))
-    const impostor = create('accepting', ['another secret of many bytes'], nonce(2))
+    const impostor = create('accepting', [otherSecret], nonce(2))
 
     client.push(impostor.initialBytes, () => {})
 
-    expect(() => client.push(new Uint8Array(32), () => {})).toThrow(
-      expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }),
-    )
+    expect(() => client.push(new Uint8Array(proofBytes), () => {})).toThrow(expect.objectContaining(failedProof))
     expect(client.isComplete).toBe(false)
   })
 
@@ -119,55 +120,45 @@ describe('Handshake', () => {
       proof = bytes
     })
 
-    expect(() => client.push(proof!, () => {})).toThrow(expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }))
+    expect(() => client.push(proof!, () => {})).toThrow(expect.objectContaining(failedProof))
   })
 
   it('refuses a proof of an earlier connection', () => {
     const { said } = run([secret], [secret])
+    const [greeting, proof] = sentBy('dialing', said)
     const later = create('accepting', [secret], nonce(9))
 
-    later.push(said[0]!.bytes, () => {})
+    later.push(greeting!, () => {})
 
-    expect(() => later.push(said[2]!.bytes, () => {})).toThrow(
-      expect.objectContaining({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' }),
-    )
+    expect(() => later.push(proof!, () => {})).toThrow(expect.objectContaining(failedProof))
   })
 
   it.each(['dialing', 'accepting'] as const)('notices any changed bit from the %s side', (by) => {
-    const lengths = { dialing: [72, 32], accepting: [72, 32] }[by]
+    const anyBit = fc.nat(greetingBytes * 8 - 1)
+    const greetingOrProof = fc.constantFrom(0, 1)
 
-    const property = fc.property(
-      fc.integer({ min: 0, max: lengths[0]! * 8 - 1 }),
-      fc.integer({ min: 0, max: 1 }),
-      (bit, part) => {
-        const damage = (speaker: ConnectionRole, turn: number, bytes: Uint8Array): Uint8Array =>
-          speaker === by && turn === part
-            ? bytes.with((bit >> 3) % bytes.length, bytes[(bit >> 3) % bytes.length]! ^ (1 << (bit & 7)))
-            : bytes
-        expect(run([secret], [secret], { damage }).error).toMatchObject({
-          code: expect.stringMatching(/_HANDSHAKE|_AUTHENTICATION/),
-        })
-      },
-    )
+    const property = fc.property(anyBit, greetingOrProof, (bit, damagedTurn) => {
+      const damage = (speaker: ConnectionRole, turn: number, bytes: Uint8Array): Uint8Array =>
+        speaker === by && turn === damagedTurn ? flipBit(bytes, bit) : bytes
+
+      const { error } = run([secret], [secret], { damage })
+
+      expect(error).toMatchObject({ code: expect.stringMatching(/_HANDSHAKE|_AUTHENTICATION/) })
+    })
 
     fc.assert(property, { numRuns: runCount(200) })
   })
 
-  it('accepts the old and the new secret during a change', () => {
-    for (const [dialing, accepting] of [
-      [
-        ['new', 'old'],
-        ['old', 'new'],
-      ],
-      [
-        ['old', 'new'],
-        ['new', 'old'],
-      ],
-      [['old'], ['old', 'new']],
-    ] as const) {
-      const long = (names: readonly string[]): string[] => names.map((name) => `${name}, and many bytes more`)
-      expect(run(long(dialing), long(accepting)).dialing.isComplete).toBe(true)
-    }
+  it.each([
+    { ofDialing: ['new', 'old'], ofAccepting: ['old', 'new'] },
+    { ofDialing: ['old', 'new'], ofAccepting: ['new', 'old'] },
+    { ofDialing: ['old'], ofAccepting: ['old', 'new'] },
+  ])('is complete during a change of secrets, from $ofDialing to a side with $ofAccepting', ({ ofDialing, ofAccepting }) => {
+    const lengthen = (name: string): string => `${name}, and many bytes more`
+
+    const { dialing } = run(ofDialing.map(lengthen), ofAccepting.map(lengthen))
+
+    expect(dialing.isComplete).toBe(true)
   })
 
   it('is valid only within one encrypted channel', () => {
@@ -177,10 +168,11 @@ describe('Handshake', () => {
       channelBinding: new Uint8Array(32).fill(byte),
     })
 
-    expect(exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(1), nonce(2))).error).toBeUndefined()
-    expect(exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(2), nonce(2))).error).toMatchObject({
-      code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
-    })
+    const inOneChannel = exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(1), nonce(2)))
+    const inTwoChannels = exchange(create('dialing', bind(1), nonce(1)), create('accepting', bind(2), nonce(2)))
+
+    expect(inOneChannel.error).toBeUndefined()
+    expect(inTwoChannels.error).toMatchObject(failedProof)
   })
 
   it('reports both sides when only one requires a secret', () => {
@@ -198,12 +190,27 @@ interface Said {
   readonly bytes: Uint8Array
 }
 
+function sentBy(role: ConnectionRole, said: readonly Said[]): Uint8Array[] {
+  return said.filter(({ by }) => by === role).map(({ bytes }) => bytes)
+}
+
+/** A bit beyond the end wraps around. */
+function flipBit(bytes: Uint8Array, bit: number): Uint8Array {
+  const at = (bit >> 3) % bytes.length
+  return bytes.with(at, bytes[at]! ^ (1 << (bit & 7)))
+}
+
+/** The exchange that the golden files and the description of the protocol show. */
+function goldenExchange(): Outcome {
+  return exchange(create('dialing', [secret], counting(0), 'tcp/1'), create('accepting', [secret], counting(0x80), 'tcp/1'))
+}
+
 function counting(from: number): Uint8Array {
-  return Uint8Array.from({ length: 32 }, (_, at) => from + at)
+  return Uint8Array.from({ length: nonceBytes }, (_, at) => from + at)
 }
 
 function nonce(byte: number): Uint8Array {
-  return new Uint8Array(32).fill(byte)
+  return new Uint8Array(nonceBytes).fill(byte)
 }
 
 function create(
@@ -260,7 +267,8 @@ function exchange(
     { by: 'dialing', bytes: dialing.initialBytes },
     { by: 'accepting', bytes: accepting.initialBytes },
   ]
-  const scheduler = { dialing: 0, accepting: 0 }
+  const sides = { dialing, accepting }
+  const turns = { dialing: 0, accepting: 0 }
 
   let error: unknown
   try {
@@ -268,10 +276,12 @@ function exchange(
       const { by } = next
       said.push(next)
 
-      const bytes = damage(by, scheduler[by]++, next.bytes)
-      const [to, other] = by === 'dialing' ? ([accepting, 'accepting'] as const) : ([dialing, 'dialing'] as const)
+      const bytes = damage(by, turns[by], next.bytes)
+      turns[by] += 1
+
+      const other = by === 'dialing' ? 'accepting' : 'dialing'
       for (let at = 0; at < bytes.length; at += size) {
-        to.push(bytes.subarray(at, Math.min(bytes.length, at + size)), (reply) => queue.push({ by: other, bytes: reply }))
+        sides[other].push(bytes.subarray(at, at + size), (reply) => queue.push({ by: other, bytes: reply }))
       }
     }
   } catch (thrown) {
