@@ -19,6 +19,11 @@ const patient = { connectTimeout: 60_000, handshakeTimeout: 60_000, heartbeatInt
 const value = Buffer.from('the balance of Ada is 1815')
 /** A preface, a nonce and a proof. */
 const handshakeBytes = 104
+/** The first byte of a TLS handshake. */
+const handshakeRecord = 0x16
+const startOfClientHello = Buffer.from('16030100c8010000c40303', 'hex')
+/** Size of a public key of P-256, with which both DER formats end. */
+const pointBytes = 65
 const authority = new TestAuthority()
 /** An attacker makes its certificate look like one of ours. */
 const lookalike = authority.issue(throwawayName)
@@ -34,13 +39,18 @@ describe('TcpTransport with a secret and no tls', () => {
     const recorded: Buffer[] = []
     const proxy = await attackerAt((near) => splice(near, connect(address), recorded))
 
-    expect(await echo(await create(options).connect(proxy))).toEqual(value)
-    expect([value, 'COPYCAT'].map((text) => Buffer.concat(recorded).includes(text))).toEqual([isVisible, isVisible])
+    const connection = await create(options).connect(proxy)
+    expect(await echo(connection)).toEqual(value)
+
+    const traffic = Buffer.concat(recorded)
+    expect(traffic.includes(value)).toBe(isVisible)
+    expect(traffic.includes('COPYCAT')).toBe(isVisible)
   })
 
-  it('uses TLS 1.3 and a new P-256 key for each start, in a certificate that is valid at any time', async () => {
+  it('uses a new P-256 key for each start, in a certificate that is valid at any time', async () => {
     const first = await listen({ secrets })
     const second = await listen({ secrets })
+
     const one = await certificateAt(first.address)
     const other = await certificateAt(second.address)
 
@@ -50,11 +60,18 @@ describe('TcpTransport with a secret and no tls', () => {
     expect(one.validFrom).toBe('Jan  1 00:00:00 1970 GMT')
     expect(one.validTo).toBe('Dec 31 23:59:59 9999 GMT')
     expect(first.transport.certificateEnd).toBeUndefined()
-    await expect(tlsSocket(first.address, { maxVersion: 'TLSv1.2' })).rejects.toThrow('protocol version')
+  })
+
+  it('accepts no version below TLS 1.3', async () => {
+    const { address } = await listen({ secrets })
+
+    await expect(tlsSocket(address, { maxVersion: 'TLSv1.2' })).rejects.toThrow('protocol version')
   })
 
   it('lets no stranger choose an expensive key exchange', async () => {
-    await expect(tlsSocket((await listen({ secrets })).address, { ecdhCurve: 'P-521' })).rejects.toThrow('handshake failure')
+    const { address } = await listen({ secrets })
+
+    await expect(tlsSocket(address, { ecdhCurve: 'P-521' })).rejects.toThrow('handshake failure')
   })
 
   it('connects whatever the clocks say', async () => {
@@ -64,7 +81,9 @@ describe('TcpTransport with a secret and no tls', () => {
     })
     const { address, lines } = await listen(at(Date.UTC(2999, 0)))
 
-    expect(await echo(await create(at(0), lines).connect(address))).toEqual(value)
+    const connection = await create(at(0), lines).connect(address)
+
+    expect(await echo(connection)).toEqual(value)
     expect(lines).toEqual([])
   })
 
@@ -72,6 +91,7 @@ describe('TcpTransport with a secret and no tls', () => {
     const { address } = await listen({ secrets })
     const first = connectTls({ ...address, rejectUnauthorized: false }).resume()
     const [session] = (await once(first, 'session')) as [Buffer]
+
     const second = await tlsSocket(address, { session })
 
     expect(second.isSessionReused()).toBe(false)
@@ -132,10 +152,9 @@ describe('TcpTransport with a secret and no tls', () => {
 
   it('does not warn about a peer that only hangs up', async () => {
     const lines: string[] = []
+    const hangsUp = await attackerAt((near) => near.destroy())
 
-    await expect(create({ secrets }, lines).connect(await attackerAt((near) => near.destroy()))).rejects.toMatchObject(
-      failedHandshake,
-    )
+    await expect(create({ secrets }, lines).connect(hangsUp)).rejects.toMatchObject(failedHandshake)
     expect(lines).toEqual([])
   })
 })
@@ -164,6 +183,7 @@ describe('A man in the middle with a certificate of their own', () => {
 
   it('cannot pose as the server by sending the proof back', async () => {
     const mirror = await tlsAttackerAt(lookalike, (near) => near.pipe(near))
+
     await expect(create({ secrets }).connect(mirror)).rejects.toMatchObject(failedProof)
   })
 
@@ -173,8 +193,8 @@ describe('A man in the middle with a certificate of their own', () => {
 
     // OpenSSL serves a certificate only with a key that has the same public part, but does not check the private part.
     const own = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'der' })
-    const point = copy.publicKey.export({ type: 'spki', format: 'der' }).subarray(-65)
-    const key = createPrivateKey({ type: 'pkcs8', format: 'der', key: Buffer.concat([own.subarray(0, -65), point]) })
+    const point = copy.publicKey.export({ type: 'spki', format: 'der' }).subarray(-pointBytes)
+    const key = createPrivateKey({ type: 'pkcs8', format: 'der', key: Buffer.concat([own.subarray(0, -pointBytes), point]) })
     const forged = { cert: copy.toString(), key: key.export({ type: 'pkcs8', format: 'pem' }) }
     const proxy = await tlsAttackerAt(forged, (near) => splice(near, connectTls({ ...address, rejectUnauthorized: false })))
 
@@ -197,7 +217,7 @@ describe('A man in the middle with a certificate of their own', () => {
 
 describe('An attacker who passes the encrypted bytes on', () => {
   it('cannot lead a member to another member than the one that it dials', async () => {
-    const { address, accepted } = await listen({ secrets }, 1)
+    const { address, accepted } = await listen({ secrets }, { memberId: 1 })
     const proxy = await attackerAt((near) => splice(near, connect(address)))
 
     await expect(create({ secrets }).connect(proxy, { memberId: 2 })).rejects.toThrow('another member answers')
@@ -206,15 +226,10 @@ describe('An attacker who passes the encrypted bytes on', () => {
 
   it('cannot replay a connection', async () => {
     const { address, accepted } = await listen({ secrets })
-    const sent: Buffer[] = []
-    const proxy = await attackerAt((near) =>
-      splice(
-        near.on('data', (chunk) => sent.push(chunk)),
-        connect(address),
-      ),
-    )
+    const { proxy, sent } = await recordingProxyTo(address)
+    const connection = await create({ secrets }).connect(proxy)
+    await echo(connection)
 
-    await echo(await create({ secrets }).connect(proxy))
     const replay = await rawSocket(address)
     replay.write(Buffer.concat(sent))
     await ended(replay)
@@ -230,17 +245,19 @@ describe('An attacker who passes the encrypted bytes on', () => {
 
       // Only towards the victim. The other direction stays silent, so the victim has to close the connection by itself.
       const [from, to] = victim === 'server' ? [near, far] : [far, near]
-      from.on('data', (chunk) => to.write(isTampering ? chunk.with(-1, chunk.at(-1)! ^ 1) : chunk))
-      to.on('data', (chunk) => isTampering || from.write(chunk))
+      from.on('data', (chunk) => to.write(isTampering ? flipLastBit(chunk) : chunk))
+      to.on('data', (chunk) => {
+        if (!isTampering) from.write(chunk)
+      })
       onTestFinished(() => void far.destroy())
     })
-    const dialed = await create({ secrets }).connect(proxy)
 
+    const dialed = await create({ secrets }).connect(proxy)
     await echo(dialed)
     const [sender, receiver] = victim === 'server' ? [dialed, accepted[0]!] : [accepted[0]!, dialed]
-
     const seen: unknown[] = []
     receiver.handle(2, (body) => seen.push(body))
+
     isTampering = true
     sender.send(2, [value])
     const reason = await new Promise<CloseReason>((resolve) => receiver.onClose(resolve))
@@ -269,17 +286,11 @@ describe('A downgrade', () => {
 
   it('to plain text is rejected by the client, even with the right secret, and also at later attempts', async () => {
     const { address } = await plain().listen(anyPort, () => expect.unreachable())
-    const recorded: Buffer[] = []
-    const proxy = await attackerAt((near) =>
-      splice(
-        near.on('data', (chunk) => recorded.push(chunk)),
-        connect(address),
-      ),
-    )
+    const { proxy, sent } = await recordingProxyTo(address)
     const client = create({ secrets })
 
     for (let attempt = 0; attempt < 3; attempt++) await expect(client.connect(proxy)).rejects.toMatchObject(failedHandshake)
-    expect(Buffer.concat(recorded).includes('COPYCAT')).toBe(false)
+    expect(Buffer.concat(sent).includes('COPYCAT')).toBe(false)
   })
 
   it('to no authentication inside TLS is rejected by the client', async () => {
@@ -292,12 +303,15 @@ describe('A downgrade', () => {
 
   it('to TLS 1.2 is rejected by the client', async () => {
     const proxy = await tlsAttackerAt({ ...lookalike, maxVersion: 'TLSv1.2' }, () => expect.unreachable())
+
     await expect(create({ secrets }).connect(proxy)).rejects.toMatchObject(failedHandshake)
   })
 })
 
 it('a flood of handshakes takes few connections and log lines, and keeps nobody out', { tags: 'heavy' }, async () => {
-  const { address, accepted, lines } = await listen({ secrets, maxConnections: 40 })
+  const maxConnections = 40
+  const rounds = 30
+  const { address, accepted, lines } = await listen({ secrets, maxConnections })
   const established = await create({ secrets }).connect(address)
   const open = new Set<Socket>()
   onTestFinished(() => open.forEach((socket) => socket.destroy()))
@@ -308,13 +322,13 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
   }
   const attacks = [
     async () => hold(await rawSocket(address)),
-    async () => hold(await rawSocket(address)).write(Buffer.from('16030100c8010000c40303', 'hex')),
-    async () => hold(await rawSocket(address)).write(Buffer.alloc(200, 0x16)),
+    async () => hold(await rawSocket(address)).write(startOfClientHello),
+    async () => hold(await rawSocket(address)).write(Buffer.alloc(200, handshakeRecord)),
     async () => hold(await tlsSocket(address)),
     () => expect(create({ secrets: { members: ['a guess at the secret'] } }).connect(address)).rejects.toMatchObject(failedProof),
   ]
 
-  for (let round = 0; round < 30; round++) {
+  for (let round = 0; round < rounds; round++) {
     const newcomer = create({ secrets }).connect(address)
     await Promise.all([...attacks, ...attacks, ...attacks].map((attack) => attack()))
     expect(await Promise.all([echo(established), newcomer.then(echo)])).toEqual([value, value])
@@ -323,24 +337,26 @@ it('a flood of handshakes takes few connections and log lines, and keeps nobody 
     admitted.close()
   }
 
-  await expect.poll(() => open.size).toBeLessThanOrEqual(20)
-  expect(accepted).toHaveLength(31)
-  expect(lines.length).toBeLessThanOrEqual(31)
+  await expect.poll(() => open.size).toBeLessThanOrEqual(maxConnections / 2)
+  expect(accepted).toHaveLength(rounds + 1)
+  expect(lines.length).toBeLessThanOrEqual(rounds + 1)
 })
 
 it('a burst of handshakes is spread over turns of the event loop', async () => {
   const turns: (() => void)[] = []
   const context = Object.assign(new SystemContext(), { nextTurn: (task: () => void) => void turns.push(task) })
   const { address } = await listen({ secrets, context })
-
   const secured: Socket[] = []
   onTestFinished(() => secured.forEach((socket) => socket.destroy()))
+
   for (let count = 0; count < 3 * handshakesPerTurn; count++) void tlsSocket(address).then((socket) => secured.push(socket))
+
   for (const turn of [1, 2, 3]) {
     await expect.poll(() => secured.length, { timeout: 10_000 }).toBeGreaterThanOrEqual(turn * handshakesPerTurn)
 
     // Plain text is rejected without a turn, so this round trip shows that the server has caught up.
-    await ended((await rawSocket(address)).end('plain text'))
+    const probe = await rawSocket(address)
+    await ended(probe.end('plain text'))
     expect(secured).toHaveLength(turn * handshakesPerTurn)
 
     for (const task of turns.splice(0)) task()
@@ -350,21 +366,21 @@ it('a burst of handshakes is spread over turns of the event loop', async () => {
 it('few peers can hold back the end of their hellos, and they evict nobody whose hello was answered', async () => {
   const { address } = await listen({ secrets })
   const established = await create({ secrets }).connect(address)
+
+  // This link holds back the server's answer until it is resumed.
   let answered!: (resume: () => void) => void
   const hasAnswer = new Promise<() => void>((resolve) => (answered = resolve))
-
   const slowLink = await attackerAt((near) => {
     const far = connect(address).on('error', () => {})
     near.pipe(far)
     far.once('readable', () => answered(() => far.pipe(near)))
   })
-
   const slow = create({ secrets }).connect(slowLink)
   const resume = await hasAnswer
+
   const sockets = await Promise.all(Array.from({ length: 3 * maxUnanswered }, () => rawSocket(address)))
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()))
-
-  for (const socket of sockets) socket.write(Uint8Array.of(0x16))
+  for (const socket of sockets) socket.write(Uint8Array.of(handshakeRecord))
   await expect.poll(() => sockets.filter(({ destroyed }) => !destroyed).length, { timeout: 10_000 }).toBe(maxUnanswered)
 
   resume()
@@ -380,7 +396,7 @@ function create(options: TcpTransportOptions, lines: string[] = []): TcpTranspor
 /** An echo server, with the connections that it has accepted and the lines that it has logged. */
 async function listen(
   options: TcpTransportOptions,
-  memberId?: number,
+  listenOptions: { memberId?: number } = {},
 ): Promise<{ address: Address; transport: TcpTransport; accepted: Connection[]; lines: string[] }> {
   const accepted: Connection[] = []
   const lines: string[] = []
@@ -391,7 +407,7 @@ async function listen(
     connection.handle(1, (body, respond) => respond?.([body.slice()]))
   }
 
-  const { address } = await transport.listen(anyPort, serve, memberId === undefined ? {} : { memberId })
+  const { address } = await transport.listen(anyPort, serve, listenOptions)
   return { address, transport, accepted, lines }
 }
 
@@ -410,6 +426,20 @@ async function attackerAt(onSocket: (socket: Socket) => unknown): Promise<Addres
   const { address, close } = await rawServer(onSocket)
   onTestFinished(close)
   return address
+}
+
+/** A proxy that passes everything on, and records what clients send. */
+async function recordingProxyTo(address: Address): Promise<{ proxy: Address; sent: Buffer[] }> {
+  const sent: Buffer[] = []
+  const proxy = await attackerAt((near) => {
+    near.on('data', (chunk) => sent.push(chunk))
+    splice(near, connect(address))
+  })
+  return { proxy, sent }
+}
+
+function flipLastBit(chunk: Uint8Array): Uint8Array {
+  return chunk.with(-1, chunk.at(-1)! ^ 1)
 }
 
 /** An attacker that completes the TLS handshake itself. */

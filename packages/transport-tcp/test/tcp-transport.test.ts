@@ -3,9 +3,34 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import type { Connection } from '@copycat/transport'
 import { silentLogger } from '@copycat/utils'
-import { TcpTransport } from '../src/index.ts'
+import { TcpTransport, type TcpTransportOptions } from '../src/index.ts'
 import { collector, ended, goodPreface, rawSocket } from './raw.ts'
+
+const closedMeanwhile = { code: 'COPYCAT_CLOSED', outcome: 'not-applied' }
+
+/** A transport that listens until the test ends, and the lines that it logs. */
+async function listen(options: TcpTransportOptions = {}, onConnection: (connection: Connection) => void = () => {}) {
+  const lines: string[] = []
+  const transport = new TcpTransport({ logger: collector(lines), ...options })
+  onTestFinished(() => transport.close())
+
+  const { address } = await transport.listen({ host: '127.0.0.1', port: 0 }, onConnection)
+  return { transport, address, lines }
+}
+
+const numberMessage = 1
+const pingRequest = 2
+
+async function listenForNumbers() {
+  const heard: number[] = []
+  const side = await listen({}, (connection) => {
+    connection.handle(numberMessage, (body) => heard.push(body[0]!))
+    connection.handle(pingRequest, (_, respond) => respond?.([]))
+  })
+  return { ...side, heard }
+}
 
 describe('TcpTransport', () => {
   it.each([
@@ -21,111 +46,88 @@ describe('TcpTransport', () => {
   })
 
   it('limits the number of connections, and accepts again when one has ended (T9)', async () => {
-    const lines: string[] = []
-    const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2 })
-    const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
-    const first = await transport.connect(server.address)
-    await transport.connect(server.address)
+    const { transport, address, lines } = await listen({ maxConnections: 2 })
+    const first = await transport.connect(address)
+    await transport.connect(address)
 
-    await ended(await rawSocket(server.address))
+    await ended(await rawSocket(address))
     expect(lines).toEqual([expect.stringContaining('2 connections are already open')])
 
     const closed = new Promise((resolve) => first.onClose(resolve))
     first.close()
     await closed
-    expect((await transport.connect(server.address)).isOpen).toBe(true)
-
-    await transport.close()
+    const next = await transport.connect(address)
+    expect(next.isOpen).toBe(true)
   })
 
   it('limits the number of connections of one client (T9)', async () => {
-    const lines: string[] = []
     const secrets = { clients: { web: ['the secret of the web client'] } }
-    const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2, secrets })
-    let accepted = 0
-    const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => void (accepted += 1))
+    const onConnection = vi.fn()
+    const { transport, address, lines } = await listen({ maxConnections: 2, secrets }, onConnection)
 
-    await transport.connect(server.address)
-    await transport.connect(server.address).catch(() => undefined)
+    await transport.connect(address)
+    await transport.connect(address).catch(() => undefined)
 
     await expect.poll(() => lines).toContainEqual(expect.stringContaining("client 'web' has 1 connections"))
-    expect(accepted).toBe(1)
-
-    await transport.close()
+    expect(onConnection).toHaveBeenCalledOnce()
   })
 
   it('accepts clients while others never complete the handshake (T9)', async () => {
-    const lines: string[] = []
-    const transport = new TcpTransport({ logger: collector(lines), maxConnections: 10, handshakeTimeout: 60_000 })
-    const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
-    const strangers = []
+    const maxConnections = 10
+    const maxHandshakes = maxConnections / 2
+    const { transport, address, lines } = await listen({ maxConnections, handshakeTimeout: 60_000 })
+    const oldestStranger = await rawSocket(address)
 
-    for (let count = 0; count < 6; count++) strangers.push(await rawSocket(server.address))
-    await ended(strangers[0]!)
-
+    for (let count = 0; count < maxHandshakes; count++) await rawSocket(address)
+    await ended(oldestStranger)
     expect(lines).toEqual([expect.stringContaining('have not completed the handshake')])
-    expect((await transport.connect(server.address)).isOpen).toBe(true)
 
-    await transport.close()
+    const connection = await transport.connect(address)
+    expect(connection.isOpen).toBe(true)
   })
 
   it('opens two connections when two sides connect to each other, and closes them separately (T12)', async () => {
-    const transports = [new TcpTransport({ logger: silentLogger }), new TcpTransport({ logger: silentLogger })] as const
-    const seen: string[] = []
-    const servers = await Promise.all(
-      transports.map((transport, own) =>
-        transport.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-          connection.handle(1, (body) => seen.push(`${own} hears ${body[0]}`))
-          connection.handle(2, (_, respond) => respond?.([]))
-        }),
-      ),
-    )
-    const [one, other] = await Promise.all(transports.map((transport, own) => transport.connect(servers[1 - own]!.address)))
-
-    for (let number = 0; number < 3; number++) {
-      one!.send(1, [new Uint8Array([number])])
-      other!.send(1, [new Uint8Array([number])])
+    const left = await listenForNumbers()
+    const right = await listenForNumbers()
+    const [toRight, toLeft] = await Promise.all([left.transport.connect(right.address), right.transport.connect(left.address)])
+    const numbers = [0, 1, 2]
+    for (const number of numbers) {
+      toRight.send(numberMessage, [Uint8Array.of(number)])
+      toLeft.send(numberMessage, [Uint8Array.of(number)])
     }
 
-    one!.close()
-    await other!.request(2, [], { timeout: 5000 })
-    expect(seen.filter((line) => line.startsWith('0'))).toEqual(['0 hears 0', '0 hears 1', '0 hears 2'])
-    expect(other!.isOpen).toBe(true)
+    toRight.close()
+    await toLeft.request(pingRequest, [], { timeout: 5000 })
+    expect(left.heard).toEqual(numbers)
+    expect(toLeft.isOpen).toBe(true)
 
-    await Promise.all(transports.map((transport) => transport.close()))
-    expect(seen.filter((line) => line.startsWith('1'))).toEqual(['1 hears 0', '1 hears 1', '1 hears 2'])
+    await Promise.all([left.transport.close(), right.transport.close()])
+    expect(right.heard).toEqual(numbers)
   })
 
   it('can be closed during connection attempts and handshakes', async () => {
-    const transport = new TcpTransport({ logger: silentLogger })
-    const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
-    const socket = await rawSocket(server.address)
-
-    const dial = transport.connect(server.address)
+    const { transport, address } = await listen()
+    const socket = await rawSocket(address)
+    const dial = transport.connect(address)
     const gone = ended(socket)
-    await Promise.all([
-      expect(dial).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
-      transport.close(),
-      gone,
-    ])
+
+    await Promise.all([expect(dial).rejects.toMatchObject(closedMeanwhile), transport.close(), gone])
   })
 
   it('releases a port that it was binding when it was closed', async () => {
-    const first = new TcpTransport()
-    const second = new TcpTransport()
-    const third = new TcpTransport()
-    const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
+    const portFinder = new TcpTransport()
+    const closing = new TcpTransport()
+    const successor = new TcpTransport()
+    const { address } = await portFinder.listen({ host: '127.0.0.1', port: 0 }, () => {})
+    await portFinder.close()
 
-    await first.close()
-    const listening = second.listen(address, () => {})
-    await Promise.all([
-      expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
-      second.close(),
-    ])
+    const listening = closing.listen(address, () => {})
+    await Promise.all([expect(listening).rejects.toMatchObject(closedMeanwhile), closing.close()])
 
-    expect((await third.listen(address, () => {})).address).toEqual(address)
+    const server = await successor.listen(address, () => {})
+    expect(server.address).toEqual(address)
 
-    await third.close()
+    await successor.close()
   })
 
   it('reports the errors of both addresses of a name', async () => {
@@ -133,13 +135,8 @@ describe('TcpTransport', () => {
       { address: '::1', family: 6 },
       { address: '127.0.0.1', family: 4 },
     ]
-    const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((
-      _host: string,
-      _options: object,
-      callback: (error: null, addresses: object[]) => void,
-    ) => {
-      callback(null, found)
-    }) as never)
+    const findBoth = (_host: string, _options: object, answer: (error: null, addresses: object[]) => void) => answer(null, found)
+    const lookup = vi.spyOn(dns, 'lookup').mockImplementation(findBoth as never)
     onTestFinished(() => lookup.mockRestore())
 
     await expect(new TcpTransport().connect({ host: 'localhost', port: 1 })).rejects.toMatchObject({
@@ -151,28 +148,27 @@ describe('TcpTransport', () => {
 
   it('distinguishes connections from one port to two of its addresses', { tags: 'linux' }, async () => {
     const transport = new TcpTransport({ logger: silentLogger, heartbeatInterval: 60_000, insecure: true })
-    const {
-      address: { port },
-    } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
+    const { address } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
 
     const sockets: Socket[] = []
     for (const host of ['127.0.0.1', '127.0.0.2']) {
-      const socket = connect({ host, port, localAddress: '127.0.0.1', localPort: sockets[0]?.localPort ?? 0 })
+      const localPort = sockets[0]?.localPort ?? 0
+      const socket = connect({ host, port: address.port, localAddress: '127.0.0.1', localPort })
       socket.on('error', () => {})
       sockets.push(socket)
       socket.write(goodPreface)
       await once(socket, 'data')
     }
 
+    // If it had taken them for one, it would leave the other open.
     await Promise.all([transport.close(), ...sockets.map(ended)])
   })
 
   it.each([Infinity, 5000])('connects with a timeout of %d', async (timeout) => {
-    const transport = new TcpTransport({ logger: silentLogger })
-    const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
+    const { transport, address } = await listen()
 
-    expect((await transport.connect(server.address, { timeout })).isOpen).toBe(true)
+    const connection = await transport.connect(address, { timeout })
 
-    await transport.close()
+    expect(connection.isOpen).toBe(true)
   })
 })

@@ -1,7 +1,7 @@
 import { connect as connectTls } from 'node:tls'
 import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { CloseReason, TransportServer } from '@copycat/transport'
+import type { CloseReason, Connection, TransportServer } from '@copycat/transport'
 import { TcpTransport } from '../src/index.ts'
 import type { TcpTransportOptions } from '../src/index.ts'
 import { collector, ended, goodPreface, rawSocket } from './raw.ts'
@@ -11,6 +11,11 @@ const stranger = new TestAuthority('Another authority')
 const { ca } = authority
 const serverCertificate = authority.issue('server')
 const clientCertificate = authority.issue('client')
+const startOfClientHello = Buffer.from('16030100c8010000c40303', 'hex')
+
+// Lifetimes of certificates.
+const hour = 3_600_000
+const alreadyOver = -5_000
 
 const transports: TcpTransport[] = []
 let lines: string[] = []
@@ -23,9 +28,10 @@ afterEach(async () => {
 describe('TcpTransport with TLS', () => {
   it('connects to a trusted server', async () => {
     const { server } = await listen({ tls: serverCertificate })
+
     const connection = await create({ tls: { ca } }).connect(server.address)
 
-    expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
+    expect(await echo(connection, [7])).toEqual([7])
   })
 
   it.each<[string, TcpTransportOptions, TcpTransportOptions, RegExp]>([
@@ -63,14 +69,13 @@ describe('TcpTransport with TLS', () => {
     ],
   ])('cannot connect to %s, and logs at most one line on each side', async (_, serverOptions, clientOptions, message) => {
     const { server, transport } = await listen(serverOptions)
-    const accepted = lines.length
+    expect(lines).toEqual([])
 
     await expect(create(clientOptions, []).connect(server.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',
       message: expect.stringMatching(message),
     })
-    expect(accepted).toBe(0)
 
     await transport.close()
     expect(lines.length).toBeLessThanOrEqual(1)
@@ -94,9 +99,10 @@ describe('TcpTransport with TLS', () => {
 
   it('accepts a client with a certificate of the authority if certificates are required', async () => {
     const { server } = await listen({ tls: { ...serverCertificate, ca, requestCert: true } })
+
     const connection = await create({ tls: { ...clientCertificate, ca } }).connect(server.address)
 
-    expect([...(await connection.request(1, [new Uint8Array([7])], { timeout: 5000 }))]).toEqual([7])
+    expect(await echo(connection, [7])).toEqual([7])
   })
 
   it('uses new certificates for new connections, without a pause', async () => {
@@ -106,26 +112,25 @@ describe('TcpTransport with TLS', () => {
     transport.reloadCertificates(stranger.issue('server'))
     const connection = await create({ tls: { ca: stranger.ca } }).connect(server.address)
 
-    expect((await connection.request(1, [], { timeout: 5000 })).length).toBe(0)
+    expect(await echo(connection, [])).toEqual([])
     await expect(create({ tls: { ca } }).connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
-    expect((await old.request(1, [], { timeout: 5000 })).length).toBe(0)
+    expect(await echo(old, [])).toEqual([])
   })
 
   it('also connects with the new certificates, and refuses clients of the old authority', async () => {
     const { server, transport } = await listen({ tls: { ...serverCertificate, ca, requestCert: true } })
     const client = create({ tls: { ...clientCertificate, ca } })
-
     await client.connect(server.address)
+
     transport.reloadCertificates({ ...serverCertificate, ca: stranger.ca })
-    const refused = await outcome(client, server)
-    expect(refused).toBe('refused')
+    expect(await outcome(client, server)).toBe('refused')
 
     client.reloadCertificates({ ...stranger.issue('client'), ca })
     expect(await outcome(client, server)).toBe('answered')
   })
 
   it.each(['server', 'client'])('reports to both sides that the certificate of the %s has expired', async (side) => {
-    const issue = (name: string): object => authority.issue(name, 'localhost', name === side ? -5_000 : 3_600_000)
+    const issue = (name: string): object => authority.issue(name, 'localhost', name === side ? alreadyOver : hour)
     const { server } = await listen({ tls: { ...issue('server'), ca, requestCert: true } })
 
     await expect(create({ tls: { ...issue('client'), ca } }, []).connect(server.address)).rejects.toThrow('expired')
@@ -134,17 +139,17 @@ describe('TcpTransport with TLS', () => {
 
   it('knows when its certificate ends, and keeps it when the new one or an intermediate one has expired', async () => {
     const { server, transport } = await listen({ tls: serverCertificate })
-    const expired = authority.issue('server', 'localhost', -5_000)
-    const renewed = authority.issue('server', 'localhost', 7_200_000)
-    const hours = (): number => Math.round((server.certificateEnd! - Date.now()) / 3_600_000)
+    const expired = authority.issue('server', 'localhost', alreadyOver)
+    const renewed = authority.issue('server', 'localhost', 2 * hour)
+    const hoursLeft = (): number => Math.round((server.certificateEnd! - Date.now()) / hour)
 
     for (const refused of [expired, { ...renewed, cert: renewed.cert + expired.cert }])
       expect(() => transport.reloadCertificates(refused)).toThrow('expired at')
-    expect(hours()).toBe(24)
+    expect(hoursLeft()).toBe(24)
     expect(await outcome(create({ tls: { ca } }), server)).toBe('answered')
 
     transport.reloadCertificates(renewed)
-    expect(hours()).toBe(2)
+    expect(hoursLeft()).toBe(2)
   })
 
   it('keeps its certificates when the new ones do not belong together', async () => {
@@ -173,25 +178,25 @@ describe('TcpTransport with TLS', () => {
   })
 
   it('refuses to listen without a certificate', async () => {
-    await expect(create({ tls: { ca } }).listen({ host: '127.0.0.1', port: 0 }, () => {})).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-    })
+    const listening = create({ tls: { ca } }).listen({ host: '127.0.0.1', port: 0 }, () => {})
+
+    await expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
   it('disconnects a client that does not complete the TLS handshake in time (T9)', async () => {
     const { server } = await listen({ tls: serverCertificate, handshakeTimeout: 100 })
     const silent = await rawSocket(server.address)
     const halfway = await rawSocket(server.address)
-
-    halfway.write(Buffer.from('16030100c8010000c40303', 'hex'))
+    halfway.write(startOfClientHello)
     const encrypted = connectTls({ port: server.address.port, host: '127.0.0.1', ca })
     encrypted.on('error', () => {}).resume()
+
     await Promise.all([ended(silent), ended(halfway), ended(encrypted)])
 
     expect(lines).toHaveLength(3)
   })
 
-  it('garbage within TLS ends only that connection, with one line in the log (T7)', async () => {
+  it('ends a connection that sends garbage within TLS, with one line in the log (T7)', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = connectTls({ port: server.address.port, host: '127.0.0.1', ca }, () => socket.write('GET / HTTP/1.1\r\n\r\n'))
     socket.on('error', () => {}).resume()
@@ -201,7 +206,7 @@ describe('TcpTransport with TLS', () => {
     expect(lines).toEqual([expect.stringContaining('look like HTTP')])
   })
 
-  it('a server with TLS refuses an unencrypted preface (T7)', async () => {
+  it('refuses an unencrypted preface (T7)', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = await rawSocket(server.address)
 
@@ -215,10 +220,8 @@ describe('TcpTransport with TLS', () => {
     const { server, transport } = await listen({ tls: serverCertificate })
     const silent = await rawSocket(server.address)
     const dial = create({ tls: { ca } }).connect(server.address)
-    const settled = dial.then(
-      () => 'connected',
-      () => 'failed',
-    )
+    const settled = Promise.allSettled([dial])
+
     await Promise.all([transport.close(), ended(silent), settled])
   })
 })
@@ -237,6 +240,11 @@ async function listen(options: TcpTransportOptions): Promise<{ server: Transport
   return { server, transport }
 }
 
+async function echo(connection: Connection, bytes: readonly number[]): Promise<number[]> {
+  const answer = await connection.request(1, [Uint8Array.from(bytes)], { timeout: 5000 })
+  return [...answer]
+}
+
 /** With TLS 1.3, the client may learn only after the handshake that its certificate was refused. */
 async function outcome(transport: TcpTransport, server: TransportServer): Promise<'answered' | 'refused'> {
   try {
@@ -252,7 +260,6 @@ async function outcome(transport: TcpTransport, server: TransportServer): Promis
 }
 
 it('a certificate ends with its own authority, but not with another one that is also trusted', () => {
-  const hour = 3_600_000
   const own = new TestAuthority('own', 5 * hour)
   const other = new TestAuthority('other', hour)
   const { certificateEnd } = new TcpTransport({ tls: { ...own.issue('member'), ca: [other.ca, own.ca] } })
