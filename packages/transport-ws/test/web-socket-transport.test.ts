@@ -11,6 +11,10 @@ import { WebSocketTransport } from '../src/index.ts'
 import type { WebSocketTransportOptions } from '../src/index.ts'
 import { collector } from './collector.ts'
 
+const anyPort = { host: '127.0.0.1', port: 0 }
+const failedHandshake = { code: 'COPYCAT_TRANSPORT_HANDSHAKE', outcome: 'not-applied' }
+const closedMeanwhile = { code: 'COPYCAT_CLOSED', outcome: 'not-applied' }
+
 const transports: WebSocketTransport[] = []
 const lines: string[] = []
 
@@ -39,6 +43,7 @@ describe('WebSocketTransport', () => {
 
     socket.write(Buffer.from(text, 'latin1'))
     const closed = ended(socket)
+
     const answers = await Promise.all(
       [1, 2, 3].map((number) => healthy.request(1, [new Uint8Array([number])], { timeout: 5000 })),
     )
@@ -46,7 +51,7 @@ describe('WebSocketTransport', () => {
 
     await closed
     await expect.poll(() => lines).toHaveLength(1)
-    expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
+    expect(await healthy.request(1, [], { timeout: 5000 })).toHaveLength(0)
   })
 
   it('explains to a browser that requests a page what the server is for', async () => {
@@ -68,18 +73,20 @@ describe('WebSocketTransport', () => {
     [['https://app.example'], 'http://app.example', false],
     [['https://app.example'], undefined, true],
     ['*', 'https://evil.example', true],
-  ])('with the origins %j, accepts a client of origin %s: %s', async (origins, origin, isTaken) => {
+  ])('with the origins %j, accepts a client of origin %s: %s', async (origins, origin, isAccepted) => {
     const { server } = await listen(origins === undefined ? {} : { origins })
+
     const webSocket = new WebSocket(`ws://127.0.0.1:${server.address.port}/copycat`, origin === undefined ? {} : { origin })
     const opened = await new Promise((resolve) => webSocket.on('open', () => resolve(true)).on('error', () => resolve(false)))
 
-    expect(opened).toBe(isTaken)
-    expect(lines).toEqual(isTaken ? [] : [expect.stringContaining(`pages from ${origin} may not connect`)])
+    expect(opened).toBe(isAccepted)
+    expect(lines).toEqual(isAccepted ? [] : [expect.stringContaining(`pages from ${origin} may not connect`)])
 
     webSocket.terminate()
   })
 
   it('limits the number of connections (T9)', async () => {
+    // The fixture's own connection takes the only place.
     const { server, transport } = await listen({ maxConnections: 1 })
 
     await expect(transport.connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
@@ -88,39 +95,34 @@ describe('WebSocketTransport', () => {
 
   it('accepts clients while others never complete the handshake (T9)', async () => {
     const { server, transport } = await listen({ maxConnections: 6, handshakeTimeout: 60_000 })
-    const strangers = [await rawSocket(server), await rawSocket(server), await rawSocket(server), await rawSocket(server)]
+    // Handshakes may take only half of the places, so the fourth stranger evicts the first.
+    const oldest = await rawSocket(server)
+    for (let count = 0; count < 3; count++) await rawSocket(server)
+    await ended(oldest)
 
-    await ended(strangers[0]!)
+    const connection = await transport.connect(server.address)
 
-    expect((await transport.connect(server.address)).isOpen).toBe(true)
+    expect(connection.isOpen).toBe(true)
   })
 
   it('connects to a server with TLS only if it trusts the authority', async () => {
     const authority = new TestAuthority()
     const { server } = await listen({ tls: { ...authority.issue('server'), ca: authority.ca } })
 
-    await expect(create({ tls: {} }).connect(server.address)).rejects.toMatchObject({
-      code: 'COPYCAT_TRANSPORT_HANDSHAKE',
-      outcome: 'not-applied',
-    })
-    await expect(create({}).connect(server.address)).rejects.toMatchObject({
-      code: 'COPYCAT_TRANSPORT_HANDSHAKE',
-      outcome: 'not-applied',
-    })
-    expect((await create({ tls: { ca: authority.ca } }).connect(server.address)).isOpen).toBe(true)
+    await expect(create({ tls: {} }).connect(server.address)).rejects.toMatchObject(failedHandshake)
+    await expect(create({}).connect(server.address)).rejects.toMatchObject(failedHandshake)
+
+    const trusting = await create({ tls: { ca: authority.ca } }).connect(server.address)
+    expect(trusting.isOpen).toBe(true)
   })
 
   it('reports another protocol for a server without TLS', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     onTestFinished(() => void server.close())
-
     await once(server, 'listening')
     const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
 
-    await expect(create({ tls: {} }).connect(address)).rejects.toMatchObject({
-      code: 'COPYCAT_TRANSPORT_HANDSHAKE',
-      outcome: 'not-applied',
-    })
+    await expect(create({ tls: {} }).connect(address)).rejects.toMatchObject(failedHandshake)
   })
 
   it('reports the errors of both addresses of a name', async () => {
@@ -128,13 +130,8 @@ describe('WebSocketTransport', () => {
       { address: '::1', family: 6 },
       { address: '127.0.0.1', family: 4 },
     ]
-    const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((
-      _host: string,
-      _options: object,
-      callback: (error: null, addresses: object[]) => void,
-    ) => {
-      callback(null, found)
-    }) as never)
+    const findBoth = (_host: string, _options: object, answer: (error: null, addresses: object[]) => void) => answer(null, found)
+    const lookup = vi.spyOn(dns, 'lookup').mockImplementation(findBoth as never)
     onTestFinished(() => lookup.mockRestore())
 
     await expect(create({}).connect({ host: 'localhost', port: 1 })).rejects.toMatchObject({
@@ -145,38 +142,36 @@ describe('WebSocketTransport', () => {
   })
 
   it('releases a port that it was binding when it was closed', async () => {
-    const first = create({})
-    const second = create({})
-    const third = create({})
-    const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
+    const portFinder = create({})
+    const closing = create({})
+    const successor = create({})
+    const { address } = await portFinder.listen(anyPort, () => {})
+    await portFinder.close()
 
-    await first.close()
-    const listening = second.listen(address, () => {})
-    await Promise.all([
-      expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
-      second.close(),
-    ])
+    const listening = closing.listen(address, () => {})
+    await Promise.all([expect(listening).rejects.toMatchObject(closedMeanwhile), closing.close()])
 
-    expect((await third.listen(address, () => {})).address).toEqual(address)
+    const server = await successor.listen(address, () => {})
+    expect(server.address).toEqual(address)
 
-    await third.close()
+    await successor.close()
   })
 
   it('distinguishes connections from one port to two of its addresses', { tags: 'linux' }, async () => {
     const transport = create({ handshakeTimeout: 60_000, insecure: true })
-    const {
-      address: { port },
-    } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
+    const { address } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
 
     const sockets: Socket[] = []
     for (const host of ['127.0.0.1', '127.0.0.2']) {
-      const socket = connect({ host, port, localAddress: '127.0.0.1', localPort: sockets[0]?.localPort ?? 0 })
+      const localPort = sockets[0]?.localPort ?? 0
+      const socket = connect({ host, port: address.port, localAddress: '127.0.0.1', localPort })
       socket.on('error', () => {})
       sockets.push(socket)
       socket.write(upgradeRequest('/copycat'))
       await once(socket, 'data')
     }
 
+    // If it had taken them for one, it would leave the other open.
     await Promise.all([transport.close(), ...sockets.map(ended)])
   })
 
@@ -184,13 +179,9 @@ describe('WebSocketTransport', () => {
     const { server, transport } = await listen({})
     const socket = await rawSocket(server)
     const dial = transport.connect(server.address)
-
     const gone = ended(socket)
-    await Promise.all([
-      expect(dial).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' }),
-      transport.close(),
-      gone,
-    ])
+
+    await Promise.all([expect(dial).rejects.toMatchObject(closedMeanwhile), transport.close(), gone])
   })
 
   it.each<[string, WebSocketTransportOptions]>([
@@ -208,9 +199,7 @@ describe('WebSocketTransport', () => {
   })
 
   it('refuses to listen with TLS and without a certificate', async () => {
-    await expect(create({ tls: {} }).listen({ host: '127.0.0.1', port: 0 }, () => {})).rejects.toMatchObject({
-      code: 'COPYCAT_CONFIGURATION',
-    })
+    await expect(create({ tls: {} }).listen(anyPort, () => {})).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })
 
@@ -224,7 +213,7 @@ async function listen(
   options: WebSocketTransportOptions,
 ): Promise<{ server: TransportServer; transport: WebSocketTransport; healthy: Connection }> {
   const transport = create(options)
-  const server = await transport.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+  const server = await transport.listen(anyPort, (connection) => {
     connection.handle(1, (body, respond) => respond?.([body.slice()]))
   })
   return { server, transport, healthy: await transport.connect(server.address) }
