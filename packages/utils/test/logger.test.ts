@@ -1,7 +1,9 @@
 import { inspect } from 'node:util'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { loggerOf, silentLogger, warningLogger } from '../src/logger.ts'
 import type { Logger } from '../src/logger.ts'
+
+const levels = ['trace', 'debug', 'info', 'warn', 'error'] as const
 
 function recordingLogger(): { readonly logger: Logger; readonly lines: string[]; readonly clock: { now: number } } {
   const lines: string[] = []
@@ -9,7 +11,7 @@ function recordingLogger(): { readonly logger: Logger; readonly lines: string[];
   return { logger: warningLogger({ now: () => clock.now, emit: (line) => lines.push(line) }), lines, clock }
 }
 
-describe('loggerOf', () => {
+describe('loggerOf, given hostile text,', () => {
   it('escapes line breaks and control characters, and truncates long messages', () => {
     const lines: string[] = []
     const logger = loggerOf({ warn: (line) => lines.push(line) }, 'member 1')
@@ -82,6 +84,7 @@ describe('warningLogger', () => {
     ['with a bigint', { a: 1n }, '{"a":"1"}'],
   ])('shows details that are %s', (_what, details, shown) => {
     const { logger, lines } = recordingLogger()
+
     logger.error('failed', details)
 
     expect(lines).toEqual([`failed: ${shown}`])
@@ -89,36 +92,33 @@ describe('warningLogger', () => {
 
   it('leaves lines out above its rate and reports how many with the next one', () => {
     const { logger, lines, clock } = recordingLogger()
+    const burst = 30
+    const millisecondsPerLine = 2_000
 
-    for (let line = 1; line <= 33; line++) logger.warn(`line ${line}`)
-    clock.now = 1_999
+    for (let line = 1; line <= burst + 3; line++) logger.warn(`line ${line}`)
+    clock.now = millisecondsPerLine - 1
     logger.warn('too early')
-    clock.now = 4_000
+
+    clock.now = 2 * millisecondsPerLine
     logger.warn('later')
     logger.warn('and again')
 
-    expect(lines.slice(29)).toEqual(['line 30', 'later (4 lines omitted before this one)', 'and again'])
+    expect(lines.slice(burst - 1)).toEqual([`line ${burst}`, 'later (4 lines omitted before this one)', 'and again'])
   })
 
   it('writes to process.emitWarning where nothing else is given', () => {
     const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-    try {
-      warningLogger().warn('careful')
-      expect(emitWarning).toHaveBeenCalledExactlyOnceWith(
-        expect.stringMatching(/^\d{4}-\d\d-\d\dT\S+Z careful$/),
-        'CopycatWarning',
-      )
-    } finally {
-      emitWarning.mockRestore()
-    }
+    onTestFinished(() => emitWarning.mockRestore())
+
+    warningLogger().warn('careful')
+
+    expect(emitWarning).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^\d{4}-\d\d-\d\dT\S+Z careful$/), 'CopycatWarning')
   })
 })
 
 describe('silentLogger', () => {
   it('has all five methods and cannot be changed', () => {
-    const methods = ['trace', 'debug', 'info', 'warn', 'error'] as const
-
-    expect(methods.map((method) => silentLogger[method]('a'))).toEqual(methods.map(() => undefined))
+    expect(levels.map((method) => silentLogger[method]('a'))).toEqual(levels.map(() => undefined))
     expect(Object.isFrozen(silentLogger)).toBe(true)
   })
 })
@@ -138,23 +138,22 @@ describe('loggerOf', () => {
 
   it('skips methods that the target lacks, as Nest has no info and winston no trace', () => {
     const logger = loggerOf({}, 'member 2')
+
     for (const level of levels) expect(() => logger[level]('a line', new Error('why'))).not.toThrow()
   })
 
   it('ignores errors and rejections of the logger itself', async () => {
-    const thrown = loggerOf(
-      {
-        warn: () => {
-          throw new Error('the pipe is closed')
-        },
-        error: () => Promise.reject(new Error('the disk is full')),
+    const broken = {
+      warn: () => {
+        throw new Error('the pipe is closed')
       },
-      '',
-    )
+      error: () => Promise.reject(new Error('the disk is full')),
+    }
+    const logger = loggerOf(broken, '')
 
-    expect(() => thrown.warn('a line')).not.toThrow()
+    expect(() => logger.warn('a line')).not.toThrow()
 
-    thrown.error('a line')
+    logger.error('a line')
 
     // A rejection that nobody handles would fail this test run.
     await new Promise((resolve) => setImmediate(resolve))
@@ -180,22 +179,22 @@ describe('loggerOf', () => {
   it('prints the time with console, and does not treat console.trace as a level', () => {
     const info = vi.spyOn(console, 'info').mockImplementation(() => {})
     const trace = vi.spyOn(console, 'trace').mockImplementation(() => {})
-    try {
-      const logger = loggerOf(console, 'member 2')
-      logger.info('follower in term 3')
-      logger.trace('a step')
-      expect(info).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^\d{4}-\d\d-\d\dT\S+Z member 2: follower in term 3$/))
-      expect(trace).not.toHaveBeenCalled()
-    } finally {
+    onTestFinished(() => {
       info.mockRestore()
       trace.mockRestore()
-    }
+    })
+    const logger = loggerOf(console, 'member 2')
+
+    logger.info('follower in term 3')
+    logger.trace('a step')
+
+    expect(info).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^\d{4}-\d\d-\d\dT\S+Z member 2: follower in term 3$/))
+    expect(trace).not.toHaveBeenCalled()
   })
 
   it('leaves a logger alone that has a name', () => {
     const named = loggerOf({}, 'member 2')
+
     expect(loggerOf(named, 'client')).toBe(named)
   })
 })
-
-const levels = ['trace', 'debug', 'info', 'warn', 'error'] as const

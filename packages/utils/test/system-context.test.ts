@@ -10,6 +10,18 @@ vi.mock('../src/real-timers.ts', () => ({
   realTimers: () => ({ monotonic: () => performance.now(), wall: Date.now, setTimeout, clearTimeout, setImmediate }),
 }))
 
+/** The longest delay that `setTimeout` accepts is just below this. */
+const timeoutLimit = 2 ** 31
+
+/** The standard CRC-32 of the digits 1 to 9. */
+const checkValue = 0xcbf43926
+
+function startTimer(delay: number) {
+  const context = new SystemContext()
+  const callback = vi.fn()
+  return { callback, timer: context.timer(context.monotonic() + delay, callback) }
+}
+
 describe('SystemContext', () => {
   describe('timer', () => {
     beforeEach(() => {
@@ -21,62 +33,45 @@ describe('SystemContext', () => {
     })
 
     it('calls back once the clock has reached its time, and not before', () => {
-      const context = new SystemContext()
-      let calls = 0
+      const { callback } = startTimer(100)
 
-      context.timer(context.monotonic() + 100, () => {
-        calls += 1
-      })
       vi.advanceTimersByTime(99)
-      expect(calls).toBe(0)
+      expect(callback).not.toHaveBeenCalled()
 
       vi.advanceTimersByTime(2)
-      expect(calls).toBe(1)
+      expect(callback).toHaveBeenCalledOnce()
     })
 
     it('waits longer than setTimeout can', () => {
-      const context = new SystemContext()
-      let calls = 0
+      const { callback } = startTimer(2 * timeoutLimit)
 
-      context.timer(context.monotonic() + 2 ** 32, () => {
-        calls += 1
-      })
-      vi.advanceTimersByTime(2 ** 32 - 1)
-      expect(calls).toBe(0)
+      vi.advanceTimersByTime(2 * timeoutLimit - 1)
+      expect(callback).not.toHaveBeenCalled()
 
       vi.advanceTimersByTime(2)
-      expect(calls).toBe(1)
+      expect(callback).toHaveBeenCalledOnce()
     })
 
     it('calls back as soon as possible, but later, when its time has passed', () => {
-      const context = new SystemContext()
-      let calls = 0
-
-      context.timer(context.monotonic() - 5, () => {
-        calls += 1
-      })
-      expect(calls).toBe(0)
+      const { callback } = startTimer(-5)
+      expect(callback).not.toHaveBeenCalled()
 
       vi.advanceTimersByTime(1)
-      expect(calls).toBe(1)
+      expect(callback).toHaveBeenCalledOnce()
     })
 
     it.each([
       ['before it was armed anew', 10],
-      ['after it was armed anew', 2 ** 31 + 10],
+      ['after it was armed anew', timeoutLimit + 10],
     ])('does not call back when it is cancelled %s', (_when, elapsed) => {
-      const context = new SystemContext()
-      let calls = 0
-      const timer = context.timer(context.monotonic() + 2 ** 32, () => {
-        calls += 1
-      })
+      const { callback, timer } = startTimer(2 * timeoutLimit)
       vi.advanceTimersByTime(elapsed)
 
       timer.cancel()
       timer.cancel()
-      vi.advanceTimersByTime(2 ** 33)
+      vi.advanceTimersByTime(4 * timeoutLimit)
 
-      expect(calls).toBe(0)
+      expect(callback).not.toHaveBeenCalled()
       expect(vi.getTimerCount()).toBe(0)
     })
   })
@@ -114,7 +109,8 @@ describe('SystemContext', () => {
     await new Promise<void>((resolve) => {
       let calls = 0
       const fail = (): void => {
-        if (++calls === 3) resolve()
+        calls += 1
+        if (calls === 3) resolve()
         throw error
       }
 
@@ -132,7 +128,8 @@ describe('SystemContext', () => {
     expect(new Set(drawn)).toEqual(new Set([0, 1, 2]))
 
     const float = random.float()
-    expect(float >= 0 && float < 1).toBe(true)
+    expect(float).toBeGreaterThanOrEqual(0)
+    expect(float).toBeLessThan(1)
   })
 
   it('draws more random bytes than the system gives at a time', () => {
@@ -141,6 +138,9 @@ describe('SystemContext', () => {
     expect(bytes).toHaveLength(200_000)
     // The end was filled too: 1000 zeros in a row do not happen.
     expect(bytes.subarray(-1000).some((byte) => byte !== 0)).toBe(true)
+  })
+
+  it('draws zero random bytes', () => {
     expect(new SystemContext().random().bytes(0)).toHaveLength(0)
   })
 
@@ -148,8 +148,10 @@ describe('SystemContext', () => {
     const context = new SystemContext()
     const bytes = new TextEncoder().encode('123456789')
 
-    expect(context.checksum(bytes)).toBe(0xcbf43926)
-    expect(context.checksum(bytes.subarray(4), context.checksum(bytes.subarray(0, 4)))).toBe(0xcbf43926)
+    expect(context.checksum(bytes)).toBe(checkValue)
+
+    const seed = context.checksum(bytes.subarray(0, 4))
+    expect(context.checksum(bytes.subarray(4), seed)).toBe(checkValue)
   })
 
   it('publishes on the diagnostics channels of Node.js', () => {
@@ -200,7 +202,8 @@ describe('SystemContext', () => {
 
     it('computes the same checksum', () => {
       const bytes = new TextEncoder().encode('123456789')
-      expect(withoutNode(() => new SystemContext().checksum(bytes))).toBe(0xcbf43926)
+
+      expect(withoutNode(() => new SystemContext().checksum(bytes))).toBe(checkValue)
     })
 
     it('has channels without subscribers', () => {
@@ -209,11 +212,13 @@ describe('SystemContext', () => {
         ours.publish({})
         return ours.hasSubscribers
       })
+
       expect(hasSubscribers).toBe(false)
     })
 
     it('has a next turn', async () => {
       const turn = withoutNode(() => new Promise<void>((resolve) => new SystemContext().nextTurn(resolve)))
+
       await expect(turn).resolves.toBeUndefined()
     })
   })
