@@ -20,14 +20,15 @@ describe('formatTotals', () => {
   it('shows speed, operations, leader changes, faults and coverage', () => {
     const lines = formatTotals(totals(), 'default')
 
-    expect(lines[0]).toBe(
+    const [speed, operations, leaderChanges] = lines
+    expect(speed).toBe(
       '2,000 seeds of profile default: 50.00 cluster-hours in 25.00 CPU-minutes, 2.00 cluster-hours per CPU-minute',
     )
-    expect(lines[1]).toBe(
+    expect(operations).toBe(
       'operations: 900,000 (90.0 %) acknowledged, 50,000 (5.0 %) failed, 50,000 (5.0 %) unknown; '
         + '5.0 acknowledged per virtual second',
     )
-    expect(lines[2]).toBe('leader changes: median 8, least 1, most 90; events: 1,234,567')
+    expect(leaderChanges).toBe('leader changes: median 8, least 1, most 90; events: 1,234,567')
 
     expect(lines.slice(4, 7)).toEqual([
       'faults  happened  enabled in seeds',
@@ -39,10 +40,13 @@ describe('formatTotals', () => {
   })
 
   it('lists the branches that were not reached', () => {
-    const coverage = new Map(coveragePoints.slice(2).map((point) => [point, 1]))
-    expect(formatTotals(totals({ coverage }), 'default')).toEqual(
-      expect.arrayContaining([`  not hit: ${coveragePoints[0]!}`, `  not hit: ${coveragePoints[1]!}`]),
-    )
+    const [first, second, ...reached] = coveragePoints
+    const coverage = new Map(reached.map((point) => [point, 1]))
+
+    const lines = formatTotals(totals({ coverage }), 'default')
+
+    expect(lines).toContain(`  not hit: ${first!}`)
+    expect(lines).toContain(`  not hit: ${second!}`)
   })
 
   it('shows a line for each failed seed, with the command that repeats it', () => {
@@ -50,7 +54,10 @@ describe('formatTotals', () => {
       job: { options: drawOptions(9, 'speed'), mutant: 'R4' },
       failure: { invariant: 'no-end', text: 'did not end within 120 s' },
     }
-    expect(formatTotals(totals({ failures: [failed, endless] }), 'default').slice(-3)).toEqual([
+
+    const lines = formatTotals(totals({ failures: [failed, endless] }), 'default')
+
+    expect(lines.slice(-3)).toEqual([
       'failed: 2',
       '  pnpm sim --seed 7 --profile default   I30 at 72.132 ms: applied twice',
       '  pnpm sim --seed 9 --profile speed --mutant R4   no-end: did not end within 120 s',
@@ -112,13 +119,11 @@ describe('Tally', () => {
 
 describe('formatMutants', () => {
   const [one, other] = mutants
-  const hunts = [
-    { mutant: one!, seeds: 3, invariant: 'I3', otherwise: new Map([['assertion', 2]]), millis: 1_500 },
-    { mutant: other!, seeds: 300, invariant: undefined, otherwise: new Map<string, number>(), millis: 90_000 },
-  ]
+  const caught = { mutant: one!, seeds: 3, invariant: 'I3', otherwise: new Map([['assertion', 2]]), millis: 1_500 }
+  const escaped = { mutant: other!, seeds: 300, invariant: undefined, otherwise: new Map<string, number>(), millis: 90_000 }
 
   it('shows seeds, invariant and time of each mutant, and the shortcomings', () => {
-    const result = { hunts, clean: [{ job: { options } }, failed], millis: 120_000 }
+    const result = { hunts: [caught, escaped], clean: [{ job: { options } }, failed], millis: 120_000 }
 
     expect(formatMutants(result)).toEqual([
       'mutant          seeds  caught by  seconds  other failures before',
@@ -134,29 +139,28 @@ describe('formatMutants', () => {
   })
 
   it('finds no shortcoming when all mutants are caught soon and no control run fails', () => {
-    expect(shortcomings({ hunts: [hunts[0]!], clean: [{ job: { options } }], millis: 1 })).toEqual([])
-    expect(shortcomings({ hunts: [{ ...hunts[0]!, seeds: 51 }], clean: [], millis: 1 })).toEqual([
-      expect.stringContaining('median'),
-    ])
+    expect(shortcomings({ hunts: [caught], clean: [{ job: { options } }], millis: 1 })).toEqual([])
+  })
+
+  it('finds a shortcoming when the median mutant takes more than 50 seeds', () => {
+    expect(shortcomings({ hunts: [{ ...caught, seeds: 51 }], clean: [], millis: 1 })).toEqual([expect.stringContaining('median')])
   })
 })
 
 describe('formatComparisons', () => {
-  it('requires that equal runs are the same, and that runs with planted randomness differ', () => {
-    const comparisons = [
-      { way: 'another process', seeds: 8, differing: [], mustDiffer: false },
-      { way: 'Node.js 26', seeds: 8, differing: [4, 5], mustDiffer: false },
-      { way: 'planted', seeds: 8, differing: [1], mustDiffer: true },
-      { way: 'planted', seeds: 1, differing: [1], mustDiffer: true },
-    ]
+  it.each([
+    { seeds: 8, differing: [], mustDiffer: false, verdict: 'ok' },
+    { seeds: 8, differing: [4, 5], mustDiffer: false, verdict: 'WRONG: 4, 5' },
+    { seeds: 8, differing: [1], mustDiffer: true, verdict: 'WRONG: all must differ' },
+    { seeds: 1, differing: [1], mustDiffer: true, verdict: 'ok' },
+  ])('says $verdict if $differing of $seeds seeds differ, with mustDiffer $mustDiffer', ({ verdict, ...counts }) => {
+    const comparison = { way: 'another process', ...counts }
+    const neighbor = { way: 'Node.js 26', seeds: 8, differing: [], mustDiffer: false }
 
-    expect(comparisons.map(isAsItMustBe)).toEqual([true, false, false, true])
-    expect(formatComparisons(comparisons).map((line) => line.split(/ {2,}/).at(-1))).toEqual([
-      'differ',
-      'ok',
-      'WRONG: 4, 5',
-      'WRONG: all must differ',
-      'ok',
-    ])
+    const lines = formatComparisons([comparison, neighbor])
+
+    const lastColumn = lines.map((line) => line.split(/ {2,}/).at(-1))
+    expect(lastColumn).toEqual(['differ', verdict, 'ok'])
+    expect(isAsItMustBe(comparison)).toBe(verdict === 'ok')
   })
 })

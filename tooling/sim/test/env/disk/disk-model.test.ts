@@ -75,23 +75,39 @@ async function runBytes(seed: number, steps: readonly ByteStep[]): Promise<Machi
   let file = await open()
 
   for (const [number, step] of steps.entries()) {
-    if (step.type === 'write') {
-      const bytes = new Uint8Array(Math.min(step.length, fileBytes - step.position)).fill(1 + (number % 255))
-      file.write(bytes, step.position)
-      model.write(step.position, bytes)
-    } else if (step.type === 'sync') {
-      await machine.done(file.sync())
-      model.sync()
-    } else if (step.type === 'unawaitedSync') void file.sync()
-    else {
-      const torn = machine.disk.faultCounts.tornSector
-      if (step.type === 'kill') machine.restart()
-      else machine.powerCycle()
-      file = await open()
+    switch (step.type) {
+      case 'write': {
+        const length = Math.min(step.length, fileBytes - step.position)
+        const nonZeroByte = 1 + (number % 255)
+        const bytes = new Uint8Array(length).fill(nonZeroByte)
+        file.write(bytes, step.position)
+        model.write(step.position, bytes)
+        break
+      }
+      case 'sync':
+        await machine.done(file.sync())
+        model.sync()
+        break
+      case 'unawaitedSync':
+        void file.sync()
+        break
+      case 'kill': {
+        machine.restart()
+        file = await open()
 
-      const bytes = await machine.done(file.read(0, fileBytes))
-      if (step.type === 'kill') expect([...bytes]).toEqual(model.seen)
-      else model.checkAfterPowerLoss(bytes, machine.disk.faultCounts.tornSector > torn)
+        const bytes = await machine.done(file.read(0, fileBytes))
+        expect([...bytes]).toEqual(model.seen)
+        break
+      }
+      case 'powerLoss': {
+        const tornBefore = machine.disk.faultCounts.tornSector
+        machine.powerCycle()
+        file = await open()
+
+        const bytes = await machine.done(file.read(0, fileBytes))
+        model.checkAfterPowerLoss(bytes, machine.disk.faultCounts.tornSector > tornBefore)
+        break
+      }
     }
   }
 
@@ -99,12 +115,12 @@ async function runBytes(seed: number, steps: readonly ByteStep[]): Promise<Machi
 }
 
 type NameStep =
-  | { readonly type: 'create' | 'unlink'; readonly name: number }
-  | { readonly type: 'rename'; readonly name: number; readonly to: number }
+  | { readonly type: 'create' | 'unlink'; readonly name: string }
+  | { readonly type: 'rename'; readonly name: string; readonly to: string }
   | { readonly type: 'syncDirectory' | 'powerLoss' }
 
 const names = ['a', 'b', 'c', 'd']
-const name = fc.nat(names.length - 1)
+const name = fc.constantFrom(...names)
 
 const nameStep: fc.Arbitrary<NameStep> = fc.oneof(
   { weight: 4, arbitrary: fc.record({ type: fc.constantFrom('create' as const, 'unlink' as const), name }) },
@@ -149,6 +165,17 @@ class NameModel {
   }
 }
 
+/** The number that each file holds, by its name. */
+async function readNumbers(machine: Machine): Promise<Map<string, number>> {
+  const numbers = new Map<string, number>()
+  for (const found of await machine.done(machine.fileSystem.list('data'))) {
+    const [number] = await machine.read(`data/${found}`)
+    numbers.set(found, number!)
+  }
+
+  return numbers
+}
+
 async function runNames(seed: number, steps: readonly NameStep[]): Promise<void> {
   const machine = new Machine(seed)
   await machine.done(machine.fileSystem.makeDirectory('data'))
@@ -156,51 +183,45 @@ async function runNames(seed: number, steps: readonly NameStep[]): Promise<void>
   const model = new NameModel()
   for (const [number, step] of steps.entries()) {
     const { fileSystem } = machine
-    if (step.type === 'create' && !model.seen.has(names[step.name]!)) {
-      const file = await machine.done(fileSystem.open(`data/${names[step.name]}`, { create: true }))
+    if (step.type === 'create' && !model.seen.has(step.name)) {
+      const file = await machine.done(fileSystem.open(`data/${step.name}`, { create: true }))
       file.write(Uint8Array.of(number), 0)
       await machine.done(file.sync())
-      model.set(names[step.name]!, number)
+      model.set(step.name, number)
     } else if (step.type === 'unlink') {
-      await machine.done(fileSystem.unlink(`data/${names[step.name]}`))
-      model.set(names[step.name]!, undefined)
-    } else if (step.type === 'rename' && model.seen.has(names[step.name]!)) {
-      const file = model.seen.get(names[step.name]!)
-      await machine.done(fileSystem.rename(`data/${names[step.name]}`, `data/${names[step.to]}`))
-      model.set(names[step.name]!, undefined)
-      model.set(names[step.to]!, file)
+      await machine.done(fileSystem.unlink(`data/${step.name}`))
+      model.set(step.name, undefined)
+    } else if (step.type === 'rename' && model.seen.has(step.name)) {
+      const file = model.seen.get(step.name)
+      await machine.done(fileSystem.rename(`data/${step.name}`, `data/${step.to}`))
+      model.set(step.name, undefined)
+      model.set(step.to, file)
     } else if (step.type === 'syncDirectory') {
       await machine.done(fileSystem.syncDirectory('data'))
       model.sync()
     } else if (step.type === 'powerLoss') {
       machine.powerCycle()
       await machine.done(machine.fileSystem.makeDirectory('data'))
-
-      const actual = new Map<string, number>()
-      for (const found of await machine.done(machine.fileSystem.list('data')))
-        actual.set(found, (await machine.read(`data/${found}`))[0]!)
-      model.checkAfterPowerLoss(actual)
+      model.checkAfterPowerLoss(await readNumbers(machine))
     }
   }
 }
 
 describe('SimDisk against a naive model', () => {
   it('keeps everything that was synced, and has nothing that was never written (D1)', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.array(byteStep, { maxLength: 40 }), async (seed, steps) => {
-        await runBytes(seed, [...steps, { type: 'powerLoss' }])
-      }),
-      settings,
-    )
+    const property = fc.asyncProperty(fc.nat(), fc.array(byteStep, { maxLength: 40 }), async (seed, steps) => {
+      await runBytes(seed, [...steps, { type: 'powerLoss' }])
+    })
+
+    await fc.assert(property, settings)
   })
 
   it('keeps all synced names, and has no name that never existed (D6)', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.array(nameStep, { maxLength: 30 }), async (seed, steps) => {
-        await runNames(seed, [...steps, { type: 'powerLoss' }])
-      }),
-      settings,
-    )
+    const property = fc.asyncProperty(fc.nat(), fc.array(nameStep, { maxLength: 30 }), async (seed, steps) => {
+      await runNames(seed, [...steps, { type: 'powerLoss' }])
+    })
+
+    await fc.assert(property, settings)
   })
 
   it('leaves the same bytes for the same seed, and different ones for another', async () => {

@@ -8,6 +8,7 @@ import { segmentPaths } from '../../../src/env/disk/log-coverage.ts'
 import { Machine } from './machine.ts'
 
 const clusterId = '0123456789abcdef0123456789abcdef'
+const bodyBytes = 200
 
 interface Member {
   readonly storage: MemberStorage
@@ -28,14 +29,17 @@ async function openMember(machine: Machine): Promise<Member> {
 }
 
 function blockOf(machine: Machine, firstIndex: number): Block {
-  const body = new Uint8Array(200).fill(firstIndex)
+  const body = new Uint8Array(bodyBytes).fill(firstIndex)
   return { kind: 'commands', firstIndex, count: 1, term: 1, time: firstIndex, body, bodyCrc: machine.context.checksum(body) }
 }
 
-function synced(log: Log): Promise<void> {
-  return new Promise((resolve, reject) => {
+async function appendAndSync(machine: Machine, log: Log, index: number): Promise<void> {
+  log.append(blockOf(machine, index))
+
+  const synced = new Promise<void>((resolve, reject) => {
     log.sync((error) => (error === undefined ? resolve() : reject(error)))
   })
+  await machine.done(synced)
 }
 
 /**
@@ -45,26 +49,43 @@ function synced(log: Log): Promise<void> {
 async function memberWith({ entries, seed = 1 }: { entries: number; seed?: number }) {
   const machine = new Machine(seed)
   const { log } = await openMember(machine)
-  for (let index = 1; index <= entries; index++) {
-    log.append(blockOf(machine, index))
-    await machine.done(synced(log))
-  }
+  for (let index = 1; index <= entries; index++) await appendAndSync(machine, log, index)
 
   const atlas = new FaultAtlas(3)
   machine.disk.guard = atlas.add(1, machine.disk, 'data')
   return { machine, atlas, segments: segmentPaths(machine.disk, 'data/log') }
 }
 
-const blockBytes = 264
+const segmentHeaderBytes = 512
+const blockHeaderBytes = 64
+const blockBytes = blockHeaderBytes + bodyBytes
 
 /** Offset of block `number`, counted from 0, in the segments of these tests. */
-const offsetOf = (number: number): number => 512 + number * blockBytes
+const offsetOf = (number: number): number => segmentHeaderBytes + number * blockBytes
+const inBodyOf = (number: number): number => offsetOf(number) + blockHeaderBytes + 6
 
-/** An offset inside the body of a block, just after its header of 64 bytes. */
-const inBodyOf = (number: number): number => offsetOf(number) + 64 + 6
+// The file of term and vote has one slot at the start of each of two pages.
+const pageBytes = 4_096
+const slotBytes = 512
+const metaBytes = pageBytes + slotBytes
 
-/** Size of the file of term and vote: one slot in each of two pages. */
-const metaBytes = 4_096 + 512
+/** Long enough for an idle writer to append a mark, which says that the blocks before it are synced. */
+const idleMicroseconds = 3_000_000
+
+/** The rates of faults are in parts per million. */
+const percent = 10_000
+
+/** Spreads the seeds over the files of a member, and over their bytes. Term and vote lose both of their copies. */
+function pickRange({ disk }: Machine, segments: readonly string[], seed: number) {
+  const paths = ['data/identity', 'data/meta', ...segments]
+  const path = paths[seed % paths.length]!
+  if (path === 'data/meta') return { path, offset: 0, length: metaBytes }
+
+  const stride = 37
+  const maxLength = 5
+  const fileBytes = disk.durableFile(path)!.length
+  return { path, offset: (seed * stride) % fileBytes, length: 1 + (seed % maxLength) }
+}
 
 describe('FaultAtlas: which members may be corrupt', () => {
   it.each([
@@ -92,7 +113,7 @@ describe('FaultAtlas: which members may be corrupt', () => {
 
     atlas.corrupt(2)
 
-    expect([1, 2, 3].map((member) => atlas.allowsCorruption(member))).toEqual([false, true, false])
+    expect([1, 2, 3].filter((member) => atlas.allowsCorruption(member))).toEqual([2])
     expect([...atlas.corruptMembers]).toEqual([2])
   })
 
@@ -128,28 +149,33 @@ describe('FaultAtlas: which members may be corrupt', () => {
 })
 
 describe('FaultAtlas: which bytes may be corrupt', () => {
-  it('allows corruption of blocks that a mark in the same segment covers, but not of the last ones', async () => {
+  // The header of each block says that the blocks before it are synced. Nothing says so of the last one, block 3.
+  it.each([
+    { range: 'a block that the next one marks as synced', block: 2, length: 1, mayRot: true },
+    { range: 'the last block', block: 3, length: 1, mayRot: false },
+    { range: 'a block together with the header that marks it', block: 2, length: blockBytes, mayRot: false },
+  ])('lets $range rot: $mayRot', async ({ block, length, mayRot }) => {
     const { machine, segments } = await memberWith({ entries: 4 })
 
-    // The fourth block says that the third one is synced. Nothing says that the fourth one is.
-    const hasRotted = [0, 1, 2, 3].map((block) => machine.disk.rot(segments[0]!, inBodyOf(block), 1))
-    expect(hasRotted).toEqual([true, false, false, false])
+    expect(machine.disk.rot(segments[0]!, inBodyOf(block), length)).toBe(mayRot)
+  })
 
-    const other = await memberWith({ entries: 4, seed: 2 })
-    expect(other.machine.disk.rot(segments[0]!, inBodyOf(2), 1)).toBe(true)
+  it('allows no further corruption behind a corrupt block of the same segment', async () => {
+    const { machine, segments } = await memberWith({ entries: 4 })
 
-    const third = await memberWith({ entries: 4, seed: 3 })
-    expect(third.machine.disk.rot(segments[0]!, inBodyOf(3), 1)).toBe(false)
-    expect(third.machine.disk.rot(segments[0]!, inBodyOf(2), blockBytes)).toBe(false)
+    const rotten = [0, 1, 2, 3].filter((block) => machine.disk.rot(segments[0]!, inBodyOf(block), 1))
+
+    expect(rotten).toEqual([0])
   })
 
   it('allows corruption of the last block once the mark of an idle writer covers it, but not of that mark', async () => {
     const { machine, atlas, segments } = await memberWith({ entries: 4 })
+    const inMark = offsetOf(4) + 10
 
-    await machine.pass(3_000_000)
+    await machine.pass(idleMicroseconds)
 
     expect(atlas.mayCorrupt(1, segments[0]!, inBodyOf(3), 1)).toBe(true)
-    expect(atlas.mayCorrupt(1, segments[0]!, offsetOf(4) + 10, 1)).toBe(false)
+    expect(atlas.mayCorrupt(1, segments[0]!, inMark, 1)).toBe(false)
     expect(atlas.mayCorrupt(1, segments[0]!, inBodyOf(3), blockBytes)).toBe(false)
   })
 
@@ -157,61 +183,71 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     const machine = new Machine(1)
     const { log } = await openMember(machine)
 
-    log.append(blockOf(machine, 1))
-    await machine.done(synced(log))
-    await machine.pass(3_000_000)
-    log.append(blockOf(machine, 2))
-    await machine.done(synced(log))
+    await appendAndSync(machine, log, 1)
+    await machine.pass(idleMicroseconds)
+    await appendAndSync(machine, log, 2)
 
     const atlas = new FaultAtlas(3)
     atlas.add(1, machine.disk, 'data')
     const [segment] = segmentPaths(machine.disk, 'data/log')
 
-    expect(machine.disk.durableFile(segment!)!.subarray(offsetOf(1), offsetOf(1) + 4)).toEqual(
-      machine.disk.durableFile(segment!)!.subarray(offsetOf(0), offsetOf(0) + 4),
-    )
+    // The mark follows the first block, and begins like any header.
+    const markOffset = offsetOf(1)
+    const magicAt = (offset: number) => machine.disk.durableFile(segment!)!.subarray(offset, offset + 4)
+    expect(magicAt(markOffset)).toEqual(magicAt(offsetOf(0)))
+
+    const inMark = markOffset + 45
     expect(atlas.mayCorrupt(1, segment!, inBodyOf(0), 1)).toBe(true)
-    expect(atlas.mayCorrupt(1, segment!, offsetOf(1) + 45, 4)).toBe(false)
+    expect(atlas.mayCorrupt(1, segment!, inMark, 4)).toBe(false)
   })
 
-  it('allows corruption of the header of a segment, of the identity, and of one or both copies of term and vote', async () => {
+  it('allows corruption of the header of a segment and of the identity, but not of an unknown file', async () => {
     const { atlas, segments } = await memberWith({ entries: 4 })
-    expect(atlas.mayCorrupt(1, segments[0]!, 100, 4)).toBe(true)
+    const inSegmentHeader = 100
+
+    expect(atlas.mayCorrupt(1, segments[0]!, inSegmentHeader, 4)).toBe(true)
     expect(atlas.mayCorrupt(1, 'data/identity', 3, 1)).toBe(true)
-
-    const ranges = [
-      [0, metaBytes],
-      [0, 512],
-      [4_096, 512],
-      [500, 13],
-      [4_095, 1],
-      [1, metaBytes - 1],
-    ] as const
-
-    const allowed = ranges.map(([offset, length]) => atlas.mayCorrupt(1, 'data/meta', offset, length))
-    expect(allowed).toEqual([true, true, true, false, false, false])
     expect(atlas.mayCorrupt(1, 'data/other', 0, 1)).toBe(false)
+  })
+
+  it.each([
+    { range: 'the whole file', offset: 0, length: metaBytes, isAllowed: true },
+    { range: 'the first slot', offset: 0, length: slotBytes, isAllowed: true },
+    { range: 'the second slot', offset: pageBytes, length: slotBytes, isAllowed: true },
+    { range: 'a range that leaves the first slot', offset: slotBytes - 12, length: 13, isAllowed: false },
+    { range: 'the byte before the second slot', offset: pageBytes - 1, length: 1, isAllowed: false },
+    { range: 'all but the first byte', offset: 1, length: metaBytes - 1, isAllowed: false },
+  ])('allows corruption of term and vote in $range: $isAllowed', async ({ offset, length, isAllowed }) => {
+    const { atlas } = await memberWith({ entries: 4 })
+
+    expect(atlas.mayCorrupt(1, 'data/meta', offset, length)).toBe(isAllowed)
   })
 
   it('allows to lose a segment only from the middle of the log', async () => {
     const { atlas, segments } = await memberWith({ entries: 16 })
 
     expect(segments.length).toBeGreaterThan(2)
-    expect(segments.map((path) => atlas.mayLose(1, path))).toEqual(segments.map((_, at) => at > 0 && at < segments.length - 1))
+    expect(segments.filter((path) => atlas.mayLose(1, path))).toEqual(segments.slice(1, -1))
+  })
+
+  it('allows the loss of another file only if the log shows that it is missing', async () => {
+    const { atlas } = await memberWith({ entries: 16 })
+
     expect(atlas.mayLose(1, 'data/identity')).toBe(true)
     expect(atlas.mayLose(1, 'data/meta')).toBe(true)
     expect(atlas.mayLose(1, 'data/log/spare.tmp')).toBe(false)
   })
 
   it('allows only corruption that the member notices (D2)', async () => {
+    const maxEntries = 14
     let rotten = 0
 
     for (let seed = 1; seed <= 60; seed++) {
-      const { machine, segments } = await memberWith({ entries: 1 + (seed % 14), seed })
-      const path = ['data/identity', 'data/meta', ...segments][seed % (2 + segments.length)]!
-      const length = path === 'data/meta' ? metaBytes : 1 + (seed % 5)
-      const offset = path === 'data/meta' ? 0 : (seed * 37) % machine.disk.durableFile(path)!.length
-      if (!machine.disk.rot(path, offset, length, seed % 2 === 0)) continue
+      const { machine, segments } = await memberWith({ entries: 1 + (seed % maxEntries), seed })
+      const { path, offset, length } = pickRange(machine, segments, seed)
+      const isGarbage = seed % 2 === 0
+      const hasRotted = machine.disk.rot(path, offset, length, isGarbage)
+      if (!hasRotted) continue
 
       rotten += 1
       machine.powerCycle()
@@ -222,27 +258,24 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
   })
 
   it('allows misdirected writes only where the member notices them (D16)', async () => {
-    let pending = 0
+    let misdirectedRuns = 0
 
     for (let seed = 1; seed <= 40; seed++) {
       const { machine } = await memberWith({ entries: 6, seed })
       machine.restart()
       const { log } = await openMember(machine)
-      machine.disk.change({ misdirectedWrite: 300_000 })
 
-      for (let index = 7; index <= 20; index++) {
-        log.append(blockOf(machine, index))
-        await machine.done(synced(log))
-      }
+      machine.disk.change({ misdirectedWrite: 30 * percent })
+      for (let index = 7; index <= 20; index++) await appendAndSync(machine, log, index)
       if (machine.disk.faultCounts.misdirectedWrite === 0) continue
 
-      pending += 1
+      misdirectedRuns += 1
       machine.disk.change({ misdirectedWrite: 0 })
       machine.powerCycle()
       await expect(openMember(machine), `seed ${seed}`).rejects.toBeInstanceOf(StorageCorruptionError)
     }
 
-    expect(pending).toBeGreaterThan(5)
+    expect(misdirectedRuns).toBeGreaterThan(5)
   })
 })
 
@@ -254,18 +287,19 @@ describe('a repaired disk', () => {
     machine.process.kill()
     expect(machine.disk.rot(segments[0]!, 0, 100)).toBe(true)
 
-    machine.disk.change({ lostFile: 1_000_000 })
+    machine.disk.change({ lostFile: 100 * percent })
     machine.disk.powerLoss()
     machine.disk.change({ lostFile: 0 })
-
     expect(contentOf(machine)).not.toEqual(before)
     expect([...atlas.corruptMembers]).toEqual([1])
+
     expect(machine.disk.repair()).toBe(true)
     expect(contentOf(machine)).toEqual(before)
     expect([...atlas.corruptMembers]).toEqual([])
 
     machine.restart()
-    expect((await openMember(machine)).log.lastIndex).toBe(30)
+    const { log } = await openMember(machine)
+    expect(log.lastIndex).toBe(30)
     expect(machine.disk.repair()).toBe(false)
   })
 
@@ -276,6 +310,7 @@ describe('a repaired disk', () => {
     const file = await machine.done(machine.fileSystem.open(segments[0]!))
     file.write(new Uint8Array(100), 0)
     await machine.done(file.sync())
+
     expect(machine.disk.repair()).toBe(false)
     expect([...atlas.corruptMembers]).toEqual([1])
   })

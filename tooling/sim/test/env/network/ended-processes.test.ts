@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import type { CloseReason, Connection } from '@copycat/transport'
 import { arrivals, body, World } from './world.ts'
 
+// `World` takes a seed, and runs for milliseconds. Of a pair of connections, `near` is at server-1 and `far` at server-2.
+
 const address = { host: 'server-2', port: 5001 }
+const heartbeatInterval = 1_000
 
 describe.each(['message', 'stream'] as const)('the end of a process, at %s depth', (depth) => {
   it('resets its connections when it is killed', async () => {
@@ -20,11 +23,11 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
   it('fails pending requests with an unknown outcome', async () => {
     const world = new World(2)
     const { near, far } = await world.pair(depth)
-
     far.handle(1, () => {})
     const request = near.request(1, [], { timeout: 5000 })
     request.catch(() => {})
     await world.run(30)
+
     world.kill('server-2', 'reset')
 
     await expect(world.until(request)).rejects.toMatchObject({ outcome: 'unknown' })
@@ -36,10 +39,10 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const reason = watchClose(near)
 
     world.kill('server-2', 'silent')
-    await world.run(2000)
+    await world.run(2 * heartbeatInterval)
     expect(near.isOpen).toBe(true)
 
-    await world.run(3000)
+    await world.run(3 * heartbeatInterval)
     expect(reason()).toEqual({ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' }) })
     expect(world.network.faultCounts).toMatchObject({ connectionsLost: 1, connectionsReset: 0 })
   })
@@ -78,6 +81,7 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const world = new World(6)
     await world.pair(depth)
     const client = world.start('client-1', depth)
+
     world.kill('server-2', 'reset')
     await expect(world.until(client.connect(address))).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
 
@@ -89,7 +93,6 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
 
   it('delivers no message of the previous life to the next one, which can use the same address', async () => {
     const world = new World(7)
-
     const { near } = await world.pair(depth)
     near.send(1, [body(1)])
     world.kill('server-2', 'reset')
@@ -124,14 +127,16 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     const { near, far } = await world.pair(depth)
     const seen = arrivals(far)
 
-    world.process('server-2').pauseFor(1_500_000)
+    const pause = 1_500
+    world.process('server-2').pauseFor(pause * 1_000)
     for (const number of [1, 2, 3]) near.send(1, [body(number)])
-    await world.run(1400)
+    await world.run(pause - 100)
     expect(seen).toEqual([])
 
     await world.run(200)
     expect(seen).toEqual([1, 2, 3])
-    expect(near.isOpen && far.isOpen).toBe(true)
+    expect(near.isOpen).toBe(true)
+    expect(far.isOpen).toBe(true)
   })
 })
 
@@ -153,6 +158,7 @@ describe('the end of a process, at message depth', () => {
       world.process('server-2').killAfterCalls(calls)
       near.request(1, [], { timeout: 5000 }).catch(() => {})
       await world.run(100)
+
       expect(reason()).toEqual({ error: expect.objectContaining({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' }) })
       expect(answers).toBeLessThanOrEqual(calls)
       expect(world.errors).toEqual([])
@@ -164,11 +170,14 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
   it('notifies both sides of a reset, and allows new connections', async () => {
     const world = new World(10)
     const { near, far } = await world.pair(depth)
-    expect(world.network.breakConnections('server-2', 'server-1', 'reset')).toBe(1)
 
+    expect(world.network.breakConnections('server-2', 'server-1', 'reset')).toBe(1)
     await world.run(10)
-    expect(near.isOpen || far.isOpen).toBe(false)
-    expect((await world.until(world.start('client-1', depth).connect(address))).isOpen).toBe(true)
+    expect(near.isOpen).toBe(false)
+    expect(far.isOpen).toBe(false)
+
+    const next = await world.until(world.start('client-1', depth).connect(address))
+    expect(next.isOpen).toBe(true)
   })
 
   it('leaves a half-open connection to the heartbeats of both sides (T2)', async () => {
@@ -177,11 +186,13 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
 
     world.network.breakConnections('server-1', 'server-2', 'silent')
     near.send(1, [body(1)])
-    await world.run(1500)
-    expect(near.isOpen && far.isOpen).toBe(true)
+    await world.run(1.5 * heartbeatInterval)
+    expect(near.isOpen).toBe(true)
+    expect(far.isOpen).toBe(true)
 
-    await world.run(3500)
-    expect(near.isOpen || far.isOpen).toBe(false)
+    await world.run(3.5 * heartbeatInterval)
+    expect(near.isOpen).toBe(false)
+    expect(far.isOpen).toBe(false)
     expect(world.network.faultCounts).toMatchObject({ connectionsLost: 1, heartbeatsMissed: 2 })
   })
 })

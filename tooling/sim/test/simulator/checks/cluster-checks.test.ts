@@ -3,6 +3,16 @@ import { describe, expect, it } from 'vitest'
 import { correctCluster, first, second, violationAfter } from './correct-cluster.ts'
 import { acknowledgement, appendEntries, commands } from './watched-cluster.ts'
 
+// Each test begins with `correctCluster`: member 1 leads term 1, and has committed the entries 1 to 3, in the blocks `first` and
+// `second`, with member 2. Member 3 has no entries. `is` changes the state of a server, and lets the checks look at it.
+
+const termsOfCommitted = [1, 1, 1]
+
+/** The next block of the leader. */
+const third = commands(4, 1, 'd')
+
+const grantedVote = (term: number) => ({ type: 'RequestVoteResponse', term, granted: true }) as const
+
 describe('the checks, on a correct cluster', () => {
   it('report nothing while entries are committed and applied', () => {
     const cluster = correctCluster()
@@ -22,18 +32,20 @@ describe('the checks, on a correct cluster', () => {
     const three = cluster.server(3)
     const lost = commands(4, 1, 'lost')
 
+    // Member 1 stores an entry that nobody else gets, and member 2 is elected.
     one.stores(lost).is({})
-    two.votes(2, 2).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
-    three.votes(2, 2).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true })
+    two.votes({ term: 2, candidate: 2 }).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
+    three.votes({ term: 2, candidate: 2 }).sends(2, grantedVote(2))
     two.is({ role: 'leader' })
 
     const other = commands(4, 2, 'other')
     two.stores(other).is({})
 
+    // Member 1 replaces its entry with that of the new leader.
     const request = appendEntries({ term: 2, prevLogIndex: 3, prevLogTerm: 1, blocks: [other], commitIndex: 3 })
     two.sends(1, request)
     one
-      .votes(2, 2)
+      .votes({ term: 2, candidate: 2 })
       .is({ role: 'follower' })
       .receives(2, request)
       .writes([other], 4)
@@ -52,7 +64,7 @@ describe('the checks, on a correct cluster', () => {
     const two = cluster.server(2)
 
     two.stops()
-    two.starts([1, 1, 1])
+    two.starts(termsOfCommitted)
     two.is({})
 
     expect(cluster.texts).toEqual([])
@@ -67,7 +79,10 @@ describe('the checks of elections', () => {
 
   it('report a leader without the votes of a majority in its term (I1)', () => {
     const violation = violationAfter((cluster) => {
-      const two = cluster.server(2).votes(2, 2).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
+      const two = cluster
+        .server(2)
+        .votes({ term: 2, candidate: 2 })
+        .sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
       two.is({ role: 'leader' })
     })
 
@@ -78,8 +93,8 @@ describe('the checks of elections', () => {
     const violation = violationAfter((cluster) => {
       const three = cluster.server(3)
       three.core.incarnation = 'wiped'
-      three.votes(2, 2).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true })
-      cluster.server(2).votes(2, 2).is({ role: 'leader' })
+      three.votes({ term: 2, candidate: 2 }).sends(2, grantedVote(2))
+      cluster.server(2).votes({ term: 2, candidate: 2 }).is({ role: 'leader' })
     })
 
     expect(violation).toBe('I1')
@@ -87,26 +102,27 @@ describe('the checks of elections', () => {
 
   it('report a second vote in a term (I2)', () => {
     const violation = violationAfter((cluster) => {
-      const two = cluster.server(2).votes(2, 1).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true })
-      two.votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
+      const two = cluster.server(2).votes({ term: 2, candidate: 1 }).sends(1, grantedVote(2))
+      two.votes({ term: 2, candidate: 3 }).sends(3, grantedVote(2))
     })
 
     expect(violation).toBe('I2')
   })
 
   it('report a vote that is not on the disk (I3)', () => {
-    const withoutVote = violationAfter((cluster) =>
-      cluster.server(3).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true }),
-    )
+    const withoutVote = violationAfter((cluster) => cluster.server(3).sends(1, grantedVote(2)))
     expect(withoutVote).toBe('I3')
 
     const otherCandidate = violationAfter((cluster) =>
-      cluster.server(3).votes(2, 1).sends(2, { type: 'RequestVoteResponse', term: 2, granted: true }),
+      cluster.server(3).votes({ term: 2, candidate: 1 }).sends(2, grantedVote(2)),
     )
     expect(otherCandidate).toBe('I3')
 
     const olderTerm = violationAfter((cluster) =>
-      cluster.server(3).votes(1, 3).sends(1, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
+      cluster
+        .server(3)
+        .votes({ term: 1, candidate: 3 })
+        .sends(1, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
     )
     expect(olderTerm).toBe('I3')
   })
@@ -116,29 +132,32 @@ describe('the checks of elections', () => {
       const two = cluster.server(2)
       two.stops()
       two.core.votedFor = undefined
-      two.starts([1, 1, 1])
+      two.starts(termsOfCommitted)
     })
 
     expect(violation).toBe('I3')
   })
 
-  it('report a term that decreases, also across a restart, and one that is lower than that of the last entry (I4)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('I4')
+  it('report a term that is lower than that of the last entry (I4)', () => {
     expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastTerm: 2 }))).toBe('I4')
+  })
+
+  it('report a term that decreases, also across a restart (I4)', () => {
+    expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('I4')
 
     const afterRestart = violationAfter((cluster) => {
       const two = cluster.server(2)
       two.stops()
       two.core.currentTerm = 0
-      two.starts([1, 1, 1])
+      two.starts(termsOfCommitted)
     })
     expect(afterRestart).toBe('I4')
   })
 
   it('report a leader that misses a committed entry (I7)', () => {
     const violation = violationAfter((cluster) => {
-      cluster.server(2).votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
-      cluster.server(3).votes(2, 3).is({ role: 'leader' })
+      cluster.server(2).votes({ term: 2, candidate: 3 }).sends(3, grantedVote(2))
+      cluster.server(3).votes({ term: 2, candidate: 3 }).is({ role: 'leader' })
     })
 
     expect(violation).toBe('I7')
@@ -152,10 +171,10 @@ describe('the checks of elections', () => {
 
     // Member 3 gets the votes for term 2 and is paused, while member 1 leads term 3 and commits there.
     three
-      .votes(2, 3)
+      .votes({ term: 2, candidate: 3 })
       .receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
       .stores(first, second)
-    two.votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
+    two.votes({ term: 2, candidate: 3 }).sends(3, grantedVote(2))
     cluster.elect(3).replicate(commands(4, 3, 'of term 3'))
     expect(one.core.commitIndex).toBe(4)
 
@@ -163,30 +182,31 @@ describe('the checks of elections', () => {
     expect(cluster.texts).toEqual([])
 
     // A leader of a later term needs it.
-    three.votes(4, 3)
-    two.votes(4, 3).sends(3, { type: 'RequestVoteResponse', term: 4, granted: true })
+    three.votes({ term: 4, candidate: 3 })
+    two.votes({ term: 4, candidate: 3 }).sends(3, grantedVote(4))
     three.is({ role: 'leader' })
     expect(cluster.broken).toEqual(['I7'])
   })
 
-  it('report a leader that has had no contact with a majority for too long (I15)', () => {
-    const shortSilence = violationAfter((cluster) => {
-      cluster.now += 500
+  it.each([
+    { verdict: 'accept', silence: 500, expected: undefined },
+    { verdict: 'report', silence: 900, expected: 'I15' },
+  ])('$verdict a leader that has had no contact with a majority for $silence ms (I15)', ({ silence, expected }) => {
+    const violation = violationAfter((cluster) => {
+      cluster.now += silence
       cluster.server(1).is({})
     })
-    expect(shortSilence).toBeUndefined()
 
-    const longSilence = violationAfter((cluster) => {
-      cluster.now += 900
-      cluster.server(1).is({})
-    })
-    expect(longSilence).toBe('I15')
+    expect(violation).toBe(expected)
+  })
 
+  it('accept a long silence if the leader itself was paused (I15)', () => {
     const afterPause = violationAfter((cluster) => {
       cluster.now += 900
       cluster.server(1).process.resumedAt = cluster.now
       cluster.server(1).is({})
     })
+
     expect(afterPause).toBeUndefined()
   })
 })
@@ -198,39 +218,38 @@ describe('the checks of replication', () => {
     expect(violationAfter((cluster) => cluster.server(3).writes([first]).writes([second]))).toBeUndefined()
   })
 
-  it('report a leader that removes entries, and a write that leaves a gap (I6)', () => {
-    const truncation = violationAfter((cluster) =>
-      cluster
-        .server(1)
-        .stores(commands(4, 1, 'd'))
-        .is({})
-        .writes([], 4),
-    )
-    expect(truncation).toBe('I6')
+  it('report a leader that removes entries (I6)', () => {
+    expect(violationAfter((cluster) => cluster.server(1).stores(third).is({}).writes([], third.firstIndex))).toBe('I6')
+  })
 
+  it('report a write that leaves a gap (I6)', () => {
     expect(violationAfter((cluster) => cluster.server(3).writes([second]))).toBe('I6')
   })
 
-  it('report a leader that commits an entry without a majority, or an entry of an earlier term (I8)', () => {
-    const third = commands(4, 1, 'd')
-
+  it('report a leader that commits an entry without a majority (I8)', () => {
     expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('I8')
+  })
 
+  it('report a leader that commits an entry of an earlier term (I8)', () => {
     const earlierTerm = violationAfter((cluster) => {
       for (const id of [1, 2]) cluster.server(id).stores(third).is({})
       cluster.elect(2)
       cluster.server(1).is({ commitIndex: 4 })
     })
+
     expect(earlierTerm).toBe('I8')
   })
 
-  it('report a commit index that decreases, and one that covers other entries than the committed ones (I9)', () => {
+  it('report a commit index that decreases (I9)', () => {
     expect(violationAfter((cluster) => cluster.server(2).is({ commitIndex: 2, lastApplied: 2 }))).toBe('I9')
+  })
 
+  it('report a commit index that covers other entries than the committed ones (I9)', () => {
     const otherEntries = violationAfter((cluster) => {
       const three = cluster.server(3).receives(1, appendEntries({ blocks: [commands(1, 2, 'x')], commitIndex: 1 }))
       three.stores(commands(1, 2, 'x')).is({ currentTerm: 2, commitIndex: 1 })
     })
+
     expect(otherEntries).toBe('I9')
   })
 
@@ -256,12 +275,12 @@ describe('the checks of replication', () => {
     expect(violationAfter((cluster) => cluster.server(1).is({ commitIndex: 4 }))).toBe('I11')
   })
 
-  it('report an acknowledgement of an entry that is not durable, by a server or to a client (I12)', () => {
-    const third = commands(4, 1, 'd')
-
+  it('report a server that acknowledges an entry or a term that is not durable (I12)', () => {
     expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe('I12')
     expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe('I12')
+  })
 
+  it('accept a refusal in a term that is not durable (I12)', () => {
     const refusal = violationAfter((cluster) =>
       cluster
         .server(2)
@@ -269,12 +288,16 @@ describe('the checks of replication', () => {
         .is({})
         .sends(1, { ...acknowledgement(2, 4), success: false }),
     )
-    expect(refusal).toBeUndefined()
 
+    expect(refusal).toBeUndefined()
+  })
+
+  it('report an answer to a client about an entry that only the leader has stored (I12)', () => {
     const toClient = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.checks.acknowledged(4, 'a command')
     })
+
     expect(toClient).toBe('I12')
   })
 
@@ -283,13 +306,17 @@ describe('the checks of replication', () => {
       cluster.server(1).core.matches.set(3, 1)
       cluster.server(1).receives(2, acknowledgement(1, 3)).is({})
     })
-    expect(atHealthy).toBe('I13')
 
+    expect(atHealthy).toBe('I13')
+  })
+
+  it('accept a leader that counts an entry which a corrupt follower has lost (I13)', () => {
     const atCorrupt = violationAfter((cluster) => {
       cluster.corrupt.add(3)
       cluster.server(1).core.matches.set(3, 1)
       cluster.server(1).receives(3, acknowledgement(1, 1)).is({})
     })
+
     expect(atCorrupt).toBeUndefined()
   })
 
@@ -305,16 +332,17 @@ describe('the checks of replication', () => {
   })
 
   it('accept a late answer to a deposed leader about entries that the follower has removed since (I13)', () => {
-    const third = commands(4, 1, 'd')
-
     const removedSince = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.server(3).is({ currentTerm: 2 })
       cluster.server(1).core.matches.set(3, 4)
       cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
     })
-    expect(removedSince).toBeUndefined()
 
+    expect(removedSince).toBeUndefined()
+  })
+
+  it('report a late answer to a deposed leader about entries that the follower has not synced (I13)', () => {
     const notSynced = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.server(3).writes([first]).writes([second]).writes([third])
@@ -322,34 +350,44 @@ describe('the checks of replication', () => {
       cluster.server(1).core.matches.set(3, 4)
       cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
     })
+
     expect(notSynced).toBe('I13')
   })
 
-  it('report the removal of a committed entry, and the replacement of an entry by the same one (I14)', () => {
+  it('report the removal of a committed entry (I14)', () => {
     expect(violationAfter((cluster) => cluster.server(2).writes([], 3))).toBe('I14')
+  })
 
+  it('report the replacement of an entry by the same one (I14)', () => {
     const replacement = violationAfter((cluster) => {
-      const third = commands(4, 1, 'd')
-      cluster.server(2).stores(third).is({}).writes([third], 4)
+      cluster.server(2).stores(third).is({}).writes([third], third.firstIndex)
     })
+
     expect(replacement).toBe('I14')
   })
 })
 
 describe('the checks of state machines', () => {
-  it('report different states, entries out of order, and entries that were never committed (I21)', () => {
+  it('report different states after the same entry (I21)', () => {
+    const otherHash = 99
+
     const otherState = violationAfter((cluster) =>
       cluster
         .server(3)
         .receives(1, appendEntries({ blocks: [first], commitIndex: 1 }))
         .stores(first)
         .is({ currentTerm: 1, commitIndex: 1 })
-        .applies(first, 99),
+        .applies(first, otherHash),
     )
+
     expect(otherState).toBe('I21')
+  })
 
+  it('report entries that are applied out of order (I21)', () => {
     expect(violationAfter((cluster) => cluster.server(2).applies(second, 12))).toBe('I21')
+  })
 
+  it('report an applied entry that was never committed (I21)', () => {
     const neverCommitted = violationAfter((cluster) =>
       cluster
         .server(3)
@@ -358,18 +396,23 @@ describe('the checks of state machines', () => {
         .is({ currentTerm: 1, commitIndex: 1 })
         .applies(commands(1, 1, 'invented'), 11),
     )
+
     expect(neverCommitted).toBe('I21')
   })
 
-  it('assertion: report a server that stops because of a broken invariant', () => {
+  it('report a server that stops because of a broken invariant', () => {
     const brokenInvariant = violationAfter((cluster) =>
       cluster.checks.told({ type: 'failed', member: 2, error: new InvariantError('this cannot be') }),
     )
-    expect(brokenInvariant).toBe('assertion')
 
+    expect(brokenInvariant).toBe('assertion')
+  })
+
+  it('accept a server that stops for another reason', () => {
     const fullDisk = violationAfter((cluster) =>
       cluster.checks.told({ type: 'failed', member: 2, error: new Error('the disk is full') }),
     )
+
     expect(fullDisk).toBeUndefined()
   })
 })

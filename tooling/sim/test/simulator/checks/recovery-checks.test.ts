@@ -84,7 +84,7 @@ describe('mayLoseWrites', () => {
       .is({ currentTerm: 1 })
     expect(cluster.checks.mayLoseWrites(2)).toBe(false)
 
-    cluster.server(3).votes(1, 1)
+    cluster.server(3).votes({ term: 1, candidate: 1 })
     expect(cluster.checks.mayLoseWrites(2)).toBe(true)
   })
 
@@ -95,7 +95,7 @@ describe('mayLoseWrites', () => {
       .receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
       .stores(first, second)
       .is({ currentTerm: 1 })
-      .votes(1, 1)
+      .votes({ term: 1, candidate: 1 })
 
     cluster.corrupt.add(2)
     expect(cluster.checks.mayLoseWrites(2)).toBe(true)

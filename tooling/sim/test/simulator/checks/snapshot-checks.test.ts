@@ -17,7 +17,7 @@ const installed: InstallSnapshotResponse = { type: 'InstallSnapshotResponse', te
 
 /** Member 3 has missed everything; the leader sends it a snapshot. */
 function follower(cluster: WatchedCluster): ScriptedServer {
-  return cluster.server(3).votes(1, 1).is({}).receives(1, request(last))
+  return cluster.server(3).votes({ term: 1, candidate: 1 }).is({}).receives(1, request(last))
 }
 
 describe('the checks of snapshots', () => {
@@ -38,7 +38,9 @@ describe('the checks of snapshots', () => {
   })
 
   it('report a snapshot that no leader has sent (I10)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).votes(1, 1).keeps(last).installs(last, correctHash))).toBe('I10')
+    expect(
+      violationAfter((cluster) => cluster.server(3).votes({ term: 1, candidate: 1 }).keeps(last).installs(last, correctHash)),
+    ).toBe('I10')
   })
 
   it('report an answer to a snapshot that is not durable (I12)', () => {

@@ -144,18 +144,18 @@ export class ScriptedServer {
   }
 
   /** Makes term and vote durable. */
-  votes(term: Term, vote: MemberId): this {
+  votes({ term, candidate }: { term: Term; candidate: MemberId }): this {
     const bytes = new Uint8Array(512)
     const view = new DataView(bytes.buffer)
     view.setUint32(0, 0x56544343, true)
     view.setUint32(8, this.ticket + 1, true)
     view.setUint32(24, term, true)
 
-    bytes.set(new TextEncoder().encode(incarnationOf(vote)), 32)
+    bytes.set(new TextEncoder().encode(incarnationOf(candidate)), 32)
     view.setUint32(48, crc32(bytes.subarray(0, 48)), true)
     this.vote = bytes
     this.hooks.onDurable?.(meta, ++this.ticket)
-    if (term >= this.core.currentTerm) this.core.votedFor = incarnationOf(vote)
+    if (term >= this.core.currentTerm) this.core.votedFor = incarnationOf(candidate)
     this.core.currentTerm = Math.max(this.core.currentTerm, term)
 
     return this
@@ -297,8 +297,8 @@ export class WatchedCluster {
 
   /** Elects member 1 in `term` with the vote of member 2, correctly. */
   elect(term: Term): this {
-    const first = this.server(1).votes(term, 1)
-    const second = this.server(2).votes(term, 1)
+    const first = this.server(1).votes({ term, candidate: 1 })
+    const second = this.server(2).votes({ term, candidate: 1 })
 
     first
       .is({ role: 'candidate' })

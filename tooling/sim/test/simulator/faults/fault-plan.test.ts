@@ -12,8 +12,13 @@ import { drawOptions } from '../../../src/simulator/profiles/swarm.ts'
 
 const seeds = Array.from({ length: 200 }, (_, at) => at)
 
-function withFaults(options: RunOptions, faults: RunOptions['faults']): RunOptions {
-  return { ...options, faults }
+const runsOf = (profile: (typeof profileNames)[number]): RunOptions[] => seeds.map((seed) => drawOptions(seed, profile))
+
+const shareWith = (fault: RunOptions['faults'][number], runs: readonly RunOptions[]): number =>
+  runs.filter(({ faults }) => faults.includes(fault)).length / runs.length
+
+function expectNear(label: string, share: number, { about, within }: { about: number; within: number }): void {
+  expect(Math.abs(share - about), `${label}: ${share}`).toBeLessThan(within)
 }
 
 describe('drawPlan', () => {
@@ -26,14 +31,10 @@ describe('drawPlan', () => {
     for (const seed of seeds.slice(0, 30)) {
       const options = drawOptions(seed, 'default')
       const whole = drawPlan(options)
-      for (const out of options.faults) {
-        const rest = drawPlan(
-          withFaults(
-            options,
-            options.faults.filter((fault) => fault !== out),
-          ),
-        )
-        expect(rest).toEqual(whole.filter(({ fault }) => fault !== out))
+
+      for (const removed of options.faults) {
+        const faults = options.faults.filter((fault) => fault !== removed)
+        expect(drawPlan({ ...options, faults })).toEqual(whole.filter(({ fault }) => fault !== removed))
       }
     }
   })
@@ -47,15 +48,29 @@ describe('drawPlan', () => {
       for (const [at, planned] of plan.entries()) {
         expect(planned.at).toBeGreaterThanOrEqual(plan[at - 1]?.at ?? options.faultFreeMillis)
         expect(planned.at).toBeLessThan(options.faultMillis)
-        expect(planned.duration).toBeGreaterThanOrEqual(20)
-        expect(planned.duration).toBeLessThanOrEqual(5_000)
-        expect([planned.strength, planned.target].every((value) => value >= 0 && value < 1_000)).toBe(true)
       }
     }
   })
 
+  it('gives each fault a duration of 20 ms to 5 s, and a strength and a target below 1,000', () => {
+    const planned = seeds.slice(0, 40).flatMap((seed) => drawPlan(drawOptions(seed, 'default')))
+
+    for (const { duration, strength, target } of planned) {
+      expect(duration).toBeGreaterThanOrEqual(20)
+      expect(duration).toBeLessThanOrEqual(5_000)
+      expect(Math.min(strength, target)).toBeGreaterThanOrEqual(0)
+      expect(Math.max(strength, target)).toBeLessThan(1_000)
+    }
+  })
+
+  it('has all staged faults on request', () => {
+    const plan = drawPlan({ ...drawOptions(1, 'default'), faults: stagedFaultClasses, rates: {} })
+
+    expect(new Set(plan.map(({ fault }) => fault))).toEqual(new Set(stagedFaultClasses))
+  })
+
   it('is empty without faults', () => {
-    expect(drawPlan(withFaults(drawOptions(1, 'default'), []))).toEqual([])
+    expect(drawPlan({ ...drawOptions(1, 'default'), faults: [] })).toEqual([])
   })
 })
 
@@ -68,52 +83,51 @@ describe('drawOptions', () => {
   })
 
   it('gives every class to about half of the runs that can have it, and permanent corruption to fewer', () => {
-    const drawn = seeds.map((seed) => drawOptions(seed, 'default'))
+    const runs = runsOf('default')
+
     for (const fault of faultClasses) {
-      const possible = drawn.filter(({ depth }) =>
-        depth === 'message' ? !streamFaultClasses.has(fault) : !messageFaultClasses.has(fault),
-      )
-      const having = possible.filter(({ faults }) => faults.includes(fault)).length / possible.length
-      if (streamFaultClasses.has(fault)) expect(having).toBe(1)
-      else if (lastingFaultClasses.has(fault)) expect(Math.abs(having - 0.3), `${fault}: ${having}`).toBeLessThan(0.15)
-      else expect(Math.abs(having - 0.5), `${fault}: ${having}`).toBeLessThan(0.15)
-      expect(drawn.filter((options) => !possible.includes(options)).every(({ faults }) => !faults.includes(fault))).toBe(true)
+      const canHaveIt = ({ depth }: RunOptions): boolean =>
+        depth === 'message' ? !streamFaultClasses.has(fault) : !messageFaultClasses.has(fault)
+      const share = shareWith(fault, runs.filter(canHaveIt))
+      const ofOtherRuns = runs.filter((run) => !canHaveIt(run)).flatMap(({ faults }) => faults)
+
+      if (streamFaultClasses.has(fault)) expect(share).toBe(1)
+      else if (lastingFaultClasses.has(fault)) expectNear(fault, share, { about: 0.3, within: 0.15 })
+      else expectNear(fault, share, { about: 0.5, within: 0.15 })
+      expect(ofOtherRuns).not.toContain(fault)
     }
   })
 
-  it('draws no staged faults but a few unreadable logs, and a plan has all of them on request', () => {
-    const drawn = seeds.map((seed) => drawOptions(seed, 'default').faults)
-    for (const staged of stagedFaultClasses) {
-      const having = drawn.filter((faults) => faults.includes(staged)).length / drawn.length
-      if (staged === 'unreadableLog') expect(Math.abs(having - 1 / 16)).toBeLessThan(0.04)
-      else expect(having).toBe(0)
-    }
+  it('draws no staged faults but a few unreadable logs', () => {
+    const runs = runsOf('default')
 
-    const plan = drawPlan({ ...drawOptions(1, 'default'), faults: stagedFaultClasses, rates: {} })
-    expect(new Set(plan.map(({ fault }) => fault))).toEqual(new Set(stagedFaultClasses))
+    const drawn = stagedFaultClasses.filter((fault) => shareWith(fault, runs) > 0)
+
+    expect(drawn).toEqual(['unreadableLog'])
+    expectNear('unreadableLog', shareWith('unreadableLog', runs), { about: 1 / 16, within: 0.04 })
   })
 
-  it('lets an operator end sessions in most runs that test sessions, without changing their other options', () => {
-    for (const profile of ['sessions', 'events'] as const) {
-      const drawn = seeds.map((seed) => drawOptions(seed, profile))
-      const having = drawn.filter(({ faults }) => faults.includes('endSession')).length / drawn.length
-      expect(Math.abs(having - 0.75), `${profile}: ${having}`).toBeLessThan(0.15)
-    }
-    for (const profile of ['default', 'speed', 'lite', 'stream', 'resources', 'long'] as const) {
-      for (const seed of seeds) expect(drawOptions(seed, profile).faults).not.toContain('endSession')
-    }
+  it.each(['sessions', 'events'] as const)('lets an operator end sessions in most runs of %s', (profile) => {
+    expectNear(profile, shareWith('endSession', runsOf(profile)), { about: 0.75, within: 0.15 })
   })
 
-  it('gives events to about a quarter of the other runs, and to none that measure speed', () => {
+  it.each(['default', 'speed', 'lite', 'stream', 'resources', 'long'] as const)('ends no sessions in runs of %s', (profile) => {
+    expect(shareWith('endSession', runsOf(profile))).toBe(0)
+  })
+
+  it('gives events to all runs that test them, to none that measure speed, and to about a quarter of the others', () => {
     for (const profile of profileNames) {
-      const having = seeds.filter((seed) => drawOptions(seed, profile).hasEvents).length / seeds.length
-      if (profile === 'events' || profile === 'speed') expect(having).toBe(profile === 'events' ? 1 : 0)
-      else expect(Math.abs(having - 0.25), `${profile}: ${having}`).toBeLessThan(0.1)
+      const share = runsOf(profile).filter(({ hasEvents }) => hasEvents).length / seeds.length
+
+      if (profile === 'events') expect(share).toBe(1)
+      else if (profile === 'speed') expect(share).toBe(0)
+      else expectNear(profile, share, { about: 0.25, within: 0.1 })
     }
   })
 
   it('has more than one fault of each class per run in the short phase of an overload', () => {
     const planned = seeds.flatMap((seed) => drawPlan(drawOptions(seed, 'overload')))
+
     for (const fault of faultClasses) {
       const count = planned.filter((one) => one.fault === fault).length
       if (lastingFaultClasses.has(fault)) expect(count).toBe(0)
@@ -122,12 +136,21 @@ describe('drawOptions', () => {
     }
   })
 
-  it('keeps heartbeats well below the election timeout, and has a rate for every class', () => {
-    for (const seed of seeds) {
-      const { heartbeatInterval, electionTimeout, faults, rates, servers, healing } = drawOptions(seed, 'default')
+  it('keeps heartbeats well below the election timeout', () => {
+    for (const { heartbeatInterval, electionTimeout } of runsOf('default')) {
       expect(heartbeatInterval * 3).toBeLessThanOrEqual(electionTimeout)
-      for (const fault of faults) expect(rates[fault]).toBeGreaterThan(0)
-      if (servers < 3) expect(healing).toBe('all')
     }
+  })
+
+  it('has a rate for every class that it draws', () => {
+    for (const { faults, rates } of runsOf('default')) {
+      for (const fault of faults) expect(rates[fault]).toBeGreaterThan(0)
+    }
+  })
+
+  it('heals all servers if there are fewer than three', () => {
+    const small = runsOf('default').filter(({ servers }) => servers < 3)
+
+    for (const { healing } of small) expect(healing).toBe('all')
   })
 })
