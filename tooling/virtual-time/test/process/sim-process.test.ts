@@ -6,6 +6,8 @@ import { SimContext } from '../../src/process/sim-context.ts'
 import { ProcessEnded, SimProcess } from '../../src/process/sim-process.ts'
 import { Scheduler } from '../../src/time/scheduler.ts'
 
+// The scheduler and the process count microseconds. A context counts milliseconds, as it does in production.
+
 interface Host {
   readonly scheduler: Scheduler
   readonly process: SimProcess
@@ -14,7 +16,7 @@ interface Host {
   readonly reported: string[]
 }
 
-function host(): Host {
+function startHost(): Host {
   const scheduler = new Scheduler()
   const reported: string[] = []
   const process: SimProcess = new SimProcess(scheduler, 1, 'host', 7, {
@@ -28,8 +30,7 @@ function host(): Host {
 
 describe('SimProcess', () => {
   it('runs no callback of a life that has ended', async () => {
-    const { scheduler, process, context, reported } = host()
-
+    const { scheduler, process, context, reported } = startHost()
     context.timer(context.monotonic() + 1, () => reported.push('timer'))
     context.nextTurn(() => reported.push('turn'))
     context.execute(() => reported.push('executed'))
@@ -43,7 +44,7 @@ describe('SimProcess', () => {
   })
 
   it('does nothing else while it works, and its clock goes on', async () => {
-    const { scheduler, process, context, reported } = host()
+    const { scheduler, process, context, reported } = startHost()
     const start = context.monotonic()
     const tell = (what: string): void => void reported.push(`${what} at ${(context.monotonic() - start).toFixed(2)}`)
 
@@ -56,11 +57,13 @@ describe('SimProcess', () => {
     })
     await scheduler.run(20_000)
 
+    // The turn begins 0.02 ms after it was asked for.
     expect(reported).toEqual(['worked at 3.02', 'timer at 4.02', 'later timer at 10.00'])
   })
 
   it('fails every call of a life that has ended', () => {
-    const { process, context } = host()
+    const { process, context } = startHost()
+
     process.kill()
     expect(() => context.timer(0, () => {})).toThrow(ProcessEnded)
 
@@ -71,7 +74,7 @@ describe('SimProcess', () => {
   })
 
   it('can be ended within its n-th checked call', async () => {
-    const { scheduler, process, context, reported } = host()
+    const { scheduler, process, context, reported } = startHost()
 
     context.nextTurn(() => {
       process.killAfterCalls(3)
@@ -87,7 +90,7 @@ describe('SimProcess', () => {
   })
 
   it('reports an error that a callback throws, and continues', async () => {
-    const { scheduler, context, reported } = host()
+    const { scheduler, context, reported } = startHost()
 
     context.nextTurn(() => {
       throw new Error('lost')
@@ -99,29 +102,31 @@ describe('SimProcess', () => {
   })
 
   it('runs the delayed events after a pause, timers first, without cancelled ones', async () => {
-    const { scheduler, process, context, reported } = host()
+    const { scheduler, process, context, reported } = startHost()
     process.pauseFor(5_000)
     process.after(1_000, 'io', () => reported.push('io'))
     process.after(1_500, 'turn', () => reported.push('turn'))
     context.timer(context.monotonic() + 2, () => reported.push('timer'))
-
     const cancelled = context.timer(context.monotonic() + 2, () => reported.push('cancelled'))
     scheduler.at(3_000, 'io', undefined, () => cancelled.cancel())
     process.after(5_000, 'io', () => reported.push('due at that moment'))
     process.after(6_000, 'io', () => reported.push('later'))
+
     await scheduler.run(4_999)
     expect(reported).toEqual([])
 
     await scheduler.run(10_000)
     expect(reported).toEqual(['timer', 'io', 'turn', 'due at that moment', 'later'])
+    // In milliseconds of the process's own clock, which starts at 1,000.
     expect(process.resumedAt).toBe(1_005)
   })
 
   it('ignores the end of a pause after another pause or another life has begun', async () => {
-    const { scheduler, process, reported } = host()
+    const { scheduler, process, reported } = startHost()
     process.pauseFor(1_000)
     process.pauseFor(5_000)
     process.after(500, 'io', () => reported.push('io'))
+
     await scheduler.run(2_000)
     expect(reported).toEqual([])
 
@@ -132,32 +137,44 @@ describe('SimProcess', () => {
     expect(reported).toEqual(['ended', 'of the second life'])
   })
 
-  it('has different random numbers in every life', () => {
-    const { process, context } = host()
-    const first = context.random('a').integer(1_000_000)
+  const draw = (context: SimContext, stream: string): number => context.random(stream).integer(1_000_000)
+
+  it('has one stream of random numbers for each name', () => {
+    const { context } = startHost()
 
     expect(context.random('a')).toBe(context.random('a'))
-    expect(context.random('b').integer(1_000_000)).not.toBe(first)
+    expect(draw(context, 'a')).not.toBe(draw(context, 'b'))
+  })
+
+  it('has different random numbers in every life, but the same in every run', () => {
+    const { process, context } = startHost()
+    const first = draw(context, 'a')
 
     process.kill()
-    expect(SimContext.start(process, silentLogger).random('a').integer(1_000_000)).not.toBe(first)
-    expect(host().context.random('a').integer(1_000_000)).toBe(first)
+    const nextLife = SimContext.start(process, silentLogger)
+    const nextRun = startHost().context
+
+    expect(draw(nextLife, 'a')).not.toBe(first)
+    expect(draw(nextRun, 'a')).toBe(first)
   })
 
   it('publishes to channels with a subscriber', () => {
-    const { context, reported } = host()
+    const { context, reported } = startHost()
     expect(context.channel('heard').hasSubscribers).toBe(true)
     expect(context.channel('other').hasSubscribers).toBe(false)
 
     context.channel('heard').publish('message')
     expect(reported).toEqual(['heard message'])
+  })
+
+  it('computes the standard check value of CRC-32', () => {
+    const { context } = startHost()
+
     expect(context.checksum(new TextEncoder().encode('123456789'))).toBe(0xcbf4_3926)
   })
-})
 
-describe('SimClock', () => {
   it('publishes nothing through the context of a life that has ended', () => {
-    const { process, context, reported } = host()
+    const { process, context, reported } = startHost()
     const channel = context.channel('heard')
 
     process.kill()
@@ -167,14 +184,16 @@ describe('SimClock', () => {
     expect(channel.hasSubscribers).toBe(false)
     expect(reported).toEqual(['ended'])
   })
+})
 
+describe('SimClock', () => {
   it('drifts at its rate, and does not jump when the rate changes; only the wall clock may jump', () => {
     const scheduler = new Scheduler()
     const clock = new SimClock(scheduler)
     const start = clock.monotonic()
     const wall = clock.wall()
-    scheduler.now = 1_000_000
 
+    scheduler.now = 1_000_000
     expect(clock.monotonic() - start).toBe(1_000)
 
     clock.setRate(1.05)
@@ -191,18 +210,19 @@ describe('SimClock', () => {
   })
 
   it('runs timers by its own time, also when its rate changes meanwhile', async () => {
-    const { scheduler, process, context } = host()
+    const { scheduler, process, context } = startHost()
     const due = context.monotonic() + 100
     let firedAt = 0
-
     context.timer(due, () => {
       firedAt = scheduler.now
       expect(context.monotonic()).toBeGreaterThanOrEqual(due - 0.001)
     })
+
     await scheduler.run(50_000)
     process.clock.setRate(0.5)
     await scheduler.run(1_000_000)
 
+    // The first 50 ms pass at full speed, and the other 50 at half of it.
     expect(firedAt).toBeGreaterThanOrEqual(149_999)
     expect(firedAt).toBeLessThan(150_100)
   })
@@ -217,38 +237,27 @@ describe('forbidAmbientCalls', () => {
       expect(stack.split('\n')[0]).toMatch(/sim-process\.test\.ts/)
     })
 
-    const uses: readonly (() => unknown)[] = [
-      () => Math.random(),
-      () => Date.now(),
-      () => new Date(),
-      () => Date(),
-      () => setTimeout(() => {}, 1),
-      () => setInterval(() => {}, 1),
-      () => performance.now(),
-      () => new SystemContext().monotonic(),
-      () => new SystemContext().timer(0, () => {}),
-      () => crypto.randomUUID(),
-      () => crypto.getRandomValues(new Uint8Array(1)),
-    ]
+    const uses: Record<string, () => unknown> = {
+      'Math.random': () => Math.random(),
+      'Date.now': () => Date.now(),
+      'new Date()': () => new Date(),
+      'Date()': () => Date(),
+      setTimeout: () => setTimeout(() => {}, 1),
+      setInterval: () => setInterval(() => {}, 1),
+      'performance.now': () => performance.now(),
+      'SystemContext.monotonic': () => new SystemContext().monotonic(),
+      'SystemContext.timer': () => new SystemContext().timer(0, () => {}),
+      'crypto.randomUUID': () => crypto.randomUUID(),
+      'crypto.getRandomValues': () => crypto.getRandomValues(new Uint8Array(1)),
+    }
 
-    for (const use of uses) expect(use).toThrow(/would make the run unrepeatable/)
+    for (const use of Object.values(uses)) expect(use).toThrow(/would make the run unrepeatable/)
 
+    // A date of a given time does not read the clock.
     const given = new Date(5)
     restore()
-    expect(onCall).toEqual([
-      'Math.random',
-      'Date.now',
-      'new Date()',
-      'Date()',
-      'setTimeout',
-      'setInterval',
-      'performance.now',
-      'SystemContext.monotonic',
-      'SystemContext.timer',
-      'crypto.randomUUID',
-      'crypto.getRandomValues',
-    ])
 
+    expect(onCall).toEqual(Object.keys(uses))
     expect(given.getTime()).toBe(5)
     expect(given).toBeInstanceOf(Date)
     expect([Math.random, Date, Date.now, setTimeout, setInterval, performance.now]).toEqual(before)
