@@ -105,7 +105,7 @@ export class DistributedLock extends PermitResource {
     // A closed client rejects the request itself, and knows the reason.
     if (stopping.aborted && !isClosed) throw this.closingError()
 
-    const handle = (await this.keep('forever', options))!
+    const handle = await this.lockUnlessStopping(options)
     if (stopping.aborted) {
       await handle[Symbol.asyncDispose]()
       throw this.closingError()
@@ -169,6 +169,23 @@ export class DistributedLock extends PermitResource {
     checkOptions(options, strongReadRules, 'isLocked(options)')
     const [, available] = await this.submit(new Permits(this.key), options)
     return available === 0
+  }
+
+  /** Gives up when a drain tells handlers to stop, so that a job or callback that waits here can still save its work. */
+  private lockUnlessStopping(options: AcquireOptions | undefined): Promise<LeasedLockHandle> {
+    const context = this['~context']
+    const granted = this.keep('forever', options)
+
+    return new Promise((resolve, reject) => {
+      const stopNotice = context.onAbort(context.client.stopping, () => {
+        if (context.client.isClosed) return
+
+        reject(this.closingError())
+        granted.then((handle) => handle!.release()).catch(() => undefined)
+      })
+
+      granted.finally(() => stopNotice.close()).then((handle) => resolve(handle!), reject)
+    })
   }
 
   private closingError(): ClosedError {

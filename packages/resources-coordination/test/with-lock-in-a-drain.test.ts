@@ -62,6 +62,22 @@ describe('withLock during a drain', () => {
     expect(await otherLock.isLocked()).toBe(false)
   })
 
+  it('stops waiting when handlers must stop, and releases a later grant', async () => {
+    const { lock, otherLock, stopping } = await openDraining()
+    const held = await otherLock.lock()
+    const onRejected = vi.fn()
+    lock.withLock(vi.fn()).catch(onRejected)
+    await settled()
+
+    stopping.abort()
+    await settled()
+    expect(onRejected).toHaveBeenCalledWith(expect.objectContaining(notStarted))
+
+    await held.release()
+    await settled()
+    expect(await otherLock.isLocked()).toBe(false)
+  })
+
   it('does not begin to wait once handlers must stop', async () => {
     const { lock, otherLock, stopping } = await openDraining()
     await otherLock.lock()
