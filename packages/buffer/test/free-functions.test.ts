@@ -19,25 +19,44 @@ const anyText = fc.string({ unit: 'binary', maxLength: 80 })
 const brokenText = fc.array(fc.constantFrom('a', 'é', '€', '\ud800', '\udc00', '\udbff', '\udfff')).map((parts) => parts.join(''))
 const anyBytes = fc.uint8Array({ maxLength: 80 })
 
+/** The safe integers one below, at and one above each power of two. */
+function* aroundPowersOfTwo({ from }: { from: number }): Generator<number> {
+  for (let power = from; power <= 53; power++) yield* [2 ** power - 1, 2 ** power, 2 ** power + 1].filter(Number.isSafeInteger)
+}
+
+function textOrRefusal(read: () => string): string {
+  try {
+    return read()
+  } catch (error) {
+    expect(error).toBeInstanceOf(MalformedBytesError)
+    return 'refused'
+  }
+}
+
 describe('readSafeInteger and writeSafeInteger', () => {
   it('keep every index from 2^15 to 2^53 - 1, one below, at and above each power (R17)', () => {
     const view = new DataView(new ArrayBuffer(24))
-    for (let power = 15; power <= 53; power++) {
-      for (const value of [2 ** power - 1, 2 ** power, 2 ** power + 1].filter(Number.isSafeInteger)) {
-        writeSafeInteger(view, 11, value)
-        expect(readSafeInteger(view, 11)).toBe(value)
-        expect(view.getBigUint64(11, true)).toBe(BigInt(value))
-      }
+    const offset = 11
+
+    for (const value of aroundPowersOfTwo({ from: 15 })) {
+      writeSafeInteger(view, offset, value)
+      expect(readSafeInteger(view, offset)).toBe(value)
+      expect(view.getBigUint64(offset, true)).toBe(BigInt(value))
     }
   })
 
   it('refuse other values and an offset without enough space, and change no bytes (R17)', () => {
     const view = new DataView(new ArrayBuffer(8))
+
     for (const value of [-1, 0.5, NaN, Infinity, 2 ** 53]) expect(() => writeSafeInteger(view, 0, value)).toThrow(RangeError)
     expect(() => writeSafeInteger(view, 4, 2 ** 40)).toThrow(RangeError)
     expect(view.getBigUint64(0)).toBe(0n)
+  })
 
+  it('refuse to read a number that is not safe (R17)', () => {
+    const view = new DataView(new ArrayBuffer(8))
     view.setBigUint64(0, 2n ** 53n, true)
+
     expect(() => readSafeInteger(view, 0)).toThrow(MalformedBytesError)
   })
 })
@@ -45,13 +64,13 @@ describe('readSafeInteger and writeSafeInteger', () => {
 describe('readVarint and writeVarint', () => {
   it('agree on the value and the length at every power of two (R17)', () => {
     const bytes = new Uint8Array(16)
-    for (let power = 0; power <= 53; power++) {
-      for (const value of [2 ** power - 1, 2 ** power, 2 ** power + 1].filter(Number.isSafeInteger)) {
-        const length = writeVarint(bytes, 3, value)
-        expect(length).toBe(varintLength(value))
-        expect(readVarint(bytes, 3, 3 + length)).toBe(value)
-        expect(readVarint(bytes, 3, 2 + length)).toBeUndefined()
-      }
+    const start = 3
+
+    for (const value of aroundPowersOfTwo({ from: 0 })) {
+      const length = writeVarint(bytes, start, value)
+      expect(length).toBe(varintLength(value))
+      expect(readVarint(bytes, start, start + length)).toBe(value)
+      expect(readVarint(bytes, start, start + length - 1)).toBeUndefined()
     }
   })
 })
@@ -60,8 +79,8 @@ describe('latin1', () => {
   it('round-trips any bytes at any offset', () => {
     const property = fc.property(anyBytes, fc.nat({ max: 9 }), (bytes, at) => {
       const padded = new Uint8Array(at + bytes.length + 3)
-
       padded.set(bytes, at)
+
       const text = latin1FromBytes(padded, at, at + bytes.length)
 
       expect(text.length).toBe(bytes.length)
@@ -79,20 +98,22 @@ describe('latin1', () => {
 
   it('accepts texts that are longer than one chunk of the fallback', () => {
     const bytes = Uint8Array.from({ length: 10_000 }, (_, i) => i * 7)
+
     expect(latin1InChunks(bytes, 0, bytes.length)).toBe(latin1FromBytes(bytes))
   })
 
-  it('refuses ranges outside the bytes', () => {
+  it.each([
+    [-1, 2],
+    [3, 2],
+    [0, 21],
+    [NaN, 2],
+  ])('refuses to read from %d to %d of 20 bytes', (start, end) => {
+    expect(() => latin1FromBytes(new Uint8Array(20), start, end)).toThrow(RangeError)
+  })
+
+  it('refuses to write beyond the end of the bytes', () => {
     const bytes = new Uint8Array(20)
 
-    for (const [start, end] of [
-      [-1, 2],
-      [3, 2],
-      [0, 21],
-      [NaN, 2],
-    ] as const) {
-      expect(() => latin1FromBytes(bytes, start, end)).toThrow(RangeError)
-    }
     expect(() => writeLatin1(bytes, 18, 'abc')).toThrow(RangeError)
     expect(() => writeLatin1(bytes, 1, 'x'.repeat(20))).toThrow(RangeError)
   })
@@ -115,15 +136,10 @@ describe('utf8', () => {
 
   it('reads any bytes with the same result with and without native code', () => {
     const property = fc.property(anyBytes, (bytes) => {
-      const outcome = (read: () => string): string => {
-        try {
-          return read()
-        } catch (error) {
-          expect(error).toBeInstanceOf(MalformedBytesError)
-          return 'refused'
-        }
-      }
-      expect(outcome(() => utf8FromBytes(bytes))).toBe(outcome(() => strictUtf8(bytes, 0, bytes.length)))
+      const native = textOrRefusal(() => utf8FromBytes(bytes))
+      const fallback = textOrRefusal(() => strictUtf8(bytes, 0, bytes.length))
+
+      expect(native).toBe(fallback)
     })
 
     fc.assert(property, { numRuns: runCount(1000) })
@@ -131,6 +147,7 @@ describe('utf8', () => {
 
   it('keeps a replacement character and a byte order mark of the text', () => {
     const bytes = new TextEncoder().encode('\ufeffa\ufffd')
+
     expect(utf8FromBytes(bytes)).toBe('\ufeffa\ufffd')
   })
 
@@ -171,6 +188,8 @@ describe('utf8 without native code', () => {
 
   it('refuses invalid bytes in shared memory, and reports their place', () => {
     const bytes = new Uint8Array(new SharedArrayBuffer(8)).fill(0xff)
-    expect(() => strictUtf8(bytes, 2, 5, 102)).toThrow('bytes 102 to 105 are not UTF-8')
+    const reportedStart = 102
+
+    expect(() => strictUtf8(bytes, 2, 5, reportedStart)).toThrow('bytes 102 to 105 are not UTF-8')
   })
 })
