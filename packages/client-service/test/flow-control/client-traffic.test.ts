@@ -5,6 +5,15 @@ import type { ClientRequest } from '../../src/interfaces/leader-link.ts'
 import { ClientTraffic, type ConnectionTraffic } from '../../src/flow-control/client-traffic.ts'
 
 const mebibyte = 2 ** 20
+const ignore = (): void => {}
+
+// What may wait on one connection. A client may have twice as many requests.
+const maxRequests = 24_576
+const maxBytes = 24 * mebibyte
+
+// What is served for one client at a time.
+const maxRegistrations = 32
+const maxSessionRequests = 512
 
 /** The client `slow` may send 100 operations a second. */
 class Fixture {
@@ -24,14 +33,9 @@ class Fixture {
 /** A request that waits. @returns what answers it. */
 function ask(share: ConnectionTraffic, request: ClientRequest = 'queries', bytes = 1): Respond {
   let answer: Respond | undefined
-  share.serve(
-    request,
-    new Uint8Array(bytes),
-    () => {},
-    (_, respond) => {
-      answer = respond
-    },
-  )
+  share.serve(request, new Uint8Array(bytes), ignore, (_, respond) => {
+    answer = respond
+  })
   return answer!
 }
 
@@ -45,20 +49,24 @@ describe('ClientTraffic', () => {
     const second = traffic.connect('a')
     const answer = ask(first)
 
-    for (let count = 1; count < 24_576; count++) ask(first)
+    // One connection fills up.
+    for (let count = 1; count < maxRequests; count++) ask(first)
     expect(() => ask(first)).toThrow(overload)
 
-    for (let count = 0; count < 24_576; count++) ask(second)
+    // With a second one, the whole client is full.
+    for (let count = 0; count < maxRequests; count++) ask(second)
     expect(() => ask(traffic.connect('a'))).toThrow(overload)
     expect(traffic.alarms).toHaveLength(1)
     expect(fixture.lines).toHaveLength(1)
 
+    // A keep-alive still gets in. An answer frees one place, even if it is given twice.
     ask(first, 'keepAlive')([])
     answer([])
     answer([])
     ask(first)
     expect(() => ask(first)).toThrow(overload)
 
+    // Other clients are not affected, and the alarm ends after a quiet while.
     ask(traffic.connect('b'))
     fixture.now = 11_000
     expect(traffic.alarms).toEqual([])
@@ -66,31 +74,28 @@ describe('ClientTraffic', () => {
 
   it('lets a client with a name open few sessions at a time, and renews its open ones meanwhile', () => {
     const fixture = new Fixture()
-    const share = fixture.traffic.connect('a', true)
+    const isNamed = true
+    const share = fixture.traffic.connect('a', isNamed)
     const served: Respond[] = []
 
     for (let count = 0; count < 100; count++)
-      share.serve(
-        'register',
-        new Uint8Array(1),
-        () => {},
-        (_, respond) => void served.push(respond!),
-      )
-    expect(served).toHaveLength(32)
+      share.serve('register', new Uint8Array(1), ignore, (_, respond) => void served.push(respond!))
+    expect(served).toHaveLength(maxRegistrations)
     expect(ask(share, 'keepAlive')).toBeDefined()
 
     served[0]!([])
     fixture.turns.shift()!()
-    expect(served).toHaveLength(33)
+    expect(served).toHaveLength(maxRegistrations + 1)
   })
 
   it('bounds their bytes, and accepts one of any size if nothing else waits', () => {
     const share = new Fixture().traffic.connect('a')
+
     const answer = ask(share, 'commands', 50 * mebibyte)
     expect(() => ask(share)).toThrow(overload)
 
     answer([])
-    ask(share, 'commands', 24 * mebibyte)
+    ask(share, 'commands', maxBytes)
     expect(() => ask(share)).toThrow(overload)
   })
 
@@ -98,15 +103,11 @@ describe('ClientTraffic', () => {
     const fixture = new Fixture()
     const frame = encodeCommandFrameHeader({ session: 1, firstSequence: 1, count: 10 })
 
+    // It tries to send 200 operations a second.
     for (; fixture.now < 20_000; fixture.now += 50) {
       const share = fixture.traffic.connect('slow')
       try {
-        share.serve(
-          'commands',
-          frame,
-          () => {},
-          () => {},
-        )
+        share.serve('commands', frame, ignore, ignore)
       } catch (error) {
         expect(error).toEqual(overload)
       }
@@ -127,35 +128,32 @@ describe('ClientTraffic', () => {
     const served: string[] = []
     const answers: Respond[] = []
     const renew = (share: ConnectionTraffic, name: string): void =>
-      share.serve(
-        'keepAlive',
-        new Uint8Array(1),
-        () => {},
-        (_, respond) => {
-          served.push(name)
-          answers.push(respond!)
-        },
-      )
+      share.serve('keepAlive', new Uint8Array(1), ignore, (_, respond) => {
+        served.push(name)
+        answers.push(respond!)
+      })
 
     for (let count = 0; count < 2_000; count++) renew(flooding, 'flood')
-    expect(served).toHaveLength(512)
+    expect(served).toHaveLength(maxSessionRequests)
 
     renew(honest, 'honest')
     renew(other, 'other')
-    expect(served.slice(512)).toEqual(['other'])
+    expect(served.slice(maxSessionRequests)).toEqual(['other'])
 
+    served.length = 0
     for (const answer of answers.slice(0, 100)) answer([])
     turns.shift()!()
-    expect(served).toHaveLength(613)
+    expect(served).toHaveLength(100)
 
+    served.length = 0
     flooding.close()
     while (turns.length > 0) turns.shift()!()
-    expect(served).toHaveLength(614)
-    expect(served.at(-1)).toBe('honest')
+    expect(served).toEqual(['honest'])
   })
 
   it('forgets a client that has no connection', () => {
     const { traffic } = new Fixture()
+
     traffic.connect('a').close()
 
     expect(traffic.byAccount.size).toBe(0)

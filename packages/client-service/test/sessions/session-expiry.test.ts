@@ -6,6 +6,10 @@ import { SessionExpiry } from '../../src/sessions/session-expiry.ts'
 import { SessionLeases } from '../../src/sessions/session-leases.ts'
 import { fake } from '../fake.ts'
 
+const sessionId = 7
+const timeout = 1_000
+const afterTimeout = timeout + 300
+
 interface Entries {
   readonly kind: string
   readonly count: number
@@ -38,11 +42,11 @@ class Fixture {
       {
         kind: 'register',
         client: new Uint8Array(16),
-        timeout: 1_000,
+        timeout,
         replaces: 0,
         origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
       },
-      { index: 7, time: 0 },
+      { index: sessionId, time: 0 },
     )
 
     this.leases = new SessionLeases(context)
@@ -90,7 +94,7 @@ class Fixture {
 describe('SessionExpiry', () => {
   it('ends a session in the turn in which a majority confirms the leader, before anything can come between', () => {
     const fixture = new Fixture()
-    fixture.now = 1_300
+    fixture.now = afterTimeout
 
     fixture.look()
     expect(fixture.blocks).toEqual([])
@@ -104,10 +108,10 @@ describe('SessionExpiry', () => {
 
   it('leaves a session alone that was renewed before the majority answered', () => {
     const fixture = new Fixture()
-    fixture.now = 1_300
+    fixture.now = afterTimeout
 
     fixture.look()
-    fixture.leases.renew(7)
+    fixture.leases.renew(sessionId)
     fixture.confirm()
 
     expect(fixture.blocks).toEqual([])
@@ -116,29 +120,30 @@ describe('SessionExpiry', () => {
   it('makes renewals wait for the decision', () => {
     const fixture = new Fixture()
     const reported: string[] = []
-    expect(fixture.expiry.afterPendingExpiry(7, () => void reported.push('too early'))).toBe(false)
+    expect(fixture.expiry.afterPendingExpiry(sessionId, () => void reported.push('too early'))).toBe(false)
 
-    fixture.now = 1_300
+    fixture.now = afterTimeout
     fixture.look()
     fixture.confirm()
-    expect(fixture.expiry.afterPendingExpiry(7, () => void reported.push('judged'))).toBe(true)
+    expect(fixture.expiry.afterPendingExpiry(sessionId, () => void reported.push('judged'))).toBe(true)
 
+    // Logging the expiry does not decide it, but applying it does.
     fixture.blocks[0]!.placed(9)
     expect(reported).toEqual([])
 
     fixture.applied[0]!()
     expect(reported).toEqual(['judged'])
-    expect(fixture.expiry.afterPendingExpiry(7, () => {})).toBe(false)
+    expect(fixture.expiry.afterPendingExpiry(sessionId, () => {})).toBe(false)
   })
 
   it('answers waiting requests as undecided if the leader steps down before the expiry is logged', () => {
     const fixture = new Fixture()
     const reported: string[] = []
-    fixture.now = 1_300
-
+    fixture.now = afterTimeout
     fixture.look()
     fixture.confirm()
-    fixture.expiry.afterPendingExpiry(7, () => void reported.push('goes on'))
+    fixture.expiry.afterPendingExpiry(sessionId, () => void reported.push('goes on'))
+
     fixture.leases.clear()
     fixture.expiry.stop()
     expect(reported).toEqual(['goes on'])
