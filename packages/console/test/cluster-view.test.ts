@@ -5,6 +5,10 @@ import { type ClusterView, clusterView } from '../src/cluster-view.ts'
 
 const members = [1, 2, 3].map((id) => ({ id, host: `host-${id}`, port: 5001, type: 'voter' as const }))
 
+/** The time of a view, where it does not matter. */
+const now = 1
+
+/** The report of a follower in term 4 that has applied 100 entries. */
 function answer(
   memberId: number,
   changes: Partial<MemberReport> = {},
@@ -37,18 +41,21 @@ const codes = ({ problems }: ClusterView): string[] => problems.map(({ code }) =
 
 describe('the view of a cluster', () => {
   it('shows who leads and how far the others are behind', () => {
-    const view = clusterView([answer(1, { lastApplied: 70 }), answer(2, { state: 'leader' }), answer(3, { commitIndex: 90 })], 1)
+    const view = clusterView(
+      [answer(1, { lastApplied: 70 }), answer(2, { state: 'leader' }), answer(3, { commitIndex: 90 })],
+      now,
+    )
 
     expect(view).toMatchObject({ leader: 2, term: 4, canWrite: true, commitIndex: 100, sessions: 7, problems: [] })
-    expect(view.members.map(({ id, state, lag }) => [id, state, lag])).toEqual([
-      [1, 'follower', 30],
-      [2, 'leader', 0],
-      [3, 'follower', 0],
+    expect(view.members).toMatchObject([
+      { id: 1, state: 'follower', lag: 30 },
+      { id: 2, state: 'leader', lag: 0 },
+      { id: 3, state: 'follower', lag: 0 },
     ])
   })
 
   it('does not believe a leader of an older term', () => {
-    const view = clusterView([answer(1, { state: 'leader', term: 3 }), answer(2), answer(3)], 1)
+    const view = clusterView([answer(1, { state: 'leader', term: 3 }), answer(2), answer(3)], now)
 
     expect(view).not.toHaveProperty('leader')
     expect(view).toMatchObject({ term: 4, canWrite: false })
@@ -70,9 +77,14 @@ describe('the view of a cluster', () => {
   })
 
   it('joins what several members report in the same words, those of the leader first', () => {
-    const [shared, own] = ['SHARED', 'OWN'].map((code) => ({ code, message: code.toLowerCase(), since: 50 }))
-    const view = clusterView([answer(1, {}, [{ ...shared!, since: 40 }]), answer(2, { state: 'leader' }, [own!, shared!])], 60)
+    const shared = { code: 'SHARED', message: 'shared', since: 50 }
+    const own = { code: 'OWN', message: 'own', since: 50 }
+    const follower = answer(1, {}, [{ ...shared, since: 40 }])
+    const leader = answer(2, { state: 'leader' }, [own, shared])
 
+    const view = clusterView([follower, leader], 60)
+
+    // The first problem is that member 3 has not answered.
     expect(view.problems.slice(1)).toEqual([
       { members: [2], ...own },
       { members: [1, 2], ...shared, since: 40 },
@@ -81,6 +93,7 @@ describe('the view of a cluster', () => {
 
   it('keeps the members in view when none of them answers', () => {
     const before = clusterView([answer(1), answer(2, { state: 'leader' }), answer(3)], 1_000)
+
     const view = clusterView([silence(1), silence(2), silence(3)], 2_000, before)
 
     expect(view).toMatchObject({ term: 4, canWrite: false, commitIndex: 100 })
@@ -97,17 +110,14 @@ describe('the view of a cluster', () => {
       operation: 'put',
       millis,
     })
-    const view = clusterView(
-      [
-        answer(1, { slowCommands: [slow({ index: 9, millis: 30 })] }),
-        answer(2, { slowCommands: [slow({ index: 9, millis: 50 }), slow({ index: 3, millis: 25 })] }),
-      ],
-      1,
-    )
+    const one = answer(1, { slowCommands: [slow({ index: 9, millis: 30 })] })
+    const two = answer(2, { slowCommands: [slow({ index: 9, millis: 50 }), slow({ index: 3, millis: 25 })] })
 
-    expect(view.slow.map(({ index, member, millis }) => [index, member, millis])).toEqual([
-      [9, 2, 50],
-      [3, 2, 25],
+    const view = clusterView([one, two], now)
+
+    expect(view.slow).toMatchObject([
+      { index: 9, member: 2, millis: 50 },
+      { index: 3, member: 2, millis: 25 },
     ])
   })
 })
