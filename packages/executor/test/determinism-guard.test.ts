@@ -51,8 +51,8 @@ describe('DeterminismGuard', () => {
     expect(error!.message).toContain(advice)
   })
 
-  it('halts the server even if the handler caught the error, and in queries and hooks too', () => {
-    const { machine, submit, query, open, executor } = puppet(undefined, { determinismGuard })
+  it('halts the server even if the handler caught the error', () => {
+    const { machine, submit, executor } = puppet(undefined, { determinismGuard })
     machine.work = () => {
       try {
         return Math.random()
@@ -62,6 +62,12 @@ describe('DeterminismGuard', () => {
     }
 
     expect(() => submit(new Do())).toThrow(HaltError)
+
+    expect(executor.releasedTwice).toBe(0)
+  })
+
+  it('halts the server in queries and hooks too', () => {
+    const { machine, query, open, executor } = puppet(undefined, { determinismGuard })
 
     machine.ask = () => Date.now()
     expect(() => query(new Ask())).toThrow(HaltError)
@@ -88,15 +94,34 @@ describe('DeterminismGuard', () => {
     expect(stderr).toBe('')
   })
 
-  it('allows dates that are made from numbers, and everything outside of handlers', () => {
+  it('allows dates that are made from numbers', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
-    machine.work = ({ time }) => [new Date(time).getTime(), Date.UTC(2020, 1), new Date(0) instanceof Date]
-    expect(submit(new Do())).toEqual([1001, Date.UTC(2020, 1), true])
+    machine.work = ({ time }) => ({
+      ofCommit: new Date(time).getTime(),
+      utc: Date.UTC(2020, 1),
+      isDate: new Date(0) instanceof Date,
+      hours: new Date(0).getUTCHours(),
+      json: JSON.stringify(new Date(0)),
+    })
 
-    machine.work = () => [new Date(0).getUTCHours(), JSON.stringify(new Date(0))]
-    expect(submit(new Do())).toEqual([0, '"1970-01-01T00:00:00.000Z"'])
-    expect(Date.now()).toBeGreaterThan(1_600_000_000_000)
-    expect(new Date().getTime()).toBeGreaterThan(1_600_000_000_000)
+    expect(submit(new Do())).toEqual({
+      ofCommit: 1001,
+      utc: Date.UTC(2020, 1),
+      isDate: true,
+      hours: 0,
+      json: '"1970-01-01T00:00:00.000Z"',
+    })
+  })
+
+  it('allows everything after a handler', () => {
+    const { machine, submit } = puppet(undefined, { determinismGuard })
+    machine.work = () => new Date(0).getTime()
+    const inThePast = Date.UTC(2021, 0)
+
+    submit(new Do())
+
+    expect(Date.now()).toBeGreaterThan(inThePast)
+    expect(new Date().getTime()).toBeGreaterThan(inThePast)
     expect(Date()).toContain('20')
     expect(Math.random()).toBeLessThan(1)
   })
@@ -136,8 +161,8 @@ describe('DeterminismGuard', () => {
   it('guards a function that the application has replaced between two handlers, and leaves it in place', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = () => undefined
-
     submit(new Do())
+
     using fake = vi.spyOn(Math, 'random')
     machine.work = () => Math.random()
 
@@ -150,12 +175,16 @@ it('a guard that only warns does so once for each call site, after the handler h
   const warnings: string[] = []
   const guard = new DeterminismGuard((message) => warnings.push(`${Date.now()} ${message}`))
   const { machine, submit } = puppet(undefined, { determinismGuard: guard })
-  const seen: number[] = []
-  machine.work = () => Date.now() + Date.now() + seen.push(warnings.length)
+  const warningsDuringHandler: number[] = []
+  machine.work = () => {
+    const fromTwoCallSites = Date.now() + Date.now()
+    warningsDuringHandler.push(warnings.length)
+    return fromTwoCallSites
+  }
 
   submit(new Do())
   submit(new Do())
 
-  expect(seen).toEqual([0, 2])
+  expect(warningsDuringHandler).toEqual([0, 2])
   expect(warnings).toEqual([expect.stringContaining('used Date.now()'), expect.stringContaining('used Date.now()')])
 })

@@ -15,7 +15,7 @@ class Add extends Command<number> {
   readonly name: string
   readonly ttl: number
 
-  constructor(name: string, ttl: number = 0) {
+  constructor(name: string, { ttl = 0 } = {}) {
     super()
     this.name = name
     this.ttl = ttl
@@ -106,7 +106,7 @@ function bytesOf(tester: StateMachineTester<List>): number {
 }
 
 describe('a state machine that is compacted by entries', () => {
-  it('a value that was removed stays away on a server that starts from live entries (C1)', () => {
+  it('does not bring back a removed value on a server that starts from live entries (C1)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
 
@@ -118,10 +118,9 @@ describe('a state machine that is compacted by entries', () => {
     expect(namesOf(restart(tester), ada)).toEqual([])
   })
 
-  it('later commands find the same state as on a server that has applied the whole log (C2)', () => {
+  it('gives later commands the same state as on a server that has applied the whole log (C2)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
-
     ada.submit(new Add('a'))
     ada.submit(new Add('b'))
 
@@ -136,36 +135,37 @@ describe('a state machine that is compacted by entries', () => {
     expect(copy.stateHash()).toBe(tester.stateHash())
   })
 
-  it('the entries of a session see it as it was, also after it has ended (C8)', () => {
+  it('shows the entries of a session that session as it was, also after it has ended (C8)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
     const bob = tester.register()
-
     ada.submit(new Add('a'))
     bob.submit(new Add('b'))
     tester.expire(ada)
-    tester.unregister(tester.register())
+    const withoutEntries = tester.register()
+    tester.unregister(withoutEntries)
 
     const copy = restart(tester)
+
     const log = ['1 starts', '2 starts', 'a of 1, open', 'b of 2, open', '1 ends']
     expect(copy.machine.state.log).toEqual(log)
-    expect(tester.machine.state.log).toEqual([...log, '6 starts', '6 ends'])
-    expect(
-      [copy.machine.state.items.get('a')!, copy.machine.state.items.get('b')!].map(({ commit }) => commit.session.isOpen),
-    ).toEqual([false, true])
+    expect(tester.machine.state.log).toEqual([...log, `${withoutEntries.id} starts`, `${withoutEntries.id} ends`])
+    expect(copy.machine.state.items.get('a')!.commit.session.isOpen).toBe(false)
+    expect(copy.machine.state.items.get('b')!.commit.session.isOpen).toBe(true)
 
+    // An ended session is forgotten with its last entry.
     bob.submit(new Drop('a'))
     expect(restart(tester).machine.state.log).toEqual(['2 starts', 'b of 2, open'])
   })
 
-  it('applying live entries again sends no events, and keeps the entries of commands that failed (C10)', () => {
+  it('sends no events when it applies live entries again, and keeps those of failed commands (C10)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
-
     ada.submit(new Add('a'))
     expect(() => ada.submit(new Fail())).toThrow('on purpose')
 
     const copy = restart(tester)
+
     expect(copy.session(ada.id).events).toEqual([])
     expect(copy.machine.state.log).toEqual(tester.machine.state.log)
     expect(copy.released).toEqual([])
@@ -174,10 +174,9 @@ describe('a state machine that is compacted by entries', () => {
   it('keeps timers: those that have fired, and those that will', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
-
-    ada.submit(new Add('short', 50))
-    ada.submit(new Add('long', 1000))
-    ada.submit(new Add('cancelled', 1000))
+    ada.submit(new Add('short', { ttl: 50 }))
+    ada.submit(new Add('long', { ttl: 1000 }))
+    ada.submit(new Add('cancelled', { ttl: 1000 }))
     ada.submit(new Add('cancelled'))
     tester.advance(100)
 
@@ -193,10 +192,10 @@ describe('a state machine that is compacted by entries', () => {
   it('has snapshots that do not grow with the number of entries that were cleaned', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
-
-    ada.submit(new Add('a', 10_000))
+    ada.submit(new Add('a', { ttl: 10_000 }))
     const before = bytesOf(tester)
-    for (let count = 0; count < 1000; count++) ada.submit(new Add('a', 10_000))
+
+    for (let count = 0; count < 1000; count++) ada.submit(new Add('a', { ttl: 10_000 }))
 
     expect(bytesOf(tester)).toBeLessThan(before + 10)
   })

@@ -17,7 +17,7 @@ class Put extends Command<string | undefined> {
   readonly value: string
   readonly ttl: number | undefined
 
-  constructor(key: string, value: string, ttl?: number) {
+  constructor(key: string, value: string, { ttl }: { ttl?: number } = {}) {
     super()
     this.key = key
     this.value = value
@@ -95,13 +95,14 @@ describe('StateMachineTester', () => {
     const ada = tester.register()
     const bob = tester.register()
 
-    const previous = ada.submit(new Put('a', '1', 50))
+    const previous = ada.submit(new Put('a', '1', { ttl: 50 }))
     expectTypeOf(previous).toEqualTypeOf<string | undefined>()
     expectTypeOf(ada.submit(new Remove('x'))).toEqualTypeOf<boolean>()
     expectTypeOf(tester.machine).toEqualTypeOf<Values>()
 
     expect(previous).toBeUndefined()
     expect(bob.submit(new Get('a'))).toBe('1')
+    // Two sessions and two commands. A query takes no entry.
     expect(tester.index).toBe(4)
     expect(ada.events).toEqual([{ key: 'a', value: '1' }])
     expect(bob.events).toEqual([{ key: 'a', value: '1' }])
@@ -116,15 +117,19 @@ describe('StateMachineTester', () => {
   it('lists the entries that were cleaned', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
+    const log = (command: Command<unknown>): number => {
+      ada.submit(command)
+      return tester.index
+    }
 
-    ada.submit(new Put('a', '1'))
-    ada.submit(new Put('a', '2', 10))
-    ada.submit(new Put('b', '1'))
-    ada.submit(new Remove('b'))
-    expect(tester.released).toEqual([2, 5, 4])
+    const overwritten = log(new Put('a', '1'))
+    const expiring = log(new Put('a', '2', { ttl: 10 }))
+    const removed = log(new Put('b', '1'))
+    const removal = log(new Remove('b'))
+    expect(tester.released).toEqual([overwritten, removal, removed])
 
     tester.advance(10)
-    expect(tester.released).toEqual([2, 5, 4, 3])
+    expect(tester.released).toEqual([overwritten, removal, removed, expiring])
   })
 
   it('throws when a commit is cleaned twice', () => {
@@ -141,8 +146,7 @@ describe('StateMachineTester', () => {
   it('continues from a snapshot like the original, whatever the original has applied since', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
-
-    ada.submit(new Put('a', '1', 50))
+    ada.submit(new Put('a', '1', { ttl: 50 }))
     const snapshot = tester.snapshot()
     ada.submit(new Put('a', '2'))
 
@@ -159,7 +163,7 @@ describe('StateMachineTester', () => {
     expect(again.events).toEqual([{ key: 'b', value: '1' }])
   })
 
-  it('throws the errors of handlers, timers and hooks', () => {
+  it('throws the error of a handler', () => {
     const tester = new StateMachineTester(new Values())
     const ada = tester.register()
     tester.machine.work = () => {
@@ -169,9 +173,15 @@ describe('StateMachineTester', () => {
     expect(() => ada.submit(new Do())).toThrow(
       expect.objectContaining({ code: 'COPYCAT_APPLICATION', message: 'RangeError: no' }),
     )
+  })
 
+  it('throws the error of a hook, and still ends the session', () => {
+    const tester = new StateMachineTester(new Values())
+    const ada = tester.register()
     ada.submit(new Put('fail', ''))
+
     expect(() => tester.expire(ada)).toThrow('session 1 expired')
+
     expect(ada.isOpen).toBe(false)
     expect(() => ada.submit(new Do())).toThrow('session 1 has ended')
     expect(() => tester.session(1)).toThrow('no session 1 is open')
