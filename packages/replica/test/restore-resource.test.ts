@@ -117,13 +117,14 @@ describe('restoreResource', () => {
 
     const restored = await restoreCopy('/queue', DistributedQueue<string>)
 
-    expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
+    expect(await restored.poll()).toBe('first')
+    expect(await restored.poll()).toBe('second')
+    expect(await restored.poll()).toBeUndefined()
   })
 
   it('skips expired and ephemeral values, and keeps the expiry times of the others', { tags: 'heavy' }, async () => {
     const { replica, restore, backup } = await open()
     const map = await replica.create('/map', DistributedMap<string, number>)
-
     await map.set('lasting', 1)
     await map.set('expired', 1, { ttl: hour / 2 })
     await map.set('ephemeral', 1, { persistence: 'EPHEMERAL' })
@@ -133,6 +134,7 @@ describe('restoreResource', () => {
     await backup()
     await replica.delete('/map')
 
+    // An hour later, only 'lasting' and 'expiring' are restored, and the latter has 1.5 s left.
     const context = Object.assign(new SystemContext(), { wall: () => startedAt + hour })
     expect(await restore('/map', { context })).toMatchObject({ type: 'map', commands: 2 })
 
@@ -143,7 +145,6 @@ describe('restoreResource', () => {
   it('adds to a resource only if asked to, keeps newer values, and needs no other type of the backup', async () => {
     const { replica, restore, backup } = await open()
     const set = await replica.create('/before', DistributedSet)
-
     await set.add('x'.repeat(200_000))
     const map = await replica.create('/map', DistributedMap<string, string>)
     await map.setAll(Object.entries({ a: 'old', b: 'old' }))
@@ -153,11 +154,19 @@ describe('restoreResource', () => {
     await map.clear()
     await map.set('a', 'new')
     await expect(restore('/map')).rejects.toThrow("'/map' already exists: pass merge: true")
-    await expect(restore('/nothing')).rejects.toThrow("the backup has no resource at '/nothing'")
-    await expect(restore('/ids', { to: '/other' })).rejects.toThrow('that can be restored on its own')
     expect(await replica.keys()).toEqual(['/before', '/ids', '/map'])
 
     await restore('/map', { merge: true, resources: [DistributedMap] })
     expect(Object.fromEntries(await collect(map))).toEqual({ a: 'new', b: 'old' })
+  })
+
+  it('refuses a path that the backup lacks, and a resource that cannot be restored on its own', async () => {
+    const { replica, restore, backup } = await open()
+    await replica.create('/ids', DistributedIdGenerator)
+    await backup()
+
+    await expect(restore('/nothing')).rejects.toThrow("the backup has no resource at '/nothing'")
+    await expect(restore('/ids', { to: '/other' })).rejects.toThrow('that can be restored on its own')
+    expect(await replica.keys()).toEqual(['/ids'])
   })
 })

@@ -10,6 +10,10 @@ import { Machines, memberAt } from './machines.ts'
 
 const resources = [DistributedIdGenerator, DistributedLeaderElection, DistributedLock, DistributedMap, DistributedJobQueue]
 const Prices = DistributedMap<string, number>
+const hour = 3_600_000
+
+/** The first index of a restored log follows from the time of day. */
+const indexesPerSecond = 2 ** 20
 
 /** Machines with a cluster of three, which is replaced by restores. */
 class Site extends Machines {
@@ -64,12 +68,15 @@ async function draw(copycat: CopycatReplica): Promise<Record<string, number>> {
 async function collectChanges(
   copycat: CopycatReplica,
   path: string,
-  count: number,
-  options: WatchOptions<string>,
+  { count, ...options }: WatchOptions<string> & { count: number },
 ): Promise<string[]> {
+  const map = await copycat.create(path, Prices)
   const seen: string[] = []
-  for await (const change of (await copycat.create(path, Prices)).watch(options))
-    if (seen.push(change.type === 'gap' ? 'gap' : `${change.key}=${change.value}`) === count) break
+  for await (const change of map.watch(options)) {
+    seen.push(change.type === 'gap' ? 'gap' : `${change.key}=${change.value}`)
+    if (seen.length === count) break
+  }
+
   return seen
 }
 
@@ -87,15 +94,17 @@ describe('after a restore', () => {
 
     const monday = await site.backup()
     await drawMore()
+
     await site.restore(monday)
     await drawMore()
+
     await site.restore(monday)
     await drawMore()
 
     // With clocks that are behind, the backup decides.
     const tuesday = await site.backup()
     await drawMore()
-    for (const id of [1, 2, 3]) site.skews.set(id, -3_600_000)
+    for (const id of [1, 2, 3]) site.skews.set(id, -hour)
     await site.restore(tuesday)
     await drawMore()
   })
@@ -103,30 +112,30 @@ describe('after a restore', () => {
   it('the log begins at the latest second among the initial members, and a joining member gets it', async () => {
     await using site = await Site.open()
     const backup = await site.backup()
-
     await site.close(site.replicas)
-    site.skews.set(3, 3_600_000)
-    const second = Math.floor(site.time.context.wall() / 1_000) + 3_600
+    site.skews.set(3, hour)
+    const second = Math.floor((site.time.context.wall() + hour) / 1_000)
+
     await site.restore(backup)
-
     const newcomer = await site.until(site.start(4, [memberAt(4), memberAt(1)], { join: true }))
-    const seconds = [...site.replicas, newcomer].map(({ server }) => Math.floor(server.status.firstIndex / 2 ** 20))
 
+    const seconds = [...site.replicas, newcomer].map(({ server }) => Math.floor(server.status.firstIndex / indexesPerSecond))
     expect(seconds).toEqual([second, second, second, second])
   })
 
   it('no request of the backup holds or gets a lock with its old token', async () => {
     await using site = await Site.open()
-
     for (const replica of site.replicas) {
       const contended = await replica.create('/lock', DistributedLock)
       contended.lock().catch(() => undefined)
     }
     await site.time.sleep(100)
+
     await site.restore(await site.backup())
     const lock = await site.copycat.create('/lock', DistributedLock)
     const handle = await lock.tryLock()
 
+    // Only a restored log has indexes of this size.
     expect(handle?.token).toBeGreaterThan(2 ** 50)
   })
 
@@ -138,8 +147,8 @@ describe('after a restore', () => {
       return (await map.getVersioned(key))!.version
     }
 
-    const restoredMap = await site.copycat.create('/map', Prices)
-    await restoredMap.onChange(() => undefined)
+    const watchedMap = await site.copycat.create('/map', Prices)
+    await watchedMap.onChange(() => undefined)
     await put('apple', 1)
 
     const backup = await site.backup()
@@ -154,12 +163,14 @@ describe('after a restore', () => {
     await site.close(site.replicas)
     site.replicas = await site.openThree()
 
-    expect(await collectChanges(site.copycat, '/map', 3, { from: lost, initial: true })).toEqual(['gap', 'apple=2', 'plum=7'])
-    expect(await collectChanges(site.copycat, '/map', 1, { from: kept })).toEqual(['plum=7'])
-    expect(await collectChanges(site.copycat, '/new', 1, { from: 0 })).toEqual(['fig=3'])
+    const fromLost = await collectChanges(site.copycat, '/map', { count: 3, from: lost, initial: true })
+    expect(fromLost).toEqual(['gap', 'apple=2', 'plum=7'])
+    expect(await collectChanges(site.copycat, '/map', { count: 1, from: kept })).toEqual(['plum=7'])
+    expect(await collectChanges(site.copycat, '/new', { count: 1, from: 0 })).toEqual(['fig=3'])
 
+    // A second restore loses the position that the first one had kept.
     await site.restore(backup)
-    expect(await collectChanges(site.copycat, '/map', 1, { from: { version: kept, ordinal: 1 } })).toEqual(['gap'])
+    expect(await collectChanges(site.copycat, '/map', { count: 1, from: { version: kept, ordinal: 1 } })).toEqual(['gap'])
   })
 })
 

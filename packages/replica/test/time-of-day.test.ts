@@ -54,27 +54,32 @@ describe('the time of day', () => {
   it('counts an outage of ten minutes, and a time to live does not', async () => {
     const timing = { electionTimeout: 6_000, heartbeatInterval: 2_000, sessionTimeout: minute }
     await using machines = new Machines([AlarmClock, DistributedMap])
+    const read = async (...alarms: number[]): Promise<Reading> => {
+      const clock = await machines.replica(1).create('/a', AlarmClock)
+      return clock.read(...alarms)
+    }
+    const map = (): Promise<DistributedMap<string, number>> => machines.replica(1).create('/m', DistributedMap<string, number>)
 
     await machines.start(1, [memberAt(1)], { bootstrap: 'single', ...timing })
-    const read = async (...alarms: number[]): Promise<Reading> =>
-      (await machines.replica(1).create('/a', AlarmClock)).read(...alarms)
-    const map = (): Promise<DistributedMap<string, number>> => machines.replica(1).create('/m', DistributedMap<string, number>)
     const start = Math.round(machines.time.context.wall())
     const reminders = await map()
     await reminders.set('reminder', 1, { ttl: 20 * minute })
-
     const before = await read(start + 5 * minute, start + 20 * minute)
+
     await machines.kill(1)
     await machines.time.sleep(10 * minute)
     await machines.start(1, [memberAt(1)], timing)
 
+    // The first alarm was due during the outage, and rings at its end.
     const after = await read()
     expect(after.timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
     expect(after.time - before.time).toBeLessThan(minute)
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
 
+    // The second alarm rings on time, while the reminder has been given the ten minutes back.
     await machines.time.sleep(19 * minute)
-    expect((await read()).rung.slice(1)).toEqual([start + 20 * minute])
+    const later = await read()
+    expect(later.rung.slice(1)).toEqual([start + 20 * minute])
 
     const beforeExpiry = await map()
     expect(await beforeExpiry.has('reminder')).toBe(true)
@@ -89,10 +94,14 @@ describe('the time of day', () => {
     machines.skews.set(wrong, hour)
     const replicas = await machines.openThree()
     const clock = await replicas[0]!.create('/a', AlarmClock)
-    expect((await clock.read(machines.time.context.wall() + minute)).timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
 
+    const { timeOfDay } = await clock.read(machines.time.context.wall() + minute)
+    expect(timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
+
+    // The member with the wrong clock changes its role.
     const leader = replicas.find(({ server }) => server.state === 'leader')!
-    await machines.until(leader.server.cluster.transferLeadership(leader.server.memberId === wrong ? undefined : wrong))
+    const successor = leader.server.memberId === wrong ? undefined : wrong
+    await machines.until(leader.server.cluster.transferLeadership(successor))
     await machines.time.sleep(3_000)
     expect(await clock.read()).toMatchObject({ timeOfDay: expect.closeTo(machines.time.context.wall(), -3) as number, rung: [] })
   })
@@ -103,12 +112,14 @@ describe('the time of day', () => {
     const clock = await replica!.create('/a', AlarmClock)
     const alarm = Math.round(machines.time.context.wall()) + 5_000
     const before = await clock.read(alarm)
-    machines.skews.set(1, -8_000).set(2, -hour)
 
+    // The middle one of the three clocks counts.
+    const stepBack = 8_000
+    machines.skews.set(1, -stepBack).set(2, -hour)
     await machines.time.sleep(10_000)
     const after = await clock.read()
     expect(after.time - before.time).toBeCloseTo(10_000, -1)
-    expect(after.timeOfDay - before.timeOfDay).toBeCloseTo(2_000, -1)
+    expect(after.timeOfDay - before.timeOfDay).toBeCloseTo(10_000 - stepBack, -1)
     expect(after.rung).toEqual([])
 
     await machines.time.sleep(4_000)
