@@ -21,6 +21,13 @@ const decorated = (name: string, id: number): string =>
   `export class ${name} { at = '${name}' }\n`
   + `Object.defineProperty(${name}, Symbol.for('copycat.serializeWith'), { value: { id: ${id} } })\n`
 
+/** Reads an instance without fields that was written with this id. */
+function classNameOf(serializer: Serializer, id: number): string {
+  const bytes = Uint8Array.of(0xd4, 0x43, 0, 0x91, id)
+  return serializer.readObject<object>(bytes).constructor.name
+}
+
+// The application has a type of its own, and one dependency that is not installed.
 write('app/package.json', {
   type: 'module',
   name: 'app',
@@ -28,17 +35,16 @@ write('app/package.json', {
   optionalDependencies: { units: '1' },
   copycat: { types: ['./own.js'] },
 })
-
 write('app/own.js', decorated('Own', 1))
 write('app/src/deep/main.js', '')
 
+// A dependency with a decorated class and a resolver.
 write('app/node_modules/shapes/package.json', {
   type: 'module',
   name: 'shapes',
   dependencies: { colors: '1' },
   copycat: { types: ['./types.js'] },
 })
-
 write(
   'app/node_modules/shapes/types.js',
   `${decorated('Circle', 2)}class Square {}
@@ -47,22 +53,24 @@ export const make = () => new Square()
 `,
 )
 
+// Its own dependency is linked from a store, as pnpm does it.
 write('store/colors/package.json', { type: 'module', name: 'colors', copycat: { types: ['./a.js', './b.js'] } })
 write('store/colors/a.js', decorated('Red', 4))
 write('store/colors/b.js', decorated('Blue', 5))
 mkdirSync(path.join(root, 'app/node_modules/shapes/node_modules'), { recursive: true })
 symlinkSync(path.join(root, 'store/colors'), path.join(root, 'app/node_modules/shapes/node_modules/colors'), 'junction')
-write('bare/package.json', { dependencies: { missing: '1' } })
+
+// A dependency without types, whose dependencies are not searched.
 write('app/node_modules/plain/package.json', { name: 'plain', dependencies: { hidden: '1' } })
 write('app/node_modules/hidden/package.json', { name: 'hidden', copycat: { types: ['./missing.js'] } })
 
+// An optional dependency that depends on the application in turn.
 write('app/node_modules/units/package.json', {
   type: 'module',
   name: 'units',
   dependencies: { app: '1' },
   copycat: { types: ['./units.js'] },
 })
-
 write('app/node_modules/units/units.js', decorated('Meter', 6))
 
 async function errorOfLoading(manifest: string | object, files: Readonly<Record<string, string>> = {}): Promise<unknown> {
@@ -78,20 +86,27 @@ async function errorOfLoading(manifest: string | object, files: Readonly<Record<
 }
 
 describe('ManifestTypeResolver', () => {
-  it('registers the types of the application, its dependencies, and their dependencies', async () => {
-    const module = path.join(root, 'app/src/deep/main.js')
-    const resolver = await ManifestTypeResolver.load(pathToFileURL(module))
+  const mainModule = pathToFileURL(path.join(root, 'app/src/deep/main.js'))
+
+  it.each([
+    { form: 'URL', module: mainModule },
+    { form: 'string', module: mainModule.href },
+  ])('finds the packages with types from the $form of a module', async ({ module }) => {
+    const resolver = await ManifestTypeResolver.load(module)
+
     expect(resolver.packages).toEqual(['app', 'colors', 'shapes', 'units'])
-    expect((await ManifestTypeResolver.load(pathToFileURL(module).href)).packages).toEqual(resolver.packages)
+  })
+
+  it('registers the types of the application, its dependencies, and their dependencies', async () => {
+    const resolver = await ManifestTypeResolver.load(mainModule)
 
     const serializer = new Serializer().resolve(resolver)
-    const instance = (id: number): unknown => serializer.readObject(Uint8Array.of(0xd4, 0x43, 0, 0x91, id))
-    const names = [1, 2, 3, 4, 5, 6].map((id) => (instance(id) as object).constructor.name)
+
+    const names = [1, 2, 3, 4, 5, 6].map((id) => classNameOf(serializer, id))
     expect(names).toEqual(['Own', 'Circle', 'Square', 'Red', 'Blue', 'Meter'])
 
-    const shapes = (await import(pathToFileURL(path.join(root, 'app/node_modules/shapes/types.js')).href)) as {
-      make: () => object
-    }
+    const shapesModule = pathToFileURL(path.join(root, 'app/node_modules/shapes/types.js'))
+    const shapes = (await import(shapesModule.href)) as { make: () => object }
     expect(serializer.copy(shapes.make())).toStrictEqual(shapes.make())
   })
 
@@ -99,9 +114,11 @@ describe('ManifestTypeResolver', () => {
     write('twice/package.json', { type: 'module', name: 'twice', copycat: { types: ['./types.js', './again.js'] } })
     write('twice/types.js', `${decorated('Point', 7)}export default Point\n`)
     write('twice/again.js', "export { Point } from './types.js'\n")
-    const serializer = new Serializer().resolve(await ManifestTypeResolver.load(path.join(root, 'twice')))
+    const resolver = await ManifestTypeResolver.load(path.join(root, 'twice'))
 
-    expect(serializer.readObject<object>(Uint8Array.of(0xd4, 0x43, 0, 0x91, 7)).constructor.name).toBe('Point')
+    const serializer = new Serializer().resolve(resolver)
+
+    expect(classNameOf(serializer, 7)).toBe('Point')
   })
 
   const listing = (types: unknown): object => ({ type: 'module', name: 'faulty', copycat: { types } })
@@ -135,7 +152,11 @@ describe('ManifestTypeResolver', () => {
   })
 
   it('finds nothing if nothing is listed', async () => {
-    expect((await ManifestTypeResolver.load(path.join(root, 'bare'))).packages).toEqual([])
+    write('bare/package.json', { dependencies: { missing: '1' } })
+
+    const resolver = await ManifestTypeResolver.load(path.join(root, 'bare'))
+
+    expect(resolver.packages).toEqual([])
   })
 
   it('reports a missing manifest', async () => {
