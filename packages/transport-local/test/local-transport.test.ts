@@ -1,6 +1,31 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { silentLogger } from '@copycat/utils'
 import { LocalNetwork, LocalTransport } from '../src/index.ts'
+
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+
+/** An echo server on host `a`, and a client on host `b` that was connected to it when a partition came between them. */
+async function partitioned() {
+  const network = new LocalNetwork()
+  const create = (options: { host?: string }): LocalTransport => {
+    const transport = new LocalTransport({ network, logger: silentLogger, ...options })
+    onTestFinished(() => transport.close())
+    return transport
+  }
+
+  const closings: string[] = []
+  const { address } = await create({ host: 'a' }).listen({ host: 'a', port: 1 }, (connection) => {
+    connection.handle(1, (body, respond) => respond?.([body]))
+    connection.onClose(({ error }) => closings.push(`server: ${error?.message}`))
+  })
+
+  const client = create({ host: 'b' })
+  const across = await client.connect(address)
+  const fromElsewhere = await create({}).connect(address)
+  network.partition(['a'], ['b'])
+
+  return { network, address, client, across, fromElsewhere, closings }
+}
 
 describe('LocalTransport', () => {
   it('does not find servers in another network', async () => {
@@ -48,7 +73,7 @@ describe('LocalTransport', () => {
       while (isTalking) await connection.request(1, [], { timeout: 1000 })
     })()
 
-    await new Promise((resolve) => setImmediate(resolve))
+    await nextTurn()
     isTalking = false
     await talk
 
@@ -67,77 +92,61 @@ describe('LocalTransport', () => {
     expect(connection.isOpen).toBe(false)
   })
 
-  it.each([['maxFrameBytes', 0]])('refuses %s %d, naming the option', (option, value) => {
-    expect(() => new LocalTransport({ [option]: value })).toThrow(
-      expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option }),
+  it('refuses maxFrameBytes 0, naming the option', () => {
+    expect(() => new LocalTransport({ maxFrameBytes: 0 })).toThrow(
+      expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option: 'maxFrameBytes' }),
     )
   })
 })
 
 describe('LocalNetwork', () => {
   it('loses connections across a partition, makes new ones time out, and notifies both ends afterwards', async () => {
-    const network = new LocalNetwork()
-    const [a, b, elsewhere] = [{ host: 'a' }, { host: 'b' }, {}].map(
-      (options) => new LocalTransport({ network, logger: silentLogger, ...options }),
-    )
+    const { network, address, client, across, closings } = await partitioned()
+    across.onClose(({ error }) => closings.push(`client: ${error?.message}`))
 
-    const received: string[] = []
-    const { address } = await a!.listen({ host: 'a', port: 1 }, (connection) => {
-      connection.handle(1, (body, respond) => respond?.([body]))
-      connection.onClose(({ error }) => received.push(`server: ${error?.message}`))
-    })
-    const across = await b!.connect(address)
-    const free = await elsewhere!.connect(address)
-    across.onClose(({ error }) => received.push(`client: ${error?.message}`))
-
-    network.partition(['a'], ['b'])
     await expect(across.request(1, [], { timeout: 5 })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT' })
-    await expect(b!.connect(address, { timeout: 5 })).rejects.toMatchObject({
+    await expect(client.connect(address, { timeout: 5 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT',
       outcome: 'not-applied',
     })
     expect(across.isOpen).toBe(true)
-    expect(received).toEqual([])
-
-    await free.request(1, [], { timeout: 1_000 })
-    const given = new AbortController()
-    const dialing = b!.connect(address, { signal: given.signal })
-    setImmediate(() => given.abort())
-    await expect(dialing).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+    expect(closings).toEqual([])
 
     network.heal()
-    const again = await b!.connect(address)
+    const again = await client.connect(address)
     await again.request(1, [], { timeout: 1_000 })
-    expect(received.sort()).toEqual([
+    expect(closings.sort()).toEqual([
       'client: the connection was lost in a partition',
       'server: the connection was lost in a partition',
     ])
+  })
 
-    await Promise.all([a, b, elsewhere].map((transport) => transport!.close()))
+  it('leaves a transport without a host out of a partition', async () => {
+    const { fromElsewhere } = await partitioned()
+
+    expect(await fromElsewhere.request(1, [], { timeout: 1_000 })).toHaveLength(0)
+  })
+
+  it('lets a signal end an attempt to connect across a partition', async () => {
+    const { address, client } = await partitioned()
+    const controller = new AbortController()
+    const dialing = client.connect(address, { signal: controller.signal })
+
+    setImmediate(() => controller.abort())
+
+    await expect(dialing).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 
   it('reports a close during a partition to the other side only after the partition', async () => {
-    const network = new LocalNetwork()
-    const [a, b] = ['a', 'b'].map((host) => new LocalTransport({ network, host, logger: silentLogger }))
-    let isOver = false
-    const { address } = await a!.listen({ host: 'a', port: 1 }, (connection) =>
-      connection.onClose(() => {
-        isOver = true
-      }),
-    )
+    const { network, address, client, closings } = await partitioned()
+    const waiting = client.connect(address)
+    await nextTurn()
 
-    await b!.connect(address)
-    network.partition(['a'], ['b'])
-
-    const waiting = b!.connect(address)
-    await new Promise((resolve) => setImmediate(resolve))
-    await Promise.all([b!.close(), expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
-    expect(isOver).toBe(false)
+    await Promise.all([client.close(), expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
+    expect(closings).toEqual([])
 
     network.heal()
-    await new Promise((resolve) => setImmediate(resolve))
-    expect(isOver).toBe(true)
-
-    await a!.close()
+    await nextTurn()
+    expect(closings).toHaveLength(1)
   })
 })
