@@ -23,7 +23,10 @@ afterEach(async () => {
 })
 
 describe('TcpTransport', () => {
-  const header = messageFrame(1, new Uint8Array(100)).subarray(0, batchHeaderBytes)
+  const frame = messageFrame(1, new Uint8Array(100))
+  const halfFrame = frame.subarray(0, frame.length / 2)
+  const lengthOffset = 4
+  const hugeHeader = Uint8Array.from(frame.subarray(0, batchHeaderBytes)).fill(0xff, lengthOffset)
 
   it.each<[string, Uint8Array]>([
     ['garbage bytes (T7)', Buffer.from('f00dfacef00dfacef00dfacef00dface', 'hex')],
@@ -32,59 +35,55 @@ describe('TcpTransport', () => {
     ['the magic and then garbage (T7)', Buffer.concat([goodPreface.subarray(0, 8), Buffer.alloc(100, 0x55)])],
     ['half a preface, then silence (T9)', goodPreface.subarray(0, 20)],
     ['nothing at all (T9)', new Uint8Array()],
-    [
-      'frames that claim 4 GiB (T6)',
-      Buffer.concat([goodPreface, header.with(4, 0xff).with(5, 0xff).with(6, 0xff).with(7, 0xff)]),
-    ],
-    ['a bit flip (T8)', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).with(50, 1)])],
-    ['half a frame, then silence (T9)', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)])],
+    ['frames that claim 4 GiB (T6)', Buffer.concat([goodPreface, hugeHeader])],
+    ['a bit flip (T8)', Buffer.concat([goodPreface, frame.with(50, 1)])],
+    ['half a frame, then silence (T9)', Buffer.concat([goodPreface, halfFrame])],
     ['a preface, then silence (T2)', goodPreface],
   ])('%s: ends only that connection, with one line in the log', async (_, bytes) => {
     const socket = await rawSocket(server.address)
-    socket.write(bytes)
+    const numbers = Array.from({ length: 50 }, (_, number) => number)
 
+    socket.write(bytes)
     const closed = ended(socket)
-    const answers = await Promise.all(
-      Array.from({ length: 50 }, (_, number) => healthy.request(1, [new Uint8Array([number])], { timeout: 5000 })),
-    )
-    expect(answers.map(([number]) => number)).toEqual(Array.from({ length: 50 }, (_, number) => number))
+
+    const answers = await Promise.all(numbers.map((number) => healthy.request(1, [Uint8Array.of(number)], { timeout: 5000 })))
+    expect(answers.map(([number]) => number)).toEqual(numbers)
 
     await closed
     expect(lines).toHaveLength(1)
     expect(healthy.isOpen).toBe(true)
-    expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
+    expect(await healthy.request(1, [], { timeout: 5000 })).toHaveLength(0)
   })
 
   it('half a frame, then the end: ends only that connection, with one line in the log (T7)', async () => {
     const reported = firstLine()
     const socket = await rawSocket(server.address)
 
-    socket.end(Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)]))
+    socket.end(Buffer.concat([goodPreface, halfFrame]))
     await ended(socket)
     await reported
 
     expect([...lines]).toEqual([expect.stringContaining('in the middle of a frame')])
-    expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
+    expect(await healthy.request(1, [], { timeout: 5000 })).toHaveLength(0)
   })
 
-  it('many bad peers do not fill the log (T7)', async () => {
-    for (let round = 0; round < 5; round++) {
-      await Promise.all(
-        Array.from({ length: 20 }, async () => {
-          const socket = await rawSocket(server.address)
-          socket.write('GET / HTTP/1.1\r\n\r\n')
-          await ended(socket)
-        }),
-      )
+  it('does not let many bad peers fill the log (T7)', async () => {
+    const sendHttp = async (): Promise<void> => {
+      const socket = await rawSocket(server.address)
+      socket.write('GET / HTTP/1.1\r\n\r\n')
+      await ended(socket)
     }
+
+    for (let round = 0; round < 5; round++) await Promise.all(Array.from({ length: 20 }, sendHttp))
 
     expect(lines).toHaveLength(6)
     expect(lines.at(-1)).toContain('100 warnings like this')
   })
 
-  it('the client notices a server that answers no ping (T2)', async () => {
+  it('notices a server that answers no ping (T2)', async () => {
     const silent = await rawServer((socket) => socket.resume().write(goodPreface))
     const connection = await transport.connect(silent.address)
+
     const reason = await new Promise<CloseReason>((resolve) => connection.onClose(resolve))
 
     expect(reason.error).toMatchObject({ code: 'COPYCAT_TRANSPORT_HEARTBEAT' })
@@ -92,7 +91,7 @@ describe('TcpTransport', () => {
     await silent.close()
   })
 
-  it('a peer that does not read is disconnected, with limited memory, and does not delay others (T5)', async () => {
+  it('disconnects a peer that does not read, with limited memory and without delaying others (T5)', async () => {
     const stuck = await rawServer((socket) => socket.pause().write(goodPreface))
     const patient = new TcpTransport({ logger: collector(lines), heartbeatInterval: Infinity })
     const connection = await patient.connect(stuck.address)
@@ -113,13 +112,14 @@ describe('TcpTransport', () => {
     await stuck.close()
   })
 
-  it('a peer with another transport is refused, and the error has both names', async () => {
+  it('refuses a server that speaks another protocol', async () => {
     const other = await rawServer((socket) => socket.resume().write('HTTP/1.1 400 Bad Request\r\n\r\n'))
 
     await expect(transport.connect(other.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       outcome: 'not-applied',
     })
+
     await other.close()
   })
 })
