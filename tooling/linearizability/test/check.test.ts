@@ -21,12 +21,23 @@ import { hasOrder, isLinearizable } from './brute-force.ts'
 import { mutatedHistories } from './random-histories.ts'
 import { simulatedRegisterHistory } from './simulated-register.ts'
 
+/** Changes the result of every hundredth operation, if that is a successful read. */
+function withWrongReads({ operations }: History<RegisterInput, RegisterOutput>): History<RegisterInput, RegisterOutput> {
+  const changed = operations.map((operation, at) => {
+    const isRead = operation.input.type === 'read' && operation.outcome === 'ok'
+    return isRead && at % 100 === 99 ? { ...operation, output: 0 } : operation
+  })
+  return new History(changed)
+}
+
 describe('memo', () => {
   it('gives the right verdict even when hash collisions mislead the quick search', () => {
+    // These masks leave at most two bits of a hash.
+    const hashMasks = [0b000, 0b001, 0b101]
     let misled = 0
 
     for (const object of atomicObjects) {
-      for (const hashMask of [0, 1, 5]) {
+      for (const hashMask of hashMasks) {
         const property = fc.property(mutatedHistories(object, 7), (history) => {
           const expected = isLinearizable(history, object.model) ? 'linearizable' : 'illegal'
           const memos = { quick: () => new HashMemo(hashMask), exact: () => new ExactMemo() }
@@ -49,67 +60,69 @@ describe('memo', () => {
   })
 
   it('finds the same order with hashes as with exact sets when many operations overlap', () => {
+    const maxSteps = 1_000_000
+
     for (let seed = 1; seed <= 20; seed++) {
       const history = simulatedRegisterHistory({ operations: 300, keys: 1, clients: 8, unknownPercent: 3, seed })
-      const broken = new History(
-        history.operations.map((operation, at) =>
-          at % 100 === 99 && operation.input.type === 'read' && operation.outcome === 'ok'
-            ? { ...operation, output: 0 }
-            : operation,
-        ),
-      )
 
-      for (const each of [history, broken]) {
+      for (const each of [history, withWrongReads(history)]) {
         const [part] = partition(each, registerModel())
-        const quick = new Search(registerModel(), part!, new HashMemo(), 1_000_000).run()
-        expect(new Search(registerModel(), part!, new ExactMemo(), 1_000_000).run()).toEqual(quick)
+        const quick = new Search(registerModel(), part!, new HashMemo(), maxSteps).run()
+        const exact = new Search(registerModel(), part!, new ExactMemo(), maxSteps).run()
+        expect(exact).toEqual(quick)
       }
     }
   })
 })
 
 describe('versions that no output shows', () => {
+  interface Concrete {
+    readonly value: unknown
+    readonly version: number
+  }
+
+  const maxVersion = 13
+
+  /** Every state in which a register can be after this operation. None if the output is impossible. */
+  const nextStates = (
+    state: Concrete,
+    input: VersionedRegisterInput,
+    output: VersionedRegisterOutput | UnknownOutput,
+  ): Concrete[] => {
+    const seen = output === unknownOutput ? {} : output
+    const isSeen = (version: number): boolean => seen.version === undefined || seen.version === version
+    const unchanged = isSeen(state.version) ? [state] : []
+
+    if (input.type === 'get') return seen.value === undefined || seen.value === state.value ? unchanged : []
+
+    if (input.type === 'set') {
+      if (seen.previous !== undefined && seen.previous !== state.value) return []
+    } else {
+      const compared = input.type === 'compareAndSet' ? state.value : state.version
+      const isSet = input.expected === compared
+      if (isSet !== (seen.isSet ?? isSet)) return []
+      if (!isSet) return unchanged
+    }
+
+    const versions = Array.from({ length: maxVersion - state.version }, (_, above) => state.version + 1 + above)
+    return versions.filter(isSeen).map((version) => ({ value: input.value, version }))
+  }
+
   it('lead to the same verdict as trying every possible version', () => {
-    interface Concrete {
-      readonly value: unknown
-      readonly version: number
-    }
-
-    const maxVersion = 13
-    const steps = (
-      state: Concrete,
-      input: VersionedRegisterInput,
-      output: VersionedRegisterOutput | UnknownOutput,
-    ): Concrete[] => {
-      const seen = output === unknownOutput ? {} : output
-      const isSeen = (version: number): boolean => seen.version === undefined || seen.version === version
-      if (input.type === 'get')
-        return (seen.value === undefined || seen.value === state.value) && isSeen(state.version) ? [state] : []
-      if (input.type === 'set' && seen.previous !== undefined && seen.previous !== state.value) return []
-
-      const isSet = input.type === 'set' || input.expected === (input.type === 'compareAndSet' ? state.value : state.version)
-      if (input.type !== 'set' && isSet !== (seen.isSet ?? isSet)) return []
-      if (!isSet) return isSeen(state.version) ? [state] : []
-
-      const versions = Array.from({ length: maxVersion - state.version }, (_, above) => state.version + 1 + above)
-      return versions.filter(isSeen).map((version) => ({ value: input.value, version }))
-    }
-
     const object = atomicObjects.find(({ model }) => model.name === 'versioned register')!
-    const seen = { linearizable: 0, illegal: 0, unknown: 0 }
+    const verdicts = { linearizable: 0, illegal: 0, unknown: 0 }
 
     const property = fc.property(mutatedHistories(object, 6), (history) => {
       const { verdict } = check(history, object.model)
+      verdicts[verdict]++
 
-      seen[verdict]++
-      const isLegal = hasOrder<Concrete, unknown, unknown>(history, { value: null, version: 0 }, steps as never)
-
+      const isLegal = hasOrder<Concrete, unknown, unknown>(history, { value: null, version: 0 }, nextStates as never)
       expect(verdict, JSON.stringify(history)).toBe(isLegal ? 'linearizable' : 'illegal')
     })
 
     fc.assert(property, { numRuns: 500 })
 
-    expect(Math.min(seen.linearizable, seen.illegal)).toBeGreaterThan(50)
+    expect(Math.min(verdicts.linearizable, verdicts.illegal)).toBeGreaterThan(50)
   })
 })
 
@@ -135,7 +148,9 @@ describe('check', () => {
       return: 1,
     }
 
-    expect(check(new History([...operations, illegal]), registerModel(), { maxSteps: 20 }).failure?.key).toBe('other')
+    const result = check(new History([...operations, illegal]), registerModel(), { maxSteps: 20 })
+
+    expect(result.failure?.key).toBe('other')
   })
 
   it('rejects a maxSteps that is not a positive number', () => {
