@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { drawPlan, type PlannedFault } from '../src/simulator/index.ts'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { Job, Outcome } from '../src/jobs/job.ts'
 import { WorkerPool } from '../src/jobs/worker-pool.ts'
 import { mutantOptions } from '../src/mutation/mutant-options.ts'
@@ -27,9 +27,9 @@ function breaksBy(needed: readonly PlannedFault[]): (job: Job) => Promise<Outcom
 
 describe('shrink', () => {
   const needed = [original.plan[3]!, original.plan[Math.floor(original.plan.length / 2)]!]
+  const run = breaksBy(needed)
 
   it('keeps the necessary faults, and as little else as possible', async () => {
-    const run = breaksBy(needed)
     const { failure } = await run(original)
 
     const shrunk = await shrink(original, failure!, budget, run)
@@ -47,30 +47,32 @@ describe('shrink', () => {
   })
 
   it('does not accept another failure as the same', async () => {
-    const run = breaksBy(needed)
     const shrunk = await shrink(original, { invariant: 'I33', text: 'I33: stale', at: 5 }, budget, run)
 
     expect(shrunk.case).toEqual(original)
   })
 
   it('returns its best result when it has no runs left', async () => {
-    const run = breaksBy(needed)
+    const { failure } = await run(original)
 
-    const shrunk = await shrink(original, (await run(original)).failure!, { ...budget, runs: 4 }, run)
+    const shrunk = await shrink(original, failure!, { ...budget, runs: 4 }, run)
 
     expect(shrunk).toMatchObject({ runs: 4, isUnfinished: true })
     expect(shrunk.case.plan).toEqual(expect.arrayContaining(needed))
   })
 
   it('shows the options that differ and the faults that are left', async () => {
-    const run = breaksBy(needed)
+    const { failure } = await run(original)
+    const shrunk = await shrink(original, failure!, budget, run)
 
-    const lines = formatShrunk(original, await shrink(original, (await run(original)).failure!, budget, run))
+    const lines = formatShrunk(original, shrunk)
 
     expect(lines[1]).toMatch(new RegExp(`^2 of ${original.plan.length} faults are left after \\d+ runs$`))
-    expect(lines.some((line) => /^loops +2 +1$/.test(line))).toBe(true)
-    expect(lines.some((line) => /^electionTimeout/.test(line))).toBe(false)
-    expect(lines.slice(-2).map((line) => line.split(' ')[0])).toEqual(needed.map(({ fault }) => fault))
+    expect(lines).toContainEqual(expect.stringMatching(/^loops +2 +1$/))
+    expect(lines).not.toContainEqual(expect.stringMatching(/^electionTimeout/))
+
+    const listedFaults = lines.slice(-needed.length).map((line) => line.split(' ')[0])
+    expect(listedFaults).toEqual(needed.map(({ fault }) => fault))
   })
 
   it(
@@ -79,17 +81,17 @@ describe('shrink', () => {
     async () => {
       const broken = { ...original, mutant: 'R4' }
       const pool = new WorkerPool({ workers: 1 })
-      try {
-        const { failure } = await pool.run(broken)
-        expect(failure).toBeDefined()
+      onTestFinished(() => pool.close())
 
-        const shrunk = await shrink(broken, failure!, { runs: 25, millis: 30_000 }, (job) => pool.run(job))
-        expect(shrunk.failure.invariant).toBe(failure!.invariant)
-        expect(shrunk.case.plan.length).toBeLessThanOrEqual(3)
-        expect((await pool.run(shrunk.case)).failure).toEqual(shrunk.failure)
-      } finally {
-        pool.close()
-      }
+      const { failure } = await pool.run(broken)
+      expect(failure).toBeDefined()
+
+      const shrunk = await shrink(broken, failure!, { runs: 25, millis: 30_000 }, (job) => pool.run(job))
+      expect(shrunk.failure.invariant).toBe(failure!.invariant)
+      expect(shrunk.case.plan.length).toBeLessThanOrEqual(3)
+
+      const repeated = await pool.run(shrunk.case)
+      expect(repeated.failure).toEqual(shrunk.failure)
     },
   )
 })
@@ -102,6 +104,7 @@ describe('case files', () => {
 
   it('contain a case, together with other data', () => {
     writeCase(file, { ...original, mutant: 'R4' }, { failure: 'I9' })
+
     expect(readCase(file)).toEqual({ ...original, mutant: 'R4' })
   })
 
@@ -111,6 +114,7 @@ describe('case files', () => {
     { what: 'an unknown fault', text: { options, plan: [{ fault: 'flood' }] } },
   ])('are refused with $what', ({ text }) => {
     writeCase(file, text as unknown as Case, {})
+
     expect(() => readCase(file)).toThrow(file)
   })
 })

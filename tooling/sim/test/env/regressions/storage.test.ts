@@ -8,11 +8,20 @@ import { Machine } from '../disk/machine.ts'
 /** Sizes from the file formats, which the README of the storage package documents. */
 const segmentHeaderBytes = 512
 const blockHeaderBytes = 64
+const markBytes = blockHeaderBytes
+const lengthBytes = 4
+const sectorBytes = 512
+
+/** The rates of faults are in parts per million. */
+const always = 1_000_000
+
+/** Long enough for an idle writer to append a mark. */
+const idleMicroseconds = 2_000_000
 
 const seeds = Array.from({ length: 30 }, (_, at) => at + 1)
 const clusterId = '0123456789abcdef0123456789abcdef'
 
-async function open(machine: Machine, cacheBytes: number = 1_000_000): Promise<{ member: MemberStorage; log: Log }> {
+async function open(machine: Machine, { cacheBytes = 1_000_000 } = {}): Promise<{ member: MemberStorage; log: Log }> {
   const { context, fileSystem } = machine
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes }) })
   const member = await machine.done(storage.open({ memberId: 1, context, logger: silentLogger }))
@@ -21,17 +30,17 @@ async function open(machine: Machine, cacheBytes: number = 1_000_000): Promise<{
 }
 
 function block(machine: Machine, { firstIndex, term, text }: { firstIndex: number; term: number; text: string }): Block {
-  const body = new Uint8Array(4 + text.length)
+  const body = new Uint8Array(lengthBytes + text.length)
   new DataView(body.buffer).setUint32(0, text.length, true)
-  body.set(new TextEncoder().encode(text), 4)
+  body.set(new TextEncoder().encode(text), lengthBytes)
   return { kind: 'commands', firstIndex, count: 1, term, time: 1_000 + firstIndex, body, bodyCrc: machine.context.checksum(body) }
 }
 
 function textOf({ body }: Block): string {
-  return new TextDecoder().decode(body.subarray(4))
+  return new TextDecoder().decode(body.subarray(lengthBytes))
 }
 
-function synced(machine: Machine, log: Log): Promise<void> {
+function sync(machine: Machine, log: Log): Promise<void> {
   return machine.done(
     new Promise((resolve, reject) => {
       log.sync((error) => {
@@ -46,48 +55,44 @@ describe('storage bugs that the simulator found', () => {
   it.each(seeds)('entries that recovery finds only in the cache become durable before they count, seed %i (D4)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
-
     log.append(block(machine, { firstIndex: 1, term: 1, text: 'written, not synced' }))
     await machine.pass(1)
     machine.restart()
 
-    const found = (await open(machine)).log
+    const { log: found } = await open(machine)
     const { lastIndex } = found
-    await synced(machine, found)
+    await sync(machine, found)
     machine.powerCycle()
 
-    expect((await open(machine)).log.lastIndex).toBe(lastIndex)
+    const recovered = await open(machine)
+    expect(recovered.log.lastIndex).toBe(lastIndex)
   })
 
   it.each(seeds)('a term that is read after a kill survives a power cut, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member } = await open(machine)
-
     member.storeHardState({ currentTerm: 7, votedFor: 'a2' }, () => {})
     machine.restart()
-    const { currentTerm } = (await open(machine)).member.hardState
+
+    const afterKill = await open(machine)
+    const { currentTerm } = afterKill.member.hardState
     machine.powerCycle()
 
-    expect((await open(machine)).member.hardState.currentTerm).toBe(currentTerm)
+    const recovered = await open(machine)
+    expect(recovered.member.hardState.currentTerm).toBe(currentTerm)
   })
 
   it.each(seeds)('interrupted writes of the term never overwrite the only durable slot, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member, log } = await open(machine)
-
     log.append(block(machine, { firstIndex: 1, term: 1, text: 'entry' }))
-    await synced(machine, log)
-    await machine.done(
-      new Promise<void>((resolve) => {
-        member.storeHardState({ currentTerm: 7, votedFor: 'a2' }, () => {
-          resolve()
-        })
-      }),
-    )
+    await sync(machine, log)
+    const stored = new Promise<void>((resolve) => member.storeHardState({ currentTerm: 7, votedFor: 'a2' }, () => resolve()))
+    await machine.done(stored)
 
     for (let start = 0; start < 3; start++) {
       machine.restart()
-      machine.disk.change({ shortWrite: 1_000_000 })
+      machine.disk.change({ shortWrite: always })
       await expect(open(machine)).rejects.toThrow()
 
       machine.disk.change({ shortWrite: 0 })
@@ -95,39 +100,44 @@ describe('storage bugs that the simulator found', () => {
 
     machine.powerCycle()
 
-    expect((await open(machine)).member.hardState.currentTerm).toBe(7)
+    const recovered = await open(machine)
+    expect(recovered.member.hardState.currentTerm).toBe(7)
   })
 
   it.each(seeds)('a power cut during a truncation loses none of the remaining entries, seed %i (C7)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
-
     for (let index = 1; index <= 20; index++) log.append(block(machine, { firstIndex: index, term: 1, text: `entry ${index}` }))
-    await synced(machine, log)
+    await sync(machine, log)
+
+    // Each seed cuts the power at a later moment of the truncation.
     log.truncate(15)
     await machine.pass(200 * seed)
-
     machine.powerCycle()
-    const found = (await open(machine)).log
 
+    const { log: found } = await open(machine)
     expect(found.lastIndex).toBeGreaterThanOrEqual(14)
-    expect((await machine.done(found.read(14, 1))).map(textOf)).toEqual(['entry 14'])
+
+    const lastKept = await machine.done(found.read(14, 1))
+    expect(lastKept.map(textOf)).toEqual(['entry 14'])
   })
 
   it.each(seeds)('a sync that started before a truncation does not cover later entries, seed %i (R8)', async (seed) => {
     const machine = new Machine(seed)
 
     // The cache is so small that all synced entries are read from the disk.
-    const { log } = await open(machine, 0)
+    const { log } = await open(machine, { cacheBytes: 0 })
     for (let index = 1; index <= 10; index++) log.append(block(machine, { firstIndex: index, term: 1, text: `old ${index}` }))
     log.sync(() => {})
     await machine.pass(40)
 
     log.truncate(5)
     for (let index = 5; index <= 10; index++) log.append(block(machine, { firstIndex: index, term: 2, text: `new ${index}` }))
+
     for (let wait = 0; wait < 30; wait++) {
       await machine.pass(100)
-      expect((await machine.done(log.read(7, 1))).map(textOf)).toEqual(['new 7'])
+      const blocks = await machine.done(log.read(7, 1))
+      expect(blocks.map(textOf)).toEqual(['new 7'])
     }
   })
 
@@ -136,30 +146,30 @@ describe('storage bugs that the simulator found', () => {
     const { log } = await open(machine)
 
     // The length makes the mark end at the end of a sector, so that no later write includes it.
-    log.append(
-      block(machine, { firstIndex: 1, term: 1, text: 'x'.repeat(2 * 512 - 64 - segmentHeaderBytes - blockHeaderBytes - 4) }),
-    )
-    await synced(machine, log)
-    machine.disk.change({ syncError: 1_000_000 })
-    await machine.pass(2_000_000)
+    const text = 'x'.repeat(2 * sectorBytes - segmentHeaderBytes - blockHeaderBytes - lengthBytes - markBytes)
+    log.append(block(machine, { firstIndex: 1, term: 1, text }))
+    await sync(machine, log)
+
+    machine.disk.change({ syncError: always })
+    await machine.pass(idleMicroseconds)
 
     machine.disk.change({ syncError: 0 })
     machine.restart()
 
-    const again = (await open(machine)).log
+    const { log: again } = await open(machine)
     again.append(block(machine, { firstIndex: 2, term: 1, text: 'acknowledged' }))
-    await synced(machine, again)
+    await sync(machine, again)
     machine.powerCycle()
 
-    expect((await open(machine)).log.lastIndex).toBe(2)
+    const recovered = await open(machine)
+    expect(recovered.log.lastIndex).toBe(2)
   })
 
   it('writes wait for what must be durable before them, but reads do not (R7)', async () => {
     const machine = new Machine(1)
     const { log } = await open(machine)
-
     log.append(block(machine, { firstIndex: 1, term: 1, text: 'old' }))
-    await synced(machine, log)
+    await sync(machine, log)
 
     let store: (() => void) | undefined
     log.wait(

@@ -1,103 +1,89 @@
 import type { Role } from '@copycat/consensus'
 import type { Block } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
-import { violationAfter } from './correct-cluster.ts'
-import { acknowledgement, sessionBlock, type WatchedCluster } from './watched-cluster.ts'
+import { correctCluster, violationAfter } from './correct-cluster.ts'
+import { acknowledgement, type ScriptedServer, sessionBlock, type WatchedCluster } from './watched-cluster.ts'
+
+// The correct cluster has three entries. The next one registers a session, whose id is its index.
+const session = 4
+const nextIndex = session + 1
+
+const registration = {
+  kind: 'register',
+  client: new Uint8Array(16),
+  timeout: 1_000,
+  replaces: 0,
+  origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
+} as const
+const registered = sessionBlock(session, 1, registration)
+const expiry = ({ lastRenewal, index = nextIndex + 1 }: { lastRenewal: number; index?: number }): Block =>
+  sessionBlock(index, 1, { kind: 'expire', session, lastRenewal })
+
+/** Any hash will do, as long as all servers have the same one. */
+const hashAfter = ({ firstIndex }: Block): number => 100 + firstIndex
+
+/** The leader applies the registration and these blocks. `endsSession` says whether it ends the session at the last one. */
+function violationAfterApplying(blocks: readonly Block[], { endsSession }: { endsSession: boolean }): string | undefined {
+  return violationAfter((cluster) => {
+    const leader = cluster.server(1)
+    const log = [registered, ...blocks]
+    for (const block of log) cluster.replicate(block)
+
+    leader.sessions.add(session)
+    for (const block of log) {
+      if (endsSession && block === log.at(-1)) leader.sessions.delete(session)
+      leader.applies(block, hashAfter(block))
+    }
+  })
+}
 
 describe('the checks of sessions', () => {
-  const registered = sessionBlock(4, 1, {
-    kind: 'register',
-    client: new Uint8Array(16),
-    timeout: 1_000,
-    replaces: 0,
-    origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
-  })
-  const renewal = sessionBlock(5, 1, { kind: 'keepAlive', session: 4, acknowledgedSequence: 0, eventIndex: 0 })
-  const expiry = ({ lastRenewal, index = 6 }: { lastRenewal: number; index?: number }): Block =>
-    sessionBlock(index, 1, { kind: 'expire', session: 4, lastRenewal })
-
   it('report the end of a session that was renewed after the renewal which the expiry names (I40)', () => {
-    const applyExpiry = (cluster: WatchedCluster, lastRenewal: number, { isOpen }: { isOpen: boolean }): void => {
-      const one = cluster.server(1)
-      for (const block of [registered, renewal, expiry({ lastRenewal })]) cluster.replicate(block)
-      one.sessions.add(4)
-      one.applies(registered, 13).applies(renewal, 14)
-      if (!isOpen) one.sessions.delete(4)
-      one.applies(expiry({ lastRenewal }), 15)
-    }
+    const renewal = sessionBlock(nextIndex, 1, { kind: 'keepAlive', session, acknowledgedSequence: 0, eventIndex: 0 })
+    const outdated = expiry({ lastRenewal: registered.firstIndex })
+    const current = expiry({ lastRenewal: renewal.firstIndex })
 
-    expect(violationAfter((cluster) => applyExpiry(cluster, 4, { isOpen: false }))).toBe('I40')
-    expect(violationAfter((cluster) => applyExpiry(cluster, 4, { isOpen: true }))).toBeUndefined()
-    expect(violationAfter((cluster) => applyExpiry(cluster, 5, { isOpen: false }))).toBeUndefined()
+    expect(violationAfterApplying([renewal, outdated], { endsSession: true })).toBe('I40')
+    expect(violationAfterApplying([renewal, outdated], { endsSession: false })).toBeUndefined()
+    expect(violationAfterApplying([renewal, current], { endsSession: true })).toBeUndefined()
   })
 
-  it('a client that registers again renews its session (I39, I40)', () => {
-    const again = sessionBlock(5, 1, {
-      kind: 'register',
-      client: new Uint8Array(16),
-      timeout: 1_000,
-      replaces: 0,
-      origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
-    })
+  it('count it as a renewal when a client registers again (I39, I40)', () => {
+    const again = sessionBlock(nextIndex, 1, registration)
+    const outdated = expiry({ lastRenewal: registered.firstIndex })
 
-    const applyExpiry = (cluster: WatchedCluster, { isOpen }: { isOpen: boolean }): void => {
-      const one = cluster.server(1)
-      for (const block of [registered, again, expiry({ lastRenewal: 4 })]) cluster.replicate(block)
-      one.sessions.add(4)
-      one.applies(registered, 13).applies(again, 14)
-      if (!isOpen) one.sessions.delete(4)
-      one.applies(expiry({ lastRenewal: 4 }), 15)
-    }
-
-    expect(violationAfter((cluster) => applyExpiry(cluster, { isOpen: true }))).toBeUndefined()
-    expect(violationAfter((cluster) => applyExpiry(cluster, { isOpen: false }))).toBe('I40')
+    expect(violationAfterApplying([again, outdated], { endsSession: false })).toBeUndefined()
+    expect(violationAfterApplying([again, outdated], { endsSession: true })).toBe('I40')
   })
 
   it('report a session that still exists after another one has replaced it (I39)', () => {
-    const successor = sessionBlock(5, 1, {
-      kind: 'register',
-      client: new Uint8Array(16).fill(1),
-      timeout: 1_000,
-      replaces: 4,
-      origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
-    })
+    const successor = sessionBlock(nextIndex, 1, { ...registration, client: new Uint8Array(16).fill(1), replaces: session })
 
-    const applyReplacement = (cluster: WatchedCluster, { isOpen }: { isOpen: boolean }): void => {
-      const one = cluster.server(1)
-      for (const block of [registered, successor]) cluster.replicate(block)
-      one.sessions.add(4)
-      one.applies(registered, 13)
-      if (!isOpen) one.sessions.delete(4)
-      one.applies(successor, 14)
-    }
-
-    expect(violationAfter((cluster) => applyReplacement(cluster, { isOpen: false }))).toBeUndefined()
-    expect(violationAfter((cluster) => applyReplacement(cluster, { isOpen: true }))).toBe('I39')
+    expect(violationAfterApplying([successor], { endsSession: true })).toBeUndefined()
+    expect(violationAfterApplying([successor], { endsSession: false })).toBe('I39')
   })
 
-  it('report a server that keeps a session which an operator has ended, or ends it at another entry (I39)', () => {
-    const decision = sessionBlock(5, 1, { kind: 'end', session: 4 })
-    const ends = (cluster: WatchedCluster, endedAt: number | undefined): void => {
-      for (const block of [registered, decision]) cluster.replicate(block)
-      for (const [id, at] of [
-        [1, 5],
-        [2, endedAt],
-      ] as const) {
-        const server = cluster.server(id)
-        server.sessions.add(4)
-        server.applies(registered, 13)
-        server.sessions.delete(4)
-        server.machine.endOf = () => at
-        server.applies(decision, 14)
-      }
-
-      expect(cluster.checks.wasEndedByOperator(4)).toBe(true)
-      expect(cluster.checks.wasEndedByOperator(5)).toBe(false)
+  it.each([
+    { verdict: 'accept', when: 'at the same entry', endedAt: nextIndex, expected: undefined },
+    { verdict: 'report', when: 'at another entry', endedAt: nextIndex - 1, expected: 'I39' },
+    { verdict: 'report', when: 'at no entry', endedAt: undefined, expected: 'I39' },
+  ])("$verdict a follower that records an operator's end of a session $when (I39)", ({ endedAt, expected }) => {
+    const decision = sessionBlock(nextIndex, 1, { kind: 'end', session })
+    const applyDecision = (server: ScriptedServer, recordedEnd: number | undefined): void => {
+      server.sessions.add(session)
+      server.applies(registered, hashAfter(registered))
+      server.sessions.delete(session)
+      server.machine.endOf = () => recordedEnd
+      server.applies(decision, hashAfter(decision))
     }
+    const cluster = correctCluster().replicate(registered).replicate(decision)
 
-    expect(violationAfter((cluster) => ends(cluster, 5))).toBeUndefined()
-    expect(violationAfter((cluster) => ends(cluster, 4))).toBe('I39')
-    expect(violationAfter((cluster) => ends(cluster, undefined))).toBe('I39')
+    applyDecision(cluster.server(1), decision.firstIndex)
+    applyDecision(cluster.server(2), endedAt)
+
+    expect(cluster.broken[0]).toBe(expected)
+    expect(cluster.checks.wasEndedByOperator(session)).toBe(true)
+    expect(cluster.checks.wasEndedByOperator(session + 1)).toBe(false)
   })
 
   it('report a leader that ends a session after a pause, before it has heard another server (I40)', () => {
