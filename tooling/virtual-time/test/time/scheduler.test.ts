@@ -3,21 +3,24 @@ import { describe, expect, it } from 'vitest'
 import { Scheduler } from '../../src/time/scheduler.ts'
 import { TraceHash } from '../../src/time/trace-hash.ts'
 
+/** Of the events of one time, those with a lower tie run first. The usual tie is 0. */
+const earlyTie = -1
+
 describe('Scheduler', () => {
   it('runs events by time, then tie, then the order in which they were added', async () => {
-    const property = fc.asyncProperty(
-      fc.array(fc.tuple(fc.nat(5), fc.integer({ min: -2, max: 1 })), { maxLength: 60 }),
-      async (keys) => {
-        const scheduler = new Scheduler()
-        const events = keys.map(([time, tie], at) => ({ time, tie, at }))
-        const seen: unknown[] = []
+    const maxTime = 5
+    const anyKey = fc.record({ time: fc.nat(maxTime), tie: fc.integer({ min: -2, max: 1 }) })
 
-        for (const event of events) scheduler.insert(event.time, event.tie, 'io', undefined, () => void seen.push(event))
-        await scheduler.run(5)
+    const property = fc.asyncProperty(fc.array(anyKey, { maxLength: 60 }), async (keys) => {
+      const scheduler = new Scheduler()
+      const events = keys.map((key, at) => ({ ...key, at }))
+      const seen: unknown[] = []
 
-        expect(seen).toEqual(events.toSorted((a, b) => (a.time === b.time ? a.tie - b.tie : a.time - b.time)))
-      },
-    )
+      for (const event of events) scheduler.insert(event.time, event.tie, 'io', undefined, () => void seen.push(event))
+      await scheduler.run(maxTime)
+
+      expect(seen).toEqual(events.toSorted((a, b) => (a.time === b.time ? a.tie - b.tie : a.time - b.time)))
+    })
 
     await fc.assert(property)
   })
@@ -30,7 +33,7 @@ describe('Scheduler', () => {
     scheduler.at(20, 'io', undefined, note('late'))
     scheduler.at(10, 'timer', undefined, note('first'))
     scheduler.at(10, 'io', undefined, note('second'))
-    scheduler.insert(10, -1, 'io', undefined, note('before both'))
+    scheduler.insert(10, earlyTie, 'io', undefined, note('before both'))
     scheduler.at(31, 'io', undefined, note('never'))
     await scheduler.run(30)
 
@@ -59,7 +62,7 @@ describe('Scheduler', () => {
       ran += 1
     })
 
-    scheduler.insert(10, -1, 'io', undefined, () => {
+    scheduler.insert(10, earlyTie, 'io', undefined, () => {
       later.isCancelled = true
     })
     await scheduler.run(100)
@@ -123,23 +126,29 @@ describe('Scheduler', () => {
     expect(scheduler.now).toBe(100)
   })
 
-  it('reports each step, and hashes the events', async () => {
-    const trial = async (times: readonly number[]): Promise<string> => {
-      const scheduler = new Scheduler()
-      const steps: unknown[] = []
-      scheduler.onStep = (process) => steps.push(process)
+  it('reports each step, with its process', async () => {
+    const scheduler = new Scheduler()
+    const steps: unknown[] = []
+    scheduler.onStep = (process) => steps.push(process)
+    for (const time of [1, 2, 2, 3]) scheduler.at(time, 'io', undefined, () => {})
 
+    await scheduler.run(100)
+
+    expect(steps).toEqual([undefined, undefined, undefined, undefined])
+  })
+
+  it('hashes the times of its events, in whatever order they were added', async () => {
+    const digestOf = async (times: readonly number[]): Promise<string> => {
+      const scheduler = new Scheduler()
       for (const time of times) scheduler.at(time, 'io', undefined, () => {})
       await scheduler.run(100)
-
-      expect(steps).toEqual(times.map(() => undefined))
 
       return scheduler.trace.digest
     }
 
-    expect(await trial([1, 2, 3])).toBe(await trial([3, 2, 1]))
-    expect(await trial([1, 2, 3])).not.toBe(await trial([1, 2, 4]))
-    expect(await trial([1, 2])).not.toBe(await trial([1, 2, 2]))
+    expect(await digestOf([1, 2, 3])).toBe(await digestOf([3, 2, 1]))
+    expect(await digestOf([1, 2, 3])).not.toBe(await digestOf([1, 2, 4]))
+    expect(await digestOf([1, 2])).not.toBe(await digestOf([1, 2, 2]))
   })
 })
 
