@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expectGolden, goldenAdvice } from '@copycat-tooling/vitest-config/golden'
+import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { ResourceClient } from '@copycat/core'
 import type { EncodedResult } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
@@ -55,6 +56,7 @@ describe('the operations of the resource manager', () => {
     await copycat.keys('/')
     await copycat.delete('/gate', { force: true })
     await copycat.delete('/gate')
+    await expect.poll(takeWarnings).toEqual([expect.stringContaining("'/gate' was deleted")])
 
     expectGolden(file, cluster.lines)
   })
