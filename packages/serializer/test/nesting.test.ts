@@ -109,6 +109,6 @@ describe('nested values', () => {
 
     fc.assert(property, { numRuns: runCount(2000) })
 
-    expect(written).toBeGreaterThan(200)
+    expect(written).toBeGreaterThan(runCount(200))
   })
 })
