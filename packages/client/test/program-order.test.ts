@@ -7,16 +7,27 @@ import { ScriptedCluster } from './scripted-cluster.ts'
 
 const weak = { consistency: Consistency.SERIALIZABLE }
 
+function publishEvent(cluster: ScriptedCluster, { session, index }: { session: number; index: number }): void {
+  const receive = cluster.connections[0]!.handlers.get(MessageType.events)!
+  const batches = [{ index, previousIndex: 0, events: [new Uint8Array(1)] }]
+  receive(encodeEvents({ session, binding: 1, batches }), undefined)
+}
+
 describe('Program order', () => {
   it.each([Infinity, 1])('resolves commands in order when a later answer comes first, with %d results each', async (results) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const resolved: number[] = []
     cluster.maxResults = results
+    const frames = [
+      { delay: 100, writes: [0, 1] },
+      { delay: 50, writes: [2, 3] },
+      { delay: 0, writes: [4, 5] },
+    ]
 
-    for (const [frame, delay] of [100, 50, 0].entries()) {
+    for (const { delay, writes } of frames) {
       cluster.delay = delay
-      for (const number of [2 * frame, 2 * frame + 1]) void write(client).then(() => resolved.push(number))
+      for (const number of writes) void write(client).then(() => resolved.push(number))
       await cluster.context.advance(1)
     }
     await cluster.context.advance(200)
@@ -47,13 +58,13 @@ describe('Program order', () => {
   ])('a %s query that is overtaken by a newer answer is asked again (L10)', async (_, options) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    cluster.delay = 100
 
+    cluster.delay = 100
     const slow = query(client, options)
     await cluster.context.advance(10)
+
     cluster.delay = 0
     cluster.appliedIndex = 110
-
     const quick = command(client)
     await cluster.context.advance(10)
     expect(slow.status).toBe('pending')
@@ -72,13 +83,11 @@ describe('Program order', () => {
     await closeClient(cluster, client)
   })
 
-  it('queries demand what events have shown, also of another server (L10)', async () => {
+  it('a query demands a state at least as new as the last event (L10)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const batches = [{ index: 120, previousIndex: 0, events: [new Uint8Array(1)] }]
-    const events = encodeEvents({ session: client.session.id, binding: 1, batches })
 
-    cluster.connections[0]!.handlers.get(MessageType.events)!(events, undefined)
+    publishEvent(cluster, { session: client.session.id, index: 120 })
     await cluster.context.advance(10)
     query(client, weak)
     await cluster.context.advance(10)
@@ -91,13 +100,18 @@ describe('Program order', () => {
   it('queries name the commands that were submitted before them, and SERIALIZABLE ones name none', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-
     cluster.unanswered.add(MessageType.commands)
-    const calls = [query(client), command(client), command(client), query(client), query(client, weak)]
+
+    const earlierQuery = query(client)
+    const commands = [command(client), command(client)]
+    const laterQuery = query(client)
+    const weakQuery = query(client, weak)
     await cluster.context.settle()
 
+    // The weak query shares a request with the earlier one, since neither waits for a command.
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0, 2])
-    expect(statusesOf(calls)).toEqual(['ok', 'pending', 'pending', 'ok', 'ok'])
+    expect(statusesOf(commands)).toEqual(['pending', 'pending'])
+    expect(statusesOf([earlierQuery, laterQuery, weakQuery])).toEqual(['ok', 'ok', 'ok'])
 
     await closeClient(cluster, client)
   })
@@ -109,10 +123,11 @@ describe('Program order', () => {
 
     command(client)
     await cluster.context.advance(1)
-    command(client)
 
+    command(client)
     const strong = query(client)
     await cluster.context.advance(1)
+
     query(client, weak)
     await cluster.context.advance(1)
     expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([0])

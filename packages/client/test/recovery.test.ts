@@ -2,8 +2,47 @@ import { SessionExpiredError } from '@copycat/protocol'
 import { encodeSessionEnded, MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import type { SessionRecovery } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import { closeClient, command, statusesOf, type TrackedCall } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
+
+/** The ids that the scripted cluster gives to sessions. Each is the index of the entry that registers the session. */
+const firstSession = 10
+const secondSession = 20
+
+/** A client that recovers, and has seen the result of one command. */
+async function recoveringClient() {
+  const cluster = new ScriptedCluster()
+  const client = await cluster.client({ recovery: 'recover' })
+
+  command(client)
+  await cluster.context.settle()
+  return { cluster, client }
+}
+
+/** Lets the client learn from a command that its session has expired. @returns that command. */
+async function expireSession(cluster: ScriptedCluster, client: ClientCore): Promise<TrackedCall> {
+  cluster.behavior = 'expired'
+  const lost = command(client)
+  await cluster.context.advance(1_000)
+  return lost
+}
+
+/** Runs `action` once, while the answer to the next request of this type is in flight. */
+function beforeNextAnswer(cluster: ScriptedCluster, requestType: number, action: () => void): void {
+  cluster.onRequest = (type) => {
+    if (type !== requestType) return
+
+    cluster.onRequest = () => {}
+    cluster.context.nextTurn(action)
+  }
+}
+
+function announceSessionEnd(cluster: ScriptedCluster, session: number): void {
+  const receive = cluster.connections.at(-1)!.handlers.get(MessageType.sessionEnded)!
+  const error = new SessionExpiredError('ended by an operator')
+  receive(encodeSessionEnded({ session, error }), undefined)
+}
 
 describe('RaftClient without its session', () => {
   it('fails every call if it does not recover', async () => {
@@ -26,52 +65,69 @@ describe('RaftClient without its session', () => {
     await closeClient(cluster, client)
   })
 
-  it('registers another session if it recovers, reports the gap and repeats no command (X7)', async () => {
-    const cluster = new ScriptedCluster()
-    const client = await cluster.client({ recovery: 'recover' })
+  it('registers another session with the key of the old one if it recovers', async () => {
+    const { cluster, client } = await recoveringClient()
 
-    const recoveries: SessionRecovery[] = []
-    const callsOfListeners: TrackedCall[] = []
-    client.onRecover((recovery) => {
-      recoveries.push(recovery)
-      callsOfListeners.push(command(client))
-    })
+    await expireSession(cluster, client)
 
-    let gaps = 0
-    client.onGap(() => gaps++)
-    const { session: first } = client
-    const { lease } = first
-
-    command(client)
-    await cluster.context.settle()
-    cluster.behavior = 'expired'
-    const lost = command(client)
-
-    const states: string[] = []
-    first.onStateChange((state) => {
-      states.push(state)
-      if (state === 'EXPIRED') callsOfListeners.push(command(client))
-    })
-    await cluster.context.advance(1_000)
-
-    expect([lost.status, ...statusesOf(callsOfListeners)]).toEqual(['SESSION_EXPIRED unknown', 'ok', 'ok'])
-
-    // Listeners stay for the next session.
-    expect(states).toEqual(['EXPIRED', 'CONNECTED'])
-    expect(lease.isValid()).toBe(false)
-    expect(recoveries).toEqual([{ previous: first, session: client.session, missed: { after: 100, through: 20 } }])
-    expect(gaps).toBe(1)
-    expect(client.session).toMatchObject({ id: 20, state: 'CONNECTED' })
-    expect(cluster.registrations.map(({ replaces }) => replaces)).toEqual([0, 10])
+    expect(client.session).toMatchObject({ id: secondSession, state: 'CONNECTED' })
+    expect(cluster.registrations.map(({ replaces }) => replaces)).toEqual([0, firstSession])
 
     // The cluster ends the old session only for a client that has its key.
     const [original, replacement] = cluster.registrations
     expect(replacement!.key).not.toEqual(original!.key)
     expect(replacement!.replacedKey).toEqual(original!.key)
-    expect(cluster.commands.filter(({ session }) => session === 20)).toMatchObject([
+
+    await closeClient(cluster, client)
+  })
+
+  it('reports the gap between the two sessions (X7)', async () => {
+    const { cluster, client } = await recoveringClient()
+    const previous = client.session
+    const lastSeenIndex = cluster.appliedIndex
+    const recoveries: SessionRecovery[] = []
+    client.onRecover((recovery) => void recoveries.push(recovery))
+    let gaps = 0
+    client.onGap(() => gaps++)
+
+    await expireSession(cluster, client)
+
+    expect(recoveries).toEqual([{ previous, session: client.session, missed: { after: lastSeenIndex, through: secondSession } }])
+    expect(gaps).toBe(1)
+
+    await closeClient(cluster, client)
+  })
+
+  it("sends its listeners' commands in the new session, but does not repeat the lost one (X7)", async () => {
+    const { cluster, client } = await recoveringClient()
+    const callsOfListeners: TrackedCall[] = []
+    client.onRecover(() => void callsOfListeners.push(command(client)))
+    client.session.onStateChange((state) => {
+      if (state === 'EXPIRED') callsOfListeners.push(command(client))
+    })
+
+    const lost = await expireSession(cluster, client)
+
+    expect(lost.status).toBe('SESSION_EXPIRED unknown')
+    expect(statusesOf(callsOfListeners)).toEqual(['ok', 'ok'])
+    expect(cluster.commands.filter(({ session }) => session === secondSession)).toMatchObject([
       { firstSequence: 1, count: 1 },
       { firstSequence: 2, count: 1 },
     ])
+
+    await closeClient(cluster, client)
+  })
+
+  it('keeps the state listeners of the old session, but not its lease', async () => {
+    const { cluster, client } = await recoveringClient()
+    const { lease } = client.session
+    const states: string[] = []
+    client.session.onStateChange((state) => states.push(state))
+
+    await expireSession(cluster, client)
+
+    expect(states).toEqual(['EXPIRED', 'CONNECTED'])
+    expect(lease.isValid()).toBe(false)
 
     await closeClient(cluster, client)
   })
@@ -83,13 +139,7 @@ describe('RaftClient without its session', () => {
     client.onStateChange((state) => states.push([state, client.session.state]))
 
     cluster.behavior = 'expired'
-    cluster.onRequest = (type) => {
-      if (type !== MessageType.register) return
-      cluster.onRequest = () => {}
-
-      // The process is stopped while the answer is under way.
-      cluster.context.nextTurn(() => cluster.context.stall(2_000))
-    }
+    beforeNextAnswer(cluster, MessageType.register, () => cluster.context.stall(2_000))
 
     command(client)
     await cluster.context.advance(5_000)
@@ -110,20 +160,9 @@ describe('RaftClient without its session', () => {
     cluster.kill()
     cluster.behavior = 'serving'
 
-    cluster.onRequest = (type) => {
-      if (type !== MessageType.keepAlive) return
-      cluster.onRequest = () => {}
-
-      // The answer to the keep-alive is in flight already.
-      cluster.context.nextTurn(() => {
-        cluster.connections.at(-1)!.handlers.get(MessageType.sessionEnded)!(
-          encodeSessionEnded({ session: 10, error: new SessionExpiredError('ended by an operator') }),
-          undefined,
-        )
-      })
-    }
+    beforeNextAnswer(cluster, MessageType.keepAlive, () => announceSessionEnd(cluster, firstSession))
     await cluster.context.advance(500)
-    expect(client.session).toMatchObject({ id: 20, state: 'CONNECTED' })
+    expect(client.session).toMatchObject({ id: secondSession, state: 'CONNECTED' })
 
     const next = command(client)
     await cluster.context.settle()
@@ -143,16 +182,12 @@ describe('RaftClient without its session', () => {
       },
     })
 
-    // The first expiry leads to session 20, and the second one to no further session.
-    for (const id of [20, 20]) {
-      cluster.behavior = 'expired'
-      command(client)
-      await cluster.context.advance(1_000)
-      expect(client.session.id).toBe(id)
-    }
+    await expireSession(cluster, client)
+    expect(client.session.id).toBe(secondSession)
 
+    await expireSession(cluster, client)
     expect(asked).toBe(2)
-    expect(client.session.state).toBe('EXPIRED')
+    expect(client.session).toMatchObject({ id: secondSession, state: 'EXPIRED' })
 
     await closeClient(cluster, client)
   })
@@ -166,9 +201,7 @@ describe('RaftClient without its session', () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: answer as unknown as () => 'recover' })
 
-    cluster.behavior = 'expired'
-    const lost = command(client)
-    await cluster.context.advance(1_000)
+    const lost = await expireSession(cluster, client)
     const later = command(client)
     await cluster.context.advance(10_000)
 

@@ -32,6 +32,18 @@ class Forwarder extends StateMachine {
 
 const install = (): void => {}
 
+/** A snapshot of many chunks, which counts those that are taken from it. */
+class CountedSnapshot {
+  chunksTaken = 0;
+
+  *chunks(): Generator<Uint8Array> {
+    for (let chunk = 0; chunk < 100; chunk++) {
+      this.chunksTaken += 1
+      yield new Uint8Array(64 * 1024)
+    }
+  }
+}
+
 describe.each<[string, (part: Snapshottable) => StateMachine]>([
   ['the state machine', (part) => new Forwarder(part)],
   ['a part of its state', (part) => new Holder(part)],
@@ -63,22 +75,24 @@ describe.each<[string, (part: Snapshottable) => StateMachine]>([
     },
   )
 
-  it('is not copied for a hash, nor for a snapshot if it has a hash of its own', () => {
-    let taken = 0
+  it('is read only up to its first chunk for a hash', () => {
+    const counted = new CountedSnapshot()
+    const executor = new StateMachineExecutor(createMachine({ install, snapshot: () => counted.chunks() }))
+    const takenAtStart = counted.chunksTaken
 
-    function* snapshot(): Generator<Uint8Array> {
-      while (++taken % 100 !== 0) yield new Uint8Array(64 * 1024)
-    }
+    executor.stateHash()
 
-    const plain = new StateMachineExecutor(createMachine({ install, snapshot }))
-    const hashed = new StateMachineExecutor(
-      createMachine({ install, snapshot: () => Object.assign(snapshot(), { stateHash: 1 }) }),
-    )
+    expect(counted.chunksTaken).toBe(takenAtStart + 1)
+  })
 
-    taken = 0
-    plain.stateHash()
-    hashed.snapshot()
+  it('is not copied for a snapshot if it has a hash of its own', () => {
+    const counted = new CountedSnapshot()
+    const snapshot = () => Object.assign(counted.chunks(), { stateHash: 1 })
+    const executor = new StateMachineExecutor(createMachine({ install, snapshot }))
+    const takenAtStart = counted.chunksTaken
 
-    expect(taken).toBe(1)
+    executor.snapshot()
+
+    expect(counted.chunksTaken).toBe(takenAtStart)
   })
 })

@@ -9,17 +9,21 @@ function filledMap(size: number): VersionedMap<string> {
 }
 
 it('a map drops its old entries first, and pauses after each chunk', () => {
-  const chunks = [...new SnapshotParts(filledMap(5_000)).snapshot()]
+  const size = 5_000
+  const minChunks = 5
+  const chunks = [...new SnapshotParts(filledMap(size)).snapshot()]
   const map = new VersionedMap<string>()
-
   map.set('old', 'entry')
-  const sizes = Array.from(new SnapshotParts(map).installInSlices(chunks), () => (map.has('old') ? -1 : map.size))
 
-  expect(chunks.length).toBeGreaterThan(5)
-  expect(sizes).toHaveLength(chunks.length)
-  expect(sizes[0]).toBeGreaterThan(0)
-  expect(sizes[0]).toBeLessThan(1_000)
-  expect(sizes.at(-1)).toBe(5_000)
+  const installation = new SnapshotParts(map).installInSlices(chunks)
+  const pauses = Array.from(installation, () => ({ hasOldEntry: map.has('old'), size: map.size }))
+
+  expect(chunks.length).toBeGreaterThan(minChunks)
+  expect(pauses).toHaveLength(chunks.length)
+  expect(pauses.filter(({ hasOldEntry }) => hasOldEntry)).toEqual([])
+  expect(pauses[0]!.size).toBeGreaterThan(0)
+  expect(pauses[0]!.size).toBeLessThan(size / minChunks)
+  expect(pauses.at(-1)!.size).toBe(size)
 })
 
 it('a subclass that overrides only install is installed by that method', () => {

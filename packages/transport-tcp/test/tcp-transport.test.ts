@@ -32,6 +32,16 @@ async function listenForNumbers() {
   return { ...side, heard }
 }
 
+/** Connects a plain socket, and waits until the server has answered its preface. */
+async function greet(route: { host: string; port: number; localPort: number }): Promise<Socket> {
+  const socket = connect({ ...route, localAddress: '127.0.0.1' })
+  socket.on('error', () => {})
+
+  socket.write(goodPreface)
+  await once(socket, 'data')
+  return socket
+}
+
 describe('TcpTransport', () => {
   it.each([
     ['connectTimeout', 0],
@@ -68,6 +78,7 @@ describe('TcpTransport', () => {
     await transport.connect(address)
     await transport.connect(address).catch(() => undefined)
 
+    // One client gets only its fair share of the two connections.
     await expect.poll(() => lines).toContainEqual(expect.stringContaining("client 'web' has 1 connections"))
     expect(onConnection).toHaveBeenCalledOnce()
   })
@@ -108,10 +119,13 @@ describe('TcpTransport', () => {
   it('can be closed during connection attempts and handshakes', async () => {
     const { transport, address } = await listen()
     const socket = await rawSocket(address)
-    const dial = transport.connect(address)
+    const dialError = transport.connect(address).catch((error: unknown) => error)
     const gone = ended(socket)
 
-    await Promise.all([expect(dial).rejects.toMatchObject(closedMeanwhile), transport.close(), gone])
+    await transport.close()
+
+    expect(await dialError).toMatchObject(closedMeanwhile)
+    await gone
   })
 
   it('releases a port that it was binding when it was closed', async () => {
@@ -121,8 +135,9 @@ describe('TcpTransport', () => {
     const { address } = await portFinder.listen({ host: '127.0.0.1', port: 0 }, () => {})
     await portFinder.close()
 
-    const listening = closing.listen(address, () => {})
-    await Promise.all([expect(listening).rejects.toMatchObject(closedMeanwhile), closing.close()])
+    const listenError = closing.listen(address, () => {}).catch((error: unknown) => error)
+    await closing.close()
+    expect(await listenError).toMatchObject(closedMeanwhile)
 
     const server = await successor.listen(address, () => {})
     expect(server.address).toEqual(address)
@@ -150,18 +165,14 @@ describe('TcpTransport', () => {
     const transport = new TcpTransport({ logger: silentLogger, heartbeatInterval: 60_000, insecure: true })
     const { address } = await transport.listen({ host: '0.0.0.0', port: 0 }, () => {})
 
-    const sockets: Socket[] = []
-    for (const host of ['127.0.0.1', '127.0.0.2']) {
-      const localPort = sockets[0]?.localPort ?? 0
-      const socket = connect({ host, port: address.port, localAddress: '127.0.0.1', localPort })
-      socket.on('error', () => {})
-      sockets.push(socket)
-      socket.write(goodPreface)
-      await once(socket, 'data')
-    }
+    const first = await greet({ host: '127.0.0.1', port: address.port, localPort: 0 })
+    const second = await greet({ host: '127.0.0.2', port: address.port, localPort: first.localPort! })
+    const bothEnded = Promise.all([ended(first), ended(second)])
 
-    // If it had taken them for one, it would leave the other open.
-    await Promise.all([transport.close(), ...sockets.map(ended)])
+    await transport.close()
+
+    // If it had taken them for one, it would leave the other open, and this would time out.
+    await bothEnded
   })
 
   it.each([Infinity, 5000])('connects with a timeout of %d', async (timeout) => {

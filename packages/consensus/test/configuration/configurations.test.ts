@@ -3,8 +3,9 @@ import { Configurations } from '../../src/configuration/configurations.ts'
 import { configurationOf, without } from '../configuration-of.ts'
 import { append, commands, Fixture } from '../fixture.ts'
 
+const withLeases = true
 const bootstrap = { index: 0, configuration: configurationOf([1, 2, 3]) }
-const leasesOn = { index: 4, configuration: configurationOf([1, 2, 3], [], true) }
+const leasesOn = { index: 4, configuration: configurationOf([1, 2, 3], [], withLeases) }
 const leasesOff = { index: 7, configuration: configurationOf([1, 2, 3]) }
 
 describe('Configurations', () => {
@@ -12,21 +13,25 @@ describe('Configurations', () => {
     const configurations = new Configurations([bootstrap])
 
     configurations.append(leasesOn)
-
     expect(configurations.newest).toBe(leasesOn)
     expect(configurations.committed).toBe(bootstrap)
-    expect(configurations.truncateFrom(5)).toBe(false)
-    expect(configurations.truncateFrom(4)).toBe(true)
+
+    const isChangedByLaterCut = configurations.truncateFrom(leasesOn.index + 1)
+    expect(isChangedByLaterCut).toBe(false)
+
+    const isChanged = configurations.truncateFrom(leasesOn.index)
+    expect(isChanged).toBe(true)
     expect(configurations.newest).toBe(bootstrap)
   })
 
   it('keeps the committed configuration and discards older ones', () => {
     const configurations = new Configurations([bootstrap, leasesOn, leasesOff])
 
-    configurations.commitThrough(6)
-
+    configurations.commitThrough(leasesOff.index - 1)
     expect(configurations.committed).toBe(leasesOn)
-    expect(configurations.truncateFrom(7)).toBe(true)
+
+    const isChanged = configurations.truncateFrom(leasesOff.index)
+    expect(isChanged).toBe(true)
     expect(configurations.newest).toBe(leasesOn)
   })
 
@@ -58,9 +63,9 @@ describe('Configurations', () => {
   })
 
   it.each([
-    ['none', []],
-    ['one twice', [bootstrap, bootstrap]],
-    ['a later one first', [leasesOn, bootstrap]],
+    ['an empty list', []],
+    ['the same configuration twice', [bootstrap, bootstrap]],
+    ['configurations out of order', [leasesOn, bootstrap]],
   ])('refuses %s', (_, entries) => {
     expect(() => new Configurations(entries)).toThrow('configuration')
   })
@@ -112,7 +117,7 @@ describe('the configuration of a server', () => {
     expect(fixture.core.configuration).toBe(bootstrap.configuration)
   })
 
-  it('comes from the log, or else from the bootstrap', () => {
+  it('is refused at the start if its entry is not in the log', () => {
     expect(() => new Fixture({ configurations: [bootstrap, leasesOn] })).toThrow('the others stand in the log')
   })
 })

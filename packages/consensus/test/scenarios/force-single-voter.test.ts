@@ -29,9 +29,53 @@ const continueWithout = (without: MemberId): { type: 'forceSingleVoter'; without
 /** The new directory of member 2, which these tests know as server 12. */
 const returned: ListedServer = { ...configurationOf([12]).servers[0]!, id: 2 }
 
+const electionTimeout = 500
+
+/** An input that changes nothing, and so only tells the core what time it is. */
+const clockReading = { type: 'met', members: [] } as const
+
+/** As {@link loseLeader}. Then the remaining voter continues alone, and takes in the new directory of the lost one. */
+function replaceLostLeader(): ReturnType<typeof loseLeader> {
+  const { cluster, remainingVoter, value } = loseLeader({ voters: [1, 2], joiners: [12] })
+
+  remainingVoter.step(continueWithout(2))
+  cluster.run(1_000)
+  remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
+  cluster.run(3_000)
+
+  return { cluster, remainingVoter, value }
+}
+
+/** As {@link loseLeader}. Then the remaining voter is forced, but crashes and restarts after so many writes. */
+function crashWhileForced(writes: number): ReturnType<typeof loseLeader> {
+  // The cluster reads these options at every write.
+  const options = { voters: [1, 2], isDiskInstant: true }
+  const { cluster, remainingVoter, value } = loseLeader(options)
+
+  options.isDiskInstant = false
+  remainingVoter.step(continueWithout(2))
+  remainingVoter.flush(writes)
+  remainingVoter.crash()
+
+  options.isDiskInstant = true
+  remainingVoter.restart()
+  return { cluster, remainingVoter, value }
+}
+
+function runUntilJoint(cluster: Cluster, leader: Server): void {
+  for (let steps = 0; leader.core.configuration.isJoint !== true && steps < 500; steps++) {
+    if (cluster.queue.length > 0) cluster.deliver(cluster.queue.shift()!)
+    else {
+      cluster.now = leader.core.nextTick
+      leader.tick()
+    }
+  }
+}
+
 describe('the remaining one of two voters', () => {
   it('continues alone when an operator forces it, with everything that was committed', () => {
     const { cluster, remainingVoter, value } = loseLeader({ voters: [1, 2] })
+
     remainingVoter.step(continueWithout(2))
     expect(cluster.leader).toBe(remainingVoter)
     expect(remainingVoter.core.configuration).toEqual({ ...configurationOf([1]), removedIds: [2] })
@@ -52,12 +96,12 @@ describe('the remaining one of two voters', () => {
     expect(follower.step(continueWithout(2))).toEqual([])
 
     leader.crash()
-    cluster.now += 499
-    expect(follower.core.step({ type: 'met', members: [] }, cluster.now)).toEqual([])
+    cluster.now += electionTimeout - 1
+    expect(follower.core.step(clockReading, cluster.now)).toEqual([])
     expect(follower.core.singleVoterRefusalOf(2)).toBe('leader-heard')
 
     cluster.now += 1
-    follower.core.step({ type: 'met', members: [] }, cluster.now)
+    follower.core.step(clockReading, cluster.now)
     expect(follower.core.singleVoterRefusalOf(2)).toBeUndefined()
   })
 
@@ -78,19 +122,14 @@ describe('the remaining one of two voters', () => {
     const fixture = new Fixture({ voters: [1, 2], terms: [1], acknowledged, isRestart: true })
     fixture.now = 10_000
 
-    fixture.step({ type: 'met', members: [] })
+    fixture.step(clockReading)
 
     expect(fixture.core.singleVoterRefusalOf(2)).toBe('lost-writes')
   })
 
   it('takes the lost member in again when that comes back with an empty disk', () => {
-    const { cluster, remainingVoter, value } = loseLeader({ voters: [1, 2], joiners: [12] })
+    const { cluster, remainingVoter, value } = replaceLostLeader()
 
-    remainingVoter.step(continueWithout(2))
-    cluster.run(1_000)
-    remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
-
-    cluster.run(3_000)
     remainingVoter.crash()
     remainingVoter.restart()
     cluster.run(3_000)
@@ -100,11 +139,7 @@ describe('the remaining one of two voters', () => {
   })
 
   it('stays the only leader if the other voter returns, and neither follows nor elects it', () => {
-    const { cluster, remainingVoter } = loseLeader({ voters: [1, 2], joiners: [12] })
-    remainingVoter.step(continueWithout(2))
-    cluster.run(1_000)
-    remainingVoter.step({ type: 'configure', servers: [...configurationOf([1]).servers, returned] })
-    cluster.run(3_000)
+    const { cluster, remainingVoter } = replaceLostLeader()
 
     // By the configuration that it knows, the former member 2 needs the vote of 1. Its new self does not stand in for either.
     cluster.server(2).restart()
@@ -120,29 +155,25 @@ describe('the remaining one of two voters', () => {
     expect([1, 12]).toContain(cluster.leader.id)
   })
 
-  it('loses nothing if it crashes after any write, whether the other voter returns or it is forced again', () => {
-    for (const isBack of [true, false]) {
-      for (let writes = 0; writes < 5; writes++) {
-        const options = { voters: [1, 2], isDiskInstant: true }
-        const { cluster, remainingVoter, value } = loseLeader(options)
-        options.isDiskInstant = false
-        remainingVoter.step(continueWithout(2))
+  describe.each([0, 1, 2, 3, 4])('that is forced, and crashes after %d writes,', (writes) => {
+    it('loses nothing if the other voter returns', () => {
+      const { cluster, value } = crashWhileForced(writes)
 
-        remainingVoter.flush(writes)
-        remainingVoter.crash()
-        options.isDiskInstant = true
-        remainingVoter.restart()
-        if (isBack) cluster.server(2).restart()
+      cluster.server(2).restart()
+      cluster.run(6_000)
 
-        cluster.run(3_000)
-        if (!isBack) remainingVoter.step(continueWithout(2))
-        cluster.run(3_000)
-        expect(
-          cluster.leader.applied.some((entry) => entry.value === value),
-          `writes ${writes}`,
-        ).toBe(true)
-      }
-    }
+      expect(cluster.leader.applied.map((entry) => entry.value)).toContain(value)
+    })
+
+    it('loses nothing if it is forced again', () => {
+      const { cluster, remainingVoter, value } = crashWhileForced(writes)
+      cluster.run(3_000)
+
+      remainingVoter.step(continueWithout(2))
+      cluster.run(3_000)
+
+      expect(cluster.leader.applied.map((entry) => entry.value)).toContain(value)
+    })
   })
 
   it('aborts a change that needs the lost one', () => {
@@ -150,13 +181,7 @@ describe('the remaining one of two voters', () => {
     const leader = cluster.elect(1)
 
     leader.changeMembers([1, 3])
-    for (let steps = 0; leader.core.configuration.isJoint !== true && steps < 500; steps++) {
-      if (cluster.queue.length > 0) cluster.deliver(cluster.queue.shift()!)
-      else {
-        cluster.now = leader.core.nextTick
-        leader.tick()
-      }
-    }
+    runUntilJoint(cluster, leader)
     expect(leader.core.configuration.isJoint).toBe(true)
 
     cluster.server(2).crash()

@@ -20,7 +20,9 @@ function blockOf({ firstIndex, count, payloadBytes = 1 }: { firstIndex: LogIndex
   const body = new Uint8Array(count * size)
   const view = new DataView(body.buffer)
   for (let at = 0; at < count; at++) {
-    body[writeRecordHeader(view, at * size, session, firstSequence + at, undefined)] = firstSequence + at
+    const sequence = firstSequence + at
+    const payloadOffset = writeRecordHeader(view, at * size, session, sequence, undefined)
+    body[payloadOffset] = sequence
     finishRecord(view, at * size, (at + 1) * size)
   }
 
@@ -53,6 +55,51 @@ interface Conditions {
   readonly cpuShare?: number
 }
 
+/** A state machine that only passes the sequence of each command to `onCommand`. */
+function runtimeOf(onCommand: (sequence: number) => void): StateMachineRuntime {
+  return {
+    capabilities: new Map(),
+    nextDue: Infinity,
+    attach() {},
+    admit: () => undefined,
+    query: () => undefined,
+    advance() {},
+    sessionRegistered() {},
+    sessionEnded() {},
+    growthOf: () => [],
+    accessOf: () => undefined,
+    stateHash: () => 0,
+    snapshot: () => [],
+    restoreSessions() {},
+    install() {},
+    describe: (bytes, at) => `operation ${bytes[at]}`,
+    command: (bytes, at) => void onCommand(bytes[at]!),
+  }
+}
+
+function registerSession(state: ReplicatedState): void {
+  const body = encodeSessionRecord({
+    kind: 'register',
+    client: new Uint8Array(16),
+    timeout: 5000,
+    replaces: 0,
+    origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
+  })
+  state.apply({ kind: 'session', firstIndex: session, count: 1, term: 1, time: 0, body, bodyCrc: 0 })
+}
+
+/** A log whose reads from the disk wait in `reads` until the test calls them. */
+function logOf(blocks: readonly Block[], diskFrom: LogIndex, reads: (() => void)[]): Log {
+  const blocksFrom = (from: LogIndex): readonly Block[] => blocks.filter(({ firstIndex }) => firstIndex >= from)
+  const log = {
+    lastIndex: Infinity,
+    recent: (from: LogIndex) =>
+      from >= diskFrom ? undefined : blocksFrom(from).filter(({ firstIndex }) => firstIndex < diskFrom),
+    read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
+  }
+  return log as unknown as Log
+}
+
 /** An applier on a clock that only its handlers move. */
 function start(blocks: readonly Block[], { cost = () => 0, diskFrom = Infinity, cpuShare = 1 }: Conditions = {}): ApplierRun {
   const applied: ApplierRun['applied'] = []
@@ -77,49 +124,17 @@ function start(blocks: readonly Block[], { cost = () => 0, diskFrom = Infinity, 
     channel: (name) => system.channel(name),
   }
 
-  const runtime: StateMachineRuntime = {
-    capabilities: new Map(),
-    nextDue: Infinity,
-    attach() {},
-    admit: () => undefined,
-    query: () => undefined,
-    advance() {},
-    sessionRegistered() {},
-    sessionEnded() {},
-    growthOf: () => [],
-    accessOf: () => undefined,
-    stateHash: () => 0,
-    snapshot: () => [],
-    restoreSessions() {},
-    install() {},
-    describe: (bytes, at) => `operation ${bytes[at]}`,
-    command: (bytes, at) => {
-      commands.push(bytes[at]!)
-      now += cost(bytes[at]!)
-      return undefined
-    },
-  }
+  const runtime = runtimeOf((sequence) => {
+    commands.push(sequence)
+    now += cost(sequence)
+  })
 
   const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
   const state = new ReplicatedState(runtime, { memberId: 1, context, logger })
-  const body = encodeSessionRecord({
-    kind: 'register',
-    client: new Uint8Array(16),
-    timeout: 5000,
-    replaces: 0,
-    origin: { account: 'web', name: 'web-1', address: '10.0.0.7:1' },
-  })
-  state.apply({ kind: 'session', firstIndex: session, count: 1, term: 1, time: 0, body, bodyCrc: 0 })
+  registerSession(state)
 
-  const blocksFrom = (from: LogIndex): readonly Block[] => blocks.filter(({ firstIndex }) => firstIndex >= from)
-  const log = {
-    lastIndex: Infinity,
-    recent: (from: LogIndex) =>
-      from >= diskFrom ? undefined : blocksFrom(from).filter(({ firstIndex }) => firstIndex < diskFrom),
-    read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
-  }
-
-  const applier = new Applier(log as unknown as Log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
+  const log = logOf(blocks, diskFrom, reads)
+  const applier = new Applier(log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
     onLargeCommand: () => announced.push(turn),
     onApplied: (index) => applied.push({ turn, index }),
     fail: (error) => {
@@ -137,6 +152,13 @@ function start(blocks: readonly Block[], { cost = () => 0, diskFrom = Infinity, 
 }
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1)
+
+/** A command counts as large from 32 KiB. */
+const largePayloadBytes = 40_000
+
+/** Milliseconds on either side of 500, from which a single run is worth a warning. */
+const slow = 150
+const verySlow = 550
 
 const advice =
   'it came from session 1 of "web-1" (client web, from 10.0.0.7:1). '
@@ -166,7 +188,7 @@ describe('Applier', () => {
 
   it('announces a large command once, and applies it in the next turn', () => {
     const { applied, announced, commands, run } = start(
-      [blockOf({ firstIndex: 2, count: 1 }), blockOf({ firstIndex: 3, count: 2, payloadBytes: 40_000 })],
+      [blockOf({ firstIndex: 2, count: 1 }), blockOf({ firstIndex: 3, count: 2, payloadBytes: largePayloadBytes })],
       { cost: (at) => 30 * (at - 1) },
     )
 
@@ -183,6 +205,7 @@ describe('Applier', () => {
 
   it('does not announce a large block of small commands', () => {
     const { applied, announced, run } = start([blockOf({ firstIndex: 2, count: 100, payloadBytes: 1_000 })])
+
     run(101)
 
     expect({ announced, applied }).toEqual({ announced: [], applied: [{ turn: 0, index: 101 }] })
@@ -199,11 +222,12 @@ describe('Applier', () => {
     expect(applied).toEqual([{ turn: 0, index: 121 }])
   })
 
-  it('reads newly committed entries only once after a turn that ended exactly with the last entry (P4)', async () => {
+  it('starts only one disk read when a turn runs out of time at the last committed entry (P4)', async () => {
     const { commands, turns, reads, apply } = start(
       [blockOf({ firstIndex: 2, count: 1 }), blockOf({ firstIndex: 3, count: 1 })],
       { cost: () => 25, diskFrom: 3 },
     )
+
     apply(2)
     apply(3)
     while (turns.length > 0) turns.shift()!()
@@ -221,8 +245,8 @@ describe('Applier', () => {
       blockOf({ firstIndex: 4, count: 1 }),
     ]
     const ahead = start(blocks.slice(0, 2))
-
     ahead.run(3)
+
     const { commands, reads, state, apply } = start(blocks, { cost: () => 0, diskFrom: 2 })
     apply(4)
     state.install(ahead.state.snapshot())
@@ -260,16 +284,17 @@ describe('Applier', () => {
 
   it('warns of a single slow run only if it is very slow', () => {
     const { warnings, state, run } = start([blockOf({ firstIndex: 2, count: 2 })], {
-      cost: (sequence) => (sequence === 1 ? 150 : 550),
+      cost: (sequence) => (sequence === 1 ? slow : verySlow),
     })
 
     run(3)
 
     expect(state.slowCommands.latest).toHaveLength(2)
-    expect(warnings).toEqual([expect.stringContaining('blocked the event loop for 550 ms')])
+    expect(warnings).toEqual([expect.stringContaining(`blocked the event loop for ${verySlow} ms`)])
   })
 
-  it('blames the last operation between two clock readings, and the exact one when it is slow again (P4)', () => {
+  it('blames a group of commands for the first delay, and the exact command for the next (P4)', () => {
+    // Quick commands are timed in growing groups. Command 50 is in the group from 32 to 63, and 64 is then timed alone.
     const { warnings, run } = start([blockOf({ firstIndex: 2, count: 100 })], {
       cost: (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001),
     })
