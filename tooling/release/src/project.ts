@@ -8,6 +8,7 @@ import { parseDocument } from 'yaml'
 import { folderOf, isOurs, pack, publishedFolders, tarballName, withDependencies } from './tarballs.ts'
 
 type Ranges = Record<string, string>
+type PackageManager = 'npm' | 'pnpm' | 'yarn'
 
 interface Manifest {
   dependencies?: Ranges
@@ -25,9 +26,10 @@ interface Overrides {
 const installFlags = { npm: ['--no-audit', '--no-fund', '--loglevel=error'], pnpm: ['--no-frozen-lockfile'], yarn: [] }
 
 // npx puts our version of pnpm first in the PATH, but a project must be installed with its owner's version.
-const isAdded = (folder: string): number => Number(folder.endsWith(path.join('node_modules', '.bin')))
-const searched = (process.env['PATH'] ?? '').split(path.delimiter).sort((a, b) => isAdded(a) - isAdded(b))
-const run = execaSync({ env: { PATH: searched.join(path.delimiter), YARN_ENABLE_IMMUTABLE_INSTALLS: 'false' } })
+const isAddedByNpx = (folder: string): boolean => folder.endsWith(path.join('node_modules', '.bin'))
+const ourPath = (process.env['PATH'] ?? '').split(path.delimiter)
+const ownersPath = [...ourPath.filter((folder) => !isAddedByNpx(folder)), ...ourPath.filter(isAddedByNpx)]
+const run = execaSync({ env: { PATH: ownersPath.join(path.delimiter), YARN_ENABLE_IMMUTABLE_INSTALLS: 'false' } })
 
 /** The packages of Copycat that a project names in its package.json, if it has one. */
 export function installedIn(project: string): string[] {
@@ -50,18 +52,11 @@ export async function installInto(
   build?: (folders: readonly string[]) => Promise<void>,
 ): Promise<string> {
   const needed = withDependencies(root, wanted)
-  mkdirSync(project, { recursive: true })
-
-  // Without it, the package manager would look for a project in the folders above.
-  if (!existsSync(path.join(project, 'package.json')))
-    editManifest(project, (manifest) => Object.assign(manifest, { private: true, type: 'module' }))
+  createIfMissing(project)
 
   const workspace = workspaceOf(project)
-  const manager = (await detect({ cwd: workspace, stopDir: workspace }))?.name ?? 'npm'
-  if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
-    throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
-
-  const overrides = { npm: undefined, pnpm: pnpmOverrides, yarn: yarnResolutions }[manager]?.(workspace)
+  const manager = await detectManager(project, workspace)
+  const overrides = overridesOf(manager, workspace)
 
   // The projects of a workspace share their overrides, and all of those must come from one build.
   const overridden = publishedFolders(root).filter((folder) => overrides?.current?.[`@copycat/${folder}`] !== undefined)
@@ -69,22 +64,58 @@ export async function installInto(
   await build?.(folders)
 
   const vendor = path.join(project, 'vendor')
-  const name = packInto(root, vendor, folders, manager === 'npm')
-  const specOf = (folder: string, from: string): string =>
-    `file:${path.relative(from, path.join(vendor, name, tarballName(root, folder))).replaceAll(path.sep, '/')}`
-  overrides?.add(Object.fromEntries(folders.map((folder) => [`@copycat/${folder}`, specOf(folder, workspace)])))
+  const buildFolder = packInto(root, vendor, folders, manager === 'npm')
+  const tarballOf = (folder: string): string => path.join(vendor, buildFolder, tarballName(root, folder))
+  const rangesOf = (packages: readonly string[], from: string): Ranges =>
+    Object.fromEntries(packages.map((folder) => [`@copycat/${folder}`, fileRange(from, tarballOf(folder))]))
 
+  overrides?.add(rangesOf(folders, workspace))
+  addDependencies(project, rangesOf(wanted.map(folderOf), project))
+  run(manager, ['install', ...installFlags[manager]], { cwd: workspace, stdio: 'inherit' })
+
+  removeOtherBuilds(vendor, buildFolder)
+  return manager
+}
+
+function createIfMissing(project: string): void {
+  mkdirSync(project, { recursive: true })
+
+  // Without it, the package manager would look for a project in the folders above.
+  if (!existsSync(path.join(project, 'package.json')))
+    editManifest(project, (manifest) => Object.assign(manifest, { private: true, type: 'module' }))
+}
+
+async function detectManager(project: string, workspace: string): Promise<PackageManager> {
+  const detected = await detect({ cwd: workspace, stopDir: workspace })
+  const manager = detected?.name ?? 'npm'
+  if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
+    throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
+
+  return manager
+}
+
+function overridesOf(manager: PackageManager, workspace: string): Overrides | undefined {
+  if (manager === 'npm') return undefined
+  return manager === 'pnpm' ? pnpmOverrides(workspace) : yarnResolutions(workspace)
+}
+
+function fileRange(from: string, tarball: string): string {
+  return `file:${path.relative(from, tarball).replaceAll(path.sep, '/')}`
+}
+
+/** A package that is a development dependency stays one. */
+function addDependencies(project: string, ranges: Ranges): void {
   editManifest(project, (manifest) => {
-    for (const folder of wanted.map(folderOf)) {
-      const kind = manifest.devDependencies?.[`@copycat/${folder}`] === undefined ? 'dependencies' : 'devDependencies'
-      manifest[kind] = { ...manifest[kind], [`@copycat/${folder}`]: specOf(folder, project) }
+    for (const [name, range] of Object.entries(ranges)) {
+      const kind = manifest.devDependencies?.[name] === undefined ? 'dependencies' : 'devDependencies'
+      manifest[kind] = { ...manifest[kind], [name]: range }
     }
   })
+}
 
-  run(manager, ['install', ...installFlags[manager]], { cwd: workspace, stdio: 'inherit' })
-  for (const old of readdirSync(vendor))
-    if (old !== name && /^copycat-[\da-f]{8}$/.test(old)) rmSync(path.join(vendor, old), { recursive: true })
-  return manager
+function removeOtherBuilds(vendor: string, current: string): void {
+  const others = readdirSync(vendor).filter((name) => name !== current && /^copycat-[\da-f]{8}$/.test(name))
+  for (const name of others) rmSync(path.join(vendor, name), { recursive: true })
 }
 
 /** @returns the name of the new folder in `vendor`. */
@@ -95,8 +126,10 @@ function packInto(root: string, vendor: string, folders: readonly string[], link
   const tarballs = pack(root, packing, { folders, linked })
 
   // Other contents need another path, or the package manager would keep the old ones from its lockfile and cache.
-  const hash = [...tarballs.values()].reduce((sum, file) => sum.update(readFileSync(file)), createHash('sha256')).digest('hex')
-  const name = `copycat-${hash.slice(0, 8)}`
+  const hash = createHash('sha256')
+  for (const file of tarballs.values()) hash.update(readFileSync(file))
+  const name = `copycat-${hash.digest('hex').slice(0, 8)}`
+
   rmSync(path.join(vendor, name), { recursive: true, force: true })
   renameSync(packing, path.join(vendor, name))
 
@@ -121,11 +154,7 @@ function yarnResolutions(workspace: string): Overrides {
 function pnpmOverrides(workspace: string): Overrides {
   const file = path.join(workspace, 'pnpm-workspace.yaml')
   const settings = parseDocument(textOf(file) ?? '')
-  if (!settings.has('overrides') && Number.parseInt(run({ cwd: workspace })`pnpm --version`.stdout) < 11)
-    return {
-      current: manifestIn(workspace).pnpm?.overrides,
-      add: (ranges) => editManifest(workspace, (manifest) => Object.assign(((manifest.pnpm ??= {}).overrides ??= {}), ranges)),
-    }
+  if (!settings.has('overrides') && pnpmMajorVersion(workspace) < 11) return pnpmManifestOverrides(workspace)
 
   return {
     current: (settings.toJS() as { overrides?: Ranges } | null)?.overrides,
@@ -133,6 +162,22 @@ function pnpmOverrides(workspace: string): Overrides {
       for (const [name, range] of Object.entries(ranges)) settings.setIn(['overrides', name], range)
       writeFileSync(file, settings.toString({ lineWidth: 0 }))
     },
+  }
+}
+
+function pnpmMajorVersion(workspace: string): number {
+  const { stdout } = run({ cwd: workspace })`pnpm --version`
+  return Number.parseInt(stdout)
+}
+
+function pnpmManifestOverrides(workspace: string): Overrides {
+  return {
+    current: manifestIn(workspace).pnpm?.overrides,
+    add: (ranges) =>
+      editManifest(workspace, (manifest) => {
+        manifest.pnpm ??= {}
+        manifest.pnpm.overrides = { ...manifest.pnpm.overrides, ...ranges }
+      }),
   }
 }
 

@@ -44,11 +44,17 @@ export function withCode(text: string, page: string, read: ReadSource): string {
 /** The lines of a region without their common indentation, or the whole file. */
 function regionOf(source: string, region: string | undefined, file: string): string {
   const lines = source.trimEnd().split('\n')
-  const begin = region === undefined ? -1 : lines.findIndex((line) => line.trim() === `// #region ${region}`)
-  const end = region === undefined ? lines.length : lines.findIndex((line) => line.trim() === `// #endregion ${region}`)
-  if (end < begin || (region !== undefined && begin === -1)) throw new Error(`${file} has no region ${region}`)
+  const selected = region === undefined ? lines : linesOfRegion(lines, region, file)
 
-  const shown = lines.slice(begin + 1, end).filter((line) => !/^\s*\/\/ #(end)?region /.test(line))
+  const shown = selected.filter((line) => !/^\s*\/\/ #(end)?region /.test(line))
   const indentation = Math.min(...shown.filter((line) => line !== '').map((line) => line.search(/\S/)))
   return shown.map((line) => `${line.slice(indentation)}\n`).join('')
+}
+
+function linesOfRegion(lines: readonly string[], region: string, file: string): string[] {
+  const begin = lines.findIndex((line) => line.trim() === `// #region ${region}`)
+  const end = lines.findIndex((line) => line.trim() === `// #endregion ${region}`)
+  if (begin === -1 || end < begin) throw new Error(`${file} has no region ${region}`)
+
+  return lines.slice(begin + 1, end)
 }

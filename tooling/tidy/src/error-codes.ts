@@ -11,31 +11,34 @@ const codeRow = /^\|\s*`(COPYCAT_[A-Z_]+)`\s*\|/gm
  * below it, but no code that no longer exists.
  */
 export function checkErrorCodes(workspace: Workspace): Finding[] {
-  const codes = new Map(workspace.packages.map((one) => [one.folder, codesOf(one)]))
-  return workspace.packages.flatMap((one) => {
-    const own = codes.get(one.folder)!
-    const rows = one.readme === undefined ? [] : [...one.readme.text.matchAll(codeRow)].map((match) => match[1]!)
-    const readme = `packages/${one.folder}/README.md`
-    const known = new Set(
-      [one.folder, ...importable(workspace.map, one.folder)].flatMap((folder) => [...(codes.get(folder) ?? [])]),
-    )
+  const codes = new Map(workspace.packages.map(({ folder, sources }) => [folder, codesIn(sources)]))
 
-    return [
-      ...[...own].filter((code) => !rows.includes(code)).map((code) => fault(readme, `the errors table has no row for ${code}`)),
-      ...rows
-        .filter((code) => !known.has(code))
-        .map((code) => fault(readme, `the errors table has a row for ${code}, which no longer exists`)),
-      ...rows
-        .filter((code, at) => rows.indexOf(code) !== at)
-        .map((code) => fault(readme, `the errors table has two rows for ${code}`)),
+  return workspace.packages.flatMap(({ folder, readme }) => {
+    const rows = capturesOf(codeRow, readme?.text ?? '')
+    const ownCodes = codes.get(folder)!
+    const lowerCodes = [...importable(workspace.map, folder)].flatMap((lower) => codes.get(lower) ?? [])
+
+    const missing = ownCodes.filter((code) => !rows.includes(code))
+    const stale = rows.filter((code) => !ownCodes.includes(code) && !lowerCodes.includes(code))
+    const duplicated = rows.filter((code, at) => rows.indexOf(code) !== at)
+
+    const messages = [
+      ...missing.map((code) => `the errors table has no row for ${code}`),
+      ...stale.map((code) => `the errors table has a row for ${code}, which no longer exists`),
+      ...duplicated.map((code) => `the errors table has two rows for ${code}`),
     ]
+    return messages.map((message) => fault(`packages/${folder}/README.md`, message))
   })
 }
 
-function codesOf(one: Package): Set<string> {
-  const text = one.sources
+function codesIn(sources: Package['sources']): string[] {
+  const text = sources
     .filter((file) => file.path.endsWith('/errors.ts'))
     .map((file) => file.text)
     .join('\n')
-  return new Set([...text.matchAll(codeLiteral)].map((match) => match[1]!))
+  return [...new Set(capturesOf(codeLiteral, text))]
+}
+
+function capturesOf(pattern: RegExp, text: string): string[] {
+  return Array.from(text.matchAll(pattern), (match) => match[1]!)
 }

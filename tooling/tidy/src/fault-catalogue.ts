@@ -47,16 +47,19 @@ export function withFaultTable(catalogue: string, workspace: Workspace): string 
 /** Returns all tests whose name ends with an id, sorted by id and then by path. */
 export function faultTests(workspace: Workspace): FaultTest[] {
   const found = workspace.files
-    .filter(
-      (file) =>
-        /^(packages|tooling)\/[^/]+\/(test|src\/conformance)\/.*\.ts$/.test(file.path) && !file.path.startsWith('tooling/tidy/'),
-    )
+    .filter(({ path }) => isTestFile(path))
     .flatMap(({ path, text }) => [...text.matchAll(idOfTest)].map((match) => ({ id: match[3]!, claim: match[2]!, path })))
+
   return found.sort((a, b) => {
     const byId = rankOf(a.id) - rankOf(b.id)
     if (byId !== 0) return byId
     return a.path < b.path ? -1 : Number(a.path > b.path)
   })
+}
+
+/** Tidy's own tests do not count, because their ids are only samples. */
+function isTestFile(path: string): boolean {
+  return /^(packages|tooling)\/[^/]+\/(test|src\/conformance)\/.*\.ts$/.test(path) && !path.startsWith('tooling/tidy/')
 }
 
 /** Sorts ids by their letter, then by their number. */

@@ -15,10 +15,10 @@ const documentation =
  * even in tests. A building block is as unstable, but tests and documentation may use it.
  */
 export function checkInternalImports({ files, map }: Workspace): Finding[] {
-  return files.flatMap((file) => [...forbidden(file, map), ...exposed(file, map)])
+  return files.flatMap((file) => [...checkImports(file, map), ...checkApiReport(file, map)])
 }
 
-function forbidden(file: TextFile, map: PackageMap): Finding[] {
+function checkImports(file: TextFile, map: PackageMap): Finding[] {
   const isExtension = extensions.test(file.path) && !file.path.endsWith('.api.md')
   if (!isExtension && !documentation.test(file.path)) return []
 
@@ -31,7 +31,7 @@ function forbidden(file: TextFile, map: PackageMap): Finding[] {
 }
 
 /** A stable signature must not depend on a name that can change in any release. */
-function exposed(file: TextFile, map: PackageMap): Finding[] {
+function checkApiReport(file: TextFile, map: PackageMap): Finding[] {
   const folder = /^packages\/([^/]+)\/api\//.exec(file.path)?.[1]
   if (folder === undefined || map[folder]?.status !== undefined) return []
 
@@ -51,9 +51,15 @@ function isBuildingBlock(name: string, map: PackageMap): boolean {
 /** Our own modules that a source file imports, or that the code blocks of a page import. */
 function importsOf({ path, text }: TextFile): string[] {
   if (!/\.(ts|js|mjs|md)$/.test(path)) return []
-  const programs = path.endsWith('.md') ? text.split(/^ *```.*$/m).filter((_, at) => at % 2 === 1) : [text]
+
+  const programs = path.endsWith('.md') ? codeBlocksOf(text) : [text]
   return programs
     .flatMap((program) => ts.preProcessFile(program, true, true).importedFiles)
     .map(({ fileName }) => fileName)
     .filter((name) => name.startsWith('@copycat/'))
+}
+
+/** Every second part between the fences of a page is code. */
+function codeBlocksOf(page: string): string[] {
+  return page.split(/^ *```.*$/m).filter((_, at) => at % 2 === 1)
 }

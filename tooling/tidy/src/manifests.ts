@@ -8,26 +8,25 @@ const engines = { replica: '^20.20.2 || ^22.22.2 || ^24.14.1 || >=25.8.2', other
 
 /** Checks the parts that every package must have. */
 export function checkManifests(workspace: Workspace): Finding[] {
-  return workspace.packages.flatMap(packageFindings)
+  return workspace.packages.flatMap((each) => [...checkFields(each), ...checkDependencies(each), ...checkFiles(each)])
 }
 
 /** The map has one line for each package. Without its line, ESLint would not check the imports of a package. */
 export function checkPackageMap({ map, packages }: Workspace): Finding[] {
   const folders = packages.map(({ folder }) => folder)
+  const stale = Object.keys(map).filter((folder) => !folders.includes(folder))
+  const missing = folders.filter((folder) => map[folder] === undefined)
+
   return [
-    ...Object.keys(map)
-      .filter((folder) => !folders.includes(folder))
-      .map((folder) => `names ${folder}, but there is no such folder`),
-    ...folders.filter((folder) => map[folder] === undefined).map((folder) => `has no line for packages/${folder}`),
+    ...stale.map((folder) => `names ${folder}, but there is no such folder`),
+    ...missing.map((folder) => `has no line for packages/${folder}`),
   ].map((message) => fault('tooling/tidy/map.json', message))
 }
 
-function packageFindings(one: Package): Finding[] {
-  const { manifest, folder } = one
+function checkFields({ manifest, folder }: Package): Finding[] {
   const place = `packages/${folder}`
-  const index = one.sources.find((file) => file.path === `${place}/src/index.ts`)
-
   const findings: Finding[] = []
+
   if (manifest.name !== `@copycat/${folder}`)
     findings.push(fault(`${place}/package.json`, `is called ${manifest.name}, not @copycat/${folder}`))
   if (manifest.license !== 'Apache-2.0') findings.push(fault(`${place}/package.json`, 'license must be Apache-2.0'))
@@ -40,6 +39,13 @@ function packageFindings(one: Package): Finding[] {
   for (const script of ['build', 'test', 'lint', 'typecheck'])
     if (manifest.scripts?.[script] === undefined) findings.push(fault(`${place}/package.json`, `has no script ${script}`))
 
+  return findings
+}
+
+function checkDependencies({ manifest, folder }: Package): Finding[] {
+  const place = `packages/${folder}`
+  const findings: Finding[] = []
+
   // With an exact version, a security fix in the library would reach users only through a release of ours.
   for (const [name, range] of Object.entries(manifest.dependencies ?? {}))
     if (!name.startsWith('@copycat/') && !range.startsWith('^'))
@@ -50,7 +56,15 @@ function packageFindings(one: Package): Finding[] {
     if (name.startsWith('@copycat/') && range !== 'workspace:*')
       findings.push(fault(`${place}/package.json`, `must depend on ${name} as "workspace:*"`))
 
-  if (one.readme === undefined) findings.push(fault(place, 'has no README.md'))
+  return findings
+}
+
+function checkFiles({ folder, readme, sources }: Package): Finding[] {
+  const place = `packages/${folder}`
+  const index = sources.find((file) => file.path === `${place}/src/index.ts`)
+  const findings: Finding[] = []
+
+  if (readme === undefined) findings.push(fault(place, 'has no README.md'))
   if (index === undefined) findings.push(fault(place, 'has no src/index.ts'))
   else if (!/^\/\*\*[^]*?@packageDocumentation[^]*?\*\//.test(index.text))
     findings.push(fault(index.path, 'does not begin with a comment that describes the package (@packageDocumentation)'))

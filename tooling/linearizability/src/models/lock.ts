@@ -33,6 +33,11 @@ export interface LockState {
   readonly token: Increasing
 }
 
+/** What a step returns if the operation cannot have had its output in this state. */
+const illegal = undefined
+
+const isFree = (state: LockState): boolean => state.owner === undefined
+
 /** A lock that one owner holds at a time. It is not reentrant. */
 export function lockModel(): Model<LockState, LockInput, LockOutput> {
   return {
@@ -53,38 +58,41 @@ function stepLock(state: LockState, input: LockInput, output: LockOutput | Unkno
       return acquire(state, input.owner, output)
     case 'tryAcquire':
       if (output !== null) return acquire(state, input.owner, output)
-      return state.owner === undefined ? undefined : state
+      return isFree(state) ? illegal : state
     case 'release':
-      return release(state, input, output)
+      return output === false ? failToRelease(state, input.owner, input.token) : release(state, input.owner, input.token)
     case 'holder': {
       if (output === unknownOutput) return state
-      if (output === null) return state.owner === undefined ? state : undefined
-      return state.owner !== undefined && ownerOf(output) === state.owner ? withToken(state, tokenOf(output)) : undefined
+      if (output === null) return isFree(state) ? state : illegal
+      if (isFree(state) || ownerOf(output) !== state.owner) return illegal
+
+      return withToken(state, tokenOf(output))
     }
   }
 }
 
 function acquire(state: LockState, owner: string, output: LockOutput | UnknownOutput): LockState | undefined {
-  if (state.owner !== undefined) return undefined
+  if (!isFree(state)) return illegal
 
   const seen = tokenOf(output)
   const token = seen === undefined ? someAbove(state.token) : assign(state.token, seen)
-  return token === undefined ? undefined : { owner, token }
+  return token === undefined ? illegal : { owner, token }
 }
 
-function release(
-  state: LockState,
-  { owner, token }: { readonly owner: string; readonly token?: number },
-  output: LockOutput | UnknownOutput,
-): LockState | undefined {
-  if (output !== false) {
-    const held = state.owner === owner ? withToken(state, token) : undefined
-    return held === undefined ? undefined : { owner: undefined, token: held.token }
-  }
-  if (state.owner !== owner) return state
+function release(state: LockState, owner: string, token: number | undefined): LockState | undefined {
+  if (state.owner !== owner) return illegal
 
-  const other = token === undefined ? undefined : exclude(state.token, token)
-  return other === undefined ? undefined : { owner, token: other }
+  const held = withToken(state, token)
+  return held === undefined ? illegal : { owner: undefined, token: held.token }
+}
+
+/** The holder's own release fails only if it names the token of another acquisition, which rules that token out. */
+function failToRelease(state: LockState, owner: string, token: number | undefined): LockState | undefined {
+  if (state.owner !== owner) return state
+  if (token === undefined) return illegal
+
+  const otherToken = exclude(state.token, token)
+  return otherToken === undefined ? illegal : { owner, token: otherToken }
 }
 
 function withToken(state: LockState, seen: number | undefined): LockState | undefined {
@@ -93,7 +101,7 @@ function withToken(state: LockState, seen: number | undefined): LockState | unde
   const token = narrowTo(state.token, seen)
   if (token === state.token) return state
 
-  return token === undefined ? undefined : { owner: state.owner, token }
+  return token === undefined ? illegal : { owner: state.owner, token }
 }
 
 function lockAfter(input: LockInput, output: LockOutput | UnknownOutput): LockState | undefined {
@@ -114,7 +122,9 @@ function ownerOf(output: LockOutput | UnknownOutput): string | undefined {
 
 function describeLock(input: LockInput, output: LockOutput | UnknownOutput): string {
   const token = input.type === 'release' && input.token !== undefined ? `, ${input.token}` : ''
-  return describeCall(input.type === 'holder' ? 'holder' : `${input.type} ${scalarText(input.owner)}${token}`, output, (seen) => {
+  const call = input.type === 'holder' ? 'holder' : `${input.type} ${scalarText(input.owner)}${token}`
+
+  return describeCall(call, output, (seen) => {
     if (seen === null) return input.type === 'holder' ? 'free' : 'not acquired'
     if (typeof seen === 'boolean') return String(seen)
 

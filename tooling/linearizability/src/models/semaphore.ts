@@ -79,7 +79,10 @@ function stepSemaphore(
     case 'release': {
       const own = held.find(([owner]) => owner === input.owner)
       if (own === undefined) return output === false ? state : undefined
-      return output === false ? undefined : { ...state, available: available + own[1], held: held.filter((each) => each !== own) }
+      if (output === false) return undefined
+
+      const [, permits] = own
+      return { ...state, available: available + permits, held: held.filter((each) => each !== own) }
     }
   }
 }
@@ -106,10 +109,10 @@ function tokenOf(output: SemaphoreOutput | UnknownOutput | undefined): number | 
 
 function describeSemaphore(input: SemaphoreInput, output: SemaphoreOutput | UnknownOutput): string {
   if (input.type === 'resize') return describeCall(`resize ${input.permits}`, output, () => 'done')
-  const call =
-    input.type === 'available'
-      ? 'available'
-      : `${input.type} ${scalarText(input.owner)}${input.type === 'release' ? '' : `, ${input.permits}`}`
+
+  const permits = input.type === 'acquire' || input.type === 'tryAcquire' ? `, ${input.permits}` : ''
+  const call = input.type === 'available' ? 'available' : `${input.type} ${scalarText(input.owner)}${permits}`
+
   return describeCall(call, output, (seen) => {
     if (seen === null) return 'not acquired'
     if (typeof seen !== 'object') return String(seen)

@@ -9,6 +9,9 @@ const maxLateness = 4_000
 
 const options = { timeout: deadline }
 
+/** The methods of which a round runs a few at once. The more often one is listed, the likelier it is. */
+const activities = ['pipeline', 'pipeline', 'pipeline', 'mixed', 'mixed', 'mixed', 'copy', 'copy', 'read'] as const
+
 /** What one round of a client works on. */
 interface Round {
   readonly actor: Actor
@@ -39,7 +42,7 @@ export class VaultUsers {
     const { calls } = this
 
     // Most calls go to one vault. With the other, a void entry of one resource can make those of another void.
-    const path = `/vault/${Number(actor.random.chance(1, 4))}`
+    const path = actor.random.chance(1, 4) ? '/vault/1' : '/vault/0'
     const [vault, marks] = await Promise.all([
       calls.create(path, this.releases[1], actor),
       calls.create('/marks', DistributedMap<string, number>, actor),
@@ -50,8 +53,12 @@ export class VaultUsers {
     this.histories.set(path, history)
 
     const round = { actor, vault, marks, history }
-    const kinds = ['pipeline', 'pipeline', 'pipeline', 'mixed', 'mixed', 'mixed', 'copy', 'copy', 'read'] as const
-    await Promise.all(Array.from({ length: actor.random.between(1, 4) }, () => this[actor.random.pick(kinds)](round)))
+    const startActivity = (): Promise<void> => {
+      const activity = actor.random.pick(activities)
+      return this[activity](round)
+    }
+    await Promise.all(Array.from({ length: actor.random.between(1, 4) }, startActivity))
+
     if (actor.random.chance(1, 4)) await this.audit(round)
   }
 
@@ -61,10 +68,10 @@ export class VaultUsers {
     const sent: Promise<Booking | undefined>[] = []
     for (let left = actor.random.between(1, 5); left > 0; left--) {
       const transfer = this.draw(actor)
-      const floor = history.told
+      const knownBefore = history.told
       const call = async (): Promise<Booking> => {
         const booking = await vault.transfer(transfer, options)
-        history.booked(booking, floor)
+        history.booked(booking, knownBefore)
         return booking
       }
 
@@ -72,12 +79,17 @@ export class VaultUsers {
       if (actor.random.chance(1, 3)) await actor.world.sleep(1)
     }
 
-    const floor = history.told
+    const knownBefore = history.told
     const head = await this.calls.attempt('head', actor, () => vault.head(undefined, options))
-    if (head !== undefined) history.saw(head, floor, 'a query')
+    if (head !== undefined) history.saw(head, knownBefore, 'a query')
 
+    this.checkSessionOrder(await Promise.all(sent), head)
+  }
+
+  /** @param head the answer to a query that was sent after all the transfers. */
+  private checkSessionOrder(bookings: readonly (Booking | undefined)[], head: Head | undefined): void {
     let last = 0
-    for (const { id, number } of (await Promise.all(sent)).filter((booking) => booking !== undefined)) {
+    for (const { id, number } of bookings.filter((booking) => booking !== undefined)) {
       if (number <= last) this.calls.ports.fail('I87', `the transfer ${id} has overtaken an earlier one of its session`)
       last = number
     }
@@ -90,13 +102,15 @@ export class VaultUsers {
   private async mixed(round: Round): Promise<void> {
     const { actor, vault, marks, history } = round
     const transfer = this.draw(actor)
-    const floor = history.told
+    const knownBefore = history.told
 
     const readsVault = actor.random.chance(1, 3)
     const call = async (): Promise<{ read: Head | undefined }> =>
       actor.resources.transaction(async (t) => {
         const read = readsVault ? await t.on(vault).head() : undefined
-        t.on(marks).set('hot', ((await t.on(marks).get('hot')) ?? 0) + 1)
+        const count = await t.on(marks).get('hot')
+
+        t.on(marks).set('hot', (count ?? 0) + 1)
         t.on(vault).transfer(transfer)
         t.on(marks).set(transfer.id, 1)
         return { read }
@@ -114,7 +128,7 @@ export class VaultUsers {
     if (booking === undefined || mark === undefined)
       return this.calls.ports.fail('I87', `a part of the transaction ${transfer.id} is missing after its commit`)
 
-    history.booked(booking, floor)
+    history.booked(booking, knownBefore)
     if (committed.read !== undefined && committed.read.token !== booking.before)
       this.calls.ports.fail('I85', `the transaction ${transfer.id} has committed although what it read had changed`)
   }
@@ -125,24 +139,24 @@ export class VaultUsers {
    */
   private async copy(round: Round): Promise<void> {
     const { actor, vault, marks, history } = round
-    let floor = history.told
+    let knownBefore = history.told
     const read = await this.calls.attempt('copy', actor, () =>
       actor.resources.transaction(async (t) => {
         const head = await t.on(vault).head()
         await actor.world.sleep(actor.random.integer(10))
 
         // The condition must still hold at the commit, which comes after everything that is known now.
-        floor = history.told
+        knownBefore = history.told
         t.on(marks).set('copy', head.number)
         return head
       }, options),
     )
-    if (read !== undefined) history.saw(read, floor, 'the condition of a transaction')
+    if (read !== undefined) history.saw(read, knownBefore, 'the condition of a transaction')
   }
 
   /** A transaction that writes nothing. */
   private async read({ actor, vault, marks, history }: Round): Promise<void> {
-    const floor = history.told
+    const knownBefore = history.told
     const id = `t${this.transfers - actor.random.integer(5)}`
     const found = await this.calls.attempt('read', actor, () =>
       actor.resources.transaction(
@@ -152,8 +166,9 @@ export class VaultUsers {
     )
     if (found === undefined) return
 
-    history.saw(found[0], floor, 'a transaction that reads')
-    if (found[1] !== undefined) history.booked(found[1], 0)
+    const [head, booking] = found
+    history.saw(head, knownBefore, 'a transaction that reads')
+    if (booking !== undefined) history.booked(booking, 0)
   }
 
   /** Checks that rejected transfers have left nothing, and that timers fire. */
@@ -170,9 +185,12 @@ export class VaultUsers {
     )
     if (found === undefined) return
 
-    const left = found[1].findIndex((trace) => trace !== undefined)
-    if (left >= 0) calls.ports.fail('I87', `the transfer ${ids[left]} was rejected, but has taken effect`)
-    for (const id of calls.isCalm(startedAt) ? found[0] : []) {
+    const [holds, traces] = found
+    const appliedAt = traces.findIndex((trace) => trace !== undefined)
+    if (appliedAt >= 0) calls.ports.fail('I87', `the transfer ${ids[appliedAt]} was rejected, but has taken effect`)
+
+    if (!calls.isCalm(startedAt)) return
+    for (const id of holds) {
       if (!heldSince.has(id)) heldSince.set(id, actor.world.now())
       if (startedAt > heldSince.get(id)! + maxLateness) calls.ports.fail('V2', `the timer of the hold ${id} does not fire`)
     }
@@ -180,7 +198,7 @@ export class VaultUsers {
 
   /** Makes a call with a transfer, and checks its refusal. @returns undefined unless it has succeeded. */
   private attempt<R>({ actor, history }: Round, { id }: Transfer, call: () => Promise<R>): Promise<R | undefined> {
-    const floor = history.told
+    const knownBefore = history.told
     const denied = (): void => void this.denied.set(history, [...(this.denied.get(history) ?? []), id])
     const checked = async (): Promise<R | undefined> => {
       try {
@@ -189,7 +207,7 @@ export class VaultUsers {
         if (CopycatError.is(error, 'BROKEN')) this.calls.ports.fail('I85', error.message)
         if (!this.releases[1].failed(error, 'REFUSED')) throw error
 
-        history.saw(error.data as Head, floor, `the refusal of ${id}`)
+        history.saw(error.data as Head, knownBefore, `the refusal of ${id}`)
         denied()
         return undefined
       }

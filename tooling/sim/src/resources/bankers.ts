@@ -88,13 +88,22 @@ export class Bankers {
     const amount = random.between(1, 1_000)
     const legs = [-amount, amount].map((delta) => ({ delta, branch: random.pick(bank.branches), account: random.pick(accounts) }))
 
-    let latest: string | undefined
-    const refused = (): void => (latest === undefined ? undefined : oracle.note(latest, 'refused'))
-    const body = async (t: Transaction): Promise<string> => {
-      refused()
-      const receipt = (latest = `sent/${++this.runs}`)
+    // Each run of the body has a receipt of its own, and a further run means that the previous one was refused.
+    let latestReceipt: string | undefined
+    const noteRefusal = (): void => {
+      if (latestReceipt !== undefined) oracle.note(latestReceipt, 'refused')
+    }
 
-      for (const { delta, branch, account } of legs) t.on(branch).set(account, ((await t.on(branch).get(account)) ?? 0) + delta)
+    const body = async (t: Transaction): Promise<string> => {
+      noteRefusal()
+      const receipt = `sent/${++this.runs}`
+      latestReceipt = receipt
+
+      for (const { delta, branch, account } of legs) {
+        const balance = await t.on(branch).get(account)
+        t.on(branch).set(account, (balance ?? 0) + delta)
+      }
+
       t.on(bank.transfers).increment(1)
       t.on(bank.receipts).set(receipt, amount)
       t.on(bank.journal).add(receipt, { attempts: Infinity, backoff: { delay: 100, factor: 1 } })
@@ -103,7 +112,7 @@ export class Bankers {
 
     const denied = (): void => {
       oracle.possible -= 1
-      refused()
+      noteRefusal()
     }
 
     // An impatient client often does not learn the outcome.
@@ -145,8 +154,13 @@ export class Bankers {
     const acknowledged = this.oracle.acknowledged.length
     const body = async (t: Transaction): Promise<Audit> => {
       const [transfers, bookings] = await Promise.all([t.on(bank.transfers).get(), t.on(bank.bookings).get()])
+
       let total = 0
-      for (const branch of bank.branches) for (const balance of (await t.on(branch).getAll(accounts)).values()) total += balance
+      for (const branch of bank.branches) {
+        const balances = await t.on(branch).getAll(accounts)
+        for (const balance of balances.values()) total += balance
+      }
+
       return { total, transfers: Number(transfers), bookings: Number(bookings), receipts: await t.on(bank.receipts).size() }
     }
 

@@ -19,6 +19,9 @@ export const deadline = 10_000
 /** A resting client checks after this many milliseconds whether the run ends. */
 const restMillis = 500
 
+/** Milliseconds for which a client pauses after an error. */
+const backoffMillis = 20
+
 /** The cluster may need so many milliseconds after the last fault until it works normally. */
 const healingMillis = 9_000
 
@@ -44,7 +47,7 @@ export class Calls {
 
   /** Makes a call whose history is judged. @returns its output; undefined when it did not succeed. */
   async judged<R, Output>(
-    what: string,
+    operation: string,
     actor: Actor,
     pending: PendingOperation<Output>,
     call: () => Promise<R>,
@@ -60,7 +63,7 @@ export class Calls {
     } catch (error) {
       if (CopycatError.is(error) && error.outcome === 'not-applied') pending.failed(world.now())
       else pending.unknown(world.now())
-      await this.refused(error, what, actor, startedAt, false)
+      await this.refused(error, operation, actor, startedAt, false)
       return undefined
     }
   }
@@ -68,15 +71,15 @@ export class Calls {
   /**
    * Makes a call.
    * @param denied called when the call had no effect.
-   * @param isBounded whether the call may fail without a fault.
+   * @param mayFail whether the call may fail without a fault.
    * @returns its result; undefined when it did not succeed.
    */
   async attempt<R>(
-    what: string,
+    operation: string,
     actor: Actor,
     call: () => Promise<R>,
     denied?: () => void,
-    isBounded: boolean = false,
+    mayFail: boolean = false,
   ): Promise<R | undefined> {
     const startedAt = actor.world.now()
     try {
@@ -85,21 +88,23 @@ export class Calls {
       return result
     } catch (error) {
       if (CopycatError.is(error) && error.outcome === 'not-applied') denied?.()
-      await this.refused(error, what, actor, startedAt, isBounded)
+      await this.refused(error, operation, actor, startedAt, mayFail)
       return undefined
     }
   }
 
-  async refused(error: unknown, what: string, { world, name }: Actor, startedAt: number, isBounded: boolean): Promise<void> {
-    const isOwn = CopycatError.is(error, 'COPYCAT_LOCK_LOST') || (isBounded && CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED'))
-    if (!CopycatError.is(error) || !(isOwn || isCausedByFaults(error)))
-      this.ports.fail('I41', `${what} by ${name} fails with ${errorText(error)}`)
+  async refused(error: unknown, operation: string, { world, name }: Actor, startedAt: number, mayFail: boolean): Promise<void> {
+    const isExpected =
+      CopycatError.is(error, 'COPYCAT_LOCK_LOST') || (mayFail && CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED'))
+    if (!CopycatError.is(error) || !(isExpected || isCausedByFaults(error)))
+      this.ports.fail('I41', `${operation} by ${name} fails with ${errorText(error)}`)
     else {
       if (error.outcome === 'not-applied') this.counts.failed += 1
       else this.counts.unknown += 1
-      if (!isBounded) this.ports.missed(startedAt, `${what} by ${name}: ${error.code}, ${error.message}`)
+      if (!mayFail) this.ports.missed(startedAt, `${operation} by ${name}: ${error.code}, ${error.message}`)
     }
-    await world.sleep(20)
+
+    await world.sleep(backoffMillis)
   }
 
   /** Waits so many milliseconds, or until the run ends. */

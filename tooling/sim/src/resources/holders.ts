@@ -71,11 +71,10 @@ export class Holders {
 
   async semaphore(path: string, actor: Actor): Promise<void> {
     const semaphore = await this.calls.create(path, DistributedSemaphore, actor)
-    if (
-      semaphore === undefined
-      || (await this.calls.attempt('initialize', actor, () => semaphore.initialize(permits, { timeout: deadline }))) === undefined
-    )
-      return
+    if (semaphore === undefined) return
+
+    const stored = await this.calls.attempt('initialize', actor, () => semaphore.initialize(permits, { timeout: deadline }))
+    if (stored === undefined) return
 
     const count = actor.random.between(1, 2)
     const wait = actor.random.chance(2, 3) ? undefined : actor.random.integer(2_000)
@@ -122,7 +121,7 @@ export class Holders {
   /** I44: a session that has ended does not lead, epochs never fall, and each epoch has one leader. */
   private async askWhoLeads(path: string, election: DistributedLeaderElection<string>, actor: Actor): Promise<void> {
     const startedAt = actor.world.now()
-    const floor = this.holds.highest(path)
+    const knownEpoch = this.holds.highest(path)
     const leader = await this.calls.attempt('leader', actor, () => election.leader({ timeout: deadline }))
     if (leader === undefined) return
 
@@ -136,7 +135,9 @@ export class Holders {
         `session ${session} leads ${path} in epoch ${epoch} at ${startedAt} ms, but it ended at ${endedAt} ms`,
       )
 
-    if (epoch < floor) this.calls.ports.fail('I44', `${path} is led in epoch ${epoch} after an election in epoch ${floor}`)
+    if (epoch < knownEpoch)
+      this.calls.ports.fail('I44', `${path} is led in epoch ${epoch} after an election in epoch ${knownEpoch}`)
+
     const first = this.leaders.get(`${path} ${epoch}`)
     if (first !== undefined && first !== session)
       this.calls.ports.fail('I44', `sessions ${first} and ${session} both lead ${path} in epoch ${epoch}`)
@@ -159,23 +160,24 @@ export class Holders {
   ): Promise<void> {
     const { world, random } = actor
     const request = this.holds.ask(actor, demand)
-    const patiently = this.calls.impatient(actor, random.chance(1, 8) ? random.integer(1_000) : patience)
+    const waitLimit = this.calls.impatient(actor, random.chance(1, 8) ? random.integer(1_000) : patience)
     const startedAt = world.now()
     let hold: LockHandle | undefined
 
     try {
-      hold = await obtain(patiently.signal)
+      hold = await obtain(waitLimit.signal)
     } catch (error) {
-      patiently.end()
-      const isNothing = CopycatError.is(error) && error.outcome === 'not-applied' && !CopycatError.is(error, 'COPYCAT_LOCK_LOST')
-      if (isNothing) request.failed()
+      waitLimit.end()
+      const hadNoEffect =
+        CopycatError.is(error) && error.outcome === 'not-applied' && !CopycatError.is(error, 'COPYCAT_LOCK_LOST')
+      if (hadNoEffect) request.failed()
       else request.unknown()
-      await this.calls.refused(error, demand.path, actor, startedAt, patiently.millis < patience)
+      await this.calls.refused(error, demand.path, actor, startedAt, waitLimit.millis < patience)
 
       return
     }
 
-    patiently.end()
+    waitLimit.end()
     this.calls.counts.acknowledged += 1
     if (hold === undefined) {
       request.refused()
@@ -215,29 +217,30 @@ export class Holders {
   }
 
   /** Called at the end, when all other clients have closed: nothing may be held any more. */
-  async checkFree({ path, total }: HoldDemand, actor: Actor): Promise<void> {
-    if (path.startsWith('/election')) {
-      const election = await this.calls.create(path, DistributedLeaderElection, actor)
-      const leader =
-        election === undefined
-          ? undefined
-          : await this.calls.attempt('leader', actor, () => election.leader({ timeout: deadline }))
-      if (leader !== undefined)
-        this.calls.ports.fail('I44', `session ${leader.session} leads ${path} although all clients have closed`)
-      return
-    }
+  checkFree({ path, total }: HoldDemand, actor: Actor): Promise<void> {
+    if (path.startsWith('/election')) return this.checkNoLeader(path, actor)
+    if (path.startsWith('/lock')) return this.checkUnlocked(path, actor)
+    return this.checkPermitsFree(path, total, actor)
+  }
 
-    if (path.startsWith('/lock')) {
-      const lock = await this.lockAt(path, actor)
-      if (
-        lock !== undefined
-        && (await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))) === true
-      )
-        this.calls.ports.fail('I43', `${path} is locked although all clients have closed`)
+  private async checkNoLeader(path: string, actor: Actor): Promise<void> {
+    const election = await this.calls.create(path, DistributedLeaderElection, actor)
+    if (election === undefined) return
 
-      return
-    }
+    const leader = await this.calls.attempt('leader', actor, () => election.leader({ timeout: deadline }))
+    if (leader !== undefined)
+      this.calls.ports.fail('I44', `session ${leader.session} leads ${path} although all clients have closed`)
+  }
 
+  private async checkUnlocked(path: string, actor: Actor): Promise<void> {
+    const lock = await this.lockAt(path, actor)
+    if (lock === undefined) return
+
+    const isLocked = await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))
+    if (isLocked === true) this.calls.ports.fail('I43', `${path} is locked although all clients have closed`)
+  }
+
+  private async checkPermitsFree(path: string, total: number, actor: Actor): Promise<void> {
     const semaphore = await this.calls.create(path, DistributedSemaphore, actor)
     if (semaphore === undefined) return
 

@@ -47,7 +47,8 @@ export class Lifetimes {
       if ((await put({})) === undefined) return
 
       await world.sleep(ttl)
-      if ((await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))) === false)
+      const hasSurvived = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
+      if (hasSurvived === false)
         this.calls.ports.fail('I45', `${key} of /ttl is gone after the time-to-live of the value before it`)
       await this.calls.attempt('remove', actor, () => map.delete(key, { timeout: deadline }))
       return
@@ -56,9 +57,13 @@ export class Lifetimes {
     await this.calls.rest(actor, random.chance(1, 2) ? random.integer(ttl) : ttl * (1 + 2 * drift) + ttlGrace)
     const askedAt = world.now()
     const isThere = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
-    if (isThere === false && world.now() < startedAt + ttl * (1 - 2 * drift))
+
+    const earliestExpiry = startedAt + ttl * (1 - 2 * drift)
+    if (isThere === false && world.now() < earliestExpiry)
       this.calls.ports.fail('I45', `${key} of /ttl is gone after less than its ${ttl} ms`)
-    if (isThere === true && this.calls.isCalm(putAt) && askedAt > putAt + ttl * (1 + drift) + ttlGrace)
+
+    const latestExpiry = putAt + ttl * (1 + drift) + ttlGrace
+    if (isThere === true && this.calls.isCalm(putAt) && askedAt > latestExpiry)
       this.calls.ports.fail('I45', `${key} of /ttl exists ${askedAt - putAt} ms after it was put for ${ttl} ms`)
   }
 
@@ -70,19 +75,17 @@ export class Lifetimes {
     const { random, world } = actor
     const key = 'd'
     const value = ++this.lastId
-    await this.calls.attempt('put', actor, () => map.set(key, value, { timeout: deadline }), undefined, true)
+
+    // Another client may delete the map at any time.
+    const mayFail = true
+    await this.calls.attempt('put', actor, () => map.set(key, value, { timeout: deadline }), undefined, mayFail)
     if (random.chance(2, 3)) return
 
-    const gone = await this.calls.attempt(
-      'delete',
-      actor,
-      async () => {
-        await actor.resources.delete(path, { timeout: deadline })
-        return true
-      },
-      undefined,
-      true,
-    )
+    const deleteMap = async (): Promise<boolean> => {
+      await actor.resources.delete(path, { timeout: deadline })
+      return true
+    }
+    const gone = await this.calls.attempt('delete', actor, deleteMap, undefined, mayFail)
     if (gone === undefined) return
 
     await world.sleep(random.integer(500))
@@ -91,14 +94,13 @@ export class Lifetimes {
       await map.get(key, { timeout: deadline })
       this.calls.ports.fail('I47', `an instance of ${path} can be read after it was deleted`)
     } catch (error) {
-      if (!CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) await this.calls.refused(error, path, actor, Infinity, true)
+      if (!CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) await this.calls.refused(error, path, actor, Infinity, mayFail)
     }
 
-    const again = await this.calls.create(path, DistributedMap<string, number>, actor)
-    const found =
-      again === undefined
-        ? undefined
-        : await this.calls.attempt('get', actor, () => again.get(key, { timeout: deadline }), undefined, true)
+    const recreated = await this.calls.create(path, DistributedMap<string, number>, actor)
+    if (recreated === undefined) return
+
+    const found = await this.calls.attempt('get', actor, () => recreated.get(key, { timeout: deadline }), undefined, mayFail)
     if (found === value) this.calls.ports.fail('I47', `${path} still has a value from before it was deleted`)
   }
 

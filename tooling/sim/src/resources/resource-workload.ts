@@ -112,27 +112,19 @@ export class ResourceWorkload implements Workload {
 
     const calls = new Calls(options, ports)
     this.counts = calls.counts
+
     this.holders = new Holders(calls, this.holds, this.endedAt)
     this.bankers = new Bankers(calls)
-
     this.takers = new Takers(calls, this.queues)
     this.writers = new Writers(calls, this.values)
     this.ownWrites = new OwnWrites(calls)
     this.lifetimes = new Lifetimes(calls, this.endedAt)
     this.catalogs = new CatalogUsers(calls)
-
     this.vaults = new VaultUsers(calls)
     this.bookkeepers = new Bookkeepers(calls, () => ![...this.releases.values()].includes(1))
-    this.replicas = new Replicas<Iterable<StateMachine>>({
-      make: (timerThrew) => {
-        // In some runs of `defined`, one member has no definition at all until it gets the second release.
-        const lacksVault = this.release === 1 && this.member === 1 && options.seed % 4 === 0
-        const definitions = lacksVault ? [] : [this.vaults.releases[this.release], catalogReleases[this.release]]
-        if (mix.includes('vault')) return resourceReplica([...types, ...definitions], timerThrew)
 
-        const own = [ledgerReleases[this.release], ...(this.release === 2 ? [Journal] : [])]
-        return resourceReplica([...types, ...own], timerThrew)
-      },
+    this.replicas = new Replicas<Iterable<StateMachine>>({
+      make: (timerThrew) => resourceReplica([...types, ...this.typesOfRelease()], timerThrew),
       state: (_, runtime) => runtime.stateHash(),
       fail,
       sessionEnded: (session) => this.handleSessionEnd(session),
@@ -167,7 +159,7 @@ export class ResourceWorkload implements Workload {
 
       const actor = this.actor(world.name, world, client)
       const life = { isOver: false }
-      void this.lookOut(actor, life)
+      void this.watchHolds(actor, life)
 
       const loops = Array.from({ length: this.options.loops }, (_, at) =>
         this.loop(this.actor(`${world.name}.${at}`, world, client), client),
@@ -191,8 +183,19 @@ export class ResourceWorkload implements Workload {
 
     const held = this.holds.verdict()
     if (held !== undefined) this.ports.fail('I43', held)
+
     const queued = this.queues.verdict()
     if (queued !== undefined) this.ports.fail('I43', queued)
+  }
+
+  /** The types that differ between the releases, for the state machine that is made next. */
+  private typesOfRelease(): ResourceType[] {
+    const { release } = this
+    if (!this.mix.includes('vault')) return release === 2 ? [ledgerReleases[release], Journal] : [ledgerReleases[release]]
+
+    // In some runs of `defined`, one member has no definition at all until it gets the second release.
+    const lacksVault = release === 1 && this.member === 1 && this.options.seed % 4 === 0
+    return lacksVault ? [] : [this.vaults.releases[release], catalogReleases[release]]
   }
 
   private actor(name: string, world: ClientWorld, client: RaftClient): Actor {
@@ -227,7 +230,7 @@ export class ResourceWorkload implements Workload {
     }
   }
 
-  private async lookOut(actor: Actor, life: { readonly isOver: boolean }): Promise<void> {
+  private async watchHolds(actor: Actor, life: { readonly isOver: boolean }): Promise<void> {
     while (!life.isOver) {
       this.holds.look(actor)
       await actor.world.sleep(pollMillis)
@@ -238,7 +241,10 @@ export class ResourceWorkload implements Workload {
     const { world, random } = actor
     while (world.mayStart && client.isOpen) {
       await world.sleep(random.integer(this.options.thinkMillis + 1))
-      if (random.chance(1, 300) || !world.mayStart) return
+
+      const closesSession = random.chance(1, 300)
+      if (closesSession || !world.mayStart) return
+
       await this.act(random.pick(this.mix), actor)
     }
   }
@@ -286,7 +292,9 @@ export class ResourceWorkload implements Workload {
   private path(kind: Kind, random: SeededRandom): string {
     const used = (this.used.get(kind) ?? 0) + 1
     this.used.set(kind, used)
-    return `/${kind}/${Math.floor(used / (operationsPerPath * pathsPerKind))}.${random.integer(pathsPerKind)}`
+
+    const generation = Math.floor(used / (operationsPerPath * pathsPerKind))
+    return `/${kind}/${generation}.${random.integer(pathsPerKind)}`
   }
 
   /** Called at the end: waits until all other clients have closed, and checks what they left. */

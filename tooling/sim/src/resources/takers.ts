@@ -35,7 +35,8 @@ export class Takers {
       return
     }
 
-    await this.remove(queue, actor, random.chance(1, 2) ? undefined : random.between(1, 2_000))
+    const patience = random.chance(1, 2) ? undefined : random.between(1, 2_000)
+    await this.remove(queue, actor, patience)
   }
 
   /** Called at the end, when all other clients have closed: takes all items that are left. */
@@ -71,6 +72,8 @@ export class Takers {
     }
 
     this.queues.removing(path)
-    return (await this.calls.attempt('take', actor, call, () => this.queues.notRemoved(path), patience !== undefined)) === true
+    const mayFail = patience !== undefined
+    const hasItem = await this.calls.attempt('take', actor, call, () => this.queues.notRemoved(path), mayFail)
+    return hasItem === true
   }
 }

@@ -6,7 +6,13 @@ import { MapListener } from './map-listener.ts'
 import type { ValueJudge } from './value-judge.ts'
 
 /** Keys that only clients write which listen to the map. */
-const watched = ['w1', 'w2', 'w3', 'w4', 'w5', 'w6'] as const
+const watchedKeys = ['w1', 'w2', 'w3', 'w4', 'w5', 'w6'] as const
+
+const mapOperations = ['getAndSet', 'get', 'setIfVersion', 'compareAndSet'] as const
+const valueOperations = ['getAndSet', 'get', 'setIf', 'setIf'] as const
+
+/** The most milliseconds between a read and the write that depends on it. Others can write meanwhile. */
+const maxThinkMillis = 300
 
 /** Clients that read and write maps, values and numbers (I47). No value is written twice in a run. */
 export class Writers {
@@ -34,8 +40,8 @@ export class Writers {
     const record = (input: VersionedRegisterInput): PendingOperation<VersionedRegisterOutput> =>
       this.values.registers.invoke(actor.name, `${path} ${key}`, input, world.now())
 
-    const kind = random.integer(4)
-    if (kind === 0) {
+    const operation = random.pick(mapOperations)
+    if (operation === 'getAndSet') {
       await this.calls.judged(
         'getAndSet',
         actor,
@@ -53,17 +59,17 @@ export class Writers {
       () => map.getVersioned(key, { timeout: deadline }),
       versioned,
     )
-    if (kind === 1 || present === undefined) return
+    if (operation === 'get' || present === undefined) return
 
-    await world.sleep(random.integer(300))
-    const isByVersion = kind === 2
+    await world.sleep(random.integer(maxThinkMillis))
+    const isByVersion = operation === 'setIfVersion'
     const { value: expected = null, version = 0 } = present
     const pending = record(
       isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
     )
 
     await this.calls.judged(
-      isByVersion ? 'setIfVersion' : 'compareAndSet',
+      operation,
       actor,
       pending,
       () =>
@@ -84,7 +90,7 @@ export class Writers {
       await actor.world.sleep(actor.random.integer(1_500))
       // Several events at once: when a connection ends, some of them may have arrived and others not.
       await Promise.all(
-        watched.map((key) => this.calls.attempt('put', actor, () => map.set(key, ++this.lastId, { timeout: deadline }))),
+        watchedKeys.map((key) => this.calls.attempt('put', actor, () => map.set(key, ++this.lastId, { timeout: deadline }))),
       )
     }
 
@@ -92,58 +98,52 @@ export class Writers {
   }
 
   async value(path: string, actor: Actor): Promise<void> {
-    const place = await this.calls.create(path, DistributedAtomicValue<number>, actor)
-    if (place === undefined) return
+    const atomic = await this.calls.create(path, DistributedAtomicValue<number>, actor)
+    if (atomic === undefined) return
 
     const { random, world } = actor
     const value = ++this.lastId
     const record = (input: VersionedRegisterInput): PendingOperation<VersionedRegisterOutput> =>
       this.values.registers.invoke(actor.name, path, input, world.now())
 
-    switch (random.integer(4)) {
-      case 0: {
-        await this.calls.judged(
-          'getAndSet',
-          actor,
-          record({ type: 'set', value }),
-          () => place.getAndSet(value, { timeout: deadline }),
-          (previous) => ({ previous: previous ?? null }),
-        )
-        return
-      }
-      case 1: {
-        await this.calls.judged('get', actor, record({ type: 'get' }), () => place.getVersioned({ timeout: deadline }), versioned)
-        return
-      }
-      default: {
-        const present = await this.calls.judged(
-          'get',
-          actor,
-          record({ type: 'get' }),
-          () => place.getVersioned({ timeout: deadline }),
-          versioned,
-        )
-        if (present === undefined) return
-
-        await world.sleep(random.integer(300))
-        const { value: expected = null, version = 0 } = present
-        const isByVersion = random.chance(1, 2)
-        const pending = record(
-          isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
-        )
-
-        await this.calls.judged(
-          'set if',
-          actor,
-          pending,
-          () =>
-            isByVersion
-              ? place.setIfVersion(version, value, { timeout: deadline })
-              : place.compareAndSet(typeof expected === 'number' ? expected : undefined, value, { timeout: deadline }),
-          (isSet) => ({ isSet }),
-        )
-      }
+    const operation = random.pick(valueOperations)
+    if (operation === 'getAndSet') {
+      await this.calls.judged(
+        'getAndSet',
+        actor,
+        record({ type: 'set', value }),
+        () => atomic.getAndSet(value, { timeout: deadline }),
+        (previous) => ({ previous: previous ?? null }),
+      )
+      return
     }
+
+    const present = await this.calls.judged(
+      'get',
+      actor,
+      record({ type: 'get' }),
+      () => atomic.getVersioned({ timeout: deadline }),
+      versioned,
+    )
+    if (operation === 'get' || present === undefined) return
+
+    await world.sleep(random.integer(maxThinkMillis))
+    const { value: expected = null, version = 0 } = present
+    const isByVersion = random.chance(1, 2)
+    const pending = record(
+      isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
+    )
+
+    await this.calls.judged(
+      'set if',
+      actor,
+      pending,
+      () =>
+        isByVersion
+          ? atomic.setIfVersion(version, value, { timeout: deadline })
+          : atomic.compareAndSet(typeof expected === 'number' ? expected : undefined, value, { timeout: deadline }),
+      (isSet) => ({ isSet }),
+    )
   }
 
   /** Counters in a map. The amounts for the key `large` take its value through the longer encodings of numbers. */

@@ -32,6 +32,10 @@ const keysPerKind = 3
 const deadline = 10_000
 const deadlineInOverload = 3_000
 
+/** Sets draw their members from so few values that operations often meet. */
+const valuesPerSet = 4
+
+/** The first letter of a key: register, counter, set, queue, lock, expiring register, or `t` for the actions on events. */
 type Kind = 'r' | 'c' | 's' | 'q' | 'l' | 'e' | 't'
 
 const actionsOf: Readonly<Record<Kind, readonly StoreAction[]>> = {
@@ -108,6 +112,11 @@ const undemanding = demands.filter(
   ({ consistency, maxStaleness }) => consistency === 'LINEARIZABLE_LEASE' || maxStaleness === Infinity,
 )
 
+/** The latest acquisition of each lock by one loop. */
+type LockTokens = Map<string, { token: number; owner: number }>
+
+type VersionedOutput = readonly [value: number | null, version: number]
+
 /** What one client has seen, and the number of its last command. */
 interface Progress {
   last: number
@@ -128,6 +137,8 @@ export class StoreWorkload implements Workload {
   /** For each register, the highest version that any client was told. */
   private readonly floors = new Map<string, number>()
   private readonly submitted = new Map<number, string>()
+  private readonly deniedIds: number[] = []
+  private readonly lastSeen = new Map<string, number>()
   private lastId = 0
   readonly counts: { acknowledged: number; failed: number; unknown: number } = { acknowledged: 0, failed: 0, unknown: 0 }
 
@@ -158,14 +169,15 @@ export class StoreWorkload implements Workload {
       const client = await this.open(world)
       if (client === undefined) continue
 
-      this.watch(client, world.name)
+      this.watchForEarlyExpiry(client, world.name)
       if (this.settings.hasEvents) this.journal.watch(client, world.name)
 
-      const orders: Progress = { last: 0, seen: new Map(), order: new ProgramOrder() }
+      const progress: Progress = { last: 0, seen: new Map(), order: new ProgramOrder() }
       const loops = Array.from({ length: this.settings.loops }, (_, at) =>
-        this.loop(client, orders, `${world.name}.${at}`, world),
+        this.loop(client, progress, `${world.name}.${at}`, world),
       )
-      if (this.settings.readLevels === 'all') loops.push(this.readOnly(client, orders, `${world.name}.reader`, world))
+
+      if (this.settings.readLevels === 'all') loops.push(this.readOnly(client, progress, `${world.name}.reader`, world))
       await Promise.all(loops)
       await client.close()
     }
@@ -182,8 +194,6 @@ export class StoreWorkload implements Workload {
     if (verdict !== undefined) this.ports.fail('I33', verdict)
   }
 
-  private readonly deniedIds: number[] = []
-
   private async open(world: ClientWorld): Promise<ClientCore | undefined> {
     try {
       return await world.open()
@@ -195,7 +205,7 @@ export class StoreWorkload implements Workload {
   }
 
   /** I40: the cluster must not end a session that still lives by the client's own clock, unless an operator has ended it. */
-  private watch(client: ClientCore, name: string): void {
+  private watchForEarlyExpiry(client: ClientCore, name: string): void {
     let before = client.session.state
     client.onStateChange((state) => {
       const { id } = client.session
@@ -205,32 +215,39 @@ export class StoreWorkload implements Workload {
     })
   }
 
-  private async loop(client: ClientCore, orders: Progress, name: string, world: ClientWorld): Promise<void> {
+  private async loop(client: ClientCore, progress: Progress, name: string, world: ClientWorld): Promise<void> {
     const random = world.random as SeededRandom
-    const tokens = new Map<string, { token: number; owner: number }>()
+    const tokens: LockTokens = new Map()
+
     while (world.mayStart && client.isOpen) {
       const { overload, burst, thinkMillis } = this.settings
-      const isIn = (millis: number): boolean =>
-        overload !== undefined && millis >= overload.fromMillis && millis < overload.untilMillis
-      await world.sleep(random.integer((isIn(world.now()) ? Math.ceil(thinkMillis / 10) : thinkMillis) + 1))
+      const maxPause = this.overloadAt(world.now()) === undefined ? thinkMillis : Math.ceil(thinkMillis / 10)
+      await world.sleep(random.integer(maxPause + 1))
 
       // Sometimes a client closes its session and opens another one; not in an overload, where the load must stay constant.
       if (random.chance(1, 400) && overload === undefined) return
       if (!world.mayStart) return
 
-      const count = random.between(1, overload !== undefined && isIn(world.now()) ? burst * overload.factor : burst)
+      const factor = this.overloadAt(world.now())?.factor ?? 1
+      const count = random.between(1, burst * factor)
       const operations: Promise<void>[] = []
       for (let at = 0; at < count; at++)
-        operations.push(this.operate(client, orders, `${name}.${at}`, this.next(random, tokens), world, tokens))
+        operations.push(this.operate(client, progress, `${name}.${at}`, this.drawInput(random, tokens), world, tokens))
       await Promise.all(operations)
     }
+  }
+
+  private overloadAt(millis: number): Overload | undefined {
+    const { overload } = this.settings
+    const isActive = overload !== undefined && millis >= overload.fromMillis && millis < overload.untilMillis
+    return isActive ? overload : undefined
   }
 
   /**
    * Only reads, at levels at which a server can answer without another server. This loop continues where a command would wait for
    * a majority, for example at a leader that is cut off.
    */
-  private async readOnly(client: ClientCore, orders: Progress, name: string, world: ClientWorld): Promise<void> {
+  private async readOnly(client: ClientCore, progress: Progress, name: string, world: ClientWorld): Promise<void> {
     const random = world.random as SeededRandom
     while (world.mayStart && client.isOpen) {
       await world.sleep(random.integer(this.settings.thinkMillis + 1))
@@ -238,15 +255,15 @@ export class StoreWorkload implements Workload {
 
       const kind = random.pick(['r', 'c', 's'] as const)
       const action = actionsOf[kind].find((candidate) => reads.has(candidate))!
-      const input = { action, key: this.key(kind, random), value: random.integer(4), expected: 0 }
-      await this.operate(client, orders, name, input, world, new Map(), random.pick(undemanding))
+      const input = { action, key: this.drawKey(kind, random), value: random.integer(valuesPerSet), expected: 0 }
+      await this.operate(client, progress, name, input, world, new Map(), random.pick(undemanding))
     }
   }
 
-  private next(random: SeededRandom, tokens: ReadonlyMap<string, { token: number; owner: number }>): StoreInput {
+  private drawInput(random: SeededRandom, tokens: LockTokens): StoreInput {
     const kind = random.pick(this.kinds)
     const action = random.chance(1, 100) ? 'fail' : random.pick(actionsOf[kind])
-    const key = this.key(kind, random)
+    const key = this.drawKey(kind, random)
     const id = ++this.lastId
 
     switch (action) {
@@ -257,7 +274,7 @@ export class StoreWorkload implements Workload {
       case 'insert':
       case 'remove':
       case 'has':
-        return { action, key, value: random.integer(4), expected: 0 }
+        return { action, key, value: random.integer(valuesPerSet), expected: 0 }
       case 'add':
         return { action, key, value: random.between(1, 9), expected: 0 }
       case 'putFor':
@@ -271,22 +288,22 @@ export class StoreWorkload implements Workload {
     }
   }
 
-  private readonly lastSeen = new Map<string, number>()
-
-  private key(kind: Kind, random: SeededRandom): string {
+  private drawKey(kind: Kind, random: SeededRandom): string {
     const used = (this.used.get(kind) ?? 0) + 1
     this.used.set(kind, used)
+
     const perKey = kind === 'q' || kind === 'l' ? operationsPerQueue : operationsPerKey
-    return `${kind}${Math.floor(used / (perKey * keysPerKind))}.${random.integer(keysPerKind)}`
+    const generation = Math.floor(used / (perKey * keysPerKind))
+    return `${kind}${generation}.${random.integer(keysPerKind)}`
   }
 
   private async operate(
     client: ClientCore,
-    orders: Progress,
+    progress: Progress,
     name: string,
     input: StoreInput,
     world: ClientWorld,
-    tokens: Map<string, { token: number; owner: number }>,
+    tokens: LockTokens,
     demanded?: Demand,
   ): Promise<void> {
     const isRead = reads.has(input.action)
@@ -299,12 +316,12 @@ export class StoreWorkload implements Workload {
     const demand = demanded ?? (drawsDemand ? (world.random as SeededRandom).pick(demands) : undefined)
     const isWeak = demand?.consistency === 'SERIALIZABLE'
 
-    const seen = orders.seen.get(input.key) ?? 0
-    const before = orders.last
+    const seen = progress.seen.get(input.key) ?? 0
+    const before = progress.last
     const isUnjudged = input.key.startsWith('e') || isWeak || ofEvents.has(input.action)
     const recorded = isUnjudged ? undefined : this.judge.record(name, input, startedAt)
     const Command = freeing.has(input.action) ? Free : Change
-    const operation = isRead ? new Look(input) : new Command(input, id, ++orders.last)
+    const operation = isRead ? new Look(input) : new Command(input, id, ++progress.last)
 
     try {
       const timeout = this.settings.overload === undefined ? deadline : deadlineInOverload
@@ -316,8 +333,8 @@ export class StoreWorkload implements Workload {
 
       if (!isRead) this.checkAcknowledged(id)
       if (this.settings.hasEvents) this.compareWithEvents(client, input, output, id)
-      this.checkMonotonicReads(input, output, seen, orders, name)
-      if (!isWeak) this.checkProgramOrder(input, output, isRead ? before : before + 1, orders, name)
+      this.checkMonotonicReads(input, output, seen, progress, name)
+      if (!isWeak) this.checkProgramOrder(input, output, isRead ? before : before + 1, progress, name)
       this.checkResult(input, output, isWeak ? 0 : floor, tokens)
     } catch (error) {
       this.handleError(error, input, id, recorded, startedAt)
@@ -335,7 +352,7 @@ export class StoreWorkload implements Workload {
   ): void {
     if (action !== 'get' && action !== 'put') return
 
-    const [, version] = output as readonly [number | null, number]
+    const [, version] = output as VersionedOutput
     const missed = action === 'get' ? order.read(key, number, version) : order.put(key, number, version)
     if (missed !== undefined)
       this.ports.fail('I31', `${name} read ${key} at version ${missed.read}, but had put version ${missed.put} before`)
@@ -370,7 +387,7 @@ export class StoreWorkload implements Workload {
     if (session.state === 'EXPIRED') return
 
     if (input.action === 'told' || input.action === 'subscribe') this.journal.counted(session.id, output as number)
-    const seen = input.action === 'get' ? (output as readonly [number | null, number])[1] : this.appliedAt[id]
+    const seen = input.action === 'get' ? (output as VersionedOutput)[1] : this.appliedAt[id]
     if (seen !== undefined) this.journal.answered(session.id, seen, input.action)
   }
 
@@ -384,23 +401,20 @@ export class StoreWorkload implements Workload {
    * Checks immediately what needs no search: every value was written by a client, and no result is older than what was known
    * before the operation started.
    */
-  private checkResult(
-    input: StoreInput,
-    output: StoreOutput,
-    floor: number,
-    tokens: Map<string, { token: number; owner: number }>,
-  ): void {
+  private checkResult(input: StoreInput, output: StoreOutput, floor: number, tokens: LockTokens): void {
     const { action, key } = input
     if (action === 'lock' && output !== null) tokens.set(key, { token: output as number, owner: input.value })
     if (action === 'pop' && output !== null && this.submitted.get(output as number) !== key)
       this.ports.fail('I42', `${key} returned ${String(output)}, which no client has added`)
+
     if (action !== 'get' && action !== 'put' && action !== 'cas' && action !== 'putFor') return
 
-    const [value, version] = output as readonly [number | null, number]
+    const [value, version] = output as VersionedOutput
     if (value !== null && this.submitted.get(value) !== key)
       this.ports.fail('I42', `${key} had the value ${value}, which no client has written`)
     if (version < floor)
       this.ports.fail('I33', `${action} of ${key} saw version ${version}, but ${floor} was known before it started`)
+
     this.floors.set(key, Math.max(version, this.floors.get(key) ?? 0))
     this.lastSeen.set(key, action === 'get' ? (value ?? 0) : input.value)
   }
@@ -422,6 +436,7 @@ export class StoreWorkload implements Workload {
 
     if (error.code === 'COPYCAT_QUOTA' && freeing.has(input.action))
       this.ports.fail('V2', `${input.action} of ${input.key} was refused, although it makes room: ${error.message}`)
+
     if (error.outcome === 'applied' && input.action === 'fail' && error.code === 'COPYCAT_APPLICATION') {
       this.counts.acknowledged += 1
       return

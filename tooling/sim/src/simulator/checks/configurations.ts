@@ -5,7 +5,7 @@ import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'
 
-interface Known {
+interface LoggedConfiguration {
   readonly index: LogIndex
   readonly term: Term
   readonly settings: string
@@ -13,7 +13,7 @@ interface Known {
 }
 
 /** The settings of a cluster whose log has no configuration yet. */
-const bootstrap = textOf({ leases: false })
+const bootstrapSettings = textOf({ leases: false })
 
 /**
  * Checks invariant I18: a server uses the newest configuration of its log, committed or not. Entries in its snapshot count as
@@ -24,7 +24,7 @@ export class ConfigurationChecks {
   readonly promoted: Set<MemberId> = new Set()
   private readonly ports: CheckPorts
   /** Every configuration that a server ever wrote to its log. */
-  private readonly known: Known[] = []
+  private readonly known: LoggedConfiguration[] = []
   private bootstrap: readonly Configuration[] = []
   private readonly texts = new WeakMap<Configuration, string>()
 
@@ -67,15 +67,19 @@ export class ConfigurationChecks {
 
     if (this.known.length === 0) this.bootstrap = [core.configuration]
     const inLog = this.known.filter(({ index, term }) => mirror.term(index) === term)
-    const newest = inLog.reduce<Known | undefined>(
+    const newest = inLog.reduce<LoggedConfiguration | undefined>(
       (last, each) => (last !== undefined && last.index > each.index ? last : each),
       undefined,
     )
 
-    let text = this.texts.get(core.configuration)
-    if (text === undefined) this.texts.set(core.configuration, (text = textOf(core.configuration.settings)))
-    if (text !== (newest?.settings ?? bootstrap))
-      this.ports.fail('I18', `member ${server.id} has the settings ${text}, but its log has ${newest?.settings ?? bootstrap}`)
+    const actual = this.settingsOf(core.configuration)
+    const expected = newest?.settings ?? bootstrapSettings
+    if (actual !== expected) this.ports.fail('I18', `member ${server.id} has the settings ${actual}, but its log has ${expected}`)
+  }
+
+  private settingsOf(configuration: Configuration): string {
+    if (!this.texts.has(configuration)) this.texts.set(configuration, textOf(configuration.settings))
+    return this.texts.get(configuration)!
   }
 }
 

@@ -8,6 +8,9 @@ import type { ServerView } from './server-view.ts'
 /** Milliseconds between two checks of a leader's contact with its followers. */
 const contactInterval = 20
 
+/** Milliseconds by which a leader may be late in stepping down. */
+const stepDownSlack = 50
+
 /**
  * Checks the election invariants I1 to I4, I7, I15 and I97: who may lead, that votes are kept, and when a leader must step down.
  */
@@ -30,15 +33,7 @@ export class ElectionChecks {
     const { incarnation } = view.core!
     if (message.type === 'RequestVoteRequest') this.checkVoteIsDurable(view, message.term, incarnation)
     else if (message.type === 'RequestVoteResponse' && message.granted) {
-      const key = `${incarnation}/${message.term}`
-      const before = this.votes.get(key)
-      if (before !== undefined && before !== to)
-        this.ports.fail(
-          'I2',
-          `member ${view.server.id} votes for ${to} in term ${message.term}, but has already voted for ${before}`,
-        )
-
-      this.votes.set(key, to)
+      this.recordVote(view, message.term, to)
       this.checkVoteIsDurable(view, message.term, to)
     } else if (message.type === 'AppendEntriesRequest') this.recordLeader(incarnation, message.term)
   }
@@ -50,27 +45,20 @@ export class ElectionChecks {
     // A server that is installing a snapshot has no state to serve clients from, so it must not campaign.
     if (view.isInstalling && core.role !== 'follower')
       this.ports.fail('I97', `member ${view.server.id} is a ${core.role} while it installs a snapshot`)
+
     if (core.role === 'leader') {
       this.recordLeader(core.incarnation, core.currentTerm)
       if (view.role !== 'leader' || view.term !== core.currentTerm) this.checkNewLeader(view)
       else this.checkContact(view)
     }
 
-    if (core.currentTerm < view.term)
-      this.ports.fail('I4', `the term of member ${view.server.id} fell from ${view.term} to ${core.currentTerm}`)
-    if (core.currentTerm < core.lastTerm)
-      this.ports.fail(
-        'I4',
-        `member ${view.server.id} is in term ${core.currentTerm}, but its log has entries of term ${core.lastTerm}`,
-      )
-
+    this.checkTerm(view)
     view.role = core.role
     view.term = core.currentTerm
   }
 
   started(view: ServerView): void {
-    const { core } = view
-    const { held } = view
+    const { core, held } = view
     view.term = core!.currentTerm
     view.role = core!.role
     if (view.hasAnotherDisk) return
@@ -86,6 +74,31 @@ export class ElectionChecks {
     }
   }
 
+  /** Checks invariant I2: a server votes for one candidate in a term. */
+  private recordVote(view: ServerView, term: Term, candidate: Incarnation): void {
+    const key = `${view.core!.incarnation}/${term}`
+    const before = this.votes.get(key)
+    if (before !== undefined && before !== candidate)
+      this.ports.fail(
+        'I2',
+        `member ${view.server.id} votes for ${candidate} in term ${term}, but has already voted for ${before}`,
+      )
+
+    this.votes.set(key, candidate)
+  }
+
+  /** Checks invariant I4: a server's term never falls, and is not behind its log. */
+  private checkTerm(view: ServerView): void {
+    const core = view.core!
+    if (core.currentTerm < view.term)
+      this.ports.fail('I4', `the term of member ${view.server.id} fell from ${view.term} to ${core.currentTerm}`)
+    if (core.currentTerm < core.lastTerm)
+      this.ports.fail(
+        'I4',
+        `member ${view.server.id} is in term ${core.currentTerm}, but its log has entries of term ${core.lastTerm}`,
+      )
+  }
+
   private recordLeader(leader: Incarnation, term: Term): void {
     const other = this.leaders.get(term)
     if (other === undefined) this.leaders.set(term, leader)
@@ -96,6 +109,7 @@ export class ElectionChecks {
   private checkVoteIsDurable(view: ServerView, term: Term, vote: Incarnation): void {
     // Skip a server whose disk may have lost data: it cannot notice that until its next start.
     if (view.hasLost) return
+
     const held = view.readVote()
     if (held.term < term || (held.term === term && held.vote !== vote)) {
       this.ports.fail(
@@ -114,11 +128,11 @@ export class ElectionChecks {
     const { committed } = this.ports
     const { id } = view.server
     const { currentTerm: term, incarnation: leader, configuration } = view.core!
-    const votes = (incarnation: Incarnation): boolean =>
+    const hasVotedForLeader = (incarnation: Incarnation): boolean =>
       incarnation === leader || this.votes.get(`${incarnation}/${term}`) === leader
 
-    if (!hasMajority(configuration, ({ incarnation }) => votes(incarnation))) {
-      const voters = configuration.servers.filter(({ incarnation }) => votes(incarnation)).map((server) => server.id)
+    if (!hasMajority(configuration, ({ incarnation }) => hasVotedForLeader(incarnation))) {
+      const voters = configuration.servers.filter(({ incarnation }) => hasVotedForLeader(incarnation)).map((server) => server.id)
       this.ports.fail('I1', `member ${id} leads term ${term} with the votes of ${voters.join(', ')} only`)
     }
 
@@ -146,7 +160,7 @@ export class ElectionChecks {
     if (now - view.contactCheckedAt < contactInterval) return
 
     view.contactCheckedAt = now
-    const earliest = now - (electionTimeout + 2 * heartbeatInterval + 50)
+    const earliest = now - (electionTimeout + 2 * heartbeatInterval + stepDownSlack)
     if (process.resumedAt >= earliest) return
 
     const { incarnation: leader, configuration } = view.core!

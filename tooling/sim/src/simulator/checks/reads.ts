@@ -15,7 +15,7 @@ const memoryMillis = 30_000
 export class ReadChecks {
   private readonly ports: CheckPorts
   /** For each server and each time slice of its own clock, the lowest commit index that a leader sent it during that slice. */
-  private readonly told = new Map<MemberId, Map<number, LogIndex>>()
+  private readonly commitIndexes = new Map<MemberId, Map<number, LogIndex>>()
   /** Highest index that was acknowledged to a client. */
   private acknowledgedIndex: LogIndex = 0
 
@@ -32,17 +32,17 @@ export class ReadChecks {
     if (message.type !== 'AppendEntriesRequest' || view.core === undefined || message.term < view.core.currentTerm) return
 
     const { id, process } = view.server
-    const told = this.told.get(id) ?? new Map<number, LogIndex>()
-    this.told.set(id, told)
+    const commitIndexes = this.commitIndexes.get(id) ?? new Map<number, LogIndex>()
+    this.commitIndexes.set(id, commitIndexes)
 
     const slice = Math.floor(process.clock.monotonic() / sliceMillis)
-    const before = told.get(slice)
-    if (before === undefined) forget(told, slice)
-    told.set(slice, Math.min(message.commitIndex, before ?? Infinity))
+    const before = commitIndexes.get(slice)
+    if (before === undefined) forgetOldSlices(commitIndexes, slice)
+    commitIndexes.set(slice, Math.min(message.commitIndex, before ?? Infinity))
   }
 
   ended(view: ServerView): void {
-    this.told.delete(view.server.id)
+    this.commitIndexes.delete(view.server.id)
   }
 
   answered(view: ServerView, event: Answered): void {
@@ -64,6 +64,7 @@ export class ReadChecks {
         )
       }
     }
+
     if (through < this.acknowledgedIndex)
       this.ports.fail(
         'I35',
@@ -82,9 +83,10 @@ export class ReadChecks {
       return
     }
 
-    const last = Math.floor(process.clock.monotonic() / sliceMillis)
-    for (let slice = last; slice >= last - Math.ceil(maxStaleness / sliceMillis) - 1; slice--) {
-      const commitIndex = this.told.get(id)?.get(slice)
+    const newestSlice = Math.floor(process.clock.monotonic() / sliceMillis)
+    const oldestSlice = newestSlice - Math.ceil(maxStaleness / sliceMillis) - 1
+    for (let slice = newestSlice; slice >= oldestSlice; slice--) {
+      const commitIndex = this.commitIndexes.get(id)?.get(slice)
       if (commitIndex !== undefined && commitIndex <= through) return
     }
 
@@ -92,9 +94,9 @@ export class ReadChecks {
   }
 }
 
-function forget(told: Map<number, LogIndex>, now: number): void {
-  for (const slice of told.keys()) {
-    if (slice > now - memoryMillis / sliceMillis) return
-    told.delete(slice)
+function forgetOldSlices(commitIndexes: Map<number, LogIndex>, currentSlice: number): void {
+  for (const slice of commitIndexes.keys()) {
+    if (slice > currentSlice - memoryMillis / sliceMillis) return
+    commitIndexes.delete(slice)
   }
 }

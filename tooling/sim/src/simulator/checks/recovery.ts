@@ -20,37 +20,48 @@ export class RecoveryChecks {
 
   started(view: ServerView): void {
     const log = view.log!
-    const { id } = view.server
     if (!view.hasAnotherDisk) this.checkNothingLost(view)
+
+    const isLogKnown = this.rebuildMirror(view)
+    if (!isLogKnown) return
+
+    if (view.hasLostPower) view.durable.recovered(log.lastIndex, (index) => view.mirror.term(index)!)
+    else view.durable.restarted()
+    view.hasLostPower = false
+
+    view.logStart = log.start.index
+    if (log.start.index > 0) view.durable.startAfter(log.start)
+    view.commitIndex = view.provenCommit = view.core!.commitIndex
+    view.applied = 0
+  }
+
+  /** Makes the checks' copy of the log equal to what the server has found. @returns false if nobody wrote one of its entries. */
+  private rebuildMirror(view: ServerView): boolean {
+    const log = view.log!
+    const { id } = view.server
     view.mirror.truncate(1)
 
-    let at = 0
+    let run = 0
     const runs = log.termRuns()
     const { committed } = this.ports
 
     for (let index = committed.origin.first; index <= log.lastIndex; index++) {
-      while (at + 1 < runs.length && runs[at + 1]!.firstIndex <= index) at += 1
+      while (run + 1 < runs.length && runs[run + 1]!.firstIndex <= index) run += 1
 
       // Entries before the start of the log are covered by a snapshot, so they must be committed. Take their terms from the
       // history.
-      const term = index <= log.start.index ? (committed.log.term(index) ?? 0) : runs[at]!.term
+      const term = index <= log.start.index ? (committed.log.term(index) ?? 0) : runs[run]!.term
       const known = committed.entry(index, term)
       if (known === undefined) {
         this.ports.fail('I48', `member ${id} finds an entry ${index} of term ${term} that no server ever wrote`)
-        return
+        return false
       }
 
       if (view.mirror.append(term, known.hash) !== known.link)
         this.ports.fail('I5', `member ${id} finds a log that no server ever had, from entry ${index} on`)
     }
 
-    if (view.hasLostPower) view.durable.recovered(log.lastIndex, (index) => view.mirror.term(index)!)
-    else view.durable.restarted()
-    view.hasLostPower = false
-    view.logStart = log.start.index
-    if (log.start.index > 0) view.durable.startAfter(log.start)
-    view.commitIndex = view.provenCommit = view.core!.commitIndex
-    view.applied = 0
+    return true
   }
 
   private checkNothingLost(view: ServerView): void {

@@ -28,20 +28,24 @@ export class ReplicationChecks {
         return
       }
 
-      const { firstIndex, term } = block
-      const hashes = entryHashes(block)
-      for (let entry = 0; entry < hashes.length; entry++) {
-        const index = firstIndex + entry
-        const hash = hashes[entry]!
-        const link = view.mirror.append(term, hash)
-        const other = this.ports.committed.meet(index, term, hash, link)
+      this.mirrorBlock(view, block)
+    }
+  }
 
-        if (other !== undefined)
-          this.ports.fail(
-            'I5',
-            `entry ${index} of term ${term}, or one before it, differs between member ${id} and another member`,
-          )
-      }
+  /** Appends a block to the checks' copy of a log, and compares it with the other logs (I5). */
+  private mirrorBlock(view: ServerView, block: Block): void {
+    const { id } = view.server
+    const { firstIndex, term } = block
+    const hashes = entryHashes(block)
+
+    for (let entry = 0; entry < hashes.length; entry++) {
+      const index = firstIndex + entry
+      const hash = hashes[entry]!
+      const link = view.mirror.append(term, hash)
+      const other = this.ports.committed.meet(index, term, hash, link)
+
+      if (other !== undefined)
+        this.ports.fail('I5', `entry ${index} of term ${term}, or one before it, differs between member ${id} and another member`)
     }
   }
 
@@ -90,6 +94,7 @@ export class ReplicationChecks {
   sent(view: ServerView, message: RaftMessage): void {
     if (message.type === 'InstallSnapshotRequest')
       view.sent.set(message.lastIndex, { term: message.lastTerm, size: message.size })
+
     const matchIndex = matchOf(view, message)
     if (matchIndex === undefined || view.hasLost) return
 
@@ -210,21 +215,28 @@ export class ReplicationChecks {
       this.ports.fail('I9', `the committed entries of member ${id} up to ${commitIndex} differ from those of other members`)
     }
 
-    if (core!.role === 'leader') {
-      if (mirror.term(commitIndex) !== core!.currentTerm) {
-        this.ports.fail(
-          'I8',
-          `leader ${id} of term ${core!.currentTerm} commits entry ${commitIndex} of term ${mirror.term(commitIndex)}`,
-        )
-      }
-      if (!this.isDurable(commitIndex))
-        this.ports.fail('I8', `member ${id} commits entry ${commitIndex}, which no majority of the disks holds`)
-    } else if (commitIndex > view.provenCommit && view.role !== 'leader') {
+    if (core!.role === 'leader') this.checkLeaderCommit(view, commitIndex)
+    else if (commitIndex > view.provenCommit && view.role !== 'leader') {
       this.ports.fail('I10', `member ${id} commits up to ${commitIndex}, but its requests have proven only ${view.provenCommit}`)
     }
 
     view.commitIndex = commitIndex
     view.provenCommit = Math.max(view.provenCommit, commitIndex)
+  }
+
+  /** Checks invariant I8: a leader commits only an entry of its own term that a majority of the disks holds. */
+  private checkLeaderCommit(view: ServerView, commitIndex: LogIndex): void {
+    const { id } = view.server
+    const { core, mirror } = view
+    if (mirror.term(commitIndex) !== core!.currentTerm) {
+      this.ports.fail(
+        'I8',
+        `leader ${id} of term ${core!.currentTerm} commits entry ${commitIndex} of term ${mirror.term(commitIndex)}`,
+      )
+    }
+
+    if (!this.isDurable(commitIndex))
+      this.ports.fail('I8', `member ${id} commits entry ${commitIndex}, which no majority of the disks holds`)
   }
 
   /**

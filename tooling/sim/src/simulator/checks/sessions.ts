@@ -22,7 +22,7 @@ export class SessionChecks {
   /** The sessions that each entry ended, by its index. */
   private readonly ends = new Map<LogIndex, readonly SessionId[]>()
   private readonly endedByOperator = new Set<SessionId>()
-  private through: LogIndex = 0
+  private trackedThrough: LogIndex = 0
 
   constructor(ports: CheckPorts) {
     this.ports = ports
@@ -38,13 +38,10 @@ export class SessionChecks {
     const { resumedAt } = view.server.process
 
     // Check only leaders: a follower just copies their decisions. Ask the core, because `view.role` is from before this event.
-    if (
-      view.core?.role !== 'leader'
-      || !view.isUpToDate
-      || decidesAlone(view.core)
-      || Math.max(0, ...view.heard.values()) >= resumedAt
-    )
-      return
+    if (view.core?.role !== 'leader' || !view.isUpToDate || decidesAlone(view.core)) return
+
+    const lastHeardAt = Math.max(0, ...view.heard.values())
+    if (lastHeardAt >= resumedAt) return
 
     for (const block of blocks) {
       for (const [index, record] of sessionRecords(block)) {
@@ -77,25 +74,25 @@ export class SessionChecks {
    * names.
    */
   applied(view: ServerView, block: Block, last: LogIndex): void {
-    if (last > this.through) {
+    if (last > this.trackedThrough) {
       if (block.kind === 'commands') this.trackRenewals(block, last)
       else {
         for (const [index, record] of sessionRecords(block))
-          if (index > this.through && index <= last) this.trackRecord(view, index, record)
+          if (index > this.trackedThrough && index <= last) this.trackRecord(view, index, record)
       }
-      this.through = last
+      this.trackedThrough = last
     }
-    for (let index = block.firstIndex; block.kind === 'session' && index <= last; index++) {
+
+    if (block.kind !== 'session') return
+    for (let index = block.firstIndex; index <= last; index++) {
       for (const session of this.ends.get(index) ?? []) this.checkSameEnd(view, session, index)
     }
   }
 
   /** Checks that every server ends the session at the same log entry, neither before nor after it. */
   private checkSameEnd(view: ServerView, session: SessionId, index: LogIndex): void {
-    const {
-      machine,
-      server: { id },
-    } = view
+    const { machine } = view
+    const { id } = view.server
     if (machine?.hasSession?.(session) === true)
       this.ports.fail('I39', `session ${session} ended at ${index}, but what belonged to it is still there`)
     if (machine?.endOf === undefined) return
@@ -158,7 +155,7 @@ export class SessionChecks {
     const view = new DataView(body.buffer, body.byteOffset, body.length)
     let at = 0
     for (let index = firstIndex; index <= last; index++) {
-      if (index > this.through) this.renew(recordSession(view, at), index)
+      if (index > this.trackedThrough) this.renew(recordSession(view, at), index)
       at = recordEnd(view, at)
     }
   }

@@ -48,6 +48,10 @@ const shortest: Readonly<Partial<Record<FaultClass, number>>> = {
 }
 
 const usualLongest = 4_000
+const usualShortest = 20
+
+/** No fault begins in the last milliseconds of the phase with faults. */
+const endMarginMillis = 1_000
 
 /**
  * Draws the faults of a run, in the order of their times. Each class has its own random numbers: removing one does not change the
@@ -68,16 +72,20 @@ export function drawPlan(options: RunOptions): PlannedFault[] {
 
 function drawAtRandom({ seed, profile, faultMillis, faultFreeMillis, faults, rates }: RunOptions): PlannedFault[] {
   const plan: PlannedFault[] = []
+  const spanMillis = Math.max(1, faultMillis - faultFreeMillis - endMarginMillis)
+
   for (const fault of faults) {
     const random = SeededRandom.of(seed, 'plan', profile, fault)
-    const count = Math.max(1, Math.round(((rates[fault] ?? 1) * faultMillis) / 60_000))
+    const perMinute = rates[fault] ?? 1
+    const count = Math.max(1, Math.round((perMinute * faultMillis) / 60_000))
+
     for (let at = 0; at < count; at++) {
       plan.push({
-        at: faultFreeMillis + random.integer(Math.max(1, faultMillis - faultFreeMillis - 1_000)),
+        at: faultFreeMillis + random.integer(spanMillis),
         fault,
         target: random.integer(1_000),
         strength: random.integer(1_000),
-        duration: random.logBetween(shortest[fault] ?? 20, longest[fault] ?? usualLongest),
+        duration: random.logBetween(shortest[fault] ?? usualShortest, longest[fault] ?? usualLongest),
       })
     }
   }

@@ -10,6 +10,26 @@ import { StagedFaults } from './staged-faults.ts'
 
 const { readLatency, syncLatency } = simDiskDefaults
 const usualPace = { readLatency, syncLatency }
+const usualTurnMicros = 20
+
+/** The fault classes that each disk counts itself. */
+const diskFaults = [
+  'readError',
+  'writeError',
+  'shortWrite',
+  'syncError',
+  'bitRot',
+  'misdirectedWrite',
+  'lostFile',
+  'resurrectedFile',
+  'staleDisk',
+  'wipedDisk',
+  'noSpace',
+] as const
+
+/** A wall clock jumps by up to an hour: back below the middle strength, and forward above it. */
+const middleStrength = 500
+const jumpMillisPerStrength = 7_200
 
 /** Executes the faults of a plan and counts those that really happened. */
 export class Nemesis {
@@ -25,10 +45,10 @@ export class Nemesis {
     this.random = SeededRandom.of(world.seed, 'nemesis')
 
     const leader = (): SimServer | undefined => this.leader()
-    const windows = (this.windows = new FaultWindows(world.scheduler))
-    const network = (this.network = new NetworkFaults(world, windows, this.random, leader))
+    this.windows = new FaultWindows(world.scheduler)
+    this.network = new NetworkFaults(world, this.windows, this.random, leader)
     this.corruption = new PermanentCorruption(world)
-    this.staged = new StagedFaults(world, windows, network, leader)
+    this.staged = new StagedFaults(world, this.windows, this.network, leader)
   }
 
   /** How often each fault class happened, except those that the network and the disks count themselves. */
@@ -95,24 +115,8 @@ export class Nemesis {
     add('corruptChunk', chunksCorrupted)
     add('stuckWindow', stuckWindows)
 
-    for (const {
-      disk: { faultCounts },
-    } of servers) {
-      for (const fault of [
-        'readError',
-        'writeError',
-        'shortWrite',
-        'syncError',
-        'bitRot',
-        'misdirectedWrite',
-        'lostFile',
-        'resurrectedFile',
-        'staleDisk',
-        'wipedDisk',
-      ] as const) {
-        add(fault, faultCounts[fault])
-      }
-      add('noSpace', faultCounts.noSpace)
+    for (const { disk } of servers) {
+      for (const fault of diskFaults) add(fault, disk.faultCounts[fault])
     }
 
     return totals
@@ -151,16 +155,11 @@ export class Nemesis {
         // No clock jumps during a restore: its start index comes from the wall clock, and only exceeds the old indexes if that is
         // right.
         if (server.restore !== undefined && !world.isBootstrapped()) return
-        this.machine(target).clock.jump((strength - 500) * 7_200)
+        this.machine(target).clock.jump((strength - middleStrength) * jumpMillisPerStrength)
         return this.windows.count(fault)
       }
-      case 'clientKill': {
-        if (!client.process.isUp) return
-
-        client.kill()
-        world.reviveClient(client, duration)
-        return this.windows.count(fault)
-      }
+      case 'clientKill':
+        return this.killClient(client, duration)
       case 'clientPause':
         return this.pauseClients(client, strength, duration)
       case 'slowDisk':
@@ -175,21 +174,9 @@ export class Nemesis {
       case 'syncError':
         return this.raiseErrorRate(server, fault, strength, duration)
       case 'noSpace':
-        return this.windows.lasting(
-          `${fault}/${server.id}`,
-          duration,
-          () => server.disk.change({ capacity: server.disk.usedBytes + (strength % 64) }),
-          () => server.disk.change({ capacity: Infinity }),
-        )
-      case 'misdirectedWrite': {
-        const { id, disk } = this.corruption.victim(server)
-        return this.windows.lasting(
-          `${fault}/${id}`,
-          duration,
-          () => disk.change({ misdirectedWrite: 1_000_000 }),
-          () => disk.change({ misdirectedWrite: 0 }),
-        )
-      }
+        return this.fillDisk(server, strength, duration)
+      case 'misdirectedWrite':
+        return this.misdirectWrites(this.corruption.victim(server), duration)
       case 'lostFile':
       case 'resurrectedFile':
         return this.corruption.loseAtPowerCut(this.corruption.victim(server), fault, duration)
@@ -274,6 +261,14 @@ export class Nemesis {
     this.windows.count(how === 'kill' ? 'killAll' : 'powerCutAll')
   }
 
+  private killClient(client: SimClient, duration: number): void {
+    if (!client.process.isUp) return
+
+    client.kill()
+    this.world.reviveClient(client, duration)
+    this.windows.count('clientKill')
+  }
+
   private cutPower(server: SimServer, duration: number): void {
     if (!server.process.isUp) return
 
@@ -294,10 +289,10 @@ export class Nemesis {
       `slowTurns/${process.name}`,
       duration,
       () => {
-        process.turnMicros = 20 + strength * 10
+        process.turnMicros = usualTurnMicros + strength * 10
       },
       () => {
-        process.turnMicros = 20
+        process.turnMicros = usualTurnMicros
       },
     )
   }
@@ -348,15 +343,42 @@ export class Nemesis {
    * session.
    */
   private pauseClients(client: SimClient, strength: number, duration: number): void {
-    const { clients, sessionTimeout } = this.world
-    if (strength % 2 === 1) client.process.pauseFor(duration * 1_000)
-    else {
-      const paused = strength % 4 === 0 ? clients : [client]
-      for (const { process } of paused)
-        process.pauseFor(((sessionTimeout * 2) / 3 + this.random.integer(Math.round(sessionTimeout / 3) + 300)) * 1_000)
-    }
+    const isNearTimeout = strength % 2 === 0
+    const hitsAll = strength % 4 === 0
+    const paused = hitsAll ? this.world.clients : [client]
 
+    for (const { process } of paused) {
+      const millis = isNearTimeout ? this.drawNearSessionTimeout() : duration
+      process.pauseFor(millis * 1_000)
+    }
     this.windows.count('clientPause')
+  }
+
+  /** Milliseconds from two thirds of the session timeout to a little more than all of it. */
+  private drawNearSessionTimeout(): number {
+    const { sessionTimeout } = this.world
+    const maxExcess = 300
+    const shortest = (sessionTimeout * 2) / 3
+    return shortest + this.random.integer(Math.round(sessionTimeout / 3) + maxExcess)
+  }
+
+  private fillDisk(server: SimServer, strength: number, duration: number): void {
+    const freeBytes = strength % 64
+    this.windows.lasting(
+      `noSpace/${server.id}`,
+      duration,
+      () => server.disk.change({ capacity: server.disk.usedBytes + freeBytes }),
+      () => server.disk.change({ capacity: Infinity }),
+    )
+  }
+
+  private misdirectWrites({ id, disk }: SimServer, duration: number): void {
+    this.windows.lasting(
+      `misdirectedWrite/${id}`,
+      duration,
+      () => disk.change({ misdirectedWrite: 1_000_000 }),
+      () => disk.change({ misdirectedWrite: 0 }),
+    )
   }
 
   private slowDisk({ id, disk }: SimServer, strength: number, duration: number): void {
@@ -380,12 +402,14 @@ export class Nemesis {
   /** Chooses the server for a fault. Half of the faults hit the leader, if there is one. */
   private serverFor(target: number, strength: number): SimServer {
     const { servers } = this.world
-    return (strength % 4 < 2 ? this.leader() : undefined) ?? servers[target % servers.length]!
+    const anyServer = servers[target % servers.length]!
+    const aimsAtLeader = strength % 4 < 2
+    return aimsAtLeader ? (this.leader() ?? anyServer) : anyServer
   }
 }
 
 function calm(process: SimServer['process']): void {
   process.resume()
-  process.turnMicros = 20
+  process.turnMicros = usualTurnMicros
   process.clock.setRate(1)
 }

@@ -63,24 +63,20 @@ export class NetworkFaults {
   }
 
   chaos(rates: Partial<ChaosRates>, duration: number): void {
-    const { chaos } = this.world.network
-    const off = Object.fromEntries(Object.keys(rates).map((rate) => [rate, 0]))
-    this.windows.lasting(
-      Object.keys(rates).join(),
-      duration,
-      () => Object.assign(chaos, rates),
-      () => Object.assign(chaos, off),
-    )
+    this.raiseRates(this.world.network.chaos, rates, duration)
   }
 
   stream(rates: Readonly<Record<string, number>>, duration: number): void {
-    const { streamFaults } = this.world.network
+    this.raiseRates(this.world.network.streamFaults, rates, duration)
+  }
+
+  private raiseRates(settings: object, rates: object, duration: number): void {
     const off = Object.fromEntries(Object.keys(rates).map((rate) => [rate, 0]))
     this.windows.lasting(
       Object.keys(rates).join(),
       duration,
-      () => Object.assign(streamFaults, rates),
-      () => Object.assign(streamFaults, off),
+      () => Object.assign(settings, rates),
+      () => Object.assign(settings, off),
     )
   }
 
@@ -91,7 +87,8 @@ export class NetworkFaults {
   partition(server: SimServer, strength: number, duration: number): void {
     const kinds: readonly Partition[] = Object.values(partitions)
     const leader = this.leader()
-    if (leader !== undefined && strength % 2 === 0) return this.partitionLeader(leader.process.name, strength, duration)
+    const aimsAtLeader = strength % 2 === 0
+    if (leader !== undefined && aimsAtLeader) return this.partitionLeader(leader.process.name, strength, duration)
 
     const links = kinds[strength % kinds.length]!(this.hosts, this.random)
     this.cutLinks('partition', links.length > 0 ? links : this.linksOf(server.process.name), duration)
@@ -104,7 +101,8 @@ export class NetworkFaults {
   private partitionLeader(name: string, strength: number, duration: number): void {
     const { network, scheduler } = this.world
     const cut = (): void => this.cutLinks('partition', this.linksOf(name), duration)
-    if (strength % 4 === 0) return cut()
+    const keepsConnections = strength % 4 === 0
+    if (keepsConnections) return cut()
 
     for (const host of this.hosts) if (host !== name) network.breakConnections(name, host, 'reset')
     scheduler.at(scheduler.now + 1_000, 'timer', undefined, () => {
@@ -140,7 +138,7 @@ export class NetworkFaults {
     const { scheduler } = this.world
     const links = this.linksOf(name)
     let isCut = false
-    const turn = (): void => {
+    const toggle = (): void => {
       isCut = !isCut
       for (const link of links)
         if (isCut) this.cut(link)
@@ -149,12 +147,12 @@ export class NetworkFaults {
 
     for (let at = 0; at < duration; at += 20 + this.random.integer(180)) {
       scheduler.at(scheduler.now + at * 1_000, 'timer', undefined, () => {
-        if (!this.windows.isOver) turn()
+        if (!this.windows.isOver) toggle()
       })
     }
 
     this.windows.later(duration, () => {
-      if (isCut) turn()
+      if (isCut) toggle()
     })
     this.windows.count('flapping')
   }
@@ -174,20 +172,13 @@ export class NetworkFaults {
   }
 
   cutClient(client: SimClient, server: SimServer, strength: number, duration: number): void {
-    const names = strength % 2 === 0 ? this.hosts : [server.process.name]
+    const isFromAllServers = strength % 2 === 0
+    const isOneWay = strength % 3 === 0
+
     const { name } = client.process
-    this.cutLinks(
-      'clientCut',
-      names.flatMap((host) =>
-        strength % 3 === 0
-          ? [{ from: name, to: host }]
-          : [
-              { from: name, to: host },
-              { from: host, to: name },
-            ],
-      ),
-      duration,
-    )
+    const hosts = isFromAllServers ? this.hosts : [server.process.name]
+    const links = hosts.flatMap((host) => (isOneWay ? [{ from: name, to: host }] : bothWays(name, host)))
+    this.cutLinks('clientCut', links, duration)
   }
 
   clog(target: number, duration: number): void {
@@ -216,20 +207,22 @@ export class NetworkFaults {
     const names = [...this.hosts, ...this.world.clients.map(({ process }) => process.name)]
     const one = names[target % names.length]!
     const other = this.hosts[strength % this.hosts.length]!
-    if (one !== other && this.world.network.breakConnections(one, other, fault === 'reset' ? 'reset' : 'silent') > 0)
-      this.windows.count(fault)
+    if (one === other) return
+
+    const broken = this.world.network.breakConnections(one, other, fault === 'reset' ? 'reset' : 'silent')
+    if (broken > 0) this.windows.count(fault)
   }
 
   private allLinks(): readonly DirectedLink[] {
     const { clients } = this.world
-    return [
-      ...everyLink(this.hosts),
-      ...clients.flatMap(({ process: { name } }) =>
-        this.hosts.flatMap((host) => [
-          { from: name, to: host },
-          { from: host, to: name },
-        ]),
-      ),
-    ]
+    const clientLinks = clients.flatMap(({ process }) => this.hosts.flatMap((host) => bothWays(process.name, host)))
+    return [...everyLink(this.hosts), ...clientLinks]
   }
+}
+
+export function bothWays(one: string, other: string): DirectedLink[] {
+  return [
+    { from: one, to: other },
+    { from: other, to: one },
+  ]
 }

@@ -8,6 +8,10 @@ import { backupFile } from './restores.ts'
 
 type OperatedWorld = Pick<NemesisWorld, 'servers' | 'clients' | 'promoting'>
 
+/** The more often a change is listed, the likelier it is. */
+const memberChanges = ['remove', 'remove', 'demote', 'promote', 'promote'] as const
+const changeOptions = { timeout: 5_000 }
+
 /** An operator who uses the cluster's administrative operations at random times. Failures of these operations are ignored. */
 export class Operator {
   private readonly world: OperatedWorld
@@ -37,8 +41,11 @@ export class Operator {
   endSession({ target, strength }: PlannedFault): void {
     const { servers, clients } = this.world
     const raftClient = clients[target % Math.max(1, clients.length)]?.client
-    const known = raftClient === undefined || strength % 5 === 0 ? undefined : raftClient.session.id
-    for (let at = 0; at < (strength % 3 === 0 ? 2 : 1); at++) {
+    const endsLatest = strength % 5 === 0
+    const known = endsLatest ? undefined : raftClient?.session.id
+    const serversAsked = strength % 3 === 0 ? 2 : 1
+
+    for (let at = 0; at < serversAsked; at++) {
       this.runAt(servers[(target + strength + at) % servers.length]!, async (cluster) => {
         const session = known ?? (await latestSession(cluster))
         if (session !== undefined && (await cluster.endSession(session))) this.windows.count('endSession')
@@ -50,15 +57,11 @@ export class Operator {
   changeMembers({ target, strength }: PlannedFault): void {
     const { servers } = this.world
     const { id } = servers[target % servers.length]!
-    this.runAt(servers[strength % servers.length]!, async (cluster) => {
-      const timeout = { timeout: 5_000 }
-      if (strength % 5 < 2) await cluster.remove(id, timeout)
-      else if (strength % 5 === 2) await cluster.demote(id, timeout)
-      else {
-        this.world.promoting(id)
-        await cluster.promote(id, timeout)
-      }
+    const change = memberChanges[strength % memberChanges.length]!
 
+    this.runAt(servers[strength % servers.length]!, async (cluster) => {
+      if (change === 'promote') this.world.promoting(id)
+      await cluster[change](id, changeOptions)
       this.windows.count('memberChange')
     })
   }
@@ -66,7 +69,7 @@ export class Operator {
   /** Demotes a member to a learner, through the leader. */
   demote(id: MemberId): void {
     const leader = this.leader()
-    if (leader !== undefined) this.runAt(leader, (cluster) => cluster.demote(id, { timeout: 5_000 }))
+    if (leader !== undefined) this.runAt(leader, (cluster) => cluster.demote(id, changeOptions))
   }
 
   /** Makes a backup on the disk of any server. */
@@ -80,6 +83,7 @@ export class Operator {
   private runAtLeader(fault: FaultClass, act: (cluster: Cluster) => Promise<unknown>): void {
     const leader = this.leader()
     if (leader === undefined) return
+
     this.runAt(leader, (cluster) => {
       if (leader.server?.state !== 'leader') return Promise.resolve()
       this.windows.count(fault)
@@ -89,6 +93,7 @@ export class Operator {
 
   private runAt(server: SimServer, act: (cluster: Cluster) => Promise<unknown>): void {
     if (!server.process.isUp) return
+
     server.process.after(0, 'timer', () => {
       if (server.server !== undefined) act(server.server.cluster).catch(() => undefined)
     })

@@ -2,6 +2,12 @@ import { type DiskSnapshot, SeededRandom, metaSlotBytes, metaSlots } from '../..
 import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
 
+/** How many places are tried until one is found that may rot. */
+const maxRotAttempts = 20
+
+/** How many earlier states of each disk are kept. */
+const keptSnapshots = 4
+
 /** Permanently corrupts the disks of servers, within the limits that `FaultAtlas` sets. The disks count these faults. */
 export class PermanentCorruption {
   private readonly world: NemesisWorld
@@ -25,7 +31,7 @@ export class PermanentCorruption {
     const paths = disk.durablePaths()
     if (paths.length === 0) return
 
-    for (let attempt = 0; attempt < 20; attempt++) {
+    for (let attempt = 0; attempt < maxRotAttempts; attempt++) {
       const path = this.random.pick(paths)
       const bytes = disk.durableFile(path)
       if (bytes === undefined || bytes.length === 0) continue
@@ -45,12 +51,14 @@ export class PermanentCorruption {
     const server = servers
       .map((_, at) => servers[(target + at) % servers.length]!)
       .find((candidate) => (this.snapshots.get(candidate)?.length ?? 0) > 0 && this.world.mayLoseWrites(candidate))
-    for (const each of servers) this.snapshots.set(each, [...(this.snapshots.get(each) ?? []), each.disk.snapshot()].slice(-4))
+    for (const each of servers) this.takeSnapshot(each)
     if (server === undefined) return
 
     const taken = this.snapshots.get(server)!
+    const earlier = taken.slice(0, Math.max(1, taken.length - 1))
+
     this.world.end(server, 'power')
-    server.disk.restore(this.random.pick(taken.slice(0, Math.max(1, taken.length - 1))))
+    server.disk.restore(this.random.pick(earlier))
     this.world.hasLostWrites(server)
     this.world.revive(server, duration)
   }
@@ -70,6 +78,11 @@ export class PermanentCorruption {
     else disk.powerLoss()
     disk.change({ [fault]: 0 })
     this.world.revive(server, duration)
+  }
+
+  private takeSnapshot(server: SimServer): void {
+    const taken = [...(this.snapshots.get(server) ?? []), server.disk.snapshot()]
+    this.snapshots.set(server, taken.slice(-keptSnapshots))
   }
 
   private placeIn(bytes: Uint8Array): { offset: number; length: number } {

@@ -56,7 +56,10 @@ export class SnapshotFaults {
     if (server === undefined || this.world.servers.length < 3 || !this.world.isBootstrapped()) return
 
     const { name } = server.process
-    if (strength % 3 > 0) {
+    const isPartition = strength % 3 > 0
+    const isKill = strength % 2 === 0
+
+    if (isPartition) {
       const others = this.world.servers.filter((other) => other !== server).map(({ process }) => process.name)
       const links = others.flatMap((other) => [
         { from: name, to: other },
@@ -64,7 +67,7 @@ export class SnapshotFaults {
       ])
       this.network.cutLinks('laggard', links, duration)
     } else if (server.process.isUp) {
-      this.world.end(server, strength % 2 === 0 ? 'kill' : 'power')
+      this.world.end(server, isKill ? 'kill' : 'power')
       this.world.revive(server, duration)
       this.windows.count('laggard')
     }
@@ -76,8 +79,11 @@ export class SnapshotFaults {
    */
   armCrash({ strength, duration }: PlannedFault): void {
     const until = this.world.scheduler.now + 1_000 * armedMillis
-    this.crashes.set(steps[strength % steps.length]!, { until, duration })
-    if (this.world.hasSlowInstalls && strength % 3 > 0) this.crashes.set('install', { until, duration })
+    const step = steps[strength % steps.length]!
+    const alsoAtInstall = this.world.hasSlowInstalls && strength % 3 > 0
+
+    this.crashes.set(step, { until, duration })
+    if (alsoAtInstall) this.crashes.set('install', { until, duration })
     this.watchAll()
   }
 
@@ -89,6 +95,7 @@ export class SnapshotFaults {
 
   private watchAll(): void {
     if (this.isWatching) return
+
     this.isWatching = true
     for (const server of this.world.servers) this.watch(server)
   }
@@ -96,6 +103,7 @@ export class SnapshotFaults {
   private watch(server: SimServer): void {
     const { hooks } = server.disk
     const { onDurable, onRemoved, onRenamed, onWritten } = hooks
+
     hooks.onWritten = (path, position, bytes, ticket) => {
       onWritten?.(path, position, bytes, ticket)
       if (path.startsWith(folder)) this.handleSnapshotStep(server, path.endsWith('.part') ? 'receive' : 'write')
@@ -105,6 +113,7 @@ export class SnapshotFaults {
       onDurable?.(path, ticket)
       if (path.startsWith(folder) && path.endsWith('.part')) this.corruptUnverified(server, path)
     }
+
     hooks.onRenamed = (from, to) => {
       onRenamed?.(from, to)
       if (to.startsWith(folder)) this.handleSnapshotStep(server, 'publish')
@@ -118,7 +127,12 @@ export class SnapshotFaults {
   }
 
   private corruptUnverified(server: SimServer, path: string): void {
-    if (this.world.scheduler.now > this.corruptsUntil || this.windows.isOver || ++this.received % 3 === 0) return
+    if (this.world.scheduler.now > this.corruptsUntil || this.windows.isOver) return
+
+    this.received += 1
+    const isSpared = this.received % 3 === 0
+    if (isSpared) return
+
     server.disk.corruptUnverified(path)
     this.windows.count('corruptSnapshot')
   }
@@ -133,7 +147,10 @@ export class SnapshotFaults {
     if (crash === undefined || scheduler.now > crash.until || this.windows.isOver) return
 
     this.crashes.delete(step)
-    const victim = (step === 'receive' || step === 'install') && this.random.chance(1, 2) ? (this.leader() ?? server) : server
+
+    const hasSender = step === 'receive' || step === 'install'
+    const hitsSender = hasSender && this.random.chance(1, 2)
+    const victim = hitsSender ? (this.leader() ?? server) : server
     const { life } = victim.process
 
     const wait = step === 'install' ? this.random.between(1, maxInstallWait) : this.random.logBetween(1, maxWait)

@@ -6,7 +6,7 @@ import type { FaultWindows } from './fault-windows.ts'
 import { FullDisks } from './full-disks.ts'
 import { LateReads } from './late-reads.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
-import type { NetworkFaults } from './network-faults.ts'
+import { bothWays, type NetworkFaults } from './network-faults.ts'
 import { Operator } from './operator.ts'
 import { RollingUpdate } from './rolling-update.ts'
 import { SnapshotFaults } from './snapshot-faults.ts'
@@ -57,14 +57,11 @@ export class StagedFaults {
     const { duration, strength } = planned
     switch (fault) {
       case 'deposedLeader':
-        return this.cutLeader(fault, duration, true)
+        return this.cutLeader(fault, duration, { isReset: true })
       case 'mutedLeader':
-        return this.cutLeader(fault, duration, false)
-      case 'hungLeader': {
-        const { scheduler } = this.world
-        this.leader()?.disk.hangUntil(scheduler.now + (duration + this.random.integer(duration)) * 1_000)
-        return this.cutLeader(fault, duration, true)
-      }
+        return this.cutLeader(fault, duration, { isReset: false })
+      case 'hungLeader':
+        return this.hangLeader(fault, duration)
       case 'slowHandover':
         return this.replaceLeader(fault, duration)
       case 'lateAnswers':
@@ -115,25 +112,25 @@ export class StagedFaults {
    * others then elect a leader immediately, while the old one still believes that it leads. The entries that it appends must be
    * removed later.
    */
-  private cutLeader(fault: FaultClass, duration: number, isReset: boolean): void {
+  private cutLeader(fault: FaultClass, duration: number, { isReset }: { readonly isReset: boolean }): void {
     const leader = this.leader()
     if (leader === undefined) return
 
     const { name } = leader.process
     const others = this.others(leader)
-    const cut = (): void =>
-      this.network.cutLinks(
-        fault,
-        others.flatMap((other) => [
-          { from: name, to: other },
-          { from: other, to: name },
-        ]),
-        duration,
-      )
+    const links = others.flatMap((other) => bothWays(name, other))
+    const cut = (): void => this.network.cutLinks(fault, links, duration)
     if (!isReset) return cut()
 
     for (const other of others) this.world.network.breakConnections(name, other, 'reset')
     this.windows.later(1, cut)
+  }
+
+  /** Cuts a leader off while its disk hangs, which lasts up to twice as long. */
+  private hangLeader(fault: FaultClass, duration: number): void {
+    const { scheduler } = this.world
+    this.leader()?.disk.hangUntil(scheduler.now + (duration + this.random.integer(duration)) * 1_000)
+    this.cutLeader(fault, duration, { isReset: true })
   }
 
   /**
@@ -148,7 +145,7 @@ export class StagedFaults {
     for (const server of servers) server.process.clock.setRate(server === leader ? slowest : fastest)
 
     const drift = ++this.lastDrift
-    this.windows.later(duration, () => this.cutLeader(fault, 2 * duration, false))
+    this.windows.later(duration, () => this.cutLeader(fault, 2 * duration, { isReset: false }))
     this.windows.later(3 * duration, () => {
       if (drift !== this.lastDrift) return
       for (const { process } of servers) process.clock.setRate(1)
@@ -163,10 +160,8 @@ export class StagedFaults {
     const leader = this.leader()
     if (leader === undefined) return
 
-    const {
-      disk,
-      process: { name },
-    } = leader
+    const { disk } = leader
+    const { name } = leader.process
 
     const others = this.others(leader)
     const other = others[target % Math.max(1, others.length)]
@@ -181,8 +176,14 @@ export class StagedFaults {
    */
   private transferLeadership(fault: FaultClass, { strength, target, duration }: PlannedFault): void {
     const { servers } = this.world
-    this.operator.transferLeadership(strength % 2 === 0 ? undefined : servers[target % servers.length]!.id)
-    if (strength % 3 === 0) this.windows.later(0.5 + this.random.integer(40) / 10, () => this.cutLeader(fault, duration, false))
+    const letsClusterChoose = strength % 2 === 0
+    this.operator.transferLeadership(letsClusterChoose ? undefined : servers[target % servers.length]!.id)
+
+    const cutsLeader = strength % 3 === 0
+    if (!cutsLeader) return
+
+    const delayMillis = 0.5 + this.random.integer(40) / 10
+    this.windows.later(delayMillis, () => this.cutLeader(fault, duration, { isReset: false }))
   }
 
   /**
@@ -191,24 +192,26 @@ export class StagedFaults {
    */
   private replaceLeader(fault: FaultClass, duration: number): void {
     const { scheduler, servers } = this.world
-    const before = this.leader()
-    if (before === undefined) return
+    const oldLeader = this.leader()
+    if (oldLeader === undefined) return
 
-    const { name } = before.process
-    const others = this.others(before)
+    const { name } = oldLeader.process
+    const others = this.others(oldLeader)
     for (const to of others) this.delay(name, to, commitDelayMillis)
 
-    const look = (until: number): void => {
+    const hangDisksOnceReplaced = (until: number): void => {
       if (scheduler.now > until) return
-      if (servers.every((server) => server === before || server.server?.state !== 'leader'))
-        this.windows.later(pollMillis, () => look(until))
-      else for (const { disk } of servers) disk.hangUntil(scheduler.now + duration * 1_000)
+
+      const hasSuccessor = servers.some((server) => server !== oldLeader && server.server?.state === 'leader')
+      if (!hasSuccessor) return this.windows.later(pollMillis, () => hangDisksOnceReplaced(until))
+
+      for (const { disk } of servers) disk.hangUntil(scheduler.now + duration * 1_000)
     }
 
     this.windows.later(4 * commitDelayMillis, () => {
-      this.cutLeader(fault, 2 * duration, true)
+      this.cutLeader(fault, 2 * duration, { isReset: true })
       for (const to of others) this.delay(name, to, 0)
-      look(scheduler.now + duration * 1_000)
+      hangDisksOnceReplaced(scheduler.now + duration * 1_000)
     })
   }
 
@@ -226,16 +229,12 @@ export class StagedFaults {
       for (const from of others) this.delay(from, name, millis)
     }
 
-    const most = duration * delayPerMilli
     for (let millis = 0; millis < duration; millis += delayStep) this.windows.later(millis, () => delay(millis * delayPerMilli))
-    this.windows.later(duration, () =>
-      this.network.cutLinks(
-        fault,
-        others.map((to) => ({ from: name, to })),
-        most,
-      ),
-    )
-    this.windows.later(duration + most, () => delay(0))
+
+    const maxDelay = duration * delayPerMilli
+    const outgoing = others.map((to) => ({ from: name, to }))
+    this.windows.later(duration, () => this.network.cutLinks(fault, outgoing, maxDelay))
+    this.windows.later(duration + maxDelay, () => delay(0))
   }
 
   private others(than: SimServer): readonly string[] {
@@ -263,19 +262,19 @@ export class StagedFaults {
     const { onRenamed, onWritten } = hooks
     hooks.onRenamed = (from, to) => {
       onRenamed?.(from, to)
-      if (replacement.test(to)) this.step(server, 'crashAtTruncation')
+      if (replacement.test(to)) this.triggerCrash(server, 'crashAtTruncation')
     }
     hooks.onWritten = (path, position, bytes, ticket) => {
       onWritten?.(path, position, bytes, ticket)
-      if (path === metaPath) this.step(server, 'crashAtVote')
+      if (path === metaPath) this.triggerCrash(server, 'crashAtVote')
     }
   }
 
   /** Called at a disk write that can trigger a planned crash. The crash follows shortly, half of the time as a power cut. */
-  private step(server: SimServer, crash: CrashPoint): void {
-    const set = this.crashes.get(crash)
+  private triggerCrash(server: SimServer, crash: CrashPoint): void {
+    const armed = this.crashes.get(crash)
     const { scheduler } = this.world
-    if (set === undefined || scheduler.now > set.until || this.windows.isOver) return
+    if (armed === undefined || scheduler.now > armed.until || this.windows.isOver) return
 
     this.crashes.delete(crash)
     const { life } = server.process
@@ -283,7 +282,7 @@ export class StagedFaults {
       if (this.windows.isOver || !server.process.isUp || server.process.life !== life) return
 
       this.world.end(server, this.random.chance(1, 2) ? 'kill' : 'power')
-      this.world.revive(server, set.duration)
+      this.world.revive(server, armed.duration)
       this.windows.count(crash)
     })
   }
