@@ -8,6 +8,8 @@ export interface Index {
   readonly hashes: ReadonlyMap<string, string>
   /** How many files the jobs have counted. */
   readonly count: number
+  /** How often the count and the hashes disagreed during the run. A crash at such a moment would have left a wrong count. */
+  readonly partialWrites?: number
 }
 
 export interface Verdict {
@@ -22,7 +24,9 @@ export interface Verdict {
  * Reads the files again and compares them with the index. It shares no code with the application that it checks.
  * @param startedAt when the indexing began. A file that was modified later may rightly have another hash.
  */
-export async function checkIndex({ hashes, count }: Index, files: readonly string[], startedAt: number): Promise<Verdict> {
+export async function checkIndex(index: Index, files: readonly string[], startedAt: number): Promise<Verdict> {
+  const { hashes, count, partialWrites = 0 } = index
+
   const lost: string[] = []
   for (const file of files) {
     // An unreadable file is a failed job, and not a lost one.
@@ -37,7 +41,7 @@ export async function checkIndex({ hashes, count }: Index, files: readonly strin
     lost,
     countedTwice: Math.max(0, count - hashes.size),
     notCounted: Math.max(0, hashes.size - count),
-    isCorrect: lost.length === 0 && count === hashes.size,
+    isCorrect: lost.length === 0 && count === hashes.size && partialWrites === 0,
   }
 }
 

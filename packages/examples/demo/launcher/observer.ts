@@ -10,18 +10,21 @@ import {
 import { AdminClient } from '@copycat/client'
 import type { Index } from './check.ts'
 
-type FileQueue = DistributedJobQueue<string, void>
+interface Resources {
+  readonly files: DistributedJobQueue<string, void>
+  readonly hashes: DistributedMap<string, string>
+  readonly indexed: DistributedAtomicLong
+}
 
 /** Watches the application from outside, as a client of its cluster. */
 export class Observer {
   readonly admin: AdminClient
-  private readonly client: CopycatClient
-  private readonly files: FileQueue
+  private readonly resources: Resources
+  private partialWrites = 0
 
-  private constructor(admin: AdminClient, client: CopycatClient, files: FileQueue) {
+  private constructor(admin: AdminClient, resources: Resources) {
     this.admin = admin
-    this.client = client
-    this.files = files
+    this.resources = resources
   }
 
   static async connect(members: readonly string[]): Promise<Observer> {
@@ -31,26 +34,37 @@ export class Observer {
 
     const client = await CopycatClient.open({ members, transport, logger: {} })
     const files = await client.create('/files', DistributedJobQueue<string, void>)
+    const hashes = await client.create('/hashes', DistributedMap<string, string>)
+    const indexed = await client.create('/indexed', DistributedAtomicLong)
 
     // Completed jobs are kept, because they show afterwards which ones were taken over.
     await files.configure({ retention: { completed: { count: Infinity } } })
-    return new Observer(admin, client, files)
+    return new Observer(admin, { files, hashes, indexed })
   }
 
   async countJobs(): Promise<{ finished: number; unfinished: number }> {
-    const { completed, failed, waiting, delayed, retrying, active } = await this.files.counts()
+    const { completed, failed, waiting, delayed, retrying, active } = await this.resources.files.counts()
     return { finished: completed + failed, unfinished: waiting + delayed + retrying + active }
   }
 
   async listJobs(state: 'completed' | 'failed'): Promise<JobInfo<string, void>[]> {
-    return collect(this.files.jobs(state))
+    return collect(this.resources.files.jobs(state))
+  }
+
+  /** If each job stores and counts in one step, the count always lies between an earlier and a later size of the index. */
+  async lookForPartialWrites(): Promise<void> {
+    const { hashes, indexed } = this.resources
+    const sizeBefore = await hashes.size()
+    const count = await indexed.get()
+    const sizeAfter = await hashes.size()
+
+    if (count < sizeBefore || count > sizeAfter) this.partialWrites += 1
   }
 
   async readIndex(): Promise<Index> {
-    const hashes = await this.client.create('/hashes', DistributedMap<string, string>)
-    const indexed = await this.client.create('/indexed', DistributedAtomicLong)
+    const { hashes, indexed } = this.resources
 
-    return { hashes: new Map(await collect(hashes)), count: Number(await indexed.get()) }
+    return { hashes: new Map(await collect(hashes)), count: Number(await indexed.get()), partialWrites: this.partialWrites }
   }
 }
 

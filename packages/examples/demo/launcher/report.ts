@@ -40,6 +40,7 @@ export function formatSummary(summary: Summary): string {
     lost: verdict.lost.length,
     'counted twice': verdict.countedTwice,
     ...(verdict.notCounted > 0 && { 'not counted': verdict.notCounted }),
+    ...(index.partialWrites !== 0 && { 'partial writes seen': index.partialWrites }),
     'jobs taken over': takenOver > 0 ? takenOver : '0 (the leader was running none when it was killed)',
     'time without a leader': `${Math.round(leaderlessMillis)} ms`,
   }
@@ -52,7 +53,7 @@ export function formatSummary(summary: Summary): string {
     '',
     ...Object.entries(figures).map(([name, figure]) => `${name.padEnd(23)}${figure}`),
     '',
-    verdict.isCorrect ? 'PASSED: the index matches the files.' : 'FAILED: the index or its count does not match the files.',
+    verdict.isCorrect ? 'PASSED: the index matches the files.' : 'FAILED: not every file was stored and counted in one step.',
   ].join('\n')
 }
 

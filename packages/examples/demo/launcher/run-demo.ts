@@ -116,8 +116,9 @@ async function watchJobs({ instances, observer, files }: Run, count: number): Pr
     const { finished, unfinished } = await observer.countJobs()
     if (finished >= count || (areAllAdded && unfinished === 0)) return
 
+    await observer.lookForPartialWrites()
     if (process.stdout.isTTY) screen.show(formatProgress(await observer.admin.reports(), finished, files.length))
-    await delay(50)
+    await delay(20)
   }
 }
 

@@ -35,6 +35,12 @@ describe("The demo's check", () => {
     expect(verdict).toMatchObject({ isCorrect: false, ...found })
   })
 
+  it('rejects a count that was wrong during the run, even if it is right in the end', async () => {
+    const verdict = await checkIndex({ hashes: rightHashes, count: 1, partialWrites: 1 }, [file], afterWriting)
+
+    expect(verdict.isCorrect).toBe(false)
+  })
+
   it('accepts another hash for a file that was modified during the run', async () => {
     const verdict = await checkIndex({ hashes: wrongHashes, count: 1 }, [file], beforeWriting)
 
