@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { ResourceClient } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
