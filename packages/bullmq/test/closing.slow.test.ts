@@ -1,5 +1,7 @@
+import { once } from 'node:events'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { BullMQQueues } from '../src/index.ts'
 import { Application, next, openCluster } from './application.ts'
 
 /** A worker with a running job, which ends at `finish()`. */
@@ -59,6 +61,25 @@ it('a job that is still running when Copycat closes is logged, with advice', asy
   await closing
   expect(lines).toEqual([expect.stringMatching(/may run again: Copycat was closed before the worker/)])
   expect(app.errors).toEqual([])
+})
+
+it('a job that throws after a drain has told handlers to stop is left for another worker', async () => {
+  const cluster = await openCluster()
+  const app = await Application.open(cluster)
+  const otherApp = await Application.open(cluster)
+  const queue = otherApp.queue()
+  await queue.add('welcome', {})
+
+  const resource = await app.copycat.create('/bullmq', BullMQQueues)
+  const worker = app.worker(async () => {
+    await once(resource['~context'].client.stopping, 'abort')
+    throw new Error('the lock is about to be lost')
+  })
+  await next(worker, 'active')
+
+  await Promise.all([worker.close(), app.copycat.drain({ timeout: 1_000 })])
+
+  expect(await queue.getJobState('1')).toBe('active')
 })
 
 it('a worker that was closed first is not told to close first', async () => {

@@ -117,6 +117,10 @@ export class JobProcessing {
     return this.resource?.['~port'].isStopped() === true
   }
 
+  private get mustHandlersStop(): boolean {
+    return this.resource?.['~context'].client.stopping.aborted === true
+  }
+
   async activate(token: string, name: string | undefined): Promise<NextJob> {
     const { connection, signal, ahead } = this
     try {
@@ -210,6 +214,12 @@ export class JobProcessing {
     if (unanswered?.token === token) {
       this.unanswered.delete(id)
       throw unanswered.error
+    }
+
+    // The drain itself may be the cause, since it interrupts `withLock`. Another worker recovers the job as stalled.
+    if (partial.to === 'failed' && this.mustHandlersStop) {
+      attempts.end(id, token)
+      throw this.handleFailedReport(id, token, new ClosedError(closedEarly, { outcome: 'not-applied' }))
     }
 
     const fetch = fetchNext && !connection.isClosed && !this.isStopped ? this.buildFetch(token, this.options.name) : undefined
