@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest'
 /** The state of the test runner, and lists in which Node.js notes the modules that it has loaded. */
 const changing = /vitest|jest|expect-global|^process\.(moduleLoadList|stdout|stderr|stdin|channel|_channel)/
 
-/** The only two properties that we add, which copies of Copycat in one process must share. */
+/** The two properties that an import adds, which copies of Copycat in one process must share. */
 const shared = /^Symbol\(copycat\.(writeBacks|drains)\)/
 
 /** Every property that can be reached from `globalThis`, with those of prototypes, by its path. Calls no getter below it. */

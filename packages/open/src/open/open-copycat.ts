@@ -19,8 +19,8 @@ interface Registered {
 }
 
 /**
- * Key of the registry of open clusters on `globalThis`, Copycat's only global. A module variable would not do: each bundle
- * and each hot reload loads the module again.
+ * Key of the registry of open clusters on `globalThis`. A module variable would not do: each bundle and each hot reload
+ * loads the module again.
  */
 const registryKey = Symbol.for('copycat.instances')
 
