@@ -207,7 +207,7 @@ groups:
         expr: >-
           max by (copycat_cluster_id, copycat_resource_path) (
           (copycat_resource_stat{copycat_stat="ready"}
-          or copycat_resource_stat{copycat_stat="waiting", copycat_resource_type=~"job-queue/.*"})
+          or copycat_resource_stat{copycat_stat="waiting", copycat_resource_type="job-queue"})
           > 1000 >= copycat_resource_stat offset 10m)
         for: 5m
         labels: { severity: warning }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { parser } from '@prometheus-io/lezer-promql'
 import { Registry } from 'prom-client'
 import { describe, expect, it } from 'vitest'
@@ -61,6 +62,12 @@ it('each example alert is a valid query of metrics that exist, and says what to 
     expect(mistakesOf(expr, captured(annotations.summary, /\$labels\.(\w+)/g)), alert).toEqual([])
     expect(annotations.description, alert).toMatch(/^[A-Z].*\.$/)
   }
+})
+
+it.each(['alerts.example.yml', 'dashboard.example.json'])('%s selects job queues by the name of their type', (name) => {
+  const types = captured(packageFile(name), /copycat_resource_type\W+([^"\\]+)/g)
+
+  expect(types).toEqual([DistributedJobQueue.type])
 })
 
 describe('the dashboard', () => {
