@@ -216,8 +216,8 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const slowClient = await client()
     const sluggard = await slowClient.create('/sluggard', Sluggard)
 
-    // The member's timer is due 750 ms after a block. With this pause it is 350 ms late; the rule looks for more than 200.
-    await stage(['CopycatSlowHandlers', 'CopycatEventLoopBlocked'], () => repeat(() => sluggard.dawdle(), 500))
+    // A sole voter's timer is due a second after a block. With this pause it is 350 ms late; the rule looks for more than 200.
+    await stage(['CopycatSlowHandlers', 'CopycatEventLoopBlocked'], () => repeat(() => sluggard.dawdle(), 750))
     await stage(['CopycatSlowDisk', 'CopycatSlowCommits'], () => damage(1, 'slow'))
   })
 

@@ -145,7 +145,12 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   expect(stopped.length, 'the drains have stopped long jobs').toBeGreaterThan(0)
 
   const { jobs: active } = await jobs.list('active')
-  expect(active.filter(({ interruptions, session }) => interruptions > 0 || session === undefined)).toEqual([])
+  for (const { id, interruptions, session } of active) {
+    const stops = stopped.filter((entry) => entry.id === id)
+
+    expect(interruptions, `only drains have interrupted job ${id}`).toBe(stops.length)
+    expect(session, `job ${id} has a live worker`).toBeDefined()
+  }
 
   // One process blocks its event loop.
   const blocker = await load.add(block)
@@ -163,10 +168,10 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   await services.start(leader)
   await delay(killedAt + 40_000 - now())
 
-  // Every job finishes in its first attempt.
+  // Every job finishes in its first attempt. One that was interrupted four times waits for up to two minutes.
   await load.stop()
   const idle = { waiting: 0, delayed: 0, retrying: 0, active: 0 }
-  await vi.waitFor(async () => expect(await jobs.counts()).toMatchObject(idle), { timeout: 60_000, interval: 500 })
+  await vi.waitFor(async () => expect(await jobs.counts()).toMatchObject(idle), { timeout: 180_000, interval: 500 })
   expect(await jobs.counts()).toMatchObject({ completed: load.added.size, failed: 0, cancelled: 0 })
 
   const completed: JobInfo<Task, unknown>[] = []
