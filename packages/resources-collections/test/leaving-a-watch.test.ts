@@ -69,6 +69,17 @@ describe.each([DistributedMap<string, number>, DistributedSortedMap<number>])('a
     expect(isSubscribed()).toBe(false)
   })
 
+  it('shares one abort listener with the other watches of its map, so that Node.js warns of no leak', async () => {
+    const { map } = await openMap()
+    const { signal } = new AbortController()
+    const abortable = map.withOptions({ signal })
+
+    for (let count = 0; count < 3; count++) void abortable.watch().next()
+    await settled()
+
+    expect(getEventListeners(signal, 'abort')).toHaveLength(1)
+  })
+
   it('rejects when the default signal of its map fires', async () => {
     const { map } = await openMap()
     const request = new AbortController()

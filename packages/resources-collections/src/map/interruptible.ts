@@ -1,3 +1,4 @@
+import type { ResourceContext } from '@copycat/core'
 import { ContextFreeAbortController, CopycatError } from '@copycat/utils'
 
 /**
@@ -6,6 +7,7 @@ import { ContextFreeAbortController, CopycatError } from '@copycat/utils'
  * @param generate gets a signal that fires with `signal`, or when the consumer leaves. It must then throw `AbortedError`.
  */
 export function makeInterruptible<T>(
+  context: ResourceContext,
   signal: AbortSignal | undefined,
   generate: (signal: AbortSignal) => AsyncGenerator<T, void, undefined>,
 ): AsyncGenerator<T, void, undefined> {
@@ -15,14 +17,14 @@ export function makeInterruptible<T>(
   async function* run(): AsyncGenerator<T, void, undefined> {
     const abort = (): void => interruption.abort(signal?.reason)
     if (signal?.aborted === true) abort()
-    signal?.addEventListener('abort', abort)
+    const listener = signal === undefined ? undefined : context.onAbort(signal, abort)
 
     try {
       yield* generate(interruption.signal)
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_ABORTED') || error.cause !== consumerLeft) throw error
     } finally {
-      signal?.removeEventListener('abort', abort)
+      listener?.close()
     }
   }
 

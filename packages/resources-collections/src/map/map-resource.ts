@@ -418,7 +418,7 @@ export abstract class MapResource<K, V> extends Resource {
   /** Watches the selected keys. The caller has validated `options`. */
   protected changesOf(selection: Selection, options: WatchOptions<K>): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     const callerSignal = options.signal ?? this.callDefaults.signal
-    return makeInterruptible(callerSignal, (signal) => this.readChanges(selection, { ...options, signal }))
+    return makeInterruptible(this['~context'], callerSignal, (signal) => this.readChanges(selection, { ...options, signal }))
   }
 
   private async *readChanges(
