@@ -22,13 +22,8 @@ describe('simulated clusters', () => {
     const pool = new WorkerPool({ workers: 2 })
 
     try {
-      // A run with an overload takes most of a minute. Beside another one it could be taken for a run that never ends.
-      const outcomes: Outcome[] = []
-      const heavy = options.filter(({ profile }) => profile === 'overload')
-      for (const drawn of heavy) outcomes.push(await pool.run({ options: drawn }))
+      const outcomes = await Promise.all(options.map((drawn) => pool.run({ options: drawn })))
 
-      const light = options.filter((drawn) => !heavy.includes(drawn))
-      outcomes.push(...(await Promise.all(light.map((drawn) => pool.run({ options: drawn })))))
       expect(linesOf(outcomes)).toEqual([])
       expect(outcomes.filter(({ summary }) => (summary?.acknowledged ?? 0) > 0).length).toBe(seedsOfThisTest + regressions.length)
     } finally {

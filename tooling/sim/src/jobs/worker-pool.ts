@@ -9,7 +9,7 @@ export interface WorkerPoolOptions {
   readonly workers: number
   /**
    * Longest time of a job in real milliseconds; after it the job counts as one that does not end. A run of the profile `long`
-   * gets ten times as much, as its faults do. @default 120_000
+   * or `overload` gets ten times as much, because it has that much more to do. @default 120_000
    */
   readonly limit?: number
   /** The Node.js executable that runs the jobs. @default that of this process */
@@ -60,7 +60,8 @@ export class WorkerPool {
   /** Runs a job as soon as a process is free; never rejects for what happens in the run. */
   async run(job: Job): Promise<Outcome> {
     const worker = await this.take(await bundle(workerEntry, { mutant: job.mutant }))
-    const outcome = await worker.run(job, this.options.limit * (job.options.profile === 'long' ? 10 : 1))
+    const isLengthy = job.options.profile === 'long' || job.options.profile === 'overload'
+    const outcome = await worker.run(job, this.options.limit * (isLengthy ? 10 : 1))
     this.release(worker)
     return outcome
   }
