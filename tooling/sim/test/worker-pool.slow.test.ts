@@ -36,7 +36,8 @@ describe('WorkerPool', () => {
   })
 
   it('fails a job that does not end in time, and goes on with the next', { timeout: 60_000 }, async () => {
-    const pool = open({ workers: 1, limit: 1_500 })
+    // A run with an overload gets ten times the limit.
+    const pool = open({ workers: 1, limit: 150 })
     const endless = { options: { ...drawOptions(1, 'overload'), faultMillis: 600_000 } }
 
     expect(await pool.run(endless)).toMatchObject({ failure: { invariant: 'no-end', text: 'did not end within 1.5 s' } })
