@@ -1,5 +1,3 @@
-import { readdirSync, statSync } from 'node:fs'
-import path from 'node:path'
 import { CopycatClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
@@ -31,8 +29,7 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
   onTestFinished(() => cluster.stop())
 
   const transport = new TcpTransport({ secrets: { clients: { honest: [secretOf('honest')] } }, logger: silentLogger })
-  // The largest writes hold up everybody for seconds, so we raise the session timeout as SECURITY.md advises.
-  const client = await CopycatClient.open({ members: cluster.members, transport, sessionTimeout: 30_000, logger: silentLogger })
+  const client = await CopycatClient.open({ members: cluster.members, transport, logger: silentLogger })
   onTestFinished(() => client.close())
 
   const large = await client.create('/reader', DistributedMap)
@@ -44,18 +41,9 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
 async function restart(cluster: ProcessCluster): Promise<number> {
   await Promise.all(cluster.members.map(({ id }) => cluster.kill(id)))
   await Promise.all(cluster.members.map(({ id }) => cluster.startMember(id)))
-  await cluster.caughtUp(120_000)
+  await cluster.caughtUp()
   const reports = await Promise.all(cluster.members.map(({ id }) => cluster.report(id)))
   return Math.round(Math.max(...reports.map((report) => report!.cpuMicros)) / 1_000)
-}
-
-/** The size in bytes of the largest snapshot that a member has stored. */
-function measureSnapshots(cluster: ProcessCluster): number {
-  const folders = cluster.members.map(({ id }) => path.join(cluster.directoryOf(id), 'snapshots'))
-  const files = folders.flatMap((folder) => readdirSync(folder).map((name) => path.join(folder, name)))
-  const snapshots = files.filter((file) => file.endsWith('.snap'))
-
-  return Math.max(0, ...snapshots.map((file) => statSync(file, { throwIfNoEntry: false })?.size ?? 0))
 }
 
 /** An honest client that writes one number after the other, and listens to them. */
@@ -81,49 +69,46 @@ async function honestWriter(client: CopycatClient) {
   return { state, writeWhile }
 }
 
-it.each(hostile)('a hostile %s costs another client no write, lock or event', { timeout: duration + 300_000 }, async (name) => {
-  const { cluster, client } = await start()
-  const restartBefore = await restart(cluster)
-  const { state, writeWhile } = await honestWriter(client)
-  const lock = await client.create('/lock', DistributedLock)
-  const hold = await lock.lock()
+it.each(hostile)(
+  'a hostile %s leaves another client its pace, its lock and its events',
+  { timeout: duration + 300_000 },
+  async (name) => {
+    const { cluster, client } = await start()
+    const restartBefore = await restart(cluster)
+    const { state, writeWhile } = await honestWriter(client)
+    const lock = await client.create('/lock', DistributedLock)
+    const hold = await lock.lock()
 
-  await writeWhile(() => state.written < 2_000)
-  const usual = median(state.millis.slice(1_000))
+    await writeWhile(() => state.written < 2_000)
+    const usual = median(state.millis.slice(1_000))
 
-  const configuration: MalformedOperationsOptions = { name, secret: secretOf(name), members: cluster.members, duration }
-  const program = startProgram(new URL('../src/hostile-client-process.ts', import.meta.url), configuration)
-  onTestFinished(() => void program.process.kill('SIGKILL'))
+    const configuration: MalformedOperationsOptions = { name, secret: secretOf(name), members: cluster.members, duration }
+    const program = startProgram(new URL('../src/hostile-client-process.ts', import.meta.url), configuration)
+    onTestFinished(() => void program.process.kill('SIGKILL'))
 
-  const attacks: { title: string; calls: number; writes: number; pace: number; slowest: number }[] = []
-  program.process.on('message', ({ title, calls }: MalformedOperationsReport) => {
-    const millis = state.millis.splice(0)
-    const slowest = Math.round(millis.reduce((a, b) => Math.max(a, b), 0))
-    if (calls !== undefined) attacks.push({ title, calls, writes: millis.length, pace: usual / median(millis), slowest })
-  })
+    const attacks: { title: string; calls: number; writes: number; pace: number; slowest: number }[] = []
+    program.process.on('message', ({ title, calls }: MalformedOperationsReport) => {
+      const millis = state.millis.splice(0)
+      const slowest = Math.round(millis.reduce((a, b) => Math.max(a, b), 0))
+      if (calls !== undefined) attacks.push({ title, calls, writes: millis.length, pace: usual / median(millis), slowest })
+    })
 
-  await writeWhile(() => program.process.connected)
-  console.table(attacks)
+    await writeWhile(() => program.process.connected)
+    console.table(attacks)
 
-  expect(attacks, program.stderr()).toHaveLength(5)
-  expect(attacks.filter(({ calls, writes }) => calls === 0 || writes === 0)).toEqual([])
-  expect(hold.signal.aborted).toBe(false)
-  expect(state.lost).toBe(0)
-  expect(state.isGap || state.heard === state.written).toBe(true)
-  expect(cluster.members.filter(({ id }) => !cluster.isRunning(id))).toEqual([])
+    expect(attacks, program.stderr()).toHaveLength(5)
+    expect(attacks.filter(({ calls, pace }) => calls === 0 || pace < 0.1)).toEqual([])
+    expect(hold.signal.aborted).toBe(false)
+    expect(state.lost).toBe(0)
+    expect(state.isGap || state.heard === state.written).toBe(true)
+    expect(cluster.members.filter(({ id }) => !cluster.isRunning(id))).toEqual([])
 
-  // Queries take turns. Commands, including subscriptions, are applied in the order of the log, so they do slow others down.
-  const reads = attacks.filter(({ title }) => title.startsWith('reads'))
-  expect(reads.filter(({ pace }) => pace < 0.1)).toEqual([])
+    const restartAfter = await restart(cluster)
+    console.log(
+      `${name}: a write usually takes ${usual.toFixed(2)} ms; a restart took ${restartBefore} ms, and then ${restartAfter} ms`,
+    )
 
-  const snapshotBytes = measureSnapshots(cluster)
-  const restartAfter = await restart(cluster)
-  console.log(
-    `${name}: a write usually takes ${usual.toFixed(2)} ms; a restart took ${restartBefore} ms, and then ${restartAfter} ms`,
-  )
-
-  // However long the attack was, a snapshot is due after half a second of applying, or a millisecond for each 10 kB of the
-  // previous one. A member replays that much with cold code, and about as much again that arrived while it wrote the next.
-  const maxReplayMillis = 3_000 + 2 * (snapshotBytes / 10_000)
-  expect(restartAfter).toBeLessThan(restartBefore + maxReplayMillis)
-})
+    // A member applies up to half a second of its log again, with cold code, however long the attack was.
+    expect(restartAfter).toBeLessThan(restartBefore + 3_000)
+  },
+)
