@@ -92,6 +92,31 @@ it('writes a value that needs four election timeouts to reach the followers, wit
   expect(leader.status).toMatchObject({ state: 'leader', term })
 })
 
+it('tries only one other leader if short values are slow on all links', { tags: 'heavy' }, async () => {
+  const { leader, client } = await start()
+  const { term } = leader.status
+
+  await writeShortValuesSlowly(client)
+
+  expect(leader.status.term).toBe(term + 1)
+})
+
+it('keeps a leader that is slow with short values if the others have no majority without it', { tags: 'heavy' }, async () => {
+  const { leader, client } = await start()
+  const { term } = leader.status
+  await cluster.server((leader.memberId % 3) + 1).close()
+
+  await writeShortValuesSlowly(client)
+
+  expect(leader.status).toMatchObject({ state: 'leader', term })
+})
+
+/** Each value needs three election timeouts to reach a follower. */
+async function writeShortValuesSlowly(client: RaftClient): Promise<void> {
+  links.bytesPerMilli = 40
+  for (let count = 0; count < 3; count++) await client.submit(new Store(60_000))
+}
+
 it(
   'sends a snapshot only once, although its chunk takes longer than the timeouts for chunks and connections',
   { tags: 'heavy' },

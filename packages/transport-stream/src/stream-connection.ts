@@ -20,11 +20,8 @@ import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
  */
 const maxWriteBytes = 262_144
 
-/** This many further bytes of a long message count as progress. */
+/** This many further bytes of an incomplete message count as progress. A tiny message that arrives in pieces never does. */
 const progressBytes = 4096
-
-/** Shorter messages report no progress. A leader whose link can't deliver even those in time is better replaced. */
-const minLongMessageBytes = 65_536
 
 const noBytes = new Uint8Array()
 
@@ -64,7 +61,7 @@ export class StreamConnection extends BaseConnection {
   #reportedBytes = 0
   /** The bytes that have arrived in this heartbeat interval. */
   #recentBytes = 0
-  #progressCallback: (() => void) | undefined
+  #progressCallback: ((messageBytes: number) => void) | undefined
   #sentWhileClosing = 0
   #openCallback: ((error: TransportError | undefined) => void) | undefined
   readonly #flush = (): void => this.#flushNow()
@@ -125,7 +122,7 @@ export class StreamConnection extends BaseConnection {
     this.#openCallback = callback
   }
 
-  onProgress(callback: () => void): void {
+  onProgress(callback: (messageBytes: number) => void): void {
     this.#progressCallback = callback
   }
 
@@ -308,10 +305,10 @@ export class StreamConnection extends BaseConnection {
 
   #reportProgress(): void {
     const { partialBytes, announcedBytes } = this.#decoder
-    if (announcedBytes < minLongMessageBytes || partialBytes - this.#reportedBytes < progressBytes) return
+    if (partialBytes - this.#reportedBytes < progressBytes) return
 
     this.#reportedBytes = partialBytes
-    this.#progressCallback?.()
+    this.#progressCallback?.(announcedBytes)
   }
 
   #receiveFrame(kind: FrameKind, type: number, correlation: number, body: Uint8Array): void {

@@ -35,12 +35,12 @@ const preface: Preface = {
 describe('StreamConnection progress', () => {
   it.each([
     { size: 3_000, expected: 0 },
-    { size: 65_000, expected: 0 },
+    { size: 12_000, expected: 4 },
     { size: 65_536, expected: 28 },
   ])('of two messages of $size bytes that arrive in pieces is reported $expected times', ({ size, expected }) => {
     const { context, wire, connection } = single()
-    let reports = 0
-    connection.onProgress(() => (reports += 1))
+    const reportedSizes: number[] = []
+    connection.onProgress((messageBytes) => reportedSizes.push(messageBytes))
     wire.deliver(encodePreface(preface, checksumTable))
     context.runFor(1)
 
@@ -48,7 +48,8 @@ describe('StreamConnection progress', () => {
     for (let at = 0; at < bytes.length; at += 500) wire.deliver(bytes.subarray(at, at + 500))
     context.runFor(1)
 
-    expect(reports).toBe(expected)
+    expect(reportedSizes).toHaveLength(expected)
+    for (const reported of reportedSizes) expect(reported).toBeCloseTo(size, -2)
   })
 })
 

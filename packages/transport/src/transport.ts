@@ -103,9 +103,9 @@ export interface Connection {
   /**
    * Sets the callback for when another part of a long message has arrived, and the rest is still to come. A follower uses it to
    * tell a slow link from a silent leader. Without this method, a message that takes longer than an election timeout to arrive
-   * can cause an election. Report only messages of 64 KiB or more, so that a leader with a very slow link is still replaced.
+   * can cause an election. Pass the size of the message if you know it, or a leader with a very slow link is never replaced.
    */
-  onProgress?(callback: () => void): void
+  onProgress?(callback: (messageBytes?: number) => void): void
 
   /**
    * Sets the callback for the end of the connection, whichever side ended it. It is called once, soon after this call if the

@@ -76,7 +76,7 @@ export class PeerInbound {
     for (const request of memberRequests) this.serveRequest(connection, ServerMessageType[request], request, ofMember)
 
     this.serveCore(connection)
-    connection.onProgress?.(() => this.reportProgress(connection))
+    connection.onProgress?.((messageBytes = Infinity) => this.reportProgress(connection, messageBytes))
 
     connection.handle(
       ServerMessageType.membership,
@@ -119,12 +119,12 @@ export class PeerInbound {
     forwardToLeader(phase.peers, ServerMessageType.membership, parts, respond, (response) => [response])
   }
 
-  private reportProgress(connection: Connection): void {
+  private reportProgress(connection: Connection, messageBytes: number): void {
     const phase = this.phase()
     if (phase.kind !== 'running') return
 
     const server = phase.peers.serverOf(connection)
-    if (server !== undefined) phase.node.receivePart(server)
+    if (server !== undefined) phase.node.receivePart(server, messageBytes)
   }
 
   private serveCore(connection: Connection): void {
