@@ -82,6 +82,32 @@ it('a job that throws after a drain has told handlers to stop is left for anothe
   expect(await queue.getJobState('1')).toBe('active')
 })
 
+it.each([
+  { hasInterruptedWork: true, state: 'active' },
+  { hasInterruptedWork: false, state: 'completed' },
+])(
+  'a job that returns late in a drain is $state, with hasInterruptedWork $hasInterruptedWork',
+  async ({ hasInterruptedWork, state }) => {
+    const cluster = await openCluster()
+    const app = await Application.open(cluster)
+    const otherApp = await Application.open(cluster)
+    const queue = otherApp.queue()
+    await queue.add('welcome', {})
+
+    const resource = await app.copycat.create('/bullmq', BullMQQueues)
+    const { client } = resource['~context']
+    const worker = app.worker(async () => {
+      await once(client.stopping, 'abort')
+      client['~hasInterruptedWork'] = hasInterruptedWork
+    })
+    await next(worker, 'active')
+
+    await Promise.all([worker.close(), app.copycat.drain({ timeout: 4_000 })])
+
+    expect(await queue.getJobState('1')).toBe(state)
+  },
+)
+
 it('a worker that was closed first is not told to close first', async () => {
   const { cluster, app, worker, finish } = await withRunningJob()
 

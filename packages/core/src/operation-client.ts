@@ -114,6 +114,11 @@ export interface OperationClient {
    * passed. Also fires when a drain finds no more work, and when the client is closed or fails permanently.
    */
   readonly stopping: AbortSignal
+  /**
+   * Set by a resource that has cut the application's work short at {@link stopping}. That work may belong to any running job.
+   * @internal
+   */
+  '~hasInterruptedWork'?: boolean
   /** Whether the client is closed or has failed permanently. It then rejects all calls and registers no new session. */
   readonly isClosed: boolean
   /**

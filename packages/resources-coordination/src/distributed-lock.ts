@@ -103,12 +103,12 @@ export class DistributedLock extends PermitResource {
     const context = this['~context']
     const { stopping, isClosed } = context.client
     // A closed client rejects the request itself, and knows the reason.
-    if (stopping.aborted && !isClosed) throw this.closingError()
+    if (stopping.aborted && !isClosed) throw this.refuseCallback()
 
     const handle = await this.lockUnlessStopping(options)
     if (stopping.aborted) {
       await handle[Symbol.asyncDispose]()
-      throw this.closingError()
+      throw this.refuseCallback()
     }
 
     const endWork = this.beginWork()
@@ -119,6 +119,8 @@ export class DistributedLock extends PermitResource {
     try {
       return await fn(handle)
     } finally {
+      if (stopping.aborted && handle.isSignalRead) this.recordInterruption()
+
       stopNotice.close()
       await handle[Symbol.asyncDispose]()
       endWork()
@@ -180,7 +182,7 @@ export class DistributedLock extends PermitResource {
       const stopNotice = context.onAbort(context.client.stopping, () => {
         if (context.client.isClosed) return
 
-        reject(this.closingError())
+        reject(this.refuseCallback())
         granted.then((handle) => handle!.release()).catch(() => undefined)
       })
 
@@ -188,7 +190,15 @@ export class DistributedLock extends PermitResource {
     })
   }
 
-  private closingError(): ClosedError {
+  /** Keeps a job around `withLock` from completing with its work half done. */
+  private recordInterruption(): void {
+    this['~context'].client['~hasInterruptedWork'] = true
+  }
+
+  /** @returns the error for a `withLock` whose callback can no longer start. */
+  private refuseCallback(): ClosedError {
+    this.recordInterruption()
+
     const message = `the client is closing, so withLock on ${this.path} did not start its callback`
     return new ClosedError(message, { outcome: 'not-applied' })
   }

@@ -117,10 +117,6 @@ export class JobProcessing {
     return this.resource?.['~port'].isStopped() === true
   }
 
-  private get mustHandlersStop(): boolean {
-    return this.resource?.['~context'].client.stopping.aborted === true
-  }
-
   async activate(token: string, name: string | undefined): Promise<NextJob> {
     const { connection, signal, ahead } = this
     try {
@@ -216,8 +212,8 @@ export class JobProcessing {
       throw unanswered.error
     }
 
-    // The drain itself may be the cause, since it interrupts `withLock`. Another worker recovers the job as stalled.
-    if (partial.to === 'failed' && this.mustHandlersStop) {
+    // Another worker recovers the job as stalled.
+    if (this.mayDrainHaveCaused(partial)) {
       attempts.end(id, token)
       throw this.handleFailedReport(id, token, new ClosedError(closedEarly, { outcome: 'not-applied' }))
     }
@@ -333,6 +329,14 @@ export class JobProcessing {
       `job ${id} in '${this.connection.queue}' finished, but this may not have been recorded, so it may run again: ${reason}`,
     )
     return error
+  }
+
+  /** A drain interrupts `withLock`, which can make a handler throw, or return with its work half done. */
+  private mayDrainHaveCaused({ to }: PartialReport): boolean {
+    const client = this.resource?.['~context'].client
+    if (client?.stopping.aborted !== true) return false
+
+    return to === 'failed' || (to === 'completed' && client['~hasInterruptedWork'] === true)
   }
 
   /** It is sent only once. By the time of a second try, the worker could be running the job under the same token. */

@@ -56,6 +56,8 @@ export class LeasedLockHandle implements LockHandle {
   isOver = false
   /** The lock was lost, and its owner has not called `release` since. The owner may not know of the loss. */
   isMissed = false
+  /** Whether the owner has read {@link signal}, and so may stop when it fires. */
+  isSignalRead = false
   private controller: AbortController | undefined
   private lossReason: LockLostError | undefined
   private readonly listeners: Listener[] = []
@@ -75,6 +77,8 @@ export class LeasedLockHandle implements LockHandle {
   }
 
   get signal(): AbortSignal {
+    this.isSignalRead = true
+
     if (this.controller === undefined) {
       this.controller = new ContextFreeAbortController()
       if (this.isOver) this.controller.abort(this.reason)

@@ -343,6 +343,8 @@ export class Attempt implements JobControls, StepOwner {
     if (this.pause !== undefined) return this.reportOf('snoozed')
     // The handler has read its signal, and the signal has fired. It may have returned early, so do not count it as completed.
     if (this.controller?.signal.aborted === true) return this.reportOf(this.interruptedAs)
+    // The same goes for a `withLock` that a drain has cut short. We can't tell whether this handler called it.
+    if (this.host.queue.client['~hasInterruptedWork'] === true) return this.reportOf(this.interruptedAs)
 
     try {
       return this.completedWith(result)
