@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { DistributedJobQueue, DistributedLock } from '../src/index.ts'
+import { DistributedJobQueue, DistributedLock, UnrecoverableError } from '../src/index.ts'
 
 /** @param lastSecond resolves after the drain has told handlers to stop, and before it times out. */
 type Handler = (lock: DistributedLock, lastSecond: Promise<void>) => Promise<unknown>
@@ -15,7 +15,12 @@ async function countRerunsAfterDrain(handler: Handler): Promise<number> {
   const leaving = await cluster.client()
   const lock = await leaving.create('/lock', DistributedLock)
   const jobs = await leaving.create('/jobs', DistributedJobQueue)
+
+  // The drain also rejects this call, which is older than the job and so must not affect it.
   await lock.forKey('taken').lock()
+  const standby = lock.forKey('taken').withLock(vi.fn())
+  standby.catch(() => undefined)
+  await cluster.advance(100)
 
   let beginLastSecond!: () => void
   const lastSecond = new Promise<void>((resolve) => (beginLastSecond = resolve))
@@ -37,7 +42,7 @@ async function countRerunsAfterDrain(handler: Handler): Promise<number> {
   return nextHandler.mock.calls.length
 }
 
-describe('a job that returns at the end of a drain, and has never read its own signal', () => {
+describe('a job that ends late in a drain, and has never read its own signal', () => {
   it.each<[string, Handler]>([
     [
       "its callback returns at the lock's signal",
@@ -65,6 +70,13 @@ describe('a job that returns at the end of a drain, and has never read its own s
       async (lock, lastSecond) => {
         await lastSecond
         await lock.withLock(vi.fn()).catch(() => undefined)
+      },
+    ],
+    [
+      'it turns that error into an UnrecoverableError',
+      async (lock, lastSecond) => {
+        await lastSecond
+        await lock.withLock(vi.fn()).catch(() => Promise.reject(new UnrecoverableError('no lock')))
       },
     ],
   ])('runs again if %s', async (_, handler) => {

@@ -83,30 +83,28 @@ it('a job that throws after a drain has told handlers to stop is left for anothe
 })
 
 it.each([
-  { hasInterruptedWork: true, state: 'active' },
-  { hasInterruptedWork: false, state: 'completed' },
-])(
-  'a job that returns late in a drain is $state, with hasInterruptedWork $hasInterruptedWork',
-  async ({ hasInterruptedWork, state }) => {
-    const cluster = await openCluster()
-    const app = await Application.open(cluster)
-    const otherApp = await Application.open(cluster)
-    const queue = otherApp.queue()
-    await queue.add('welcome', {})
+  { call: 'a call made while it ran', callAge: 0, state: 'active' },
+  { call: 'an older call', callAge: 60_000, state: 'completed' },
+  { call: 'no call', callAge: undefined, state: 'completed' },
+])('a job that returns after a drain has interrupted $call is $state', async ({ callAge, state }) => {
+  const cluster = await openCluster()
+  const app = await Application.open(cluster)
+  const otherApp = await Application.open(cluster)
+  const queue = otherApp.queue()
+  await queue.add('welcome', {})
 
-    const resource = await app.copycat.create('/bullmq', BullMQQueues)
-    const { client } = resource['~context']
-    const worker = app.worker(async () => {
-      await once(client.stopping, 'abort')
-      client['~hasInterruptedWork'] = hasInterruptedWork
-    })
-    await next(worker, 'active')
+  const resource = await app.copycat.create('/bullmq', BullMQQueues)
+  const { client } = resource['~context']
+  const worker = app.worker(async () => {
+    await once(client.stopping, 'abort')
+    if (callAge !== undefined) client['~interruptedCallAt'] = client.monotonic() - callAge
+  })
+  await next(worker, 'active')
 
-    await Promise.all([worker.close(), app.copycat.drain({ timeout: 4_000 })])
+  await Promise.all([worker.close(), app.copycat.drain({ timeout: 4_000 })])
 
-    expect(await queue.getJobState('1')).toBe(state)
-  },
-)
+  expect(await queue.getJobState('1')).toBe(state)
+})
 
 it('a worker that was closed first is not told to close first', async () => {
   const { cluster, app, worker, finish } = await withRunningJob()

@@ -115,10 +115,10 @@ export interface OperationClient {
    */
   readonly stopping: AbortSignal
   /**
-   * Set by a resource that has cut the application's work short at {@link stopping}. That work may belong to any running job.
+   * The monotonic time of the latest call that {@link stopping} has cut short. Any job that ran then may have made it.
    * @internal
    */
-  '~hasInterruptedWork'?: boolean
+  '~interruptedCallAt'?: number
   /** Whether the client is closed or has failed permanently. It then rejects all calls and registers no new session. */
   readonly isClosed: boolean
   /**

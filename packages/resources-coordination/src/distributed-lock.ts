@@ -101,14 +101,15 @@ export class DistributedLock extends PermitResource {
     checkOptions(options, callRules, 'withLock(options)')
 
     const context = this['~context']
+    const calledAt = context.client.monotonic()
     const { stopping, isClosed } = context.client
     // A closed client rejects the request itself, and knows the reason.
-    if (stopping.aborted && !isClosed) throw this.refuseCallback()
+    if (stopping.aborted && !isClosed) throw this.refuseCallback(calledAt)
 
-    const handle = await this.lockUnlessStopping(options)
+    const handle = await this.lockUnlessStopping(calledAt, options)
     if (stopping.aborted) {
       await handle[Symbol.asyncDispose]()
-      throw this.refuseCallback()
+      throw this.refuseCallback(calledAt)
     }
 
     const endWork = this.beginWork()
@@ -119,7 +120,7 @@ export class DistributedLock extends PermitResource {
     try {
       return await fn(handle)
     } finally {
-      if (stopping.aborted && handle.isSignalRead) this.recordInterruption()
+      if (stopping.aborted && handle.isSignalRead) this.recordInterruption(calledAt)
 
       stopNotice.close()
       await handle[Symbol.asyncDispose]()
@@ -174,7 +175,7 @@ export class DistributedLock extends PermitResource {
   }
 
   /** Gives up when a drain tells handlers to stop, so that a job or callback that waits here can still save its work. */
-  private lockUnlessStopping(options: AcquireOptions | undefined): Promise<LeasedLockHandle> {
+  private lockUnlessStopping(calledAt: number, options: AcquireOptions | undefined): Promise<LeasedLockHandle> {
     const context = this['~context']
     const granted = this.keep('forever', options)
 
@@ -182,7 +183,7 @@ export class DistributedLock extends PermitResource {
       const stopNotice = context.onAbort(context.client.stopping, () => {
         if (context.client.isClosed) return
 
-        reject(this.refuseCallback())
+        reject(this.refuseCallback(calledAt))
         granted.then((handle) => handle!.release()).catch(() => undefined)
       })
 
@@ -191,13 +192,14 @@ export class DistributedLock extends PermitResource {
   }
 
   /** Keeps a job around `withLock` from completing with its work half done. */
-  private recordInterruption(): void {
-    this['~context'].client['~hasInterruptedWork'] = true
+  private recordInterruption(calledAt: number): void {
+    const { client } = this['~context']
+    client['~interruptedCallAt'] = Math.max(client['~interruptedCallAt'] ?? -Infinity, calledAt)
   }
 
   /** @returns the error for a `withLock` whose callback can no longer start. */
-  private refuseCallback(): ClosedError {
-    this.recordInterruption()
+  private refuseCallback(calledAt: number): ClosedError {
+    this.recordInterruption(calledAt)
 
     const message = `the client is closing, so withLock on ${this.path} did not start its callback`
     return new ClosedError(message, { outcome: 'not-applied' })

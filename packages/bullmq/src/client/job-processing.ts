@@ -213,7 +213,7 @@ export class JobProcessing {
     }
 
     // Another worker recovers the job as stalled.
-    if (this.mayDrainHaveCaused(partial)) {
+    if (this.mayDrainHaveCaused(partial, token)) {
       attempts.end(id, token)
       throw this.handleFailedReport(id, token, new ClosedError(closedEarly, { outcome: 'not-applied' }))
     }
@@ -332,11 +332,13 @@ export class JobProcessing {
   }
 
   /** A drain interrupts `withLock`, which can make a handler throw, or return with its work half done. */
-  private mayDrainHaveCaused({ to }: PartialReport): boolean {
+  private mayDrainHaveCaused({ id, to }: PartialReport, token: string): boolean {
     const client = this.resource?.['~context'].client
     if (client?.stopping.aborted !== true) return false
+    if (to !== 'completed') return to === 'failed'
 
-    return to === 'failed' || (to === 'completed' && client['~hasInterruptedWork'] === true)
+    const calledAt = client['~interruptedCallAt']
+    return calledAt !== undefined && client.monotonic() - calledAt <= this.attempts.ageOf(id, token)
   }
 
   /** It is sent only once. By the time of a second try, the worker could be running the job under the same token. */
