@@ -89,7 +89,7 @@ export const definedResources: readonly Mutant[] = [
     row: 'Z64',
     bug: 'The overlay survives a change of term.',
     caughtBy: ['I85', 'I86', 'I87', 'V2'],
-    profile: ['defined'],
+    profile: ['defined', 'returning-leaders'],
     edits: [{ file: chains, replace: 'this.chains.clear()', by: '' }],
   },
   {

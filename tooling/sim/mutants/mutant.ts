@@ -66,6 +66,7 @@ export type FaultHint =
   | 'resources'
   | 'transactions'
   | 'defined'
+  | 'returning-leaders'
   | 'jobs'
   | 'bullmq'
   | 'quiet'

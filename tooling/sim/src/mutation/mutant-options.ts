@@ -83,6 +83,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   'dropped-events': { shape: { maxEventsPerSession: 1, sessionTimeout: 5_000, loops: 5, thinkMillis: 100 } },
   resources: { shape: { profile: 'resources', sessionTimeout: 1_500, healedMillis: 24_000 } },
   defined: {},
+  'returning-leaders': {},
   jobs: {},
   bullmq: {},
   quiet: {},
@@ -117,6 +118,7 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
   // The runs of these profiles are short as they are.
   if (hints.includes('upgrade')) return drawOptions(seed, 'upgrade')
   if (hints.includes('edits')) return drawOptions(seed, 'edits')
+  if (hints.includes('returning-leaders')) return withReturningLeaders(drawOptions(seed, 'defined'))
   if (hints.includes('defined')) return drawOptions(seed, 'defined')
 
   if (hints.includes('jobs')) return drawOptions(seed, 'jobs')
@@ -160,6 +162,12 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
     faults,
     rates,
   }
+}
+
+/** Leaders are deposed with writes in flight and lead again later, without a restart that would clear their memory. */
+function withReturningLeaders(options: RunOptions): RunOptions {
+  const rates = { mutedLeader: emphasizedRate, transfer: emphasizedRate }
+  return { ...options, faults: ['mutedLeader', 'transfer'], rates, thinkMillis: 300 }
 }
 
 function isPossible(fault: FaultClass, depth: RunOptions['depth']): boolean {
