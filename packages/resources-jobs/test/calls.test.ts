@@ -351,6 +351,25 @@ describe('snooze', () => {
 })
 
 describe('orderedGroups', () => {
+  // A known fault of 0.6.0. The order decides replicated state, so only a new revision may correct it.
+  it('once switched off, lets a later retry overtake a job that was requeued while it was on', async () => {
+    const { queue, manualWorker } = await openShop()
+    const options = { group: 'customer', attempts: 2, backoff: { delay: 0 } }
+    await queue.add('first', options)
+    await queue.add('second', options)
+    const { runs, started } = await manualWorker(2)
+    await queue.pause()
+
+    await queue.configure({ orderedGroups: true })
+    await runs[0]!.fail()
+    await queue.configure({ orderedGroups: false })
+    await runs[1]!.fail()
+    await queue.resume()
+    await settled()
+
+    expect(started()).toEqual(['first', 'second', 'second', 'first'])
+  })
+
   it('let a job keep its group during its backoff and snoozes, and then choose a due one by priority (Z43)', async () => {
     const { shop, queue, manualWorker } = await openShop()
     await queue.configure({ orderedGroups: true, groupConcurrency: 5 })
