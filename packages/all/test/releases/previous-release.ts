@@ -61,6 +61,9 @@ async function findCommit(release: string): Promise<string> {
 }
 
 async function run(cwd: string, program: string, ...args: string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(program, args, { cwd })
+  // pnpm tells its children not to install missing dependencies, but the clone has none yet.
+  const env = { ...process.env, pnpm_config_verify_deps_before_run: undefined }
+
+  const { stdout } = await promisify(execFile)(program, args, { cwd, env })
   return stdout.trim()
 }
