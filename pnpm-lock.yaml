@@ -2164,6 +2164,9 @@ importers:
       '@copycat-tooling/sim':
         specifier: workspace:*
         version: link:../sim
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../vitest-config
       '@copycat/all':
         specifier: workspace:*
         version: link:../../packages/all
@@ -2246,9 +2249,6 @@ importers:
       '@copycat-tooling/build-config':
         specifier: workspace:*
         version: link:../build-config
-      '@copycat-tooling/vitest-config':
-        specifier: workspace:*
-        version: link:../vitest-config
       '@copycat/docs':
         specifier: workspace:*
         version: link:../../packages/docs

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { ExitCode, runCli } from '@copycat/cli'
-import { freePorts } from './free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 /** The command as users install it. */
 const program: string = path.resolve(import.meta.dirname, '../../../packages/cli/dist/main.js')

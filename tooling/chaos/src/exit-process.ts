@@ -9,7 +9,7 @@ import { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import type { ExitConfiguration } from './exit-messages.ts'
-import { freePorts } from './free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 const silent = (): void => {}
 const logger = { trace: silent, debug: silent, info: silent, warn: silent, error: console.error }

@@ -6,7 +6,7 @@
 export { CuttableTransport } from './cuttable-transport.ts'
 export { DetourTransport } from './detour-transport.ts'
 export type { Detours } from './detour-transport.ts'
-export { freePorts } from './free-ports.ts'
+export { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 export { Network } from './network.ts'
 export { ProcessCluster } from './process-cluster.ts'
 export type { ProcessClusterOptions } from './process-cluster.ts'

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { freePorts } from './free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 /** The labels of a series. */
 export type Labels = Readonly<Record<string, string>>

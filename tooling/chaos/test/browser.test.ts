@@ -11,7 +11,7 @@ import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { WebSocketTransport } from '@copycat/transport-ws'
 import { servePage } from '../src/browser/page-server.ts'
-import { freePorts } from '../src/free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
 const folders = (process.env['PATH'] ?? '').split(path.delimiter)

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { parseEnv } from 'node:util'
 import { namedPrograms } from '@copycat/docs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { freePorts } from '../src/free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 const root = path.resolve(import.meta.dirname, '../../..')
 

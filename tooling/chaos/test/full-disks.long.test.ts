@@ -4,7 +4,7 @@ import { CopycatClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { CappedDisks, lackOfCappedDisks } from '../src/capped-disks.ts'
-import { freePorts } from '../src/free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { Ledger } from '../src/ledger.ts'
 import { ProcessCluster } from '../src/process-cluster.ts'
 

@@ -12,7 +12,7 @@ import { DistributedJobQueue, type JobInfo } from '@copycat/resources-jobs'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { CopycatError } from '@copycat/utils'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { freePorts } from '../src/free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import type { DiaryEntry, ServiceConfiguration, Task } from '../src/job-service-process.ts'
 import { type Program, startProgram } from '../src/program.ts'
 

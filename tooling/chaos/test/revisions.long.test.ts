@@ -4,7 +4,7 @@ import { CopycatClient, TcpTransport } from '@copycat/all'
 import { silentLogger } from '@copycat/utils'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { runCommand } from '../src/command-cluster.ts'
-import { freePorts } from '../src/free-ports.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { LedgerCluster } from '../src/ledger-cluster.ts'
 
 const patience = { timeout: 60_000 }
