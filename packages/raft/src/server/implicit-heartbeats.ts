@@ -19,7 +19,7 @@ interface Timeouts {
  * A leader that can't deliver even a short message in time is better replaced. But if its successor is just as slow, all links
  * are probably thin, and further elections would only keep the cluster from working.
  */
-export class LeaderProgress {
+export class ImplicitHeartbeats {
   readonly #core: Pick<RaftCore, 'currentTerm' | 'leaderHeardAt'>
   readonly #peers: Pick<Peers, 'voters' | 'missingVoters'>
   readonly #timeouts: Timeouts

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { LeaderProgress } from '../src/server/leader-progress.ts'
+import { ImplicitHeartbeats } from '../src/server/implicit-heartbeats.ts'
 
 const shortBytes = 65_535
 const longBytes = 65_536
@@ -10,13 +10,13 @@ function createFollower({ voterCount = 3, missingCount = 0 } = {}) {
   const voters = Array.from({ length: voterCount }, (_, at) => ({ id: at + 1, host: 'localhost', port: at + 1 }))
   const peers = { voters, missingVoters: voters.slice(0, missingCount) }
 
-  return { core, progress: new LeaderProgress(core, peers, { electionTimeout: 500, heartbeatInterval: 100 }) }
+  return { core, heartbeats: new ImplicitHeartbeats(core, peers, { electionTimeout: 500, heartbeatInterval: 100 }) }
 }
 
 it('counts parts of a long message once in each heartbeat interval', () => {
-  const { progress } = createFollower()
+  const { heartbeats } = createFollower()
 
-  const counted = [0, 99, 100].map((now) => progress.recordPart(now, longBytes))
+  const counted = [0, 99, 100].map((now) => heartbeats.recordPart(now, longBytes))
 
   expect(counted).toEqual([true, false, true])
 })
@@ -29,9 +29,9 @@ describe('part of a short message', () => {
     { voterCount: 5, missingCount: 1, counts: false },
     { voterCount: 5, missingCount: 2, counts: true },
   ])('counts with $missingCount of $voterCount voters missing: $counts', ({ counts, ...cluster }) => {
-    const { progress } = createFollower(cluster)
+    const { heartbeats } = createFollower(cluster)
 
-    expect(progress.recordPart(0, shortBytes)).toBe(counts)
+    expect(heartbeats.recordPart(0, shortBytes)).toBe(counts)
   })
 
   it.each([
@@ -40,11 +40,11 @@ describe('part of a short message', () => {
     { sender: 'that successor a minute later', firstPartAt: 400, term: 2, now: 60_400, counts: false },
     { sender: 'the successor of a fast leader', firstPartAt: 100, term: 2, now: 1_000, counts: false },
   ])('counts if it comes from $sender: $counts', ({ firstPartAt, term, now, counts }) => {
-    const { core, progress } = createFollower()
-    progress.recordPart(firstPartAt, shortBytes)
+    const { core, heartbeats } = createFollower()
+    heartbeats.recordPart(firstPartAt, shortBytes)
 
     core.currentTerm = term
 
-    expect(progress.recordPart(now, shortBytes)).toBe(counts)
+    expect(heartbeats.recordPart(now, shortBytes)).toBe(counts)
   })
 })
