@@ -22,6 +22,18 @@ async function withRunningJob() {
   return { cluster, app, queue, worker, finish, lines }
 }
 
+/** A waiting job. Its queue belongs to another application, so it can still be read after `app` has drained. */
+async function withWaitingJob() {
+  const cluster = await openCluster()
+  const app = await Application.open(cluster)
+  const otherApp = await Application.open(cluster)
+  const queue = otherApp.queue()
+  await queue.add('welcome', {})
+
+  const resource = await app.copycat.create('/bullmq', BullMQQueues)
+  return { app, client: resource['~context'].client, queue }
+}
+
 it('workers close without a cluster, and one line says which job may run again', async () => {
   const { cluster, app, worker, finish, lines } = await withRunningJob()
   const polling = app.worker(() => Promise.resolve(), { drainDelay: 0.01 })
@@ -64,15 +76,9 @@ it('a job that is still running when Copycat closes is logged, with advice', asy
 })
 
 it('a job that throws after a drain has told handlers to stop is left for another worker', async () => {
-  const cluster = await openCluster()
-  const app = await Application.open(cluster)
-  const otherApp = await Application.open(cluster)
-  const queue = otherApp.queue()
-  await queue.add('welcome', {})
-
-  const resource = await app.copycat.create('/bullmq', BullMQQueues)
+  const { app, client, queue } = await withWaitingJob()
   const worker = app.worker(async () => {
-    await once(resource['~context'].client.stopping, 'abort')
+    await once(client.stopping, 'abort')
     throw new Error('the lock is about to be lost')
   })
   await next(worker, 'active')
@@ -87,14 +93,7 @@ it.each([
   { call: 'an older call', callAge: 60_000, state: 'completed' },
   { call: 'no call', callAge: undefined, state: 'completed' },
 ])('a job that returns after a drain has interrupted $call is $state', async ({ callAge, state }) => {
-  const cluster = await openCluster()
-  const app = await Application.open(cluster)
-  const otherApp = await Application.open(cluster)
-  const queue = otherApp.queue()
-  await queue.add('welcome', {})
-
-  const resource = await app.copycat.create('/bullmq', BullMQQueues)
-  const { client } = resource['~context']
+  const { app, client, queue } = await withWaitingJob()
   const worker = app.worker(async () => {
     await once(client.stopping, 'abort')
     if (callAge !== undefined) client['~interruptedCallAt'] = client.monotonic() - callAge
