@@ -218,7 +218,7 @@ export class Run {
       healedAt += this.options.partlyHealedMillis
       await this.runSickMembers()
     } else if (healing !== 'all') {
-      await this.until(faultMillis + 10 * this.options.electionTimeout + 1_000)
+      await this.waitForElections()
       this.checkLeader('V1')
 
       const term = this.highestTerm()
@@ -256,6 +256,18 @@ export class Run {
 
     if (this.highestTerm() > this.settledTerm)
       this.fail('V1', `the term grew from ${this.settledTerm} to ${this.highestTerm()} long after everything was healed`)
+  }
+
+  /** Gives a partly healed cluster ten election timeouts and a second to settle on a leader. */
+  private async waitForElections(): Promise<void> {
+    const { faultMillis, electionTimeout, profile } = this.options
+
+    for (let timeouts = 1; timeouts <= 10; timeouts++) {
+      await this.until(faultMillis + timeouts * electionTimeout)
+      if (profile === 'partial') this.healing.keepSlowDiskOnFollower()
+    }
+
+    await this.until(faultMillis + 10 * electionTimeout + 1_000)
   }
 
   /** Runs the `OldCopy` scenario: a member restarts with an old copy of its disk. Servers kept down restart at `end`. */

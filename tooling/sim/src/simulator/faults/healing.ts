@@ -1,7 +1,8 @@
 import { simDiskDefaults, everyLink, type FaultAtlas } from '../../env/index.ts'
+import type { SimServer } from '../cluster/sim-server.ts'
 import type { Supervisor } from '../cluster/supervisor.ts'
 import type { Nemesis } from './nemesis.ts'
-import { partialFailures, type PartialWorld } from './partial-failures.ts'
+import { partialFailures, type PartialWorld, passOnSlowDisk } from './partial-failures.ts'
 import type { RunOptions } from './run-options.ts'
 
 /** The parts of a run on which {@link Healing} ends faults. */
@@ -14,6 +15,7 @@ export interface HealedWorld extends PartialWorld {
 /** Ends the phase with faults, in one step or in two. */
 export class Healing {
   private readonly world: HealedWorld
+  private slowServer: SimServer | void = undefined
 
   constructor(world: HealedWorld) {
     this.world = world
@@ -24,9 +26,14 @@ export class Healing {
     const { atlas, clients, nemesis, random, servers, supervisor } = this.world
     nemesis.heal()
     if (healing === 'core') this.keepMinorityAway()
-    else if (healing === 'partial' && atlas.corruptMembers.size === 0) random.pick(partialFailures)(this.world)
+    else if (healing === 'partial' && atlas.corruptMembers.size === 0) this.slowServer = random.pick(partialFailures)(this.world)
     supervisor.startAll(servers, 500)
     supervisor.startAll(clients, 500)
+  }
+
+  /** The slow follower may win an election that the earlier faults have caused. As the leader, it would be right to step down. */
+  keepSlowDiskOnFollower(): void {
+    if (this.slowServer?.server?.state === 'leader') this.slowServer = passOnSlowDisk(this.slowServer, this.world)
   }
 
   /** Second step of healing: repairs whatever {@link most} has left broken. */

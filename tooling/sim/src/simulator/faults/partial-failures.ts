@@ -6,6 +6,7 @@ import {
   isolateOne,
   majoritiesRing,
   oneWayIsolation,
+  simDiskDefaults,
 } from '../../env/index.ts'
 import type { SimClient } from '../cluster/sim-client.ts'
 import type { SimServer } from '../cluster/sim-server.ts'
@@ -21,8 +22,9 @@ export interface PartialWorld {
 /**
  * Breaks a part of the cluster for a long time, but leaves a working majority. That majority must elect one leader, keep it, and
  * serve clients (liveness property V4).
+ * @returns the follower whose disk is now slow, if there is one.
  */
-export type PartialFailure = (world: PartialWorld) => void
+export type PartialFailure = (world: PartialWorld) => SimServer | void
 
 const cutTopology: PartialFailure = ({ servers, network, random }) =>
   network.partition(
@@ -46,12 +48,23 @@ const slowFollower: PartialFailure = (world) => {
   // Only slow down a known follower: a slow leader would transfer its leadership, and the check would count that as a failure.
   if (leader === undefined) return cutTopology(world)
 
-  const followers = world.servers.filter((server) => server !== leader)
-  world.random.pick(followers).disk.change({ syncLatency: { least: 200_000, most: 300_000 } })
+  return slowDownFollowerOf(leader, world)
 }
 
 /** The partial failures to draw from. `cutTopology` (cut links between servers) is listed twice to make it more likely. */
 export const partialFailures: readonly PartialFailure[] = Object.freeze([cutTopology, cutTopology, hideLeader, slowFollower])
+
+/** Gives a leader's slow disk to one of its followers, and returns that follower. */
+export function passOnSlowDisk(leader: SimServer, world: PartialWorld): SimServer {
+  leader.disk.change({ syncLatency: simDiskDefaults.syncLatency })
+  return slowDownFollowerOf(leader, world)
+}
+
+function slowDownFollowerOf(leader: SimServer, { servers, random }: PartialWorld): SimServer {
+  const follower = random.pick(servers.filter((server) => server !== leader))
+  follower.disk.change({ syncLatency: { least: 200_000, most: 300_000 } })
+  return follower
+}
 
 function leaderOf({ servers }: PartialWorld): SimServer | undefined {
   return servers.find(({ server }) => server?.state === 'leader')
