@@ -13,7 +13,7 @@ import { type Finding, tableOf, verdictOf } from './verdict.ts'
 const usage = `pnpm evidence [options]
   --times NUMBER   how often each fault happens (default 1); a fault takes about 5 seconds
   --faults NAMES   only these, separated by commas: ${Object.keys(faults).join(', ')}
-  --mutant NAME    put a bug of tooling/sim/mutants into members and clients, for example L12
+  --mutant NAME    put a bug of tooling/sim/mutants into members and clients, for example follower-reads-locally
 The exit code is 0 if the run has passed, 1 if it has not, and 2 if there is no verdict.`
 
 /** @throws {Error} with a message for the user, if the arguments are wrong. */

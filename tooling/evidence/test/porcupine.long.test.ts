@@ -61,7 +61,7 @@ describe.skipIf(check === undefined)('with Go and Porcupine', () => {
 
   it.each([
     ['--times 1', 0, 'PASSED'],
-    ['--times 2 --faults cut-off-follower --mutant L12', 1, 'VIOLATION'],
+    ['--times 2 --faults cut-off-follower --mutant follower-reads-locally', 1, 'VIOLATION'],
   ])('pnpm evidence %s ends with %i and %s', { timeout: 600_000 }, (args, exitCode, word) => {
     const cwd = path.resolve(import.meta.dirname, '../../..')
 

@@ -42,40 +42,40 @@ describe('EventJournal', () => {
     expect(new Fixture(true, 10, 20, 30).hears(1, 0, 3).broken).toEqual([])
   })
 
-  it('accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers (I37)', () => {
+  it('accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers', () => {
     const fixture = new Fixture(false, 10, 20).hears(1, 2)
 
     for (const [number, index] of [10, 20].entries()) fixture.journal.told(9, number + 1, index)
     fixture.session.id = 9
 
     expect(fixture.hears(0, 1, 2).broken).toEqual([])
-    expect(fixture.hears(0).broken).toEqual(['I37'])
+    expect(fixture.hears(0).broken).toEqual(['event-gaps'])
   })
 
-  it('reports a replacing session without a reported gap, or without its first event (I37)', () => {
+  it('reports a replacing session without a reported gap, or without its first event', () => {
     const silent = new Fixture(false, 10, 20).hears(1)
     silent.session.id = 9
-    expect(silent.hears(1).broken).toEqual(['I36'])
+    expect(silent.hears(1).broken).toEqual(['event-order'])
 
     const fixture = new Fixture(false, 10, 20).hears(1)
     fixture.journal.told(9, 1, 10)
     fixture.journal.told(9, 2, 20)
     fixture.session.id = 9
-    expect(fixture.hears(0, 2).broken).toEqual(['I37'])
+    expect(fixture.hears(0, 2).broken).toEqual(['event-gaps'])
   })
 
-  it('reports an event that arrives twice, out of order, or was never published (I36)', () => {
-    expect(new Fixture(false, 10, 20).hears(1, 1).broken).toEqual(['I36'])
-    expect(new Fixture(true, 10, 20).hears(0, 2, 1).broken).toEqual(['I36'])
-    expect(new Fixture(false, 11, 20).hears(1).broken).toEqual(['I36'])
+  it('reports an event that arrives twice, out of order, or was never published', () => {
+    expect(new Fixture(false, 10, 20).hears(1, 1).broken).toEqual(['event-order'])
+    expect(new Fixture(true, 10, 20).hears(0, 2, 1).broken).toEqual(['event-order'])
+    expect(new Fixture(false, 11, 20).hears(1).broken).toEqual(['event-order'])
   })
 
-  it('reports a missing event without a gap, and a gap although nothing was lost (I37)', () => {
-    expect(new Fixture(false, 10, 20).hears(2).broken).toEqual(['I37'])
-    expect(new Fixture(false, 10, 20).hears(1, 0).broken).toEqual(['I37'])
+  it('reports a missing event without a gap, and a gap although nothing was lost', () => {
+    expect(new Fixture(false, 10, 20).hears(2).broken).toEqual(['event-gaps'])
+    expect(new Fixture(false, 10, 20).hears(1, 0).broken).toEqual(['event-gaps'])
   })
 
-  it('reports a result that arrives before an event on which it depends (I38)', () => {
+  it('reports a result that arrives before an event on which it depends', () => {
     const fixture = new Fixture(false, 10, 20, 30).hears(1)
     fixture.journal.answered(5, 15, 'get')
     fixture.journal.counted(5, 1)
@@ -83,6 +83,6 @@ describe('EventJournal', () => {
 
     fixture.journal.answered(5, 20, 'get')
     fixture.journal.counted(5, 2)
-    expect(fixture.broken).toEqual(['I38', 'I38'])
+    expect(fixture.broken).toEqual(['events-before-results', 'events-before-results'])
   })
 })

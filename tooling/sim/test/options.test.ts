@@ -23,11 +23,11 @@ describe('parseCommand', () => {
   })
 
   it('takes one seed to replay or to shrink, optionally with a mutant', () => {
-    expect(parseCommand(['--seed', '12', '--mutant', 'R4', '--json', 'a.json'])).toEqual({
+    expect(parseCommand(['--seed', '12', '--mutant', 'quorum-too-small', '--json', 'a.json'])).toEqual({
       command: 'replay',
       seed: 12,
       profile: 'default',
-      mutant: 'R4',
+      mutant: 'quorum-too-small',
       json: 'a.json',
     })
     expect(parseCommand(['--shrink', '12', '--runs', '40'])).toMatchObject({ command: 'shrink', seed: 12, runs: 40 })
@@ -51,8 +51,14 @@ describe('parseCommand', () => {
   })
 
   it('takes all mutants unless some are named', () => {
-    expect(parseCommand(['mutants', '--only', 'R4,E1'])).toMatchObject({ only: ['R4', 'E1'], seeds: 300 })
-    expect(parseCommand(['mutants'])).toHaveProperty('only', expect.arrayContaining(['E1', 'T8', 'control']))
+    expect(parseCommand(['mutants', '--only', 'quorum-too-small,vote-before-durable'])).toMatchObject({
+      only: ['quorum-too-small', 'vote-before-durable'],
+      seeds: 300,
+    })
+    expect(parseCommand(['mutants'])).toHaveProperty(
+      'only',
+      expect.arrayContaining(['vote-before-durable', 'frame-checksum-unchecked', 'control']),
+    )
   })
 
   it('takes versions of Node.js, or none', () => {
@@ -68,8 +74,8 @@ describe('parseCommand', () => {
     { args: ['--seed', '1.5'], says: '--seed must be' },
     { args: ['--seed', '1', '--profile', 'fast'], says: '--profile must be one of default' },
     { args: ['--seed', '1', '--jobs', '2'], says: '--jobs does not go with --seed' },
-    { args: ['--seed', '1', '--mutant', 'Q9'], says: `no mutant 'Q9'` },
-    { args: ['mutants', '--only', 'Q9'], says: `no mutant 'Q9'` },
+    { args: ['--seed', '1', '--mutant', 'unknown'], says: `no mutant 'unknown'` },
+    { args: ['mutants', '--only', 'unknown'], says: `no mutant 'unknown'` },
     { args: ['mutants', '--profile', 'speed'], says: '--profile does not go with sim:mutants' },
     { args: ['determinism', '--nodes', 'latest; true'], says: '--nodes takes versions' },
     { args: ['fuzz'], says: `no command 'fuzz'` },

@@ -13,7 +13,7 @@ const options = drawOptions(7, 'default')
 
 const failed: Outcome = {
   job: { options },
-  failure: { invariant: 'I30', text: 'I30 at 72.132 ms: applied twice\nat 2951', at: 72.132 },
+  failure: { invariant: 'exactly-once', text: 'exactly-once at 72.132 ms: applied twice\nat 2951', at: 72.132 },
 }
 
 describe('formatTotals', () => {
@@ -51,7 +51,7 @@ describe('formatTotals', () => {
 
   it('shows a line for each failed seed, with the command that repeats it', () => {
     const endless: Outcome = {
-      job: { options: drawOptions(9, 'speed'), mutant: 'R4' },
+      job: { options: drawOptions(9, 'speed'), mutant: 'quorum-too-small' },
       failure: { invariant: 'no-end', text: 'did not end within 120 s' },
     }
 
@@ -59,8 +59,8 @@ describe('formatTotals', () => {
 
     expect(lines.slice(-3)).toEqual([
       'failed: 2',
-      '  pnpm sim --seed 7 --profile default   I30 at 72.132 ms: applied twice',
-      '  pnpm sim --seed 9 --profile speed --mutant R4   no-end: did not end within 120 s',
+      '  pnpm sim --seed 7 --profile default   exactly-once at 72.132 ms: applied twice',
+      '  pnpm sim --seed 9 --profile speed --mutant quorum-too-small   no-end: did not end within 120 s',
     ])
   })
 
@@ -119,23 +119,23 @@ describe('Tally', () => {
 
 describe('formatMutants', () => {
   const [one, other] = mutants
-  const caught = { mutant: one!, seeds: 3, invariant: 'I3', otherwise: new Map([['assertion', 2]]), millis: 1_500 }
+  const caught = { mutant: one!, seeds: 3, invariant: 'durable-vote', otherwise: new Map([['assertion', 2]]), millis: 1_500 }
   const escaped = { mutant: other!, seeds: 300, invariant: undefined, otherwise: new Map<string, number>(), millis: 90_000 }
 
   it('shows seeds, invariant and time of each mutant, and the shortcomings', () => {
     const result = { hunts: [caught, escaped], clean: [{ job: { options } }, failed], millis: 120_000 }
 
     expect(formatMutants(result)).toEqual([
-      'mutant          seeds  caught by  seconds  other failures before',
-      'E1                  3         I3      1.5          assertion × 2',
-      'E1-second-vote    300     NOBODY     90.0',
+      'mutant               seeds     caught by  seconds  other failures before',
+      'vote-before-durable      3  durable-vote      1.5          assertion × 2',
+      'second-vote-in-term    300        NOBODY     90.0',
       '',
       '1 of 2 caught; seeds until caught: median 3, most 300',
       '2 runs of the same seeds without a bug: 1 failed',
-      '  seed 7: I30 at 72.132 ms: applied twice',
+      '  seed 7: exactly-once at 72.132 ms: applied twice',
       '2.0 minutes in all',
     ])
-    expect(shortcomings(result)).toEqual(['E1-second-vote is not caught in 300 seeds', '1 runs without a bug failed'])
+    expect(shortcomings(result)).toEqual(['second-vote-in-term is not caught in 300 seeds', '1 runs without a bug failed'])
   })
 
   it('finds no shortcoming when all mutants are caught soon and no control run fails', () => {

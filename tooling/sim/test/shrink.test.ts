@@ -14,14 +14,14 @@ const options = mutantOptions(1, [])
 const original: Case = { options, plan: drawPlan(options) }
 const budget = { runs: 300, millis: 60_000 }
 
-/** A run that breaks I9 when it has these faults, at the time of the last of them; whatever else it has. */
+/** A run that breaks `stable-commits` when it has these faults, at the time of the last of them; whatever else it has. */
 function breaksBy(needed: readonly PlannedFault[]): (job: Job) => Promise<Outcome> {
   const at = Math.max(...needed.map((fault) => fault.at))
   return async (job) => {
     const isBroken = needed.every((fault) => job.plan!.includes(fault)) && job.options.servers >= 3
     return isBroken
-      ? { job, failure: { invariant: 'I9', text: `I9 at ${at} ms: fell`, at } }
-      : { job, failure: { invariant: 'V1', text: 'V1: nobody leads', at } }
+      ? { job, failure: { invariant: 'stable-commits', text: `stable-commits at ${at} ms: fell`, at } }
+      : { job, failure: { invariant: 'eventual-leader', text: 'eventual-leader: nobody leads', at } }
   }
 }
 
@@ -47,7 +47,7 @@ describe('shrink', () => {
   })
 
   it('does not accept another failure as the same', async () => {
-    const shrunk = await shrink(original, { invariant: 'I33', text: 'I33: stale', at: 5 }, budget, run)
+    const shrunk = await shrink(original, { invariant: 'linearizability', text: 'linearizability: stale', at: 5 }, budget, run)
 
     expect(shrunk.case).toEqual(original)
   })
@@ -79,7 +79,7 @@ describe('shrink', () => {
     'finds that a majority with one server too few fails with few faults or none',
     { tags: 'heavy', timeout: 60_000 },
     async () => {
-      const broken = { ...original, mutant: 'R4' }
+      const broken = { ...original, mutant: 'quorum-too-small' }
       const pool = new WorkerPool({ workers: 1 })
       onTestFinished(() => pool.close())
 
@@ -103,9 +103,9 @@ describe('case files', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   it('contain a case, together with other data', () => {
-    writeCase(file, { ...original, mutant: 'R4' }, { failure: 'I9' })
+    writeCase(file, { ...original, mutant: 'quorum-too-small' }, { failure: 'stable-commits' })
 
-    expect(readCase(file)).toEqual({ ...original, mutant: 'R4' })
+    expect(readCase(file)).toEqual({ ...original, mutant: 'quorum-too-small' })
   })
 
   it.each([

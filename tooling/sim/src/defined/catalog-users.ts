@@ -39,7 +39,7 @@ function defineCatalog(release: 1 | 2): CatalogType {
 /** The definition of each release. */
 export const catalogReleases: Readonly<Record<1 | 2, CatalogType>> = { 1: defineCatalog(1), 2: defineCatalog(2) }
 
-/** Clients that check that a migration by rows converts each row exactly once (I85), and that it finishes (V2). */
+/** Clients that check that a migration by rows converts each row exactly once, and that it finishes. */
 export class CatalogUsers {
   private readonly calls: Calls
   private isFilled = false
@@ -62,7 +62,7 @@ export class CatalogUsers {
     await calls.attempt('audit of the catalog', actor, async () => {
       try {
         const problem = await catalog.audit(undefined, { timeout: deadline })
-        if (problem !== '') calls.ports.fail('I85', `the catalog has ${problem}`)
+        if (problem !== '') calls.ports.fail('defined-single-history', `the catalog has ${problem}`)
         this.isFilled = true
       } catch (error) {
         if (CopycatError.is(error, 'COPYCAT_MIGRATING')) return this.checkProgress(actor, startedAt)
@@ -77,6 +77,7 @@ export class CatalogUsers {
     if (!this.calls.isCalm(startedAt)) return
 
     this.migratingSince ??= world.now()
-    if (startedAt > this.migratingSince + maxMigrationMillis) this.calls.ports.fail('V2', 'the migration of the catalog is stuck')
+    if (startedAt > this.migratingSince + maxMigrationMillis)
+      this.calls.ports.fail('operations-succeed', 'the migration of the catalog is stuck')
   }
 }

@@ -20,7 +20,7 @@ interface Round {
   readonly history: VaultHistory
 }
 
-/** Clients that use defined resources with pipelined commands, timers and contended transactions (I85 to I87, V2). */
+/** Clients that use defined resources with pipelined commands, timers and contended transactions. */
 export class VaultUsers {
   /** The definition of each release. Clients use the first, which has the same operations. */
   readonly releases: Readonly<Record<1 | 2, VaultType>>
@@ -90,12 +90,13 @@ export class VaultUsers {
   private checkSessionOrder(bookings: readonly (Booking | undefined)[], head: Head | undefined): void {
     let last = 0
     for (const { id, number } of bookings.filter((booking) => booking !== undefined)) {
-      if (number <= last) this.calls.ports.fail('I87', `the transfer ${id} has overtaken an earlier one of its session`)
+      if (number <= last)
+        this.calls.ports.fail('defined-exactly-once', `the transfer ${id} has overtaken an earlier one of its session`)
       last = number
     }
 
     if (head !== undefined && head.number < last)
-      this.calls.ports.fail('I87', `a query has overtaken the transfer with number ${last}`)
+      this.calls.ports.fail('defined-exactly-once', `a query has overtaken the transfer with number ${last}`)
   }
 
   /** A transfer that the map often rejects, because other clients write the same key. */
@@ -126,11 +127,14 @@ export class VaultUsers {
 
     const [booking, mark] = found
     if (booking === undefined || mark === undefined)
-      return this.calls.ports.fail('I87', `a part of the transaction ${transfer.id} is missing after its commit`)
+      return this.calls.ports.fail('defined-exactly-once', `a part of the transaction ${transfer.id} is missing after its commit`)
 
     history.booked(booking, knownBefore)
     if (committed.read !== undefined && committed.read.token !== booking.before)
-      this.calls.ports.fail('I85', `the transaction ${transfer.id} has committed although what it read had changed`)
+      this.calls.ports.fail(
+        'defined-single-history',
+        `the transaction ${transfer.id} has committed although what it read had changed`,
+      )
   }
 
   /**
@@ -187,12 +191,14 @@ export class VaultUsers {
 
     const [holds, traces] = found
     const appliedAt = traces.findIndex((trace) => trace !== undefined)
-    if (appliedAt >= 0) calls.ports.fail('I87', `the transfer ${ids[appliedAt]} was rejected, but has taken effect`)
+    if (appliedAt >= 0)
+      calls.ports.fail('defined-exactly-once', `the transfer ${ids[appliedAt]} was rejected, but has taken effect`)
 
     if (!calls.isCalm(startedAt)) return
     for (const id of holds) {
       if (!heldSince.has(id)) heldSince.set(id, actor.world.now())
-      if (startedAt > heldSince.get(id)! + maxLateness) calls.ports.fail('V2', `the timer of the hold ${id} does not fire`)
+      if (startedAt > heldSince.get(id)! + maxLateness)
+        calls.ports.fail('operations-succeed', `the timer of the hold ${id} does not fire`)
     }
   }
 
@@ -204,7 +210,7 @@ export class VaultUsers {
       try {
         return await call()
       } catch (error) {
-        if (CopycatError.is(error, 'BROKEN')) this.calls.ports.fail('I85', error.message)
+        if (CopycatError.is(error, 'BROKEN')) this.calls.ports.fail('defined-single-history', error.message)
         if (!this.releases[1].failed(error, 'REFUSED')) throw error
 
         history.saw(error.data as Head, knownBefore, `the refusal of ${id}`)

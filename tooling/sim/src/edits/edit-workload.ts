@@ -56,8 +56,8 @@ class Bookings extends StateMachine {
 }
 
 /**
- * Clients make bookings while an edited class is deployed. Invariant I65: in the end, every member has each booking at the price
- * that its client was told, and none that was rejected.
+ * Clients make bookings while an edited class is deployed. `edited-code-recovery`: in the end, every member has each booking at
+ * the price that its client was told, and none that was rejected.
  */
 export class EditWorkload implements Workload {
   readonly counts: { acknowledged: number; failed: number; unknown: number } = { acknowledged: 0, failed: 0, unknown: 0 }
@@ -111,11 +111,13 @@ export class EditWorkload implements Workload {
   }
 
   end(): void {
-    if (this.largeAnswers === 0) this.ports.fail('I65', 'no large booking was answered, so the run has checked nothing')
+    if (this.largeAnswers === 0)
+      this.ports.fail('edited-code-recovery', 'no large booking was answered, so the run has checked nothing')
     for (const [member, { state }] of this.machines)
       for (const [id, price] of this.told) {
         const [was, is] = [price, state.prices.get(id)].map((each) => (each === undefined ? 'absent' : `at ${each}`))
-        if (was !== is) this.ports.fail('I65', `booking ${id} is ${is} on member ${member}, but ${was} for its client`)
+        if (was !== is)
+          this.ports.fail('edited-code-recovery', `booking ${id} is ${is} on member ${member}, but ${was} for its client`)
       }
   }
 
@@ -127,7 +129,8 @@ export class EditWorkload implements Workload {
 
   private handleFailure(id: string, seats: number, startedAt: number, error: unknown): void {
     if (CopycatError.is(error) && error.message.includes('too many seats')) return this.handleAnswer(id, seats, undefined)
-    if (!CopycatError.is(error) || !isCausedByFaults(error)) return this.ports.fail('I41', `${id} fails: ${errorText(error)}`)
+    if (!CopycatError.is(error) || !isCausedByFaults(error))
+      return this.ports.fail('truthful-errors', `${id} fails: ${errorText(error)}`)
 
     this.counts[error.outcome === 'not-applied' ? 'failed' : 'unknown'] += 1
     this.ports.missed(startedAt, `booking ${id}: ${error.message}`)

@@ -9,7 +9,7 @@ interface BulkCall {
   changed: number
 }
 
-/** Judges what clients are told, by what the log says (I90, I91, V7). */
+/** Judges what clients are told, by what the log says. */
 export class CallOracle {
   /** Whether a client has read all jobs, after the last one had time to end. */
   isAudited = false
@@ -38,7 +38,8 @@ export class CallOracle {
   /** The log has the call that adds this job. */
   applied(tag: string, answer: AddedJob): void {
     const before = this.answers.get(tag)
-    if (before !== undefined) this.fail('I90', `${tag} is added ${before === 'refused' ? 'although it was refused' : 'twice'}`)
+    if (before !== undefined)
+      this.fail('job-calls', `${tag} is added ${before === 'refused' ? 'although it was refused' : 'twice'}`)
     this.answers.set(tag, answer)
   }
 
@@ -46,11 +47,14 @@ export class CallOracle {
   acknowledged(tag: string, answer?: AddedJob): void {
     const applied = this.answers.get(tag)
     if (typeof applied !== 'object' || (answer !== undefined && (answer.id !== applied.id || answer.isNew !== applied.isNew)))
-      this.fail('I90', `the client of ${tag} is told ${JSON.stringify(answer)}, but the log says ${JSON.stringify(applied)}`)
+      this.fail(
+        'job-calls',
+        `the client of ${tag} is told ${JSON.stringify(answer)}, but the log says ${JSON.stringify(applied)}`,
+      )
   }
 
   refused(tag: string): void {
-    if (this.answers.has(tag)) this.fail('I90', `${tag} was added, but its client takes it for refused`)
+    if (this.answers.has(tag)) this.fail('job-calls', `${tag} was added, but its client takes it for refused`)
     this.answers.set(tag, 'refused')
   }
 
@@ -63,7 +67,7 @@ export class CallOracle {
 
     return (count) => {
       this.bulkCalls.delete(call)
-      if (count > call.changed) this.fail('I90', `${JSON.stringify(filter)} has changed ${call.changed} jobs, not ${count}`)
+      if (count > call.changed) this.fail('job-calls', `${JSON.stringify(filter)} has changed ${call.changed} jobs, not ${count}`)
 
       const left = matching.find((job, at) => {
         const isUntouched = this.state.jobs.has(job.id) && job.changes === changes[at]
@@ -72,7 +76,7 @@ export class CallOracle {
         if (isRetry) return isUntouched && job.options.key === undefined
         return isUntouched && !(job.state === 'active' && job.attempt!.stop?.reason === 'cancel')
       })
-      if (left !== undefined) this.fail('I90', `${JSON.stringify(filter)} has left out ${describe(left)}`)
+      if (left !== undefined) this.fail('job-calls', `${JSON.stringify(filter)} has left out ${describe(left)}`)
     }
   }
 
@@ -80,7 +84,7 @@ export class CallOracle {
     // A waiting job keeps its place, so it may have run and returned since it was listed.
     const age = job.state === 'waiting' && job.isRepeated ? { age: 0 } : {}
     const calls = [...this.bulkCalls].filter(({ filter }) => this.matches(job, { ...filter, ...age }))
-    if (calls.length === 0) this.fail('I90', `${describe(job)} is changed, but matches no filter`)
+    if (calls.length === 0) this.fail('job-calls', `${describe(job)} is changed, but matches no filter`)
     for (const call of calls) call.changed += 1
   }
 
@@ -88,7 +92,7 @@ export class CallOracle {
   toldEnd(id: number, end: number | JobState | undefined): void {
     const ends = this.state.ends.get(id) ?? []
     if (end === undefined ? this.state.jobs.has(id) : !ends.includes(end))
-      this.fail('I91', `the result of job ${id} is ${end}, but the job has ended by [${ends.join(', ')}]`)
+      this.fail('job-completion', `the result of job ${id} is ${end}, but the job has ended by [${ends.join(', ')}]`)
   }
 
   /** A transaction that completes a job has resolved. */
@@ -103,17 +107,18 @@ export class CallOracle {
 
     for (const job of state.jobs.values()) {
       const info = jobs.find(({ id }) => id === job.id)
-      if (isOpen(job)) this.fail('V7', `${describe(job)} is ${job.state}, long after everything was healed`)
-      else if (info?.state !== job.state) this.fail('I90', `${describe(job)} is ${job.state}, but is listed as ${info?.state}`)
+      if (isOpen(job)) this.fail('jobs-finish', `${describe(job)} is ${job.state}, long after everything was healed`)
+      else if (info?.state !== job.state)
+        this.fail('job-calls', `${describe(job)} is ${job.state}, but is listed as ${info?.state}`)
       else if (job.state === 'completed' && info.result !== job.attempt!.token)
-        this.fail('I91', `${describe(job)} has the result of the attempt ${info.result}, not of its last one`)
+        this.fail('job-completion', `${describe(job)} has the result of the attempt ${info.result}, not of its last one`)
       else if (info.steps.length !== job.steps.size || info.steps.some(({ name, value }) => job.steps.get(name) !== value))
-        this.fail('I104', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
+        this.fail('job-steps', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
     }
 
     for (const token of new Set([...receipts, ...this.receipts])) {
       if (state.attempts.get(token)?.end !== 'completed' || !receipts.includes(token))
-        this.fail('I91', `only a part of the transaction of the attempt ${token} has taken effect`)
+        this.fail('job-completion', `only a part of the transaction of the attempt ${token} has taken effect`)
     }
   }
 

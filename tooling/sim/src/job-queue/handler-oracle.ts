@@ -28,7 +28,7 @@ export interface HandlerRun {
   isNotified?: boolean
 }
 
-/** Judges what handlers see and do, by what the log says at that moment (I91, I92, I100 to I102, I104). */
+/** Judges what handlers see and do, by what the log says at that moment. */
 export class HandlerOracle {
   private readonly state: ModelState
   private readonly fail: Fail
@@ -48,20 +48,22 @@ export class HandlerOracle {
     const { options } = attempt.job
     const what = `the attempt ${job.token} of ${describe(attempt.job)}`
 
-    if (this.runs.has(job.token)) this.fail('I100', `${what} runs twice`)
-    if (attempt.end !== undefined) this.fail('I100', `${what} begins after it has ended`)
+    if (this.runs.has(job.token)) this.fail('no-overlapping-attempts', `${what} runs twice`)
+    if (attempt.end !== undefined) this.fail('no-overlapping-attempts', `${what} begins after it has ended`)
     if (job.id !== attempt.job.id || job.data.tag !== options.traceContext || job.name !== options.name)
-      this.fail('I90', `${what} gets the data of ${job.data.tag}`)
-    if (job.attempt !== attempt.number) this.fail('I102', `${what} has the number ${job.attempt}, not ${attempt.number}`)
+      this.fail('job-calls', `${what} gets the data of ${job.data.tag}`)
+    if (job.attempt !== attempt.number)
+      this.fail('attempt-accounting', `${what} has the number ${job.attempt}, not ${attempt.number}`)
 
     const round = `${job.id}/${attempt.round}`
-    if (options.atMostOnce === true && this.rounds.has(round)) this.fail('I102', `${what} is a second one despite atMostOnce`)
+    if (options.atMostOnce === true && this.rounds.has(round))
+      this.fail('attempt-accounting', `${what} is a second one despite atMostOnce`)
     this.rounds.add(round)
 
     const others = this.runningIn(worker)
     const holding = others.filter((other) => other.attempt.end === undefined)
     if (holding.length >= worker.concurrency || others.length >= worker.concurrency + maxAbandoned)
-      this.fail('I92', `${what} begins beside ${others.length} handlers, with a concurrency of ${worker.concurrency}`)
+      this.fail('job-concurrency', `${what} begins beside ${others.length} handlers, with a concurrency of ${worker.concurrency}`)
 
     const signal = readsSignal ? job.signal : undefined
     const run: HandlerRun = {
@@ -101,7 +103,7 @@ export class HandlerOracle {
     for (const { worker, signal, attempt } of this.running) {
       if (worker.client !== client || signal?.aborted !== false || attempt.end !== undefined || loop.isBlocked) continue
       if (raft.millisSinceLastAck > Math.max(0.75 * worker.lockDuration, raft.sessionTimeout) + 20)
-        this.fail('I101', `the worker of ${describe(attempt.job)} is cut off, but its signal has not fired`)
+        this.fail('job-signal', `the worker of ${describe(attempt.job)} is cut off, but its signal has not fired`)
     }
   }
 
@@ -112,12 +114,14 @@ export class HandlerOracle {
 
     for (const [name, state] of run?.steps ?? []) {
       if (state === 'running' || (state === 'succeeded' && !job.steps.has(name)))
-        this.fail('I104', `${describe(job)} is reported as ${outcome}, but its step ${name} is ${state} and not stored`)
+        this.fail('job-steps', `${describe(job)} is reported as ${outcome}, but its step ${name} is ${state} and not stored`)
     }
 
     const outcomes = run === undefined ? ['returned'] : run.outcomes
-    if (outcomes === undefined) this.fail('I100', `${describe(job)} is reported as ${outcome} while its handler runs`)
-    else if (!outcomes.includes(outcome)) this.fail('I102', `${describe(job)} is reported as ${outcome}, not as ${outcomes[0]}`)
+    if (outcomes === undefined)
+      this.fail('no-overlapping-attempts', `${describe(job)} is reported as ${outcome} while its handler runs`)
+    else if (!outcomes.includes(outcome))
+      this.fail('attempt-accounting', `${describe(job)} is reported as ${outcome}, not as ${outcomes[0]}`)
   }
 
   /** From now on the job may start elsewhere. */
@@ -126,21 +130,25 @@ export class HandlerOracle {
     if (run === undefined || !this.running.has(run) || run.signal?.aborted !== false) return
 
     const { world, loop } = run.worker.client
-    if (world.isUp && !loop.isBlocked) this.fail('I101', `${describe(job)} may start elsewhere, but its signal has not fired`)
+    if (world.isUp && !loop.isBlocked)
+      this.fail('job-signal', `${describe(job)} may start elsewhere, but its signal has not fired`)
   }
 
   /** The time has come at which a worker that closes must have fired the signals of its handlers. */
   checkInterrupted(worker: WorkerRecord): void {
     const run = this.runningIn(worker).find(({ signal, attempt }) => signal?.aborted === false && attempt.end === undefined)
-    if (run !== undefined) this.fail('I101', `the worker of ${describe(run.attempt.job)} closes, but its signal has not fired`)
+    if (run !== undefined)
+      this.fail('job-signal', `the worker of ${describe(run.attempt.job)} closes, but its signal has not fired`)
   }
 
   /** `onCompleted` or `onFailed` is called. @param states what it says that the job has become. */
   notified(token: number, states: readonly string[]): void {
     const run = this.runs.get(token)!
     const { job, end = 'active' } = run.attempt
-    if (run.isNotified === true) this.fail('I91', `the worker tells twice how an attempt of ${describe(job)} has ended`)
-    if (!states.includes(end)) this.fail('I91', `the worker says that ${describe(job)} is ${states[0]}, but it is ${end}`)
+    if (run.isNotified === true)
+      this.fail('job-completion', `the worker tells twice how an attempt of ${describe(job)} has ended`)
+    if (!states.includes(end))
+      this.fail('job-completion', `the worker says that ${describe(job)} is ${states[0]}, but it is ${end}`)
     run.isNotified = true
   }
 
@@ -148,16 +156,16 @@ export class HandlerOracle {
   stepRuns({ attempt, signal, steps }: HandlerRun, name: string): void {
     steps.set(name, 'running')
     if (attempt.steps.has(name))
-      this.fail('I104', `the step ${name} of ${describe(attempt.job)} runs again although it is stored`)
-    if (signal?.aborted === true) this.fail('I104', `the step ${name} of ${describe(attempt.job)} begins after the signal`)
+      this.fail('job-steps', `the step ${name} of ${describe(attempt.job)} runs again although it is stored`)
+    if (signal?.aborted === true) this.fail('job-steps', `the step ${name} of ${describe(attempt.job)} begins after the signal`)
   }
 
   /** @param value the token of the attempt that has run the function. */
   stepReturned({ attempt, signal }: HandlerRun, name: string, value: number): void {
     const { job, token, steps, end } = attempt
-    if (value !== (steps.get(name) ?? token)) this.fail('I104', `the step ${name} of ${describe(job)} returns a wrong value`)
+    if (value !== (steps.get(name) ?? token)) this.fail('job-steps', `the step ${name} of ${describe(job)} returns a wrong value`)
     if (signal?.aborted === false && end === undefined && !job.steps.has(name))
-      this.fail('I104', `the step ${name} of ${describe(job)} returns before it is stored`)
+      this.fail('job-steps', `the step ${name} of ${describe(job)} returns before it is stored`)
   }
 
   /** A signal needs a reason, and must not come early. */
@@ -172,7 +180,7 @@ export class HandlerOracle {
       COPYCAT_CLOSED: raft.isClosed || now + 1 >= worker.interruptsAt,
       COPYCAT_LOCK_LOST: attempt.end !== undefined || now + 1 >= renewedAt + 0.75 * worker.lockDuration,
     }
-    if (reasons[code] !== true) this.fail('I101', `the signal of ${describe(attempt.job)} fires with ${code} too early`)
+    if (reasons[code] !== true) this.fail('job-signal', `the signal of ${describe(attempt.job)} fires with ${code} too early`)
   }
 
   private runningIn(worker: WorkerRecord): HandlerRun[] {

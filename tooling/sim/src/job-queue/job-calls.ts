@@ -131,7 +131,8 @@ export class JobCalls {
     const run = (): Promise<true> =>
       resources.transaction(random.chance(1, 2) ? finish : readFirst, { timeout: Infinity }).catch((error: unknown) => {
         const mustGoOn = CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && (completesJob || error.outcome === 'not-applied')
-        if (mustGoOn && !raft.isClosed) this.calls.ports.fail('I91', `a transaction of ${client.name} fails with its session`)
+        if (mustGoOn && !raft.isClosed)
+          this.calls.ports.fail('job-completion', `a transaction of ${client.name} fails with its session`)
         throw error
       })
 
@@ -164,7 +165,8 @@ export class JobCalls {
       client,
       () =>
         client.queue.addBulk(bulk, { timeout }).catch((error: unknown) => {
-          if (CopycatError.is(error, 'COPYCAT_QUOTA')) this.calls.ports.fail('I41', `a majority has space, but ${String(error)}`)
+          if (CopycatError.is(error, 'COPYCAT_QUOTA'))
+            this.calls.ports.fail('truthful-errors', `a majority has space, but ${String(error)}`)
           throw error
         }),
       refused,
@@ -182,7 +184,7 @@ export class JobCalls {
       const { id, options } = model.state.attempts.get(token)!.job
       oracle.toldEnd(typeof job === 'number' ? job : id, token)
       if (typeof job !== 'number' && options.key !== job.key)
-        this.calls.ports.fail('I91', `${job.key} has the result of job ${id}`)
+        this.calls.ports.fail('job-completion', `${job.key} has the result of job ${id}`)
     } catch (error) {
       if (error instanceof JobFailedError) oracle.toldEnd(error.id, error.state)
       else if (error instanceof JobNotFoundError) oracle.toldEnd(error.id ?? 0, undefined)
@@ -194,7 +196,7 @@ export class JobCalls {
     const key = client.random.pick(sharedKeys)
     void this.awaitResult(client, { key })
     const info = await this.calls.attempt('get', client, () => client.queue.get({ key }, limits))
-    if (info !== undefined && info.key !== key) this.calls.ports.fail('I90', `the key ${key} finds job ${info.id}`)
+    if (info !== undefined && info.key !== key) this.calls.ports.fail('job-calls', `the key ${key} finds job ${info.id}`)
   }
 
   private async change(client: JobClient): Promise<void> {

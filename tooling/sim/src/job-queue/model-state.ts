@@ -1,8 +1,9 @@
 import type { JobOptions, JobState } from '@copycat/resources-jobs'
+import type { Invariant } from '../simulator/index.ts'
 import type { Settings } from './queue-observer.ts'
 
 /** Ends the run with a violated invariant. */
-export type Fail = (invariant: string, text: string) => void
+export type Fail = (invariant: Invariant, text: string) => void
 
 /** The options of a job. Its `traceContext` is unique, and tells the model which call has added the job. */
 export type TaggedOptions = JobOptions & { readonly traceContext: string; readonly attempts: number }

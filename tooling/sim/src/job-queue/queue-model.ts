@@ -136,7 +136,7 @@ export class QueueModel {
     const delay = options.runAt === undefined ? (options.delay ?? 0) : Number(options.runAt) - this.state.timeOfDay
     const { id, isNew } = calls.add(this.state, options, answer.id, Math.max(0, delay), isScheduled)
     if (id !== answer.id || isNew !== answer.isNew || (isNew && id <= this.lastId))
-      this.fail('I90', `adding ${tag} answers ${JSON.stringify(answer)} instead of ${JSON.stringify({ id, isNew })}`)
+      this.fail('job-calls', `adding ${tag} answers ${JSON.stringify(answer)} instead of ${JSON.stringify({ id, isNew })}`)
     this.lastId = Math.max(this.lastId, id)
     if (!isScheduled) this.ports.added(tag, answer)
   }
@@ -151,7 +151,7 @@ export class QueueModel {
     if (job !== undefined && position !== 0) this.ports.changedInBulk(job)
     if (job === undefined && id === 0) state.freeKey(key)
     if ((job !== undefined && calls[call](state, job)) !== answer)
-      this.fail('I90', `${call} of job ${id === 0 ? key : id} answers ${answer}`)
+      this.fail('job-calls', `${call} of job ${id === 0 ? key : id} answers ${answer}`)
   }
 
   private report(attempt: ModelAttempt, outcome: Outcome, delay?: number): void {
@@ -182,15 +182,19 @@ export class QueueModel {
     if (seen?.state === 'active' && seen.token === token) {
       if (seen.stop !== 'timeout' || stop !== undefined) return
       if (state.time < timeoutOf(attempt))
-        this.fail('I101', `${describe(job)} times out ${timeoutOf(attempt) - state.time} ms early`)
+        this.fail('job-signal', `${describe(job)} times out ${timeoutOf(attempt) - state.time} ms early`)
       return calls.stop(state, attempt, 'timeout')
     }
 
     const isLockOver = lockEndOf(attempt) <= state.time
     const isAbandoned = abandonmentOf(attempt) <= state.time
     if (!isLockOver && !isAbandoned)
-      this.fail('I100', `the attempt ${token} of ${describe(job)} ends without a report, before its worker has had lockDuration`)
-    if (!isTimer) this.fail('I100', `the lock of ${describe(job)} ends in a command, which may be a part of a transaction`)
+      this.fail(
+        'no-overlapping-attempts',
+        `the attempt ${token} of ${describe(job)} ends without a report, before its worker has had lockDuration`,
+      )
+    if (!isTimer)
+      this.fail('no-overlapping-attempts', `the lock of ${describe(job)} ends in a command, which may be a part of a transaction`)
     this.ports.released(attempt)
 
     // A timeout does not count if the worker had gone before it.
@@ -199,10 +203,10 @@ export class QueueModel {
   }
 
   private followSchedule({ id, spec }: ObservedJob): void {
-    if (spec.schedule === '' || !this.hasSchedule) return this.fail('I90', `job ${id} comes from nowhere`)
+    if (spec.schedule === '' || !this.hasSchedule) return this.fail('job-calls', `job ${id} comes from nowhere`)
 
     const other = [...this.state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
-    if (other !== undefined) this.fail('I92', `the schedule adds job ${id} before ${describe(other)} has ended`)
+    if (other !== undefined) this.fail('job-concurrency', `the schedule adds job ${id} before ${describe(other)} has ended`)
     this.add(spec.schedule, { id, isNew: true }, true)
   }
 
@@ -221,11 +225,11 @@ export class QueueModel {
       const [earliest, latest] = job.due
       if (seen?.state === job.state) {
         if (seen.due < earliest || seen.due > latest)
-          this.fail('I102', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
+          this.fail('attempt-accounting', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
         job.due = [seen.due, seen.due]
       } else if (earliest <= state.timeOfDay || (job.isScheduled && job.interruptions === 0 && operation.name === 'timer'))
         state.enqueue(job)
-      else this.fail('I102', `the delay of ${describe(job)} ends ${earliest - state.timeOfDay} ms early`)
+      else this.fail('attempt-accounting', `the delay of ${describe(job)} ends ${earliest - state.timeOfDay} ms early`)
     }
   }
 
@@ -234,8 +238,9 @@ export class QueueModel {
     const job = state.jobs.get(id)
     const receiver = change.receiverOf(token)
     const worker = [...state.workers.values()].find((one) => one.session === receiver?.session && one.number === receiver.number)
-    if (job?.state !== 'waiting') return this.fail('I102', `job ${id} starts again, but must be ${job?.state}`)
-    if (worker === undefined || token <= this.lastToken) return this.fail('I91', `${describe(job)} has a wrong worker or token`)
+    if (job?.state !== 'waiting') return this.fail('attempt-accounting', `job ${id} starts again, but must be ${job?.state}`)
+    if (worker === undefined || token <= this.lastToken)
+      return this.fail('job-completion', `${describe(job)} has a wrong worker or token`)
 
     this.rules.started(job, worker)
     this.lastToken = token
@@ -254,7 +259,7 @@ export class QueueModel {
     const gone = [...state.jobs.values()].filter(({ id }) => !jobs.has(id))
     for (const job of gone.sort((a, b) => a.since - b.since)) {
       if (isOpen(job) || this.expiryOf(job) > state.timeOfDay)
-        this.fail('I90', `${describe(job)} is lost while it is ${job.state}`)
+        this.fail('job-calls', `${describe(job)} is lost while it is ${job.state}`)
       state.jobs.delete(job.id)
     }
 
@@ -262,14 +267,14 @@ export class QueueModel {
       const seen = jobs.get(job.id)!
       const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
       if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
-        this.fail('I102', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
-      if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('I104', `${describe(job)} must have ${job.steps.size} steps`)
+        this.fail('attempt-accounting', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
+      if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('job-steps', `${describe(job)} must have ${job.steps.size} steps`)
     }
 
     // Several timers may run in one entry, and only one of them frees keys.
     for (const key of operation.name === 'timer' ? [] : sharedKeys) {
       if (ownerOf(key) !== state.ownerOf(key))
-        this.fail('I90', `job ${ownerOf(key)} has the key ${key}, instead of job ${state.ownerOf(key)}`)
+        this.fail('job-calls', `job ${ownerOf(key)} has the key ${key}, instead of job ${state.ownerOf(key)}`)
     }
   }
 
@@ -283,10 +288,10 @@ export class QueueModel {
     return Math.max(isTooMany ? 0 : job.since + age, job.state === 'completed' ? job.since + minCompletedAge : 0)
   }
 
-  /** V11: nothing that was due at this time is left undone. */
+  /** `jobs-on-time`: nothing that was due at this time is left undone. */
   private checkOnTime(time: number, timeOfDay: number): void {
     const { state } = this
-    const late = (job: ModelJob, what: string): void => this.fail('V11', `${describe(job)} ${what}`)
+    const late = (job: ModelJob, what: string): void => this.fail('jobs-on-time', `${describe(job)} ${what}`)
     for (const job of state.inState('active')) {
       const attempt = job.attempt!
       if (Math.min(lockEndOf(attempt), abandonmentOf(attempt)) <= time) late(job, 'is still active after lockDuration')

@@ -97,7 +97,7 @@ export class Calls {
     const isExpected =
       CopycatError.is(error, 'COPYCAT_LOCK_LOST') || (mayFail && CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED'))
     if (!CopycatError.is(error) || !(isExpected || isCausedByFaults(error)))
-      this.ports.fail('I41', `${operation} by ${name} fails with ${errorText(error)}`)
+      this.ports.fail('truthful-errors', `${operation} by ${name} fails with ${errorText(error)}`)
     else {
       if (error.outcome === 'not-applied') this.counts.failed += 1
       else this.counts.unknown += 1

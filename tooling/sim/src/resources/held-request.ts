@@ -1,5 +1,5 @@
 import type { PendingOperation } from '@copycat-tooling/linearizability'
-import type { ClientWorld } from '../simulator/index.ts'
+import type { ClientWorld, Invariant } from '../simulator/index.ts'
 import type { HoldHistories, HoldDemand } from './hold-histories.ts'
 
 /** As much of a client's session as says how long the client may rely on it, by the client's clock. */
@@ -34,7 +34,7 @@ export interface Holding {
 export interface HeldThing {
   readonly demand: HoldDemand
   readonly histories: HoldHistories
-  readonly fail: (invariant: string, text: string) => void
+  readonly fail: (invariant: Invariant, text: string) => void
   readonly held: Set<Holding>
   readonly asked: Set<HeldRequest>
   /** Highest token that a client was given. */
@@ -100,12 +100,12 @@ export class HeldRequest {
     if (taken + permits > total) {
       const holders = others.map((other) => `${other.label} (token ${other.token})`).join(', ')
       thing.fail(
-        'I43',
+        'exclusive-ownership',
         `${label} is given ${permits} of ${total} permits of ${path} (token ${token}), but ${holders} may rely on ${taken}`,
       )
     }
     if (total === 1 && token <= thing.token)
-      thing.fail('I43', `${label} is given token ${token} of ${path} after token ${thing.token} was given`)
+      thing.fail('exclusive-ownership', `${label} is given token ${token} of ${path} after token ${thing.token} was given`)
   }
 
   /** The request was not granted, because others held the permits. */

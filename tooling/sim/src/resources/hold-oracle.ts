@@ -1,18 +1,20 @@
+import type { Invariant } from '../simulator/index.ts'
 import { type HeldThing, HeldRequest, type HoldAsker, isValid, isRelied } from './held-request.ts'
 import { HoldHistories, type HoldDemand } from './hold-histories.ts'
 
 /**
- * Checks I43 and I44 by what clients see. No more permits are held than exist, and tokens ascend. A hold is over for its holder
- * before the cluster ends the holder's session. The history of each lock is that of a lock, and of each semaphore that of a
- * semaphore. Holders write to an external store, which must never see a token lower than one before.
+ * Checks `exclusive-ownership` and `one-leader-per-epoch` by what clients see. No more permits are held than exist, and tokens
+ * ascend. A hold is over for its holder before the cluster ends the holder's session. The history of each lock is that of a lock,
+ * and of each semaphore that of a semaphore. Holders write to an external store, which must never see a token lower than one
+ * before.
  */
 export class HoldOracle {
   private readonly things = new Map<string, HeldThing>()
   private readonly histories = new HoldHistories()
-  private readonly fail: (invariant: string, text: string) => void
+  private readonly fail: (invariant: Invariant, text: string) => void
   private requests = 0
 
-  constructor(fail: (invariant: string, text: string) => void) {
+  constructor(fail: (invariant: Invariant, text: string) => void) {
     this.fail = fail
   }
 
@@ -49,7 +51,10 @@ export class HoldOracle {
         if (holding.session.id !== session) continue
 
         if (isRelied(holding))
-          this.fail('I43', `session ${session} has ended and frees ${demand.path}, but ${holding.label} may still rely on it`)
+          this.fail(
+            'exclusive-ownership',
+            `session ${session} has ended and frees ${demand.path}, but ${holding.label} may still rely on it`,
+          )
         this.recordRelease(demand, holding.label, now)
         held.delete(holding)
       }
@@ -65,7 +70,10 @@ export class HoldOracle {
 
         const isLate = !holding.signal.aborted && !isValid(holding)
         if (isLate && holding.isLate)
-          this.fail('I43', `${holding.label} has lost ${demand.path}, but its signal has not fired although its code runs`)
+          this.fail(
+            'exclusive-ownership',
+            `${holding.label} has lost ${demand.path}, but its signal has not fired although its code runs`,
+          )
         holding.isLate = isLate
       }
     }
@@ -77,9 +85,12 @@ export class HoldOracle {
     if (thing.demand.total > 1) return
 
     if (token < thing.stored)
-      this.fail('I43', `${label} writes with token ${token} of ${path} after ${thing.storedBy} wrote with ${thing.stored}`)
+      this.fail(
+        'exclusive-ownership',
+        `${label} writes with token ${token} of ${path} after ${thing.storedBy} wrote with ${thing.stored}`,
+      )
     if (token === thing.stored && thing.storedBy !== label)
-      this.fail('I43', `${label} and ${thing.storedBy} have the same token ${token} of ${path}`)
+      this.fail('exclusive-ownership', `${label} and ${thing.storedBy} have the same token ${token} of ${path}`)
     thing.stored = token
     thing.storedBy = label
   }

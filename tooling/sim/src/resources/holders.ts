@@ -22,7 +22,7 @@ const permits = 3
 /** What follows the path of a lock: nothing, or a key. The oracle judges each as a lock of its own. */
 const keys = ['', '#a', '#a', '#a', '#b']
 
-/** Clients that hold locks and permits of semaphores, and that win elections (I43, I44). */
+/** Clients that hold locks and permits of semaphores, and that win elections. */
 export class Holders {
   private readonly calls: Calls
   private readonly holds: HoldOracle
@@ -118,7 +118,7 @@ export class Holders {
     })
   }
 
-  /** I44: a session that has ended does not lead, epochs never fall, and each epoch has one leader. */
+  /** `one-leader-per-epoch`: a session that has ended does not lead, epochs never fall, and each epoch has one leader. */
   private async askWhoLeads(path: string, election: DistributedLeaderElection<string>, actor: Actor): Promise<void> {
     const startedAt = actor.world.now()
     const knownEpoch = this.holds.highest(path)
@@ -131,16 +131,16 @@ export class Holders {
     const endedAt = this.endedAt.get(session) ?? Infinity
     if (endedAt < startedAt)
       this.calls.ports.fail(
-        'I44',
+        'one-leader-per-epoch',
         `session ${session} leads ${path} in epoch ${epoch} at ${startedAt} ms, but it ended at ${endedAt} ms`,
       )
 
     if (epoch < knownEpoch)
-      this.calls.ports.fail('I44', `${path} is led in epoch ${epoch} after an election in epoch ${knownEpoch}`)
+      this.calls.ports.fail('one-leader-per-epoch', `${path} is led in epoch ${epoch} after an election in epoch ${knownEpoch}`)
 
     const first = this.leaders.get(`${path} ${epoch}`)
     if (first !== undefined && first !== session)
-      this.calls.ports.fail('I44', `sessions ${first} and ${session} both lead ${path} in epoch ${epoch}`)
+      this.calls.ports.fail('one-leader-per-epoch', `sessions ${first} and ${session} both lead ${path} in epoch ${epoch}`)
     this.leaders.set(`${path} ${epoch}`, session)
   }
 
@@ -148,7 +148,7 @@ export class Holders {
   private checkName(path: string, epoch: number, name: string | undefined): void {
     const key = `${path} ${epoch}`
     if (this.names.has(key) && this.names.get(key) !== name)
-      this.calls.ports.fail('I44', `${name} leads ${path} in epoch ${epoch}, and so does ${this.names.get(key)}`)
+      this.calls.ports.fail('one-leader-per-epoch', `${name} leads ${path} in epoch ${epoch}, and so does ${this.names.get(key)}`)
     this.names.set(key, name)
   }
 
@@ -229,7 +229,7 @@ export class Holders {
 
     const leader = await this.calls.attempt('leader', actor, () => election.leader({ timeout: deadline }))
     if (leader !== undefined)
-      this.calls.ports.fail('I44', `session ${leader.session} leads ${path} although all clients have closed`)
+      this.calls.ports.fail('one-leader-per-epoch', `session ${leader.session} leads ${path} although all clients have closed`)
   }
 
   private async checkUnlocked(path: string, actor: Actor): Promise<void> {
@@ -237,7 +237,7 @@ export class Holders {
     if (lock === undefined) return
 
     const isLocked = await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))
-    if (isLocked === true) this.calls.ports.fail('I43', `${path} is locked although all clients have closed`)
+    if (isLocked === true) this.calls.ports.fail('exclusive-ownership', `${path} is locked although all clients have closed`)
   }
 
   private async checkPermitsFree(path: string, total: number, actor: Actor): Promise<void> {
@@ -247,6 +247,9 @@ export class Holders {
     const stored = await this.calls.attempt('initialize', actor, () => semaphore.initialize(total, { timeout: deadline }))
     const free = await this.calls.attempt('availablePermits', actor, () => semaphore.availablePermits({ timeout: deadline }))
     if (free !== undefined && stored !== undefined && free !== stored)
-      this.calls.ports.fail('I43', `${free} of ${stored} permits of ${path} are free although all clients have closed`)
+      this.calls.ports.fail(
+        'exclusive-ownership',
+        `${free} of ${stored} permits of ${path} are free although all clients have closed`,
+      )
   }
 }

@@ -4,7 +4,7 @@ import { type Actor, type Calls, deadline } from './calls.ts'
 /** Longest time in milliseconds for which a job continues after its signal has fired. */
 const cleanupMillis = 2_000
 
-/** Clients that do a job as long as they lead, and clients that listen to changes of the leader (I44). */
+/** Clients that do a job as long as they lead, and clients that listen to changes of the leader. */
 export class LeaderJobs {
   private readonly calls: Calls
   /** The latest epoch in which a job has started, by path. */
@@ -27,7 +27,10 @@ export class LeaderJobs {
     let isBusy = false
     const job = async (epoch: number, signal: AbortSignal): Promise<void> => {
       if (isBusy)
-        this.calls.ports.fail('I44', `${actor.name} starts the job of ${path} in epoch ${epoch} while its last one runs`)
+        this.calls.ports.fail(
+          'one-leader-per-epoch',
+          `${actor.name} starts the job of ${path} in epoch ${epoch} while its last one runs`,
+        )
       isBusy = true
       this.start(path, epoch, actor)
       while (!signal.aborted && world.mayStart) await world.sleep(50)
@@ -48,7 +51,10 @@ export class LeaderJobs {
   private start(path: string, epoch: number, { name }: Actor): void {
     const latest = this.epochs.get(path) ?? 0
     if (epoch <= latest)
-      this.calls.ports.fail('I44', `${name} starts the job of ${path} in epoch ${epoch} after the one of epoch ${latest}`)
+      this.calls.ports.fail(
+        'one-leader-per-epoch',
+        `${name} starts the job of ${path} in epoch ${epoch} after the one of epoch ${latest}`,
+      )
     this.epochs.set(path, epoch)
   }
 
@@ -60,7 +66,10 @@ export class LeaderJobs {
         (leader) => {
           if (leader === undefined) return
           if (leader.epoch <= latest)
-            this.calls.ports.fail('I44', `${actor.name} hears of epoch ${leader.epoch} of ${path} after epoch ${latest}`)
+            this.calls.ports.fail(
+              'one-leader-per-epoch',
+              `${actor.name} hears of epoch ${leader.epoch} of ${path} after epoch ${latest}`,
+            )
           latest = leader.epoch
         },
         { timeout: deadline },

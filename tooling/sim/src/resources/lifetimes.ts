@@ -12,7 +12,7 @@ interface Presence {
   readonly session: number
 }
 
-/** Clients that store values which end with their time-to-live (I45), with their session, or with their resource. */
+/** Clients that store values which end with their time-to-live, with their session, or with their resource. */
 export class Lifetimes {
   private readonly calls: Calls
   /** When the first server had applied the end of a session. */
@@ -24,7 +24,10 @@ export class Lifetimes {
     this.endedAt = endedAt
   }
 
-  /** I45: a value exists during its time-to-live and is gone soon after; a value that replaces it has a time of its own. */
+  /**
+   * `time-to-live`: a value exists during its time-to-live and is gone soon after; a value that replaces it has a time of its
+   * own.
+   */
   async ttl(actor: Actor): Promise<void> {
     const map = await this.calls.create('/ttl', DistributedMap<string, number>, actor)
     if (map === undefined) return
@@ -49,7 +52,7 @@ export class Lifetimes {
       await world.sleep(ttl)
       const hasSurvived = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
       if (hasSurvived === false)
-        this.calls.ports.fail('I45', `${key} of /ttl is gone after the time-to-live of the value before it`)
+        this.calls.ports.fail('time-to-live', `${key} of /ttl is gone after the time-to-live of the value before it`)
       await this.calls.attempt('remove', actor, () => map.delete(key, { timeout: deadline }))
       return
     }
@@ -60,11 +63,11 @@ export class Lifetimes {
 
     const earliestExpiry = startedAt + ttl * (1 - 2 * drift)
     if (isThere === false && world.now() < earliestExpiry)
-      this.calls.ports.fail('I45', `${key} of /ttl is gone after less than its ${ttl} ms`)
+      this.calls.ports.fail('time-to-live', `${key} of /ttl is gone after less than its ${ttl} ms`)
 
     const latestExpiry = putAt + ttl * (1 + drift) + ttlGrace
     if (isThere === true && this.calls.isCalm(putAt) && askedAt > latestExpiry)
-      this.calls.ports.fail('I45', `${key} of /ttl exists ${askedAt - putAt} ms after it was put for ${ttl} ms`)
+      this.calls.ports.fail('time-to-live', `${key} of /ttl exists ${askedAt - putAt} ms after it was put for ${ttl} ms`)
   }
 
   /** A deleted map stays deleted, and a map that is created in its place is empty. */
@@ -92,7 +95,7 @@ export class Lifetimes {
 
     try {
       await map.get(key, { timeout: deadline })
-      this.calls.ports.fail('I47', `an instance of ${path} can be read after it was deleted`)
+      this.calls.ports.fail('resource-linearizability', `an instance of ${path} can be read after it was deleted`)
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) await this.calls.refused(error, path, actor, Infinity, mayFail)
     }
@@ -101,7 +104,7 @@ export class Lifetimes {
     if (recreated === undefined) return
 
     const found = await this.calls.attempt('get', actor, () => recreated.get(key, { timeout: deadline }), undefined, mayFail)
-    if (found === value) this.calls.ports.fail('I47', `${path} still has a value from before it was deleted`)
+    if (found === value) this.calls.ports.fail('resource-linearizability', `${path} still has a value from before it was deleted`)
   }
 
   /** Ephemeral values disappear with their session. */
@@ -130,7 +133,7 @@ export class Lifetimes {
       // A client that recovers its session may have written under the session before.
       if (endedAt < startedAt && this.calls.options.recovery === 'close')
         this.calls.ports.fail(
-          'I39',
+          'session-cleanup',
           `/ephemeral has a value of session ${session} at ${startedAt} ms, but the session ended at ${endedAt} ms`,
         )
     }

@@ -20,7 +20,7 @@ interface Read {
   readonly writesBefore: number
 }
 
-/** Clients that write and read a map of their own without awaiting anything. Each read must see the writes before it (I31). */
+/** Clients that write and read a map of their own without awaiting anything. Each read must see the writes before it. */
 export class OwnWrites {
   private readonly calls: Calls
   private readonly paths = new Map<Actor, string>()
@@ -100,6 +100,9 @@ export class OwnWrites {
     if (last === -1) return
     if (writes.slice(last).some((write) => write.keys.includes(key) && write.value === value)) return
 
-    this.calls.ports.fail('I31', `${name} read ${value} under '${key}', and missed its own earlier ${writes[last]!.kind}`)
+    this.calls.ports.fail(
+      'program-order',
+      `${name} read ${value} under '${key}', and missed its own earlier ${writes[last]!.kind}`,
+    )
   }
 }

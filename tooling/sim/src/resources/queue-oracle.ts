@@ -1,3 +1,5 @@
+import type { Invariant } from '../simulator/index.ts'
+
 /** What is known about an item. Times are those of the simulation; Infinity: never. */
 interface Item {
   readonly path: string
@@ -18,9 +20,9 @@ export class QueueOracle {
   private readonly openRemovals = new Map<string, number>()
   /** Queues that were emptied at the end. */
   private readonly emptied = new Set<string>()
-  private readonly fail: (invariant: string, text: string) => void
+  private readonly fail: (invariant: Invariant, text: string) => void
 
-  constructor(fail: (invariant: string, text: string) => void) {
+  constructor(fail: (invariant: Invariant, text: string) => void) {
     this.fail = fail
   }
 
@@ -36,7 +38,7 @@ export class QueueOracle {
 
   notOffered(item: number): void {
     if (this.items.get(item)!.removalEnded < Infinity)
-      this.fail('I41', `a client has taken item ${item}, whose offer was not applied`)
+      this.fail('truthful-errors', `a client has taken item ${item}, whose offer was not applied`)
     this.items.delete(item)
   }
 
@@ -54,9 +56,9 @@ export class QueueOracle {
   removed(path: string, item: number, { began, ended }: { readonly began: number; readonly ended: number }): void {
     this.notRemoved(path)
     const known = this.items.get(item)
-    if (known?.path !== path) return this.fail('I42', `${item} comes out of ${path}, but nobody offered it`)
+    if (known?.path !== path) return this.fail('no-phantom-values', `${item} comes out of ${path}, but nobody offered it`)
 
-    if (known.removalEnded < Infinity) this.fail('I43', `item ${item} comes out of ${path} for the second time`)
+    if (known.removalEnded < Infinity) this.fail('exclusive-ownership', `item ${item} comes out of ${path} for the second time`)
     known.removalBegan = began
     known.removalEnded = ended
   }

@@ -54,7 +54,8 @@ export class Takers {
         if (await this.remove(queue, actor, deadline)) continue
 
         // The waiters of other clients are gone, so none of them may keep this one from its item.
-        if (actor.world.now() - began >= deadline * 0.9) this.calls.ports.fail('I43', `take waits although ${path} has items`)
+        if (actor.world.now() - began >= deadline * 0.9)
+          this.calls.ports.fail('exclusive-ownership', `take waits although ${path} has items`)
         break
       }
     }

@@ -11,7 +11,7 @@ import {
   type VersionedRegisterOutput,
 } from '@copycat-tooling/linearizability'
 
-/** Histories of atomic longs and counters in maps, and of values with versions: keys of maps, and atomic values (I47). */
+/** Histories of atomic longs and counters in maps, and of values with versions: keys of maps, and atomic values. */
 export class ValueJudge {
   readonly registers: HistoryRecorder<VersionedRegisterInput, VersionedRegisterOutput> = new HistoryRecorder()
   readonly counters: HistoryRecorder<CounterInput, CounterOutput> = new HistoryRecorder()

@@ -14,7 +14,7 @@ const valueOperations = ['getAndSet', 'get', 'setIf', 'setIf'] as const
 /** The most milliseconds between a read and the write that depends on it. Others can write meanwhile. */
 const maxThinkMillis = 300
 
-/** Clients that read and write maps, values and numbers (I47). No value is written twice in a run. */
+/** Clients that read and write maps, values and numbers. No value is written twice in a run. */
 export class Writers {
   private readonly calls: Calls
   private readonly values: ValueJudge
@@ -81,7 +81,7 @@ export class Writers {
   }
 
   private async listen(path: string, map: DistributedMap<string, number>, actor: Actor): Promise<void> {
-    const heard = new MapListener(`${actor.name} on ${path}`, (text) => this.calls.ports.fail('I36', text))
+    const heard = new MapListener(`${actor.name} on ${path}`, (text) => this.calls.ports.fail('event-order', text))
     const listener = await this.calls.attempt('onChange', actor, () =>
       map.onChange((change) => heard.changed(change), { timeout: deadline, onGap: () => heard.gap() }),
     )

@@ -29,6 +29,7 @@ import { OldCopy } from './faults/old-copy.ts'
 import { chooseBackup, handOut, type Restore } from './faults/restores.ts'
 import type { RunOptions } from './faults/run-options.ts'
 import { breakReads, runOutOfDescriptors } from './faults/sick-members.ts'
+import type { Invariant } from './invariants.ts'
 import { MarkedPlaces } from './marked-places.ts'
 import { chartLine } from './report/chart-line.ts'
 import { errorText } from './error-text.ts'
@@ -219,14 +220,14 @@ export class Run {
       await this.runSickMembers()
     } else if (healing !== 'all') {
       await this.waitForElections()
-      this.checkLeader('V1')
+      this.checkLeader('eventual-leader')
 
       const term = this.highestTerm()
       const { acknowledged } = this.workload.counts
       healedAt = faultMillis + this.options.partlyHealedMillis
       await this.until(healedAt)
 
-      this.checkLeader('V1')
+      this.checkLeader('eventual-leader')
       if (this.options.profile === 'partial') this.checkPartly(term, acknowledged)
       this.healing.rest()
     }
@@ -234,14 +235,14 @@ export class Run {
     // Everything is healed, so the cluster must have a stable leader and make progress.
     this.mustSucceedFrom = healedAt + graceMillis
     await this.until(this.mustSucceedFrom)
-    this.checkLeader('V1')
+    this.checkLeader('eventual-leader')
     this.settledTerm = this.highestTerm()
 
     const { acknowledged, submitted } = this.workload.counts
     const afterwards = await this.goodput(this.mustSucceedFrom, end - settleMillis)
     if (this.options.overload !== undefined && afterwards < leastGoodput * usual) {
       this.fail(
-        'V5',
+        'overload-recovery',
         `long after the overload, ${afterwards.toFixed(1)} operations a second succeed; before, it was ${usual.toFixed(1)}`,
       )
     }
@@ -249,13 +250,16 @@ export class Run {
     await this.until(end - settleMillis)
     const isAtRest = submitted !== undefined && this.workload.counts.submitted === submitted
     if (this.clients.length > 0 && !isAtRest && this.workload.counts.acknowledged === acknowledged)
-      this.fail('V6', 'no operation was acknowledged after everything was healed')
+      this.fail('progress-after-faults', 'no operation was acknowledged after everything was healed')
 
     this.mayStart = false
     await this.until(end)
 
     if (this.highestTerm() > this.settledTerm)
-      this.fail('V1', `the term grew from ${this.settledTerm} to ${this.highestTerm()} long after everything was healed`)
+      this.fail(
+        'eventual-leader',
+        `the term grew from ${this.settledTerm} to ${this.highestTerm()} long after everything was healed`,
+      )
   }
 
   /** Gives a partly healed cluster ten election timeouts and a second to settle on a leader. */
@@ -341,20 +345,23 @@ export class Run {
     if (this.violation === undefined) await this.scheduler.run(millis * 1_000)
   }
 
-  /** Checks liveness property V4: while a majority is connected, it keeps one leader and serves clients. */
+  /** Checks `majority-available`: while a majority is connected, it keeps one leader and serves clients. */
   private checkPartly(term: number, acknowledged: number): void {
     if (this.highestTerm() > term)
-      this.fail('V4', `the term grew from ${term} to ${this.highestTerm()}, although a majority was connected all the time`)
+      this.fail(
+        'majority-available',
+        `the term grew from ${term} to ${this.highestTerm()}, although a majority was connected all the time`,
+      )
     if (this.clients.length > 0 && this.workload.counts.acknowledged === acknowledged)
-      this.fail('V4', 'no operation was acknowledged, although a majority was connected all the time')
+      this.fail('majority-available', 'no operation was acknowledged, although a majority was connected all the time')
   }
 
   private get isBootstrapped(): boolean {
     return this.servers.every(({ id }) => this.checks.view(id).hasRun)
   }
 
-  /** Checks that the cluster has a leader (liveness property V1). */
-  private checkLeader(invariant: string): void {
+  /** Checks that the cluster has a leader (`eventual-leader`). */
+  private checkLeader(invariant: Invariant): void {
     if (this.violation !== undefined) return
     if (this.servers.some(({ server }) => server?.state === 'leader')) return
     this.fail(invariant, `there is no leader, although a majority is healthy: ${this.states().join('; ')}`)
@@ -364,21 +371,26 @@ export class Run {
     return Math.max(...this.servers.map(({ id }) => this.checks.view(id).core?.currentTerm ?? 0))
   }
 
-  /** Reports a failed operation. Liveness property V2: operations that start well after all faults have ended must succeed. */
+  /** Reports a failed operation. `operations-succeed`: operations that start well after all faults have ended must succeed. */
   private reportFailedOperation(startedAt: number, what: string): void {
     if (startedAt >= this.mustSucceedFrom)
-      this.fail('V2', `an operation failed that started at ${startedAt} ms, long after everything was healed: ${what}`)
+      this.fail(
+        'operations-succeed',
+        `an operation failed that started at ${startedAt} ms, long after everything was healed: ${what}`,
+      )
   }
 
   private async runFinalChecks(): Promise<void> {
     await this.checkConvergence()
     const isSpaceKnown = this.options.always.includes('snapshotter.small-log') && this.atlas.corruptMembers.size === 0
-    if (isSpaceKnown) checkSpace(this.servers, this.options.maxSegmentSize, (text) => this.fail('I29', text))
+    if (isSpaceKnown) checkSpace(this.servers, this.options.maxSegmentSize, (text) => this.fail('bounded-disk-usage', text))
     if (this.violation === undefined) this.checkReplay()
     if (this.violation === undefined) this.workload.end()
   }
 
-  /** Checks liveness properties V2 and V3: all operations have settled, and all healthy members have the same entries. */
+  /**
+   * Checks `operations-succeed` and `convergence`: all operations have settled, and all healthy members have the same entries.
+   */
   private async checkConvergence(): Promise<void> {
     const well = this.servers.filter(({ id }) => !this.atlas.corruptMembers.has(id)).map(({ id }) => this.checks.view(id))
     const commit = highestCommit(well)
@@ -389,12 +401,16 @@ export class Run {
       await this.until(this.scheduler.now / 1_000 + 2 * this.options.heartbeatInterval)
 
     const problem = notConverged(well, commit)
-    if (problem !== undefined) this.fail('V3', `${problem}: ${this.states().join('; ')}`)
+    if (problem !== undefined) this.fail('convergence', `${problem}: ${this.states().join('; ')}`)
     for (const client of this.clients)
-      if (client.isRunning) this.fail('V2', `${client.process.name} has not finished: one of its operations never settled`)
+      if (client.isRunning)
+        this.fail('operations-succeed', `${client.process.name} has not finished: one of its operations never settled`)
   }
 
-  /** Checks invariants I22 and I23: replaying the committed log, from its start or from a snapshot, yields the servers' state. */
+  /**
+   * Checks `log-replay` and `snapshot-matches-log`: replaying the committed log, from its start or from a snapshot, yields the
+   * servers' state.
+   */
   private checkReplay(): void {
     const process = new SimProcess(this.scheduler, this.options.seed, 'replay', -1, {
       uncaught() {},
@@ -409,15 +425,15 @@ export class Run {
     const { committed, application } = this.checks
     const replay = new Replay(committed.blocks, machine, context, (index) => application.hashAt(index))
     const differs = replay.differs(committed.initialState)
-    if (differs !== undefined) this.fail('I22', differs)
+    if (differs !== undefined) this.fail('log-replay', differs)
 
     for (const chunks of wholeSnapshots(this.random.pick(this.servers).disk, `${dataDirectory}/snapshots`)) {
       const other = this.violation === undefined ? replay.differs(chunks) : undefined
-      if (other !== undefined) this.fail('I23', other)
+      if (other !== undefined) this.fail('snapshot-matches-log', other)
     }
   }
 
-  private fail(invariant: string, text: string): void {
+  private fail(invariant: Invariant, text: string): void {
     // Only the first violation counts: later ones may be its consequences.
     if (this.violation !== undefined) return
     this.violation = new Violation(invariant, text, this.scheduler.now / 1_000)

@@ -1,12 +1,12 @@
 import type { ClientCore } from '@copycat/client/internal'
-import type { StoreEvent } from '../simulator/index.ts'
+import type { StoreEvent, Invariant } from '../simulator/index.ts'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** Options of an {@link EventJournal}. */
 export interface JournalSettings {
   /** Whether servers keep so few events that some may be lost. */
   readonly mayLose: boolean
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
 }
 
 /** The events that one session has received. */
@@ -20,8 +20,8 @@ interface Heard {
 }
 
 /**
- * I36 to I38, as clients see them. The events of a session arrive once and in order. Missing events are reported as a gap. Events
- * arrive before any answer that depends on them.
+ * Checks events as clients see them. The events of a session arrive once and in order. Missing events are reported as a gap.
+ * Events arrive before any answer that depends on them.
  */
 export class EventJournal {
   private readonly settings: JournalSettings
@@ -52,7 +52,10 @@ export class EventJournal {
       const isAnother = this.sessions.get(id) === undefined
       if (isAnother) heard = this.begin(id, name)
       else if (!this.settings.mayLose)
-        this.settings.fail('I37', `session ${id} of ${name} is told of a gap after event ${heard.last}, but no event was lost`)
+        this.settings.fail(
+          'event-gaps',
+          `session ${id} of ${name} is told of a gap after event ${heard.last}, but no event was lost`,
+        )
 
       heard.hasGap ||= !isAnother
     })
@@ -72,7 +75,7 @@ export class EventJournal {
     const next = this.published.get(session)?.[heard.last]
     if (next !== undefined && next <= index && !heard.hasGap) {
       this.settings.fail(
-        'I38',
+        'events-before-results',
         `${heard.name} gets the result of ${what}, which saw entry ${index}, before event ${heard.last + 1} `
           + `of session ${session}, which comes from entry ${next}`,
       )
@@ -84,7 +87,7 @@ export class EventJournal {
     const heard = this.sessions.get(session)
     if (heard === undefined || heard.last >= count || heard.hasGap) return
     this.settings.fail(
-      'I38',
+      'events-before-results',
       `${heard.name} is told that session ${session} was sent ${count} events, but has received only ${heard.last}`,
     )
   }
@@ -92,11 +95,12 @@ export class EventJournal {
   private recordReceived(session: SessionId, heard: Heard, [number, index, what]: StoreEvent): void {
     const { name, last, lastIndex, hasGap } = heard
     const where = `${name} gets event ${number} of session ${session} (${what}, entry ${index})`
-    if (number <= last) this.settings.fail('I36', `${where} after event ${last}`)
-    else if (number > last + 1 && !hasGap) this.settings.fail('I37', `${where} after event ${last}, without being told of a gap`)
-    else if (index < lastIndex) this.settings.fail('I36', `${where} after one of entry ${lastIndex}`)
+    if (number <= last) this.settings.fail('event-order', `${where} after event ${last}`)
+    else if (number > last + 1 && !hasGap)
+      this.settings.fail('event-gaps', `${where} after event ${last}, without being told of a gap`)
+    else if (index < lastIndex) this.settings.fail('event-order', `${where} after one of entry ${lastIndex}`)
     else if (this.published.get(session)?.[number - 1] !== index)
-      this.settings.fail('I36', `${where}, but no server has published it`)
+      this.settings.fail('event-order', `${where}, but no server has published it`)
 
     heard.last = number
     heard.lastIndex = index

@@ -158,7 +158,8 @@ export class StoreWorkload implements Workload {
       (id, index) => {
         const first = this.appliedAt[id]
         if (first === undefined) this.appliedAt[id] = index
-        else if (first !== index) this.ports.fail('I30', `command ${id} took effect at ${first}, and at ${member} at ${index}`)
+        else if (first !== index)
+          this.ports.fail('exactly-once', `command ${id} took effect at ${first}, and at ${member} at ${index}`)
       },
       (session, number, index) => this.journal.told(session, number, index),
     )
@@ -187,30 +188,34 @@ export class StoreWorkload implements Workload {
   end(): void {
     for (const id of this.deniedIds) {
       const index = this.appliedAt[id]
-      if (index !== undefined) this.ports.fail('I41', `command ${id} was reported as not applied, but took effect at ${index}`)
+      if (index !== undefined)
+        this.ports.fail('truthful-errors', `command ${id} was reported as not applied, but took effect at ${index}`)
     }
 
     const verdict = this.judge.verdict()
-    if (verdict !== undefined) this.ports.fail('I33', verdict)
+    if (verdict !== undefined) this.ports.fail('linearizability', verdict)
   }
 
   private async open(world: ClientWorld): Promise<ClientCore | undefined> {
     try {
       return await world.open()
     } catch (error) {
-      if (!CopycatError.is(error)) this.ports.fail('I41', `open() fails with ${String(error)}`)
+      if (!CopycatError.is(error)) this.ports.fail('truthful-errors', `open() fails with ${String(error)}`)
       await world.sleep(100)
       return undefined
     }
   }
 
-  /** I40: the cluster must not end a session that still lives by the client's own clock, unless an operator has ended it. */
+  /**
+   * `session-lease`: the cluster must not end a session that still lives by the client's own clock, unless an operator has ended
+   * it.
+   */
   private watchForEarlyExpiry(client: ClientCore, name: string): void {
     let before = client.session.state
     client.onStateChange((state) => {
       const { id } = client.session
       if (state === 'EXPIRED' && before === 'CONNECTED' && !this.ports.wasEndedByOperator(id))
-        this.ports.fail('I40', `session ${id} of ${name} was ended, but its client had been heard within the timeout`)
+        this.ports.fail('session-lease', `session ${id} of ${name} was ended, but its client had been heard within the timeout`)
       before = state
     })
   }
@@ -327,7 +332,7 @@ export class StoreWorkload implements Workload {
       const timeout = this.settings.overload === undefined ? deadline : deadlineInOverload
       const output = await client.submit<StoreOutput>(operation, demand === undefined ? { timeout } : { ...demand, timeout })
       if (input.action === 'fail')
-        this.ports.fail('I32', `command ${id} has the result ${String(output)}, but its handler throws`)
+        this.ports.fail('errors-reach-client', `command ${id} has the result ${String(output)}, but its handler throws`)
       recorded?.ok(output)
       this.counts.acknowledged += 1
 
@@ -342,7 +347,7 @@ export class StoreWorkload implements Workload {
     }
   }
 
-  /** I31: a strong read shows all that its client had put before it asked, whether or not that was answered yet. */
+  /** `program-order`: a strong read shows all that its client had put before it asked, whether or not that was answered yet. */
   private checkProgramOrder(
     { action, key }: StoreInput,
     output: StoreOutput,
@@ -355,12 +360,12 @@ export class StoreWorkload implements Workload {
     const [, version] = output as VersionedOutput
     const missed = action === 'get' ? order.read(key, number, version) : order.put(key, number, version)
     if (missed !== undefined)
-      this.ports.fail('I31', `${name} read ${key} at version ${missed.read}, but had put version ${missed.put} before`)
+      this.ports.fail('program-order', `${name} read ${key} at version ${missed.read}, but had put version ${missed.put} before`)
   }
 
   /**
-   * I34: a client never sees an older state than before, at any consistency level and from any server. A command may be answered
-   * late, so it is compared with what the client knew when it sent the command.
+   * `bounded-staleness`: a client never sees an older state than before, at any consistency level and from any server. A command
+   * may be answered late, so it is compared with what the client knew when it sent the command.
    */
   private checkMonotonicReads(
     { action, key }: StoreInput,
@@ -377,7 +382,10 @@ export class StoreWorkload implements Workload {
 
     const known = reads.has(action) ? (all.get(key) ?? 0) : seen
     if (position < known)
-      this.ports.fail('I34', `${action} of ${key} by ${name} sees ${position}, but the same client has already seen ${known}`)
+      this.ports.fail(
+        'bounded-staleness',
+        `${action} of ${key} by ${name} sees ${position}, but the same client has already seen ${known}`,
+      )
     all.set(key, Math.max(position, all.get(key) ?? 0))
   }
 
@@ -393,7 +401,7 @@ export class StoreWorkload implements Workload {
 
   private checkAcknowledged(id: number): void {
     const index = this.appliedAt[id]
-    if (index === undefined) this.ports.fail('I30', `command ${id} was acknowledged, but no server has applied it`)
+    if (index === undefined) this.ports.fail('exactly-once', `command ${id} was acknowledged, but no server has applied it`)
     else this.ports.acknowledged(index, `command ${id}`)
   }
 
@@ -405,15 +413,15 @@ export class StoreWorkload implements Workload {
     const { action, key } = input
     if (action === 'lock' && output !== null) tokens.set(key, { token: output as number, owner: input.value })
     if (action === 'pop' && output !== null && this.submitted.get(output as number) !== key)
-      this.ports.fail('I42', `${key} returned ${String(output)}, which no client has added`)
+      this.ports.fail('no-phantom-values', `${key} returned ${String(output)}, which no client has added`)
 
     if (action !== 'get' && action !== 'put' && action !== 'cas' && action !== 'putFor') return
 
     const [value, version] = output as VersionedOutput
     if (value !== null && this.submitted.get(value) !== key)
-      this.ports.fail('I42', `${key} had the value ${value}, which no client has written`)
+      this.ports.fail('no-phantom-values', `${key} had the value ${value}, which no client has written`)
     if (version < floor)
-      this.ports.fail('I33', `${action} of ${key} saw version ${version}, but ${floor} was known before it started`)
+      this.ports.fail('linearizability', `${action} of ${key} saw version ${version}, but ${floor} was known before it started`)
 
     this.floors.set(key, Math.max(version, this.floors.get(key) ?? 0))
     this.lastSeen.set(key, action === 'get' ? (value ?? 0) : input.value)
@@ -428,14 +436,17 @@ export class StoreWorkload implements Workload {
   ): void {
     if (!CopycatError.is(error)) {
       this.ports.fail(
-        'I41',
+        'truthful-errors',
         `${input.action} fails with ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
       )
       return
     }
 
     if (error.code === 'COPYCAT_QUOTA' && freeing.has(input.action))
-      this.ports.fail('V2', `${input.action} of ${input.key} was refused, although it makes room: ${error.message}`)
+      this.ports.fail(
+        'operations-succeed',
+        `${input.action} of ${input.key} was refused, although it makes room: ${error.message}`,
+      )
 
     if (error.outcome === 'applied' && input.action === 'fail' && error.code === 'COPYCAT_APPLICATION') {
       this.counts.acknowledged += 1

@@ -28,8 +28,8 @@ interface LedgerCall {
 }
 
 /**
- * Clients that use ledgers while the members are updated. I61: each ledger is migrated once, and no revision falls. A resource of
- * a new type is refused without effect while members lack the type, and works afterwards.
+ * Clients that use ledgers while the members are updated. `resource-upgrade`: each ledger is migrated once, and no revision
+ * falls. A resource of a new type is refused without effect while members lack the type, and works afterwards.
  */
 export class Bookkeepers {
   private readonly calls: Calls
@@ -126,6 +126,6 @@ export class Bookkeepers {
   }
 
   private fail(text: string): void {
-    this.calls.ports.fail('I61', text)
+    this.calls.ports.fail('resource-upgrade', text)
   }
 }

@@ -1,4 +1,5 @@
 import type { MemberId, SessionId } from '@copycat/utils'
+import type { Invariant } from '../invariants.ts'
 import type { CommittedHistory } from './committed-history.ts'
 import type { ServerView } from './server-view.ts'
 
@@ -13,5 +14,5 @@ export interface CheckPorts {
   /** The name of a client that still considers this session valid by its own clock, if there is one. */
   clientRelyingOn(session: SessionId): string | undefined
   /** Reports a violated invariant and ends the run. */
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
 }

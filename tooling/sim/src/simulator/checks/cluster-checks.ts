@@ -132,7 +132,7 @@ export class ClusterChecks {
         this.time.persisting(view, event.blocks)
 
         const early = earlyUpgrade(view, event.blocks, (id) => this.view(id))
-        if (early !== undefined) this.fail('I60', early)
+        if (early !== undefined) this.fail('upgrade-waits-for-members', early)
         break
       }
       case 'applied':
@@ -194,11 +194,11 @@ export class ClusterChecks {
     this.time.stepped()
   }
 
-  /** Checks invariant I12 from the client's side: an acknowledged entry is on the disks of a majority. */
+  /** Checks `durable-acknowledgement` from the client's side: an acknowledged entry is on the disks of a majority. */
   acknowledged(index: number, what: string): void {
     this.reads.acknowledged(index)
     if (!this.replication.isDurable(index))
-      this.fail('I12', `${what} was acknowledged, but no majority of the disks holds entry ${index}`)
+      this.fail('durable-acknowledgement', `${what} was acknowledged, but no majority of the disks holds entry ${index}`)
   }
 
   /** Whether the log has an entry by which an operator ended this session. */

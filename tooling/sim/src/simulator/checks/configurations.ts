@@ -16,8 +16,9 @@ interface LoggedConfiguration {
 const bootstrapSettings = textOf({ leases: false })
 
 /**
- * Checks invariant I18: a server uses the newest configuration of its log, committed or not. Entries in its snapshot count as
- * part of the log. Also checks I110: a single voter never gets a second one, unless an operator has promoted that member.
+ * Checks `latest-configuration`: a server uses the newest configuration of its log, committed or not. Entries in its snapshot
+ * count as part of the log. Also checks `no-automatic-second-voter`: a single voter never gets a second one, unless an operator
+ * has promoted that member.
  */
 export class ConfigurationChecks {
   /** The members that an operator has tried to promote. */
@@ -47,7 +48,10 @@ export class ConfigurationChecks {
     const after = voterIds(finishedServers(joint))
     const added = after.filter((id) => !before.includes(id))
     if (before.length === 1 && after.length === 2 && !added.some((id) => this.promoted.has(id)))
-      this.ports.fail('I110', `the voters change from ${before.join()} to ${after.join()}, although nobody has asked for two`)
+      this.ports.fail(
+        'no-automatic-second-voter',
+        `the voters change from ${before.join()} to ${after.join()}, although nobody has asked for two`,
+      )
   }
 
   /**
@@ -74,7 +78,8 @@ export class ConfigurationChecks {
 
     const actual = this.settingsOf(core.configuration)
     const expected = newest?.settings ?? bootstrapSettings
-    if (actual !== expected) this.ports.fail('I18', `member ${server.id} has the settings ${actual}, but its log has ${expected}`)
+    if (actual !== expected)
+      this.ports.fail('latest-configuration', `member ${server.id} has the settings ${actual}, but its log has ${expected}`)
   }
 
   private settingsOf(configuration: Configuration): string {

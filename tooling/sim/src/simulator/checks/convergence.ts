@@ -7,7 +7,7 @@ export function highestCommit(views: readonly ServerView[]): number {
 }
 
 /**
- * Checks liveness property V3 for servers with intact disks: all have applied the entries up to `commit`, and none
+ * Checks `convergence` for servers with intact disks: all have applied the entries up to `commit`, and none
  * is left waiting for its vote unless it would be the second of two voters.
  * @returns a description of the violation, or undefined.
  */

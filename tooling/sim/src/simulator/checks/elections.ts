@@ -11,9 +11,7 @@ const contactInterval = 20
 /** Milliseconds by which a leader may be late in stepping down. */
 const stepDownSlack = 50
 
-/**
- * Checks the election invariants I1 to I4, I7, I15 and I97: who may lead, that votes are kept, and when a leader must step down.
- */
+/** Checks the invariants of elections: who may lead, that votes are kept, and when a leader must step down. */
 export class ElectionChecks {
   private readonly ports: CheckPorts
   private readonly leaders = new Map<Term, Incarnation>()
@@ -44,7 +42,7 @@ export class ElectionChecks {
 
     // A server that is installing a snapshot has no state to serve clients from, so it must not campaign.
     if (view.isInstalling && core.role !== 'follower')
-      this.ports.fail('I97', `member ${view.server.id} is a ${core.role} while it installs a snapshot`)
+      this.ports.fail('no-campaign-during-install', `member ${view.server.id} is a ${core.role} while it installs a snapshot`)
 
     if (core.role === 'leader') {
       this.recordLeader(core.incarnation, core.currentTerm)
@@ -64,37 +62,40 @@ export class ElectionChecks {
     if (view.hasAnotherDisk) return
 
     if (core!.currentTerm < held.term)
-      this.ports.fail('I4', `member ${view.server.id} starts in term ${core!.currentTerm}, but its disk held term ${held.term}`)
+      this.ports.fail(
+        'monotonic-term',
+        `member ${view.server.id} starts in term ${core!.currentTerm}, but its disk held term ${held.term}`,
+      )
     else if (core!.currentTerm === held.term && held.vote !== undefined && core!.votedFor !== held.vote) {
       this.ports.fail(
-        'I3',
+        'durable-vote',
         `member ${view.server.id} starts in term ${held.term} with a vote for ${core!.votedFor ?? 'nobody'}, `
           + `but its disk held a vote for ${held.vote}`,
       )
     }
   }
 
-  /** Checks invariant I2: a server votes for one candidate in a term. */
+  /** Checks `one-vote-per-term`: a server votes for one candidate in a term. */
   private recordVote(view: ServerView, term: Term, candidate: Incarnation): void {
     const key = `${view.core!.incarnation}/${term}`
     const before = this.votes.get(key)
     if (before !== undefined && before !== candidate)
       this.ports.fail(
-        'I2',
+        'one-vote-per-term',
         `member ${view.server.id} votes for ${candidate} in term ${term}, but has already voted for ${before}`,
       )
 
     this.votes.set(key, candidate)
   }
 
-  /** Checks invariant I4: a server's term never falls, and is not behind its log. */
+  /** Checks `monotonic-term`: a server's term never falls, and is not behind its log. */
   private checkTerm(view: ServerView): void {
     const core = view.core!
     if (core.currentTerm < view.term)
-      this.ports.fail('I4', `the term of member ${view.server.id} fell from ${view.term} to ${core.currentTerm}`)
+      this.ports.fail('monotonic-term', `the term of member ${view.server.id} fell from ${view.term} to ${core.currentTerm}`)
     if (core.currentTerm < core.lastTerm)
       this.ports.fail(
-        'I4',
+        'monotonic-term',
         `member ${view.server.id} is in term ${core.currentTerm}, but its log has entries of term ${core.lastTerm}`,
       )
   }
@@ -102,10 +103,10 @@ export class ElectionChecks {
   private recordLeader(leader: Incarnation, term: Term): void {
     const other = this.leaders.get(term)
     if (other === undefined) this.leaders.set(term, leader)
-    else if (other !== leader) this.ports.fail('I1', `servers ${other} and ${leader} both lead term ${term}`)
+    else if (other !== leader) this.ports.fail('election-safety', `servers ${other} and ${leader} both lead term ${term}`)
   }
 
-  /** Checks invariant I3: a server sends its term and vote only after they are on its disk. */
+  /** Checks `durable-vote`: a server sends its term and vote only after they are on its disk. */
   private checkVoteIsDurable(view: ServerView, term: Term, vote: Incarnation): void {
     // Skip a server whose disk may have lost data: it cannot notice that until its next start.
     if (view.hasLost) return
@@ -113,7 +114,7 @@ export class ElectionChecks {
     const held = view.readVote()
     if (held.term < term || (held.term === term && held.vote !== vote)) {
       this.ports.fail(
-        'I3',
+        'durable-vote',
         `member ${view.server.id} tells its vote for ${vote} in term ${term}, `
           + `but its disk holds a vote for ${held.vote ?? 'nobody'} in term ${held.term}`,
       )
@@ -121,8 +122,8 @@ export class ElectionChecks {
   }
 
   /**
-   * Checks a new leader. Invariant I1: it has the votes of a majority in its term, counting only the incarnations that its
-   * configuration lists. Invariant I7: its log holds every entry that was committed in earlier terms.
+   * Checks a new leader. `election-safety`: it has the votes of a majority in its term, counting only the incarnations that its
+   * configuration lists. `leader-completeness`: its log holds every entry that was committed in earlier terms.
    */
   private checkNewLeader(view: ServerView): void {
     const { committed } = this.ports
@@ -133,7 +134,7 @@ export class ElectionChecks {
 
     if (!hasMajority(configuration, ({ incarnation }) => hasVotedForLeader(incarnation))) {
       const voters = configuration.servers.filter(({ incarnation }) => hasVotedForLeader(incarnation)).map((server) => server.id)
-      this.ports.fail('I1', `member ${id} leads term ${term} with the votes of ${voters.join(', ')} only`)
+      this.ports.fail('election-safety', `member ${id} leads term ${term} with the votes of ${voters.join(', ')} only`)
     }
 
     // A candidate that was paused may win an older term late. It need not have the entries committed in newer terms.
@@ -144,13 +145,13 @@ export class ElectionChecks {
     if (view.mirror.link(needed) === committed.log.link(needed)) return
 
     this.ports.fail(
-      'I7',
+      'leader-completeness',
       `member ${id} leads term ${term} without the committed entry ${needed}: its log ends at ${view.mirror.lastIndex}`,
     )
   }
 
   /**
-   * Checks invariant I15: a leader that hears from no majority for an election timeout steps down. A leader that was paused gets
+   * Checks `check-quorum`: a leader that hears from no majority for an election timeout steps down. A leader that was paused gets
    * one more heartbeat.
    */
   private checkContact(view: ServerView): void {
@@ -169,7 +170,7 @@ export class ElectionChecks {
     if (hasMajority(configuration, isInContact)) return
 
     this.ports.fail(
-      'I15',
+      'check-quorum',
       `member ${view.server.id} leads term ${view.term} though no majority has answered it for ${Math.round(now - earliest)} ms`,
     )
   }

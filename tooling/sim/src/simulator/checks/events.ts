@@ -21,8 +21,8 @@ interface Progress {
 }
 
 /**
- * Checks invariant I21 for events: every server publishes the same events to each session, at the same entries, in the same
- * order.
+ * Checks `state-machine-safety` for events: every server publishes the same events to each session, at the same entries, in the
+ * same order.
  */
 export class EventChecks {
   private readonly ports: CheckPorts
@@ -46,7 +46,7 @@ export class EventChecks {
     if (first === undefined) known.push({ index, hash })
     else if (first.index !== index || first.hash !== hash)
       this.ports.fail(
-        'I21',
+        'state-machine-safety',
         `event ${count + 1} of session ${session} at ${index}: member ${id} publishes something else than another member`,
       )
   }

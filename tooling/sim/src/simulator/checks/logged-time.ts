@@ -11,7 +11,7 @@ const maxClockRate = 1.05
 const tolerance = 100
 
 /**
- * Checks invariant I94: logged time (the entries' timestamps) never runs faster than real time. Also measures the periods without
+ * Checks `logged-time`: logged time (the entries' timestamps) never runs faster than real time. Also measures the periods without
  * a leader, during which logged time may fall behind.
  */
 export class LoggedTimeChecks {
@@ -48,7 +48,8 @@ export class LoggedTimeChecks {
       // unchecked.
       const start = this.starts.get(kind === 'noop' ? (core.term(firstIndex - 1) ?? 0) : term)
       const ahead = start === undefined ? 0 : time - start.time - (now - start.at) * maxClockRate
-      if (ahead > tolerance) this.ports.fail('I94', `member ${server.id} logs a time ${Math.round(ahead)} ms ahead of real time`)
+      if (ahead > tolerance)
+        this.ports.fail('logged-time', `member ${server.id} logs a time ${Math.round(ahead)} ms ahead of real time`)
     }
   }
 

@@ -1,6 +1,6 @@
 import type { ClientCore } from '@copycat/client/internal'
 
-/** Checks that the successful commands of a client resolve in the order in which they were submitted (I105). */
+/** Checks that the successful commands of a client resolve in the order in which they were submitted. */
 export function checkPromiseOrder(client: Pick<ClientCore, 'submitCommand'>, violated: (text: string) => void): void {
   const submit = client.submitCommand.bind(client)
   let submitted = 0

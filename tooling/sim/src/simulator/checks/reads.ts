@@ -11,7 +11,7 @@ type Received = Extract<RaftEvent, { type: 'receive' }>
 const sliceMillis = 10
 const memoryMillis = 30_000
 
-/** Checks invariants I34 and I35, about reads that a server answers without asking another server. */
+/** Checks `bounded-staleness` and `leader-lease`, about reads that a server answers without asking another server. */
 export class ReadChecks {
   private readonly ports: CheckPorts
   /** For each server and each time slice of its own clock, the lowest commit index that a leader sent it during that slice. */
@@ -51,7 +51,7 @@ export class ReadChecks {
   }
 
   /**
-   * Checks invariant I35: while a leader lease runs, no server leads a later term, and the leader has applied every acknowledged
+   * Checks `leader-lease`: while a leader lease runs, no server leads a later term, and the leader has applied every acknowledged
    * entry.
    */
   private checkLeaseRead({ server: { id }, core }: ServerView, { through }: Answered): void {
@@ -59,7 +59,7 @@ export class ReadChecks {
       const rival = this.ports.view(other).core
       if (rival?.role === 'leader' && rival.currentTerm > core!.currentTerm) {
         this.ports.fail(
-          'I35',
+          'leader-lease',
           `member ${id} uses its lease of term ${core!.currentTerm}, but member ${other} leads term ${rival.currentTerm}`,
         )
       }
@@ -67,19 +67,22 @@ export class ReadChecks {
 
     if (through < this.acknowledgedIndex)
       this.ports.fail(
-        'I35',
+        'leader-lease',
         `member ${id} answers under its lease with entries up to ${through}, but entry ${this.acknowledgedIndex} is acknowledged`,
       )
   }
 
-  /** Checks invariant I34: the server has applied up to a commit index that a leader sent it at most `maxStaleness` ago. */
+  /** Checks `bounded-staleness`: the server has applied up to a commit index that a leader sent it at most `maxStaleness` ago. */
   private checkStaleness({ server: { id, process }, core }: ServerView, { through, maxStaleness }: Answered): void {
     if (maxStaleness === Infinity) return
 
-    // A leader knows its own commit index. Invariant I15 checks separately that it steps down in time.
+    // A leader knows its own commit index. `check-quorum` checks separately that it steps down in time.
     if (core!.role === 'leader') {
       if (through < core!.commitIndex)
-        this.ports.fail('I34', `leader ${id} answers with entries up to ${through}, though it has committed ${core!.commitIndex}`)
+        this.ports.fail(
+          'bounded-staleness',
+          `leader ${id} answers with entries up to ${through}, though it has committed ${core!.commitIndex}`,
+        )
       return
     }
 
@@ -90,7 +93,10 @@ export class ReadChecks {
       if (commitIndex !== undefined && commitIndex <= through) return
     }
 
-    this.ports.fail('I34', `member ${id} answers with entries up to ${through}, which are staler than ${maxStaleness} ms`)
+    this.ports.fail(
+      'bounded-staleness',
+      `member ${id} answers with entries up to ${through}, which are staler than ${maxStaleness} ms`,
+    )
   }
 }
 

@@ -2,8 +2,8 @@ import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'
 
 /**
- * Checks invariants I48 and I49: a restarted server finds everything that it had made durable, and nothing that was never
- * written.
+ * Checks `crash-recovery` and `log-durability`: a restarted server finds everything that it had made durable, and nothing that
+ * was never written.
  */
 export class RecoveryChecks {
   private readonly ports: CheckPorts
@@ -12,10 +12,10 @@ export class RecoveryChecks {
     this.ports = ports
   }
 
-  /** Checks invariant I48: a server quarantines its files only if they are corrupt. */
+  /** Checks `crash-recovery`: a server quarantines its files only if they are corrupt. */
   wasReset(view: ServerView): void {
     if (!view.hasAnotherDisk && !view.hasLost)
-      this.ports.fail('I48', `member ${view.server.id} has reset itself to a new incarnation, but its disk is intact`)
+      this.ports.fail('crash-recovery', `member ${view.server.id} has reset itself to a new incarnation, but its disk is intact`)
   }
 
   started(view: ServerView): void {
@@ -53,12 +53,12 @@ export class RecoveryChecks {
       const term = index <= log.start.index ? (committed.log.term(index) ?? 0) : runs[run]!.term
       const known = committed.entry(index, term)
       if (known === undefined) {
-        this.ports.fail('I48', `member ${id} finds an entry ${index} of term ${term} that no server ever wrote`)
+        this.ports.fail('crash-recovery', `member ${id} finds an entry ${index} of term ${term} that no server ever wrote`)
         return false
       }
 
       if (view.mirror.append(term, known.hash) !== known.link)
-        this.ports.fail('I5', `member ${id} finds a log that no server ever had, from entry ${index} on`)
+        this.ports.fail('log-matching', `member ${id} finds a log that no server ever had, from entry ${index} on`)
     }
 
     return true
@@ -69,11 +69,11 @@ export class RecoveryChecks {
     const log = view.log!
     if (log.lastIndex < durable.index) {
       this.ports.fail(
-        'I49',
+        'log-durability',
         `member ${view.server.id} finds entries up to ${log.lastIndex}, but those up to ${durable.index} were durable`,
       )
     } else if (durable.index >= Math.max(1, log.start.index) && log.term(durable.index) !== durable.term(durable.index)) {
-      this.ports.fail('I48', `member ${view.server.id} finds another entry at ${durable.index} than the durable one`)
+      this.ports.fail('crash-recovery', `member ${view.server.id} finds another entry at ${durable.index} than the durable one`)
     }
   }
 }

@@ -7,7 +7,7 @@ import type { ConfigurationChecks } from './configurations.ts'
 import { hasMajority } from './majority.ts'
 import type { ServerView } from './server-view.ts'
 
-/** Checks invariants I5, I6 and I8 to I14, about the contents of logs, commits, and acknowledgements. */
+/** Checks the invariants about the contents of logs, commits, and acknowledgements. */
 export class ReplicationChecks {
   private readonly ports: CheckPorts
   private readonly configurations: Pick<ConfigurationChecks, 'active'>
@@ -24,7 +24,10 @@ export class ReplicationChecks {
 
     for (const block of blocks) {
       if (block.firstIndex !== view.mirror.lastIndex + 1) {
-        this.ports.fail('I6', `member ${id} writes entry ${block.firstIndex}, but its log ends at ${view.mirror.lastIndex}`)
+        this.ports.fail(
+          'leader-append-only',
+          `member ${id} writes entry ${block.firstIndex}, but its log ends at ${view.mirror.lastIndex}`,
+        )
         return
       }
 
@@ -32,7 +35,7 @@ export class ReplicationChecks {
     }
   }
 
-  /** Appends a block to the checks' copy of a log, and compares it with the other logs (I5). */
+  /** Appends a block to the checks' copy of a log, and compares it with the other logs. */
   private mirrorBlock(view: ServerView, block: Block): void {
     const { id } = view.server
     const { firstIndex, term } = block
@@ -45,7 +48,10 @@ export class ReplicationChecks {
       const other = this.ports.committed.meet(index, term, hash, link)
 
       if (other !== undefined)
-        this.ports.fail('I5', `entry ${index} of term ${term}, or one before it, differs between member ${id} and another member`)
+        this.ports.fail(
+          'log-matching',
+          `entry ${index} of term ${term}, or one before it, differs between member ${id} and another member`,
+        )
     }
   }
 
@@ -75,13 +81,16 @@ export class ReplicationChecks {
   }
 
   /**
-   * Checks invariants I10 and I14: a server installs only a snapshot that a leader has sent, and never loses committed entries by
-   * it.
+   * Checks `follower-commit` and `safe-truncation`: a server installs only a snapshot that a leader has sent, and never loses
+   * committed entries by it.
    */
   installed(view: ServerView, { index, term }: LogPosition): void {
     const { id } = view.server
     if (view.offered.get(index)?.term !== term)
-      this.ports.fail('I10', `member ${id} installs a snapshot at entry ${index} of term ${term} that no leader has sent`)
+      this.ports.fail(
+        'follower-commit',
+        `member ${id} installs a snapshot at entry ${index} of term ${term} that no leader has sent`,
+      )
     view.provenCommit = Math.max(view.provenCommit, index)
   }
 
@@ -90,7 +99,7 @@ export class ReplicationChecks {
     if (success) view.proven.set(from, Math.max(matchIndex, view.proven.get(from) ?? 0))
   }
 
-  /** Checks invariant I12: a follower answers with success only when the entries and the term are on its disk. */
+  /** Checks `durable-acknowledgement`: a follower answers with success only when the entries and the term are on its disk. */
   sent(view: ServerView, message: RaftMessage): void {
     if (message.type === 'InstallSnapshotRequest')
       view.sent.set(message.lastIndex, { term: message.lastTerm, size: message.size })
@@ -101,10 +110,13 @@ export class ReplicationChecks {
     const { id } = view.server
     const held = view.readVote()
     if (held.term < message.term)
-      this.ports.fail('I12', `member ${id} answers in term ${message.term}, but its disk holds term ${held.term}`)
+      this.ports.fail(
+        'durable-acknowledgement',
+        `member ${id} answers in term ${message.term}, but its disk holds term ${held.term}`,
+      )
     if (!view.durable.holds(matchIndex, view.mirror.term(matchIndex))) {
       this.ports.fail(
-        'I12',
+        'durable-acknowledgement',
         `member ${id} acknowledges entry ${matchIndex}, but only those up to ${view.durable.index} are durable`,
       )
     }
@@ -125,7 +137,7 @@ export class ReplicationChecks {
     view.isUpToDate = core.lastApplied === commitIndex
     if (core.lastApplied > commitIndex || commitIndex > core.lastIndex) {
       this.ports.fail(
-        'I11',
+        'index-order',
         `member ${view.server.id}: applied ${core.lastApplied}, committed ${commitIndex}, last ${core.lastIndex}`,
       )
     }
@@ -149,10 +161,13 @@ export class ReplicationChecks {
   private checkCompaction(view: ServerView, start: LogPosition): void {
     const { id } = view.server
     if (start.index < view.logStart)
-      this.ports.fail('I24', `the log of member ${id} started after entry ${view.logStart}, and now after ${start.index}`)
+      this.ports.fail(
+        'safe-compaction',
+        `the log of member ${id} started after entry ${view.logStart}, and now after ${start.index}`,
+      )
     if (start.index > view.snapshotIndex && !view.hasLost) {
       this.ports.fail(
-        'I24',
+        'safe-compaction',
         `member ${id} removes its entries up to ${start.index}, but its newest durable snapshot ends at ${view.snapshotIndex}`,
       )
     }
@@ -168,7 +183,7 @@ export class ReplicationChecks {
 
     if (position.index <= view.commitIndex)
       this.ports.fail(
-        'I14',
+        'safe-truncation',
         `member ${view.server.id} drops its log for a snapshot at ${position.index}, but has committed ${view.commitIndex}`,
       )
 
@@ -181,13 +196,16 @@ export class ReplicationChecks {
     const { id } = view.server
     const { mirror } = view
     if (view.role === 'leader' && view.core?.role === 'leader' && view.term === view.core.currentTerm)
-      this.ports.fail('I6', `member ${id} removes entries from ${from} on while it leads`)
+      this.ports.fail('leader-append-only', `member ${id} removes entries from ${from} on while it leads`)
     if (from <= view.commitIndex)
-      this.ports.fail('I14', `member ${id} removes entries from ${from} on, but those up to ${view.commitIndex} are committed`)
+      this.ports.fail(
+        'safe-truncation',
+        `member ${id} removes entries from ${from} on, but those up to ${view.commitIndex} are committed`,
+      )
 
     const first = blocks[0]
     if (first !== undefined && mirror.term(from) === first.term) {
-      this.ports.fail('I14', `member ${id} replaces entry ${from} of term ${first.term} by the same entry`)
+      this.ports.fail('safe-truncation', `member ${id} replaces entry ${from} of term ${first.term} by the same entry`)
     }
 
     mirror.truncate(from)
@@ -199,12 +217,12 @@ export class ReplicationChecks {
     const { id } = view.server
     const { core, mirror } = view
     if (commitIndex < view.commitIndex)
-      this.ports.fail('I9', `the commit index of member ${id} fell from ${view.commitIndex} to ${commitIndex}`)
+      this.ports.fail('stable-commits', `the commit index of member ${id} fell from ${view.commitIndex} to ${commitIndex}`)
 
     for (let index = committed.log.lastIndex + 1; index <= commitIndex; index++) {
       const term = mirror.term(index)
       if (term === undefined) {
-        this.ports.fail('I11', `member ${id} treats entry ${index} as committed, but its log ends at ${mirror.lastIndex}`)
+        this.ports.fail('index-order', `member ${id} treats entry ${index} as committed, but its log ends at ${mirror.lastIndex}`)
         return
       }
 
@@ -212,36 +230,42 @@ export class ReplicationChecks {
     }
 
     if (mirror.link(commitIndex) !== committed.log.link(commitIndex)) {
-      this.ports.fail('I9', `the committed entries of member ${id} up to ${commitIndex} differ from those of other members`)
+      this.ports.fail(
+        'stable-commits',
+        `the committed entries of member ${id} up to ${commitIndex} differ from those of other members`,
+      )
     }
 
     if (core!.role === 'leader') this.checkLeaderCommit(view, commitIndex)
     else if (commitIndex > view.provenCommit && view.role !== 'leader') {
-      this.ports.fail('I10', `member ${id} commits up to ${commitIndex}, but its requests have proven only ${view.provenCommit}`)
+      this.ports.fail(
+        'follower-commit',
+        `member ${id} commits up to ${commitIndex}, but its requests have proven only ${view.provenCommit}`,
+      )
     }
 
     view.commitIndex = commitIndex
     view.provenCommit = Math.max(view.provenCommit, commitIndex)
   }
 
-  /** Checks invariant I8: a leader commits only an entry of its own term that a majority of the disks holds. */
+  /** Checks `commit-by-majority`: a leader commits only an entry of its own term that a majority of the disks holds. */
   private checkLeaderCommit(view: ServerView, commitIndex: LogIndex): void {
     const { id } = view.server
     const { core, mirror } = view
     if (mirror.term(commitIndex) !== core!.currentTerm) {
       this.ports.fail(
-        'I8',
+        'commit-by-majority',
         `leader ${id} of term ${core!.currentTerm} commits entry ${commitIndex} of term ${mirror.term(commitIndex)}`,
       )
     }
 
     if (!this.isDurable(commitIndex))
-      this.ports.fail('I8', `member ${id} commits entry ${commitIndex}, which no majority of the disks holds`)
+      this.ports.fail('commit-by-majority', `member ${id} commits entry ${commitIndex}, which no majority of the disks holds`)
   }
 
   /**
-   * Checks invariant I13: a leader's match index for a follower includes an entry only if this incarnation of the follower
-   * acknowledged it in this term, holds it durably, and has the same entry.
+   * Checks `accurate-match-index`: a leader's match index for a follower includes an entry only if this incarnation of the
+   * follower acknowledged it in this term, holds it durably, and has the same entry.
    */
   private checkMatches(view: ServerView): void {
     for (const { incarnation, id } of view.core!.configuration.servers) {
@@ -252,7 +276,7 @@ export class ReplicationChecks {
       const proven = view.proven.get(incarnation) ?? 0
       if (match > proven) {
         this.ports.fail(
-          'I13',
+          'accurate-match-index',
           `member ${view.server.id} counts entry ${match} at member ${id}, `
             + `whose answers in term ${view.core!.currentTerm} have proven only those up to ${proven}`,
         )
@@ -266,7 +290,7 @@ export class ReplicationChecks {
 
       if (!peer.durable.holds(match, view.mirror.term(match))) {
         this.ports.fail(
-          'I13',
+          'accurate-match-index',
           `member ${view.server.id} counts entry ${match} at member ${id}, whose disk has only those up to ${peer.durable.index}`,
         )
       }

@@ -10,8 +10,8 @@ import { hasMajority } from './majority.ts'
 import type { ServerView } from './server-view.ts'
 
 /**
- * Checks invariants I39 and I40: the end of a session removes everything that belonged to it, and no session expires while it is
- * renewed in time.
+ * Checks `session-cleanup` and `session-lease`: the end of a session removes everything that belonged to it, and no session
+ * expires while it is renewed in time.
  */
 export class SessionChecks {
   private readonly ports: CheckPorts
@@ -47,7 +47,7 @@ export class SessionChecks {
       for (const [index, record] of sessionRecords(block)) {
         if (record.kind === 'expire')
           this.ports.fail(
-            'I40',
+            'session-lease',
             `member ${view.server.id} ends session ${record.session} at ${index}, but has heard no server since its pause`,
           )
       }
@@ -94,12 +94,15 @@ export class SessionChecks {
     const { machine } = view
     const { id } = view.server
     if (machine?.hasSession?.(session) === true)
-      this.ports.fail('I39', `session ${session} ended at ${index}, but what belonged to it is still there`)
+      this.ports.fail('session-cleanup', `session ${session} ended at ${index}, but what belonged to it is still there`)
     if (machine?.endOf === undefined) return
 
     const at = machine.endOf(session)
     if (at !== index)
-      this.ports.fail('I39', `session ${session} ended at ${index}, but ${at === undefined ? 'not' : `at ${at}`} on member ${id}`)
+      this.ports.fail(
+        'session-cleanup',
+        `session ${session} ended at ${index}, but ${at === undefined ? 'not' : `at ${at}`} on member ${id}`,
+      )
   }
 
   private trackRecord(view: ServerView, index: LogIndex, record: SessionRecord): void {
@@ -137,7 +140,7 @@ export class SessionChecks {
   ): void {
     if (view.machine?.hasSession?.(session) !== false) return
     this.ports.fail(
-      'I40',
+      'session-lease',
       `session ${session} expired at ${index} for lack of a renewal after ${lastRenewal}, `
         + `but entry ${this.renewals.get(session)} had renewed it`,
     )
@@ -148,7 +151,8 @@ export class SessionChecks {
    */
   private checkExpiry(session: SessionId, index: LogIndex): void {
     const client = this.renewals.has(session) ? this.ports.clientRelyingOn(session) : undefined
-    if (client !== undefined) this.ports.fail('I40', `session ${session} was ended at ${index}, but ${client} still relies on it`)
+    if (client !== undefined)
+      this.ports.fail('session-lease', `session ${session} was ended at ${index}, but ${client} still relies on it`)
   }
 
   private trackRenewals({ body, firstIndex }: Block, last: LogIndex): void {

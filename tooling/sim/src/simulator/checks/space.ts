@@ -6,7 +6,7 @@ import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
 const otherBytes = 16 * 1024
 
 /**
- * Checks invariant I29: the disk usage of logs and snapshots stays bounded. Only for runs in which servers take frequent
+ * Checks `bounded-disk-usage`: the disk usage of logs and snapshots stays bounded. Only for runs in which servers take frequent
  * snapshots.
  */
 export function checkSpace(

@@ -6,6 +6,7 @@ import { SimContext, type SimProcess } from '../../env/index.ts'
 import type { Transport } from '@copycat/transport'
 import type { Logger, Random } from '@copycat/utils'
 import { checkPromiseOrder } from '../checks/promise-order.ts'
+import type { Invariant } from '../invariants.ts'
 
 /** Options with which the clients of a run are opened. */
 export interface SimClientSettings {
@@ -62,7 +63,7 @@ export class SimClient {
     transport(context: SimContext): Transport
     logger(client: SimClient): Logger
     mayStart(): boolean
-    fail(invariant: string, text: string): void
+    fail(invariant: Invariant, text: string): void
     /** Called when the client's program has thrown an error. */
     threw(client: SimClient, error: unknown): void
   }
@@ -106,7 +107,7 @@ export class SimClient {
         const { requestTimeout: _timeout, maxInFlight: _inFlight, maxQueueDelay: _delay, ...given } = settings
         const options = { ...given, ...tuned(settings), strategy, context, logger, transport: events.transport(context) }
         const client = await ClientCore.open(resolveRaftClientOptions(options))
-        checkPromiseOrder(client, (text) => events.fail('I105', `${process.name}: ${text}`))
+        checkPromiseOrder(client, (text) => events.fail('promise-order', `${process.name}: ${text}`))
         if (process.life === life) this.client = client
 
         return client

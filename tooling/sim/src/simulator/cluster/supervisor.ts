@@ -3,6 +3,7 @@ import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import type { Scheduler, SeededRandom, FaultAtlas } from '../../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { errorText } from '../error-text.ts'
+import type { Invariant } from '../invariants.ts'
 import type { SimClient } from './sim-client.ts'
 import { isStorageError, type SimServer } from './sim-server.ts'
 
@@ -12,7 +13,7 @@ export interface SupervisorPorts {
   mayStart(): boolean
   /** Whether the run is over. */
   isOver(): boolean
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
   /** Adds a line to the log of the run. */
   note(line: string): void
   /** A leader has stopped because its disk is corrupt, so there will be another leader. */
@@ -108,9 +109,12 @@ export class Supervisor {
       && CopycatError.is(error)
       && ['COPYCAT_STORAGE_CORRUPTION', 'COPYCAT_STORAGE_MISMATCH', 'COPYCAT_IDENTITY'].includes(error.code)
 
-    // Invariant I48: after any crash, a server must not report corruption of an intact disk.
+    // `crash-recovery`: after any crash, a server must not report corruption of an intact disk.
     if (!isCorrupt && CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION'))
-      this.ports.fail('I48', `${server.process.name} reports a corrupt disk, but the disk is intact: ${errorText(error)}`)
+      this.ports.fail(
+        'crash-recovery',
+        `${server.process.name} reports a corrupt disk, but the disk is intact: ${errorText(error)}`,
+      )
 
     const isFine = isFenced || isCorrupt || CopycatError.is(error, 'COPYCAT_TIMEOUT') || hadDiskFault(server, error)
     if (!isFine) this.ports.fail('assertion', `${server.process.name} stopped: ${errorText(error)}`)

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '../../env/index.ts'
 import type { SimServer } from '../cluster/sim-server.ts'
 import type { Supervisor } from '../cluster/supervisor.ts'
+import type { Invariant } from '../invariants.ts'
 
 /** The parts of a healed simulation run that the scenarios of small sites need. */
 export interface ApplianceWorld {
@@ -14,37 +15,37 @@ export interface ApplianceWorld {
   highestTerm(): number
   /** Another machine with a copy of the server's disk, which the checks do not watch. */
   cloneOf(server: SimServer): SimServer
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
 }
 
-/** All disks become equally slow. The leader must stay, a dead one must be replaced, and writes must go on (V12). */
+/** All disks become equally slow. The leader must stay, a dead one must be replaced, and writes must go on. */
 export async function slowDownAllDisks(world: ApplianceWorld): Promise<void> {
   const { servers, supervisor, random } = world
   const millis = random.pick([200, 300, 600, 1_200])
   for (const { disk } of servers) disk.change({ syncLatency: { least: millis * 800, most: millis * 1_000 } })
   await world.pass(3_000)
-  await expectProgress(world, 'V12', `with syncs of ${millis} ms`)
+  await expectProgress(world, 'slow-disk-progress', `with syncs of ${millis} ms`)
 
   for (const server of servers) if (server.server?.state === 'leader') supervisor.holdDown(server)
   await world.pass(20_000)
-  await expectProgress(world, 'V12', `with syncs of ${millis} ms, 20 s after the leader died`)
+  await expectProgress(world, 'slow-disk-progress', `with syncs of ${millis} ms, 20 s after the leader died`)
 }
 
-/** A clone of a member runs at another address. It must neither get in nor disturb the cluster (I106). */
+/** A clone of a member runs at another address. It must neither get in nor disturb the cluster. */
 export async function runClone(world: ApplianceWorld): Promise<void> {
   const { servers, random } = world
   const clone = world.cloneOf(random.pick(servers))
   clone.start()
-  await expectProgress(world, 'I106', `beside a clone of member ${clone.id}`)
+  await expectProgress(world, 'clone-rejected', `beside a clone of member ${clone.id}`)
 
   const hosts = servers.flatMap(({ server }) => server?.cluster.members ?? []).map(({ host }) => host)
   if (clone.server !== undefined || hosts.includes(clone.process.name))
-    world.fail('I106', `a clone has taken the place of member ${clone.id}, which is running`)
+    world.fail('clone-rejected', `a clone has taken the place of member ${clone.id}, which is running`)
   clone.kill()
 }
 
 /** Checks for 15 seconds that clients are served, and that no election takes place. */
-export async function expectProgress(world: ApplianceWorld, invariant: string, situation: string): Promise<void> {
+export async function expectProgress(world: ApplianceWorld, invariant: Invariant, situation: string): Promise<void> {
   const committed = (): number => Math.max(...world.servers.map(({ server }) => server?.status.commitIndex ?? 0))
   const term = world.highestTerm()
   const acknowledged = world.acknowledged()

@@ -80,13 +80,13 @@ export class EditedDeploy {
 
   /**
    * Called when a server has stopped by itself. If it has diverged, the leader that logged the hash must have had the other
-   * release, so all servers get that one. Invariant I65: after that, none of them stops again.
+   * release, so all servers get that one. `edited-code-recovery`: after that, none of them stops again.
    * @returns whether the deploy explains the error.
    */
   stopped(server: SimServer, error: unknown): boolean {
     if (!this.hasBegun || !CopycatError.is(error, 'COPYCAT_DIVERGED')) return false
     if (this.rightRelease !== undefined) {
-      this.world.fail('I65', `${server.process.name} stops with the release of the leader: ${error.message}`)
+      this.world.fail('edited-code-recovery', `${server.process.name} stops with the release of the leader: ${error.message}`)
       return true
     }
 

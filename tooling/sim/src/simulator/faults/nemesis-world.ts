@@ -2,6 +2,7 @@ import type { MemberId } from '@copycat/utils'
 import type { Scheduler, SeededRandom, SimNetwork, FaultAtlas } from '../../env/index.ts'
 import type { SimClient } from '../cluster/sim-client.ts'
 import type { SimServer } from '../cluster/sim-server.ts'
+import type { Invariant } from '../invariants.ts'
 
 /** The parts of the simulation run that the `Nemesis` (the fault injector) needs. */
 export interface NemesisWorld {
@@ -30,7 +31,7 @@ export interface NemesisWorld {
   /** Sends random bytes to a server's port. @returns whether a client could send them. */
   garbage(server: SimServer, random: SeededRandom): boolean
   /** Reports a violated invariant, and ends the run. */
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
   setBuggify(isOn: boolean): void
   /** Whether every server has run as a member of the cluster at least once. */
   isBootstrapped(): boolean

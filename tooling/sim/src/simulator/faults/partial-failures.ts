@@ -21,7 +21,7 @@ export interface PartialWorld {
 
 /**
  * Breaks a part of the cluster for a long time, but leaves a working majority. That majority must elect one leader, keep it, and
- * serve clients (liveness property V4).
+ * serve clients (`majority-available`).
  * @returns the follower whose disk is now slow, if there is one.
  */
 export type PartialFailure = (world: PartialWorld) => SimServer | void

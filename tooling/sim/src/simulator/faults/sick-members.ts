@@ -4,7 +4,7 @@ import { type ApplianceWorld, expectProgress } from './appliance.ts'
 /** The chance of a disk fault that always happens. */
 const always = 1_000_000
 
-/** The leader, or every member, runs out of descriptors for a while. None may stop, and writes must go on afterwards (V13). */
+/** The leader, or every member, runs out of descriptors for a while. None may stop, and writes must go on afterwards. */
 export async function runOutOfDescriptors(world: ApplianceWorld): Promise<void> {
   const { servers, random } = world
   const victims = random.chance(2, 3) ? servers : servers.filter(isLeading)
@@ -18,13 +18,13 @@ export async function runOutOfDescriptors(world: ApplianceWorld): Promise<void> 
   await world.pass(20_000 - millis)
 
   const stopped = servers.find(({ server }, at) => server !== before[at])
-  if (stopped !== undefined) world.fail('V13', `member ${stopped.id} stopped because it ran out of descriptors`)
-  await expectProgress(world, 'V13', 'after a shortage of descriptors')
+  if (stopped !== undefined) world.fail('descriptor-shortage', `member ${stopped.id} stopped because it ran out of descriptors`)
+  await expectProgress(world, 'descriptor-shortage', 'after a shortage of descriptors')
 }
 
 /**
  * A follower returns, and the reads of the leader fail or hang. The follower must catch up. If no other member can read either,
- * clients must still be served, and the leadership must not be passed around (V14).
+ * clients must still be served, and the leadership must not be passed around.
  */
 export async function breakReads(world: ApplianceWorld): Promise<void> {
   const { servers, supervisor, random } = world
@@ -46,8 +46,8 @@ export async function breakReads(world: ApplianceWorld): Promise<void> {
   await world.pass(20_000)
 
   if (!isEverywhere && (away.server?.status.lastApplied ?? 0) < committed)
-    world.fail('V14', `member ${away.id} has not caught up, although only the leader could not read`)
-  await expectProgress(world, 'V14', `while ${victims.length} members cannot read`)
+    world.fail('unreadable-log-progress', `member ${away.id} has not caught up, although only the leader could not read`)
+  await expectProgress(world, 'unreadable-log-progress', `while ${victims.length} members cannot read`)
 
   for (const { disk } of victims) {
     disk.change({ readError: 0 })

@@ -1,4 +1,5 @@
 import type { SessionId } from '@copycat/utils'
+import type { Invariant } from '../invariants.ts'
 
 /** How many commands one session has submitted, and how many of them its client saw acknowledged or denied. */
 interface SessionCount {
@@ -24,17 +25,17 @@ export class SessionTally {
   }
 
   /**
-   * Checks invariants I30 and I41 by comparing counts: every acknowledged command took effect once, no denied command did, and no
-   * more took effect than were submitted.
+   * Checks `exactly-once` and `truthful-errors` by comparing counts: every acknowledged command took effect once, no denied
+   * command did, and no more took effect than were submitted.
    * @param effects number of commands that took effect, for each session.
    * @returns the violation, or undefined.
    */
-  compare(effects: ReadonlyMap<SessionId, number>): { readonly invariant: string; readonly text: string } | undefined {
+  compare(effects: ReadonlyMap<SessionId, number>): { readonly invariant: Invariant; readonly text: string } | undefined {
     for (const [session, { submitted, acknowledged, denied }] of this.sessions) {
       const count = effects.get(session) ?? 0
       if (count < acknowledged)
         return {
-          invariant: 'I30',
+          invariant: 'exactly-once',
           text: `session ${session} was told that ${acknowledged} commands took effect, but only ${count} did`,
         }
 
@@ -42,7 +43,7 @@ export class SessionTally {
         const text =
           `${count} commands of session ${session} took effect: ${submitted} were submitted, `
           + `and ${denied} of these were reported as not applied`
-        return { invariant: count > submitted ? 'I30' : 'I41', text }
+        return { invariant: count > submitted ? 'exactly-once' : 'truthful-errors', text }
       }
     }
     return undefined

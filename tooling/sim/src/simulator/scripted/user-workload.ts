@@ -3,6 +3,7 @@ import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { SeededRandom } from '../../env/index.ts'
 import { CopycatError, type MemberId, type SessionId } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
+import type { Invariant } from '../invariants.ts'
 import type { Workload, WorkloadPorts } from '../workload/workload.ts'
 import { CountedClient, isCausedByFaults } from './counted-client.ts'
 import { errorText } from '../error-text.ts'
@@ -31,7 +32,7 @@ export interface UserWorkloadSettings {
 
 /** {@link WorkloadPorts} whose `fail` also takes the cause. */
 interface UserPorts extends WorkloadPorts {
-  fail(invariant: string, text: string, cause?: unknown): void
+  fail(invariant: Invariant, text: string, cause?: unknown): void
 }
 
 /** Clients that call a function of the user again and again. They open a new session when the previous one has ended. */

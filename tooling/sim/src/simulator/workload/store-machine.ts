@@ -1,12 +1,13 @@
 import { type ClientSession, type Commit, type Executor, type Position, StateMachine } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
+import type { Invariant } from '../invariants.ts'
 import { Change, Expire, Free, Look, type StoreEvent, type StoreInput, type StoreOutput } from './store-operations.ts'
 
 /**
  * Called when a replica finds a violation while it applies an entry. The cause is always a server that applied an entry twice,
  * out of order or for a closed session.
  */
-export type ReportViolation = (invariant: string, text: string) => void
+export type ReportViolation = (invariant: Invariant, text: string) => void
 
 interface Register {
   value: number | null
@@ -101,7 +102,7 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
     this.state.told.delete(id)
     this.state.subscribers.delete(id)
     this.tell(position.index, `session ${id} ends`)
-    if (!this.state.orders.delete(id)) this.report('I39', `session ${id} ended twice, at ${position.index} again`)
+    if (!this.state.orders.delete(id)) this.report('session-cleanup', `session ${id} ended twice, at ${position.index} again`)
     this.state.ends.set(id, position.index)
   }
 
@@ -114,20 +115,25 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
     } = commit
 
     const before = this.state.applied[operation.id]
-    if (before !== undefined) this.report('I30', `command ${operation.id} took effect at ${before} and again at ${index}`)
+    if (before !== undefined)
+      this.report('exactly-once', `command ${operation.id} took effect at ${before} and again at ${index}`)
     this.state.applied[operation.id] = index
     this.onApplied(operation.id, index)
 
     const order = this.state.orders.get(session)
     if (order === undefined)
-      this.report('I39', `command ${operation.id} at ${index} took effect for session ${session}, which is not open`)
+      this.report('session-cleanup', `command ${operation.id} at ${index} took effect for session ${session}, which is not open`)
     else {
       if (operation.order <= order.last)
-        this.report('I31', `command ${operation.order} of session ${session} took effect at ${index} after ${order.last}`)
+        this.report(
+          'program-order',
+          `command ${operation.order} of session ${session} took effect at ${index} after ${order.last}`,
+        )
       order.last = operation.order
     }
 
-    if (time < this.state.lastTime) this.report('I21', `logged time went back from ${this.state.lastTime} to ${time} at ${index}`)
+    if (time < this.state.lastTime)
+      this.report('state-machine-safety', `logged time went back from ${this.state.lastTime} to ${time} at ${index}`)
     this.state.lastTime = time
 
     const result = this.run(operation, commit)
@@ -241,7 +247,7 @@ export class StoreMachine extends StateMachine implements CheckedMachine {
   private expire(commit: Commit<Expire>): void {
     const { key, version } = commit.operation
     if (commit.time < this.state.lastTime)
-      this.report('I21', `a timer was due at ${commit.time}, but logged time was ${this.state.lastTime} already`)
+      this.report('state-machine-safety', `a timer was due at ${commit.time}, but logged time was ${this.state.lastTime} already`)
     this.state.lastTime = commit.time
     this.mix(version, commit.index, hashOf(commit.time))
     this.tell(commit.index, `${key} expires`)

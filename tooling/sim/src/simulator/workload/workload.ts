@@ -3,6 +3,7 @@ import type { SimClock } from '../../env/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import type { MemberId, SessionId } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
+import type { Invariant } from '../invariants.ts'
 
 /** The periods of a run in which the cluster had no leader, so far. */
 export interface Outages {
@@ -13,7 +14,7 @@ export interface Outages {
 /** What a workload reports to the run. */
 export interface WorkloadPorts {
   /** Reports a violated invariant and ends the run. */
-  fail(invariant: string, text: string): void
+  fail(invariant: Invariant, text: string): void
   /** Reports that a client was told that the entry at `index` took effect. */
   acknowledged(index: number, what: string): void
   /** Reports a failed operation that started at `startedAt`, in milliseconds of the run. */

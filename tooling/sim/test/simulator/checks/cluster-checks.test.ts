@@ -72,12 +72,14 @@ describe('the checks, on a correct cluster', () => {
 })
 
 describe('the checks of elections', () => {
-  it('report a second leader of a term (I1)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastIndex: 0, role: 'leader' }))).toBe('I1')
-    expect(violationAfter((cluster) => cluster.server(3).sends(2, appendEntries({ term: 1 })))).toBe('I1')
+  it('report a second leader of a term', () => {
+    expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastIndex: 0, role: 'leader' }))).toBe(
+      'election-safety',
+    )
+    expect(violationAfter((cluster) => cluster.server(3).sends(2, appendEntries({ term: 1 })))).toBe('election-safety')
   })
 
-  it('report a leader without the votes of a majority in its term (I1)', () => {
+  it('report a leader without the votes of a majority in its term', () => {
     const violation = violationAfter((cluster) => {
       const two = cluster
         .server(2)
@@ -86,10 +88,10 @@ describe('the checks of elections', () => {
       two.is({ role: 'leader' })
     })
 
-    expect(violation).toBe('I1')
+    expect(violation).toBe('election-safety')
   })
 
-  it('report a leader that needs the vote of a wiped member (I1)', () => {
+  it('report a leader that needs the vote of a wiped member', () => {
     const violation = violationAfter((cluster) => {
       const three = cluster.server(3)
       three.core.incarnation = 'wiped'
@@ -97,26 +99,26 @@ describe('the checks of elections', () => {
       cluster.server(2).votes({ term: 2, candidate: 2 }).is({ role: 'leader' })
     })
 
-    expect(violation).toBe('I1')
+    expect(violation).toBe('election-safety')
   })
 
-  it('report a second vote in a term (I2)', () => {
+  it('report a second vote in a term', () => {
     const violation = violationAfter((cluster) => {
       const two = cluster.server(2).votes({ term: 2, candidate: 1 }).sends(1, grantedVote(2))
       two.votes({ term: 2, candidate: 3 }).sends(3, grantedVote(2))
     })
 
-    expect(violation).toBe('I2')
+    expect(violation).toBe('one-vote-per-term')
   })
 
-  it('report a vote that is not on the disk (I3)', () => {
+  it('report a vote that is not on the disk', () => {
     const withoutVote = violationAfter((cluster) => cluster.server(3).sends(1, grantedVote(2)))
-    expect(withoutVote).toBe('I3')
+    expect(withoutVote).toBe('durable-vote')
 
     const otherCandidate = violationAfter((cluster) =>
       cluster.server(3).votes({ term: 2, candidate: 1 }).sends(2, grantedVote(2)),
     )
-    expect(otherCandidate).toBe('I3')
+    expect(otherCandidate).toBe('durable-vote')
 
     const olderTerm = violationAfter((cluster) =>
       cluster
@@ -124,10 +126,10 @@ describe('the checks of elections', () => {
         .votes({ term: 1, candidate: 3 })
         .sends(1, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
     )
-    expect(olderTerm).toBe('I3')
+    expect(olderTerm).toBe('durable-vote')
   })
 
-  it('report a server that starts without the vote on its disk (I3)', () => {
+  it('report a server that starts without the vote on its disk', () => {
     const violation = violationAfter((cluster) => {
       const two = cluster.server(2)
       two.stops()
@@ -135,15 +137,15 @@ describe('the checks of elections', () => {
       two.starts(termsOfCommitted)
     })
 
-    expect(violation).toBe('I3')
+    expect(violation).toBe('durable-vote')
   })
 
-  it('report a term that is lower than that of the last entry (I4)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastTerm: 2 }))).toBe('I4')
+  it('report a term that is lower than that of the last entry', () => {
+    expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastTerm: 2 }))).toBe('monotonic-term')
   })
 
-  it('report a term that decreases, also across a restart (I4)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('I4')
+  it('report a term that decreases, also across a restart', () => {
+    expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('monotonic-term')
 
     const afterRestart = violationAfter((cluster) => {
       const two = cluster.server(2)
@@ -151,19 +153,19 @@ describe('the checks of elections', () => {
       two.core.currentTerm = 0
       two.starts(termsOfCommitted)
     })
-    expect(afterRestart).toBe('I4')
+    expect(afterRestart).toBe('monotonic-term')
   })
 
-  it('report a leader that misses a committed entry (I7)', () => {
+  it('report a leader that misses a committed entry', () => {
     const violation = violationAfter((cluster) => {
       cluster.server(2).votes({ term: 2, candidate: 3 }).sends(3, grantedVote(2))
       cluster.server(3).votes({ term: 2, candidate: 3 }).is({ role: 'leader' })
     })
 
-    expect(violation).toBe('I7')
+    expect(violation).toBe('leader-completeness')
   })
 
-  it('require only entries that were committed in earlier terms (I7)', () => {
+  it('require only entries that were committed in earlier terms', () => {
     const cluster = correctCluster()
     const one = cluster.server(1)
     const two = cluster.server(2)
@@ -185,13 +187,13 @@ describe('the checks of elections', () => {
     three.votes({ term: 4, candidate: 3 })
     two.votes({ term: 4, candidate: 3 }).sends(3, grantedVote(4))
     three.is({ role: 'leader' })
-    expect(cluster.broken).toEqual(['I7'])
+    expect(cluster.broken).toEqual(['leader-completeness'])
   })
 
   it.each([
     { verdict: 'accept', silence: 500, expected: undefined },
-    { verdict: 'report', silence: 900, expected: 'I15' },
-  ])('$verdict a leader that has had no contact with a majority for $silence ms (I15)', ({ silence, expected }) => {
+    { verdict: 'report', silence: 900, expected: 'check-quorum' },
+  ])('$verdict a leader that has had no contact with a majority for $silence ms', ({ silence, expected }) => {
     const violation = violationAfter((cluster) => {
       cluster.now += silence
       cluster.server(1).is({})
@@ -200,7 +202,7 @@ describe('the checks of elections', () => {
     expect(violation).toBe(expected)
   })
 
-  it('accept a long silence if the leader itself was paused (I15)', () => {
+  it('accept a long silence if the leader itself was paused', () => {
     const afterPause = violationAfter((cluster) => {
       cluster.now += 900
       cluster.server(1).process.resumedAt = cluster.now
@@ -212,48 +214,52 @@ describe('the checks of elections', () => {
 })
 
 describe('the checks of replication', () => {
-  it('report two different entries with one index and term, and equal entries after different ones (I5)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 1, 'other')]))).toBe('I5')
-    expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 2, 'x'), commands(2, 1, 'b', 'c')]))).toBe('I5')
+  it('report two different entries with one index and term, and equal entries after different ones', () => {
+    expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 1, 'other')]))).toBe('log-matching')
+    expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 2, 'x'), commands(2, 1, 'b', 'c')]))).toBe(
+      'log-matching',
+    )
     expect(violationAfter((cluster) => cluster.server(3).writes([first]).writes([second]))).toBeUndefined()
   })
 
-  it('report a leader that removes entries (I6)', () => {
-    expect(violationAfter((cluster) => cluster.server(1).stores(third).is({}).writes([], third.firstIndex))).toBe('I6')
+  it('report a leader that removes entries', () => {
+    expect(violationAfter((cluster) => cluster.server(1).stores(third).is({}).writes([], third.firstIndex))).toBe(
+      'leader-append-only',
+    )
   })
 
-  it('report a write that leaves a gap (I6)', () => {
-    expect(violationAfter((cluster) => cluster.server(3).writes([second]))).toBe('I6')
+  it('report a write that leaves a gap', () => {
+    expect(violationAfter((cluster) => cluster.server(3).writes([second]))).toBe('leader-append-only')
   })
 
-  it('report a leader that commits an entry without a majority (I8)', () => {
-    expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('I8')
+  it('report a leader that commits an entry without a majority', () => {
+    expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('commit-by-majority')
   })
 
-  it('report a leader that commits an entry of an earlier term (I8)', () => {
+  it('report a leader that commits an entry of an earlier term', () => {
     const earlierTerm = violationAfter((cluster) => {
       for (const id of [1, 2]) cluster.server(id).stores(third).is({})
       cluster.elect(2)
       cluster.server(1).is({ commitIndex: 4 })
     })
 
-    expect(earlierTerm).toBe('I8')
+    expect(earlierTerm).toBe('commit-by-majority')
   })
 
-  it('report a commit index that decreases (I9)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).is({ commitIndex: 2, lastApplied: 2 }))).toBe('I9')
+  it('report a commit index that decreases', () => {
+    expect(violationAfter((cluster) => cluster.server(2).is({ commitIndex: 2, lastApplied: 2 }))).toBe('stable-commits')
   })
 
-  it('report a commit index that covers other entries than the committed ones (I9)', () => {
+  it('report a commit index that covers other entries than the committed ones', () => {
     const otherEntries = violationAfter((cluster) => {
       const three = cluster.server(3).receives(1, appendEntries({ blocks: [commands(1, 2, 'x')], commitIndex: 1 }))
       three.stores(commands(1, 2, 'x')).is({ currentTerm: 2, commitIndex: 1 })
     })
 
-    expect(otherEntries).toBe('I9')
+    expect(otherEntries).toBe('stable-commits')
   })
 
-  it('report a follower that commits more than its requests have proven (I10)', () => {
+  it('report a follower that commits more than its requests have proven', () => {
     const unproven = violationAfter((cluster) =>
       cluster
         .server(3)
@@ -261,7 +267,7 @@ describe('the checks of replication', () => {
         .stores(first, second)
         .is({ currentTerm: 1, commitIndex: 3 }),
     )
-    expect(unproven).toBe('I10')
+    expect(unproven).toBe('follower-commit')
 
     const proven = violationAfter((cluster) => {
       const three = cluster.server(3).receives(1, appendEntries({ blocks: [first, second], commitIndex: 3 }))
@@ -270,17 +276,21 @@ describe('the checks of replication', () => {
     expect(proven).toBeUndefined()
   })
 
-  it('report indexes that contradict each other (I11)', () => {
-    expect(violationAfter((cluster) => cluster.server(1).is({ lastApplied: 4 }))).toBe('I11')
-    expect(violationAfter((cluster) => cluster.server(1).is({ commitIndex: 4 }))).toBe('I11')
+  it('report indexes that contradict each other', () => {
+    expect(violationAfter((cluster) => cluster.server(1).is({ lastApplied: 4 }))).toBe('index-order')
+    expect(violationAfter((cluster) => cluster.server(1).is({ commitIndex: 4 }))).toBe('index-order')
   })
 
-  it('report a server that acknowledges an entry or a term that is not durable (I12)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe('I12')
-    expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe('I12')
+  it('report a server that acknowledges an entry or a term that is not durable', () => {
+    expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe(
+      'durable-acknowledgement',
+    )
+    expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe(
+      'durable-acknowledgement',
+    )
   })
 
-  it('accept a refusal in a term that is not durable (I12)', () => {
+  it('accept a refusal in a term that is not durable', () => {
     const refusal = violationAfter((cluster) =>
       cluster
         .server(2)
@@ -292,25 +302,25 @@ describe('the checks of replication', () => {
     expect(refusal).toBeUndefined()
   })
 
-  it('report an answer to a client about an entry that only the leader has stored (I12)', () => {
+  it('report an answer to a client about an entry that only the leader has stored', () => {
     const toClient = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.checks.acknowledged(4, 'a command')
     })
 
-    expect(toClient).toBe('I12')
+    expect(toClient).toBe('durable-acknowledgement')
   })
 
-  it('report a leader that counts an entry which is not durable at the follower (I13)', () => {
+  it('report a leader that counts an entry which is not durable at the follower', () => {
     const atHealthy = violationAfter((cluster) => {
       cluster.server(1).core.matches.set(3, 1)
       cluster.server(1).receives(2, acknowledgement(1, 3)).is({})
     })
 
-    expect(atHealthy).toBe('I13')
+    expect(atHealthy).toBe('accurate-match-index')
   })
 
-  it('accept a leader that counts an entry which a corrupt follower has lost (I13)', () => {
+  it('accept a leader that counts an entry which a corrupt follower has lost', () => {
     const atCorrupt = violationAfter((cluster) => {
       cluster.corrupt.add(3)
       cluster.server(1).core.matches.set(3, 1)
@@ -320,7 +330,7 @@ describe('the checks of replication', () => {
     expect(atCorrupt).toBeUndefined()
   })
 
-  it('report a leader that counts an acknowledgement of an older term (I13)', () => {
+  it('report a leader that counts an acknowledgement of an older term', () => {
     const violation = violationAfter((cluster) => {
       cluster.elect(2)
       cluster.server(1).receives(2, acknowledgement(1, 3))
@@ -328,10 +338,10 @@ describe('the checks of replication', () => {
       cluster.server(1).is({})
     })
 
-    expect(violation).toBe('I13')
+    expect(violation).toBe('accurate-match-index')
   })
 
-  it('accept a late answer to a deposed leader about entries that the follower has removed since (I13)', () => {
+  it('accept a late answer to a deposed leader about entries that the follower has removed since', () => {
     const removedSince = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.server(3).is({ currentTerm: 2 })
@@ -342,7 +352,7 @@ describe('the checks of replication', () => {
     expect(removedSince).toBeUndefined()
   })
 
-  it('report a late answer to a deposed leader about entries that the follower has not synced (I13)', () => {
+  it('report a late answer to a deposed leader about entries that the follower has not synced', () => {
     const notSynced = violationAfter((cluster) => {
       cluster.server(1).stores(third).is({})
       cluster.server(3).writes([first]).writes([second]).writes([third])
@@ -351,24 +361,24 @@ describe('the checks of replication', () => {
       cluster.server(1).receives(3, acknowledgement(1, 4)).is({})
     })
 
-    expect(notSynced).toBe('I13')
+    expect(notSynced).toBe('accurate-match-index')
   })
 
-  it('report the removal of a committed entry (I14)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).writes([], 3))).toBe('I14')
+  it('report the removal of a committed entry', () => {
+    expect(violationAfter((cluster) => cluster.server(2).writes([], 3))).toBe('safe-truncation')
   })
 
-  it('report the replacement of an entry by the same one (I14)', () => {
+  it('report the replacement of an entry by the same one', () => {
     const replacement = violationAfter((cluster) => {
       cluster.server(2).stores(third).is({}).writes([third], third.firstIndex)
     })
 
-    expect(replacement).toBe('I14')
+    expect(replacement).toBe('safe-truncation')
   })
 })
 
 describe('the checks of state machines', () => {
-  it('report different states after the same entry (I21)', () => {
+  it('report different states after the same entry', () => {
     const otherHash = 99
 
     const otherState = violationAfter((cluster) =>
@@ -380,14 +390,14 @@ describe('the checks of state machines', () => {
         .applies(first, otherHash),
     )
 
-    expect(otherState).toBe('I21')
+    expect(otherState).toBe('state-machine-safety')
   })
 
-  it('report entries that are applied out of order (I21)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).applies(second, 12))).toBe('I21')
+  it('report entries that are applied out of order', () => {
+    expect(violationAfter((cluster) => cluster.server(2).applies(second, 12))).toBe('state-machine-safety')
   })
 
-  it('report an applied entry that was never committed (I21)', () => {
+  it('report an applied entry that was never committed', () => {
     const neverCommitted = violationAfter((cluster) =>
       cluster
         .server(3)
@@ -397,7 +407,7 @@ describe('the checks of state machines', () => {
         .applies(commands(1, 1, 'invented'), 11),
     )
 
-    expect(neverCommitted).toBe('I21')
+    expect(neverCommitted).toBe('state-machine-safety')
   })
 
   it('report a server that stops because of a broken invariant', () => {

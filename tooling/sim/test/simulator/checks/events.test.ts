@@ -49,18 +49,18 @@ describe('EventChecks', () => {
 
     restored(3, 4)
     publish(3, 6, 6)
-    expect(broken).toEqual(['I21'])
+    expect(broken).toEqual(['state-machine-safety'])
   })
 
   it.each([
     ['another content', 5, 4],
     ['another index', 6, 3],
-  ])('find %s (I21)', (_, index, content) => {
+  ])('find %s', (_, index, content) => {
     const { publish, broken } = start()
 
     publish(1, 5, 3)
     publish(2, index, content)
 
-    expect(broken).toEqual(['I21'])
+    expect(broken).toEqual(['state-machine-safety'])
   })
 })

@@ -35,62 +35,62 @@ class Scene {
 }
 
 describe('the checks of reads', () => {
-  it('report a server that has not heard the leader within the allowed staleness (I34)', () => {
+  it('report a server that has not heard the leader within the allowed staleness', () => {
     const scene = new Scene()
-    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
+    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['bounded-staleness'])
 
     scene.hears(2, 5)
     scene.now += 500
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual([])
 
     scene.now += 30
-    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
+    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['bounded-staleness'])
     expect(scene.answers(2, 'SERIALIZABLE', 5, 1_000)).toEqual([])
     expect(scene.answers(2, 'SERIALIZABLE', 5, Infinity)).toEqual([])
   })
 
-  it('report a server that has not applied the committed entries, and ignore leaders of older terms (I34)', () => {
+  it('report a server that has not applied the committed entries, and ignore leaders of older terms', () => {
     const scene = new Scene()
     scene.hears(2, 5)
-    expect(scene.answers(2, 'SERIALIZABLE', 4)).toEqual(['I34'])
+    expect(scene.answers(2, 'SERIALIZABLE', 4)).toEqual(['bounded-staleness'])
 
     scene.cores[2]!.currentTerm = 2
     scene.hears(3, 5, 1)
-    expect(scene.answers(3, 'SERIALIZABLE', 5)).toEqual(['I34'])
+    expect(scene.answers(3, 'SERIALIZABLE', 5)).toEqual(['bounded-staleness'])
   })
 
-  it('forget what a server heard before a restart (I34)', () => {
+  it('forget what a server heard before a restart', () => {
     const scene = new Scene()
 
     scene.hears(2, 5)
     scene.checks.ended(scene.views[1]!)
 
-    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
+    expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['bounded-staleness'])
   })
 
-  it('report a leader that has not applied its committed entries (I34)', () => {
+  it('report a leader that has not applied its committed entries', () => {
     const scene = new Scene()
 
     scene.cores[0]!.commitIndex = 7
 
-    expect(scene.answers(1, 'SERIALIZABLE', 6)).toEqual(['I34'])
+    expect(scene.answers(1, 'SERIALIZABLE', 6)).toEqual(['bounded-staleness'])
     expect(scene.answers(1, 'SERIALIZABLE', 7)).toEqual([])
   })
 
-  it('report a read under a lease while another server leads a later term (I35)', () => {
+  it('report a read under a lease while another server leads a later term', () => {
     const scene = new Scene()
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual([])
 
     Object.assign(scene.cores[1]!, { role: 'leader', currentTerm: 2 })
-    expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])
+    expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['leader-lease'])
   })
 
-  it('report a read under a lease that misses an acknowledged entry (I35)', () => {
+  it('report a read under a lease that misses an acknowledged entry', () => {
     const scene = new Scene()
 
     scene.checks.acknowledged(8)
 
-    expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])
+    expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['leader-lease'])
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 8)).toEqual([])
   })
 })

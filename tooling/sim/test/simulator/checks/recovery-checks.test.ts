@@ -11,33 +11,33 @@ describe('the checks of recovery', () => {
       two.starts(terms)
     }
 
-  it('report an entry that no server wrote, and one that differs from the durable one (I48)', () => {
-    expect(violationAfter(restarted([1, 1, 1, 7]))).toBe('I48')
-    expect(violationAfter(restarted([1, 1, 2]))).toBe('I48')
+  it('report an entry that no server wrote, and one that differs from the durable one', () => {
+    expect(violationAfter(restarted([1, 1, 1, 7]))).toBe('crash-recovery')
+    expect(violationAfter(restarted([1, 1, 2]))).toBe('crash-recovery')
   })
 
-  it('report a log that no server ever had, although each of its entries existed (I5)', () => {
+  it('report a log that no server ever had, although each of its entries existed', () => {
     const violation = violationAfter((cluster) => {
       const three = cluster.server(3).writes([commands(1, 2, 'x')])
       three.stops()
       three.starts([2, 1, 1])
     })
 
-    expect(violation).toBe('I5')
+    expect(violation).toBe('log-matching')
   })
 
-  it('report missing durable entries (I49)', () => {
-    expect(violationAfter(restarted([1, 1]))).toBe('I49')
-    expect(violationAfter(restarted([]))).toBe('I49')
+  it('report missing durable entries', () => {
+    expect(violationAfter(restarted([1, 1]))).toBe('log-durability')
+    expect(violationAfter(restarted([]))).toBe('log-durability')
   })
 
-  it('report corruption that a server does not notice when it opens its disk (I49)', () => {
+  it('report corruption that a server does not notice when it opens its disk', () => {
     const violation = violationAfter((cluster) => {
       cluster.corrupt.add(2)
       restarted([1])(cluster)
     })
 
-    expect(violation).toBe('I49')
+    expect(violation).toBe('log-durability')
   })
 
   it('accept a server with an empty or an older disk', () => {

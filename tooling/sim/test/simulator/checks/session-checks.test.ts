@@ -38,36 +38,36 @@ function violationAfterApplying(blocks: readonly Block[], { endsSession }: { end
 }
 
 describe('the checks of sessions', () => {
-  it('report the end of a session that was renewed after the renewal which the expiry names (I40)', () => {
+  it('report the end of a session that was renewed after the renewal which the expiry names', () => {
     const renewal = sessionBlock(nextIndex, 1, { kind: 'keepAlive', session, acknowledgedSequence: 0, eventIndex: 0 })
     const outdated = expiry({ lastRenewal: registered.firstIndex })
     const current = expiry({ lastRenewal: renewal.firstIndex })
 
-    expect(violationAfterApplying([renewal, outdated], { endsSession: true })).toBe('I40')
+    expect(violationAfterApplying([renewal, outdated], { endsSession: true })).toBe('session-lease')
     expect(violationAfterApplying([renewal, outdated], { endsSession: false })).toBeUndefined()
     expect(violationAfterApplying([renewal, current], { endsSession: true })).toBeUndefined()
   })
 
-  it('count it as a renewal when a client registers again (I39, I40)', () => {
+  it('count it as a renewal when a client registers again', () => {
     const again = sessionBlock(nextIndex, 1, registration)
     const outdated = expiry({ lastRenewal: registered.firstIndex })
 
     expect(violationAfterApplying([again, outdated], { endsSession: false })).toBeUndefined()
-    expect(violationAfterApplying([again, outdated], { endsSession: true })).toBe('I40')
+    expect(violationAfterApplying([again, outdated], { endsSession: true })).toBe('session-lease')
   })
 
-  it('report a session that still exists after another one has replaced it (I39)', () => {
+  it('report a session that still exists after another one has replaced it', () => {
     const successor = sessionBlock(nextIndex, 1, { ...registration, client: new Uint8Array(16).fill(1), replaces: session })
 
     expect(violationAfterApplying([successor], { endsSession: true })).toBeUndefined()
-    expect(violationAfterApplying([successor], { endsSession: false })).toBe('I39')
+    expect(violationAfterApplying([successor], { endsSession: false })).toBe('session-cleanup')
   })
 
   it.each([
     { verdict: 'accept', when: 'at the same entry', endedAt: nextIndex, expected: undefined },
-    { verdict: 'report', when: 'at another entry', endedAt: nextIndex - 1, expected: 'I39' },
-    { verdict: 'report', when: 'at no entry', endedAt: undefined, expected: 'I39' },
-  ])("$verdict a follower that records an operator's end of a session $when (I39)", ({ endedAt, expected }) => {
+    { verdict: 'report', when: 'at another entry', endedAt: nextIndex - 1, expected: 'session-cleanup' },
+    { verdict: 'report', when: 'at no entry', endedAt: undefined, expected: 'session-cleanup' },
+  ])("$verdict a follower that records an operator's end of a session $when", ({ endedAt, expected }) => {
     const decision = sessionBlock(nextIndex, 1, { kind: 'end', session })
     const applyDecision = (server: ScriptedServer, recordedEnd: number | undefined): void => {
       server.sessions.add(session)
@@ -86,7 +86,7 @@ describe('the checks of sessions', () => {
     expect(cluster.checks.wasEndedByOperator(session + 1)).toBe(false)
   })
 
-  it('report a leader that ends a session after a pause, before it has heard another server (I40)', () => {
+  it('report a leader that ends a session after a pause, before it has heard another server', () => {
     const ends = (cluster: WatchedCluster, { isHeard, role = 'leader' }: { isHeard: boolean; role?: Role }): void => {
       const one = cluster.server(1).is({ lastApplied: 3 })
       cluster.now += 600
@@ -96,7 +96,7 @@ describe('the checks of sessions', () => {
       one.writes([expiry({ lastRenewal: 0, index: 4 })])
     }
 
-    expect(violationAfter((cluster) => ends(cluster, { isHeard: false }))).toBe('I40')
+    expect(violationAfter((cluster) => ends(cluster, { isHeard: false }))).toBe('session-lease')
     expect(violationAfter((cluster) => ends(cluster, { isHeard: true }))).toBeUndefined()
     // A leader that was replaced meanwhile copies the decision of its successor.
     expect(violationAfter((cluster) => ends(cluster, { isHeard: false, role: 'follower' }))).toBeUndefined()

@@ -37,33 +37,33 @@ describe('the checks of snapshots', () => {
     expect(cluster.texts).toEqual([])
   })
 
-  it('report a snapshot that no leader has sent (I10)', () => {
+  it('report a snapshot that no leader has sent', () => {
     expect(
       violationAfter((cluster) => cluster.server(3).votes({ term: 1, candidate: 1 }).keeps(last).installs(last, correctHash)),
-    ).toBe('I10')
+    ).toBe('follower-commit')
   })
 
-  it('report an answer to a snapshot that is not durable (I12)', () => {
+  it('report an answer to a snapshot that is not durable', () => {
     expect(violationAfter((cluster) => follower(cluster).installs(last, correctHash).resets(last).sends(1, installed))).toBe(
-      'I12',
+      'durable-acknowledgement',
     )
   })
 
-  it('report a log with committed entries that is dropped for an older snapshot (I14)', () => {
-    expect(violationAfter((cluster) => cluster.server(2).resets({ index: 2, term: 1 }))).toBe('I14')
+  it('report a log with committed entries that is dropped for an older snapshot', () => {
+    expect(violationAfter((cluster) => cluster.server(2).resets({ index: 2, term: 1 }))).toBe('safe-truncation')
   })
 
-  it('report a server that follows another configuration than its log has (I18)', () => {
+  it('report a server that follows another configuration than its log has', () => {
     const violation = violationAfter((cluster) => {
       const { servers } = cluster.server(2).core.configuration
       cluster.server(2).is({ configuration: { servers, settings: { leases: true } } })
     })
 
-    expect(violation).toBe('I18')
+    expect(violation).toBe('latest-configuration')
   })
 
-  it('report a snapshot with another state than the log leads to (I23)', () => {
-    expect(violationAfter((cluster) => follower(cluster).keeps(last).installs(last, wrongHash))).toBe('I23')
+  it('report a snapshot with another state than the log leads to', () => {
+    expect(violationAfter((cluster) => follower(cluster).keeps(last).installs(last, wrongHash))).toBe('snapshot-matches-log')
 
     const afterRestart = violationAfter((cluster) => {
       const two = cluster.server(2).keeps(last)
@@ -71,18 +71,20 @@ describe('the checks of snapshots', () => {
       two.machine.hash = wrongHash
       two.starts([1, 1, 1], last)
     })
-    expect(afterRestart).toBe('I23')
+    expect(afterRestart).toBe('snapshot-matches-log')
   })
 
-  it('report a snapshot of entries that are not committed, and one that takes a server back (I24)', () => {
+  it('report a snapshot of entries that are not committed, and one that takes a server back', () => {
     const other = { index: 3, term: 7 }
-    expect(violationAfter((cluster) => cluster.server(3).receives(1, request(other)).installs(other, correctHash))).toBe('I24')
+    expect(violationAfter((cluster) => cluster.server(3).receives(1, request(other)).installs(other, correctHash))).toBe(
+      'safe-compaction',
+    )
 
     const older = { index: 1, term: 1 }
-    expect(violationAfter((cluster) => cluster.server(2).receives(1, request(older)).installs(older, 11))).toBe('I24')
+    expect(violationAfter((cluster) => cluster.server(2).receives(1, request(older)).installs(older, 11))).toBe('safe-compaction')
   })
 
-  it('report entries that go without a durable snapshot in their place (I24)', () => {
+  it('report entries that go without a durable snapshot in their place', () => {
     const compacted =
       (snapshot: LogPosition | undefined) =>
       (cluster: WatchedCluster): void => {
@@ -92,8 +94,8 @@ describe('the checks of snapshots', () => {
         two.is({})
       }
 
-    expect(violationAfter(compacted(undefined))).toBe('I24')
-    expect(violationAfter(compacted({ index: 1, term: 1 }))).toBe('I24')
+    expect(violationAfter(compacted(undefined))).toBe('safe-compaction')
+    expect(violationAfter(compacted({ index: 1, term: 1 }))).toBe('safe-compaction')
     expect(violationAfter(compacted(last))).toBeUndefined()
   })
 })

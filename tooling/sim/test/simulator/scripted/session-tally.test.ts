@@ -23,14 +23,14 @@ describe('SessionTally', () => {
     ).toBeUndefined()
   })
 
-  it('reports an acknowledged command without an effect, and more effects than commands (I30)', () => {
-    expect(tally().compare(new Map())).toMatchObject({ invariant: 'I30', text: expect.stringContaining('only 0 did') })
-    expect(tally().compare(new Map([[5, 4]]))).toMatchObject({ invariant: 'I30' })
+  it('reports an acknowledged command without an effect, and more effects than commands', () => {
+    expect(tally().compare(new Map())).toMatchObject({ invariant: 'exactly-once', text: expect.stringContaining('only 0 did') })
+    expect(tally().compare(new Map([[5, 4]]))).toMatchObject({ invariant: 'exactly-once' })
   })
 
-  it('reports a denied command that took effect (I41)', () => {
+  it('reports a denied command that took effect', () => {
     expect(tally().compare(new Map([[5, 3]]))).toMatchObject({
-      invariant: 'I41',
+      invariant: 'truthful-errors',
       text: expect.stringContaining('1 of these were reported as not applied'),
     })
   })
