@@ -1,7 +1,7 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { EncodedResult } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
-import { CaptureError } from './state/capture-error.ts'
+import { CaptureError, timerAdvice } from './state/capture-error.ts'
 import type { SessionId } from '@copycat/utils'
 import type { MachineState } from './state/machine-state.ts'
 import { StateField } from './state/state-field.ts'
@@ -134,7 +134,7 @@ export class SnapshotChecks {
     return (
       `${description} produced a different ${isSameState ? 'result or event' : 'state'} on a copy of ${name} that was restored `
       + 'from a snapshot, so a restarted member would disagree with the others. Keep everything that handlers depend on in '
-      + 'the snapshot, and compare stored objects by their ids instead of with ==='
+      + `the snapshot, and compare stored objects by their ids instead of with ===. ${timerAdvice}`
     )
   }
 

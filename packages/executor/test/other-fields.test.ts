@@ -1,4 +1,4 @@
-import { Command } from '@copycat/protocol'
+import { Command, ScheduledCommand } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { CaptureError } from '../src/state/capture-error.ts'
@@ -38,7 +38,7 @@ class Orders extends StateMachine {
 }
 
 /** Returns the executor, and a function that applies one command. */
-function start(machine: Orders, { checksDeterminism }: { checksDeterminism: boolean }) {
+function start(machine: StateMachine, { checksDeterminism }: { checksDeterminism: boolean }) {
   const executor = new StateMachineExecutor(machine, checksDeterminism ? { determinismGuard: new DeterminismGuard() } : {})
   executor.attach({ publish: () => {}, checkFailed: (error) => expect.unreachable(error.message) })
   const bytes = operationBytes(new Run(), new Serializer())
@@ -94,4 +94,29 @@ it('a class with its own snapshot() may keep its state in any field', () => {
   run()
 
   expect([...executor.snapshot()]).not.toEqual([])
+})
+
+it.each(['state', 'another field'])('the error for a timer in %s says how to cancel it instead', (place) => {
+  class Expire extends ScheduledCommand {
+    static readonly operation = 'expire'
+  }
+
+  class Lease extends StateMachine {
+    readonly state: { timer?: unknown } = {}
+    timer: unknown
+
+    configure(executor: Executor): void {
+      executor.register(Expire, () => {})
+      executor.register(Run, () => {
+        const holder = place === 'state' ? this.state : this
+        holder.timer = executor.schedule(1_000, new Expire())
+      })
+    }
+  }
+
+  const { executor, run } = start(new Lease(), { checksDeterminism: false })
+
+  run()
+
+  expect(() => [...executor.snapshot()]).toThrow('find it with executor.scheduled(), or let its handler check')
 })

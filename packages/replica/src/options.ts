@@ -124,7 +124,8 @@ export function checkReplicaOptions(options: AnyReplicaOptions): void {
 
   if (thread === 'worker') return
   if (thread !== undefined && thread !== 'main') throw new ConfigurationError('thread', thread, "must be 'main' or 'worker'")
-  if (!hasMethods(storage, 'open')) throw new ConfigurationError('storage', storage, 'must be a Storage')
+  if (!hasMethods(storage, 'open'))
+    throw new ConfigurationError('storage', storage, 'must be a Storage instance, such as new Storage({ directory })')
   if (!hasMethods(transport, 'connect', 'listen'))
     throw new ConfigurationError('transport', typeof transport === 'object' ? '(hidden)' : transport, 'must be a Transport')
 }

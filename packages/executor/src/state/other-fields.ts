@@ -1,5 +1,5 @@
 import { containerKind } from '@copycat/state-machine/internal'
-import { CaptureError } from './capture-error.ts'
+import { CaptureError, timerAdvice } from './capture-error.ts'
 import { isObject } from './state-field.ts'
 
 /** For each field, its value, followed by the size of a collection or the values of a plain object. */
@@ -73,7 +73,7 @@ export class OtherFields {
 }
 
 function remedy(machine: string): string {
-  return `Move it into ${machine}.state, or make it #private if it is only a cache`
+  return `Move it into ${machine}.state, or make it #private if it is only a cache. ${timerAdvice}`
 }
 
 function outlineOf(value: unknown): readonly unknown[] {

@@ -17,6 +17,7 @@ import {
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
+import { claimStateMachine, releaseStateMachine, rememberInitialState } from '../base/initial-state.ts'
 import { checkDate } from '../base/options.ts'
 import { loadNewestSnapshot } from '../snapshots/load-snapshot.ts'
 import type { BackupStatus } from './backup-status.ts'
@@ -69,13 +70,14 @@ const optionRules: OptionRules<RecoverOptions> = {
  *
  * Choose the member whose last entry has the highest term or, if several do, the highest index. `inspectDirectory` shows both.
  * Recovery needs twice as much memory as the state.
- * @throws (rejects) {ConfigurationError} when there are no entries. {StorageLockedError} when the member is running.
+ * @throws (rejects) {ConfigurationError} when there are no entries, or the state machine has been used before.
+ * {StorageLockedError} when the member is running.
  * {StorageCorruptionError} when no file is readable. {StorageFailedError}. An error with the code
  * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
   checkOptions(options, optionRules, 'recoverBackup(options)')
-  const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
+  const { directory, memberId, file, stateMachine, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
 
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
@@ -83,6 +85,7 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
   const member = await new Storage({ directory, fileSystem }).open({ memberId, context, logger })
   for (const repair of repairs) logger.warn(repair)
 
+  let resetState: (() => void) | undefined
   try {
     if (member.identity.bootstrap === undefined)
       throw new ConfigurationError('directory', directory, 'must be the directory of a member that has taken part in a cluster')
@@ -92,7 +95,9 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
       throw new ConfigurationError('directory', directory, 'must be the directory of a member with entries')
     warnOfMissingEntries(member.acknowledged, log, logger)
 
-    const runtime = toRuntime(options.stateMachine, logger)
+    const runtime = claimStateMachine(stateMachine, () => toRuntime(stateMachine, logger))
+    resetState = rememberInitialState(runtime)
+
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
     await applyAll(state, log)
@@ -104,6 +109,9 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
     // The member's storage is read-only and would keep the file in memory, so another storage writes the backup.
     await new Storage({ level: 'MEMORY' }).writeBackup(snapshot, file)
     return { index: snapshot.index, size: snapshot.size }
+  } catch (error) {
+    if (resetState !== undefined) releaseStateMachine(stateMachine, resetState)
+    throw error
   } finally {
     await member.close()
   }

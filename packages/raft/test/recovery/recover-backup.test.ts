@@ -90,6 +90,17 @@ describe('recoverBackup', () => {
     await recoverBackup({ ...options, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
   })
 
+  it('can be retried with the same state machine after a failure, but not after a success', async () => {
+    const { folder, directory, file } = await createPaths()
+    await writeAndStop(directory, ['first'])
+    const options = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
+    await expect(recoverBackup({ ...options, file: folder })).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+
+    await recoverBackup(options)
+
+    await expect(recoverBackup(options)).rejects.toThrow('has already been used')
+  })
+
   const zeroed = (length: number) => (bytes: Buffer) =>
     bytes.fill(0, bytes.indexOf('third'), Math.min(bytes.length, bytes.indexOf('third') + length))
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { StateMachineTester } from '@copycat/testing'
-import { Command, Query } from '@copycat/protocol'
-import { type Executor, StateMachine } from '@copycat/state-machine'
+import { Command, type Executor, Query, StateMachine } from '@copycat/raft'
 
 // #region command
 class Put extends Command<void> {

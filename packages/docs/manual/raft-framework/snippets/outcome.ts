@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict'
 import { RaftClient } from '@copycat/client'
-import { Command } from '@copycat/protocol'
-import { RaftServer } from '@copycat/raft'
-import { type Commit, type Executor, StateMachine } from '@copycat/state-machine'
-import { Storage } from '@copycat/storage'
+import { Command, type Commit, type Executor, RaftServer, StateMachine, Storage } from '@copycat/raft'
 import { LocalTransport } from '@copycat/transport-local'
 
 class Withdraw extends Command<number> {

@@ -1,5 +1,4 @@
-import { Command, Query, ScheduledCommand } from '@copycat/protocol'
-import { type ClientSession, type Commit, type Executor, StateMachine } from '@copycat/state-machine'
+import { type ClientSession, Command, type Commit, type Executor, Query, ScheduledCommand, StateMachine } from '@copycat/raft'
 
 // #region operations
 // #region command

@@ -1,20 +1,21 @@
 import assert from 'node:assert/strict'
-import { RaftServer } from '@copycat/raft'
-import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { RaftServer, Storage } from '@copycat/raft'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { Seats } from './seats.ts'
 
 const network = new LocalNetwork()
 const members = [1, 2, 3].map((id) => ({ id, host: `server-${id}`, port: 5001 }))
-const disks = new Map(members.map(({ id }) => [id, new MemoryFileSystem()]))
+const folder = await mkdtemp(join(tmpdir(), 'seats-'))
 
 function open(memberId: number): Promise<RaftServer> {
-  const fileSystem = disks.get(memberId)!
   return RaftServer.open({
     memberId,
     members,
     transport: new LocalTransport({ network }),
-    storage: new Storage({ directory: 'data', fileSystem, maxSegmentSize: 1024 * 1024 }),
+    storage: new Storage({ directory: join(folder, `${memberId}`), maxSegmentSize: 1024 * 1024 }),
     stateMachine: new Seats(),
     // A long timeout prevents unwanted elections on a busy machine.
     electionTimeout: 2_000,
@@ -35,3 +36,4 @@ assert.equal(again.cluster.members.length, 3)
 // #endregion restart
 
 await Promise.all([...servers, again].map((server) => server.close()))
+await rm(folder, { recursive: true })

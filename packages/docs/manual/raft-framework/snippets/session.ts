@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { RaftClient, type SessionRecovery } from '@copycat/client'
-import { RaftServer } from '@copycat/raft'
-import { Storage } from '@copycat/storage'
+import { RaftServer, Storage } from '@copycat/raft'
 import { LocalTransport } from '@copycat/transport-local'
 import { Reserve, Seats, Taken } from './seats.ts'
 
