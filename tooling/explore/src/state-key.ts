@@ -50,7 +50,7 @@ const times: ReadonlySet<string> = new Set([
   'deadline',
   'notBefore',
   'heardAt',
-  'receivingAt',
+  'contactAt',
   'startedAt',
   'until',
   'leaseUntil',

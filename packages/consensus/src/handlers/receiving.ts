@@ -19,6 +19,6 @@ export function handleReceivingReport(state: RaftState, from: Incarnation, messa
   if (state.role !== 'leader' || message.term !== state.currentTerm) return
 
   const follower = state.follower(from)!
-  follower.receivingAt = state.now
+  follower.contactAt = state.now
   follower.snapshot?.postponeResend(state.now)
 }
