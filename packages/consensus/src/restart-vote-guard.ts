@@ -19,7 +19,7 @@ export class RestartVoteGuard {
   uncertainTerm: Term
   /** Monotonic time from which this server may vote and campaign. */
   until: number
-  /** The most up-to-date last log entry that any other voter has reported. */
+  /** The most up-to-date last log entry that another voter, or a server that may have become one, is known to have. */
   bestEnd: LogPosition = { index: 0, term: 0 }
   /** The voters that are not known to have lost writes. */
   readonly intactVoters: Set<Incarnation>
@@ -62,10 +62,13 @@ export class RestartVoteGuard {
 
     // If this server ever voted for the sender, it did so in the sender's current term or an earlier one.
     this.uncertainTerm = Math.max(this.uncertainTerm, term)
-    const end = { index: lastLogIndex, term: lastLogTerm }
-    if (isLater(end, this.bestEnd)) this.bestEnd = end
+    this.noteLogEnd({ index: lastLogIndex, term: lastLogTerm })
 
     this.#settle()
+  }
+
+  noteLogEnd(end: LogPosition): void {
+    if (isLater(end, this.bestEnd)) this.bestEnd = end
   }
 
   #settle(): void {

@@ -462,17 +462,31 @@ export class Cluster {
     const end = this.now + duration
     this.settle()
 
-    for (;;) {
-      const due = [...this.servers.values()].filter((server) => server.isUp && server.core.nextTick <= end)
-      if (due.length === 0) break
-
-      const next = due.reduce((first, server) => (server.core.nextTick < first.core.nextTick ? server : first))
-      this.now = Math.max(this.now, next.core.nextTick)
-      next.tick()
+    while ([...this.servers.values()].some((server) => server.isUp && server.core.nextTick <= end)) {
+      this.#tickNext()
       this.settle()
     }
 
     this.now = end
+  }
+
+  /** Like {@link run}, but stops after the message or tick that makes `isDone` true. */
+  runUntil(isDone: () => boolean): void {
+    for (let steps = 0; !isDone(); steps++) {
+      assert(steps < 100_000, 'the cluster gets there')
+
+      const envelope = this.queue.shift()
+      if (envelope === undefined) this.#tickNext()
+      else this.deliver(envelope)
+    }
+  }
+
+  #tickNext(): void {
+    const up = [...this.servers.values()].filter((server) => server.isUp)
+    const next = up.reduce((first, server) => (server.core.nextTick < first.core.nextTick ? server : first))
+
+    this.now = Math.max(this.now, next.core.nextTick)
+    next.tick()
   }
 
   /** Makes `id` campaign now and lets it win. */

@@ -1,7 +1,7 @@
 import type { Incarnation } from '@copycat/raft-types'
 import type { AckReport } from '../messages.ts'
 import type { RaftState } from '../raft-state.ts'
-import { checkForLostEntries } from '../lost-write-detection.ts'
+import { checkForLostEntries, noteUnlistedLogs } from '../lost-write-detection.ts'
 
 /**
  * Learns what another server knows of acknowledged entries, and checks this server's log against it. The sender's term is not
@@ -10,5 +10,7 @@ import { checkForLostEntries } from '../lost-write-detection.ts'
 export function handleAckReport(state: RaftState, from: Incarnation, message: AckReport): void {
   for (const entry of message.acknowledged) state.acknowledged.learn(entry)
   state.restart?.handleReport(from, message)
+
   checkForLostEntries(state)
+  if (state.lostWrite !== undefined) noteUnlistedLogs(state)
 }

@@ -1,5 +1,6 @@
 import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
+import { awaitsRepair } from '../lost-write-detection.ts'
 import type { TimeoutNowRequest } from '../messages.ts'
 import type { RaftState } from '../raft-state.ts'
 import { adoptTerm, campaignForTransfer } from '../roles.ts'
@@ -10,7 +11,7 @@ export function handleTimeoutNowRequest(state: RaftState, from: Incarnation, mes
 
   const isOfOurLeader = message.term === state.currentTerm && (state.leader === undefined || state.leader === from)
   const mayCampaign = (state.role === 'follower' || state.role === 'preCandidate') && state.mayCampaign && !state.isAbstaining
-  if (!isOfOurLeader || !mayCampaign || state.installingIndex !== undefined) return
+  if (!isOfOurLeader || !mayCampaign || state.installingIndex !== undefined || awaitsRepair(state)) return
 
   cover('timeout-now.campaigns')
   campaignForTransfer(state)
