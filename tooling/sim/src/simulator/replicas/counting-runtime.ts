@@ -1,11 +1,11 @@
-import type { AccountVisitor, MemoryAccount, MemoryCount } from '@copycat/state-machine/runtime'
-import { ObservedRuntime } from './observed-runtime.ts'
+import type { AccountVisitor, MemoryAccount, MemoryCount, StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { type MemoryMember, ObservedRuntime } from './observed-runtime.ts'
 
 /**
  * An `ObservedRuntime` that also lets the server measure the state's memory. Measuring adds scheduler events and CPU time, so
  * only runs that test memory quotas use it.
  */
-export class CountingRuntime extends ObservedRuntime {
+export class CountingRuntime extends ObservedRuntime implements Required<Pick<StateMachineRuntime, MemoryMember>> {
   get backgroundBytes(): number {
     return this.inner.backgroundBytes ?? 0
   }
