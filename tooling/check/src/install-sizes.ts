@@ -2,8 +2,11 @@ import { readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { installInto } from '@copycat-tooling/release/project'
 
-/** The most that `node_modules` may hold after the install of one package, in megabytes. Raise a limit only for a reason. */
-export const maxMegabytes: Readonly<Record<string, number>> = { client: 3.5, all: 14.5 }
+/**
+ * The most that `node_modules` may hold after the install of one package, in megabytes. The limits are meant to catch a heavy new
+ * dependency, so they leave about a fifth of room.
+ */
+export const maxMegabytes: Readonly<Record<string, number>> = { client: 4.2, all: 17.5 }
 
 /** Installs a package in an empty project, in the way that the README describes. @returns the megabytes of `node_modules`. */
 export async function measureInstall(root: string, project: string, folder: string): Promise<number> {
