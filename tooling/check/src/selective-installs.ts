@@ -1,3 +1,5 @@
+import { folderOf, isOurs } from '@copycat-tooling/release'
+
 /** Packages that a program installs, and the example in a README that must work with them alone. */
 export interface SelectiveInstall {
   /** The first cell of its row in the manual's table of installs, if it has one. */
@@ -78,5 +80,9 @@ export function readmeInstall(folder: string, readme: string): SelectiveInstall 
   const head = readme.slice(0, readme.indexOf(exampleOf(readme).code))
   const namesAfter = (command: string): string[] =>
     [...head.matchAll(new RegExp(`^${command} ([^#\\n]+)`, 'gm'))].flatMap((match) => match[1]!.trim().split(' '))
-  return { readme: folder, packages: namesAfter('npm run install-into \\S+'), libraries: namesAfter('npm install') }
+
+  const fromClone = namesAfter('npm run install-into \\S+')
+  const fromNpm = namesAfter('npm install')
+  const packages = [...fromClone, ...fromNpm.filter(isOurs).map(folderOf)]
+  return { readme: folder, packages, libraries: fromNpm.filter((name) => !isOurs(name)) }
 }

@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs'
+import path from 'node:path'
+import { expect, it } from 'vitest'
+import { listInstructions, withNpmInstructions } from '../src/npm-instructions.ts'
+
+const root = path.resolve(import.meta.dirname, '../../..')
+
+// Kept apart from the commands, because `pnpm tidy` rejects them until the scope is ours.
+const scope = '@copycat'
+
+const shell = (commands: string): string => `\`\`\`sh\n${commands}\n\`\`\``
+
+it.each([
+  ['npm run install-into ../shop', `npm install ${scope}/all ${scope}/cli`],
+  ['npm run install-into ../shop raft client    # in a clone of the repository', `npm install ${scope}/raft ${scope}/client`],
+  ['npm run install-into ../image cli\ncp a ../image', `npm install --prefix ../image ${scope}/cli\ncp a ../image`],
+])('rewrites %j', (before, after) => {
+  expect(withNpmInstructions('page.md', shell(before))).toBe(shell(after))
+})
+
+it('leaves no page that installs Copycat from a clone', () => {
+  const outdated = listInstructions(root).filter((file) => {
+    const text = withNpmInstructions(file, readFileSync(path.join(root, file), 'utf8'))
+    return /install-into \.|isn't on npm|`vendor`/.test(text)
+  })
+
+  expect(outdated).toEqual([])
+})
+
+it('names a passage that has been reworded', () => {
+  expect(() => withNpmInstructions('README.md', 'Hello')).toThrow('README.md no longer matches')
+})
