@@ -29,7 +29,7 @@ function withOurRanges(ranges, rangeOf) {
 
 /** npm accepts a provenance statement only if `repository` is the one whose workflow published the package. */
 function addressesOf(name) {
-  const { GITHUB_SERVER_URL, GITHUB_REPOSITORY } = process.env
+  const { GITHUB_SERVER_URL = 'https://github.com', GITHUB_REPOSITORY } = process.env
   if (!GITHUB_REPOSITORY) return {}
   const [web, directory] = [`${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}`, `packages/${folderOf(name)}`]
   return {

@@ -16,6 +16,9 @@ const scratch = mkdtempSync(path.join(tmpdir(), 'copycat-rehearsal-'))
 const directory = path.join(scratch, 'registry')
 const report = new ConsumerReport(process.argv[2] ?? '', (line) => console.log(line))
 
+/** As on GitHub, where this variable adds the repository's links to each manifest. */
+const repository = { GITHUB_REPOSITORY: process.env['GITHUB_REPOSITORY'] ?? 'example/copycat' }
+
 /** It has no uplink, so nothing that is published to it leaves this machine. */
 const registryProgram = `
 require('verdaccio').runServer({
@@ -35,11 +38,11 @@ async function publish(address: string): Promise<void> {
   writeFileSync(npmrc, `registry=${url}\n@copycat:registry=${url}\n//${address}/:_authToken=rehearsal\n`)
 
   const env = { PATH: process.env['PATH']!, HOME: directory, npm_config_userconfig: npmrc, npm_config_registry: url }
-  const run = execa({ cwd: root, env, extendEnv: false, preferLocal: true })
+  const run = execa({ cwd: root, env: { ...env, ...repository }, extendEnv: false, preferLocal: true })
   const { stdout } = await run`pnpm config get @copycat:registry`
   if (stdout !== url) throw new Error(`pnpm would publish to ${stdout} instead of ${url}`)
 
-  await run({ stdio: 'inherit' })`changeset publish --no-git-tag`
+  await run({ stdio: 'inherit' })`pnpm --recursive publish --no-git-checks`
 }
 
 try {
