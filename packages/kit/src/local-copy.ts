@@ -7,7 +7,7 @@ import type { CopySync } from './copy-sync.ts'
 /**
  * A copy of a resource in this process, kept up to date as the resource changes. Reads are synchronous and send no request. They
  * show a state that the resource has had, and never a part of a transaction. A write of the same client resolves when the copy
- * has it.
+ * has it, unless the call's timeout or the session lease ends first.
  *
  * The copies of one client change together, before any of its listeners is called. While one of them reads its state again after
  * lost events, the others wait for it.

@@ -187,6 +187,49 @@ describe('a local copy', () => {
     expect(shown).toEqual({ value: 1 })
   })
 
+  it('holds back no result beyond the session lease', async () => {
+    const { client, prices } = await open([])
+    const results = watch(Promise.all([prices.write(), client.resources.delete('/other')]).then(() => 'delivered'))
+    const write = await client.next('write')
+    const laterWrite = await client.next('delete')
+
+    await client.skipEvents()
+    await write.answer()
+    await laterWrite.answer(Uint8Array.of(1))
+    expect(results).toEqual({})
+
+    client.endLease()
+    await client.advance(0)
+
+    expect(results).toEqual({ value: 'delivered' })
+  })
+
+  it('reloads without the default signal of its resource', async () => {
+    const client = new Client()
+    const request = new AbortController()
+    const prices = await client.create('/prices', Prices, id)
+    await Promise.all([prices.withOptions({ signal: request.signal }).local(), client.load([])])
+
+    request.abort()
+    await client.skipEvents()
+    await client.answer(Subscribe.operation)
+
+    const reload = await client.next('rows')
+    expect(reload.options?.signal?.aborted).not.toBe(true)
+  })
+
+  it('stops waiting for its first state when the default signal fires', async () => {
+    const client = new Client()
+    const request = new AbortController()
+    const prices = await client.create('/prices', Prices, id)
+    const opening = watch(prices.withOptions({ signal: request.signal }).local())
+
+    request.abort()
+    await client.advance(0)
+
+    expect(opening).toMatchObject({ error: { code: 'COPYCAT_ABORTED' } })
+  })
+
   it('counts its age from when the last answered request was sent, and refuses reads above maxAge', async () => {
     const maxAge = 400
     const requestSentAt = maxAge / 4

@@ -137,6 +137,23 @@ describe('DistributedQueue', () => {
     await expect(copycat.create('/other', DistributedQueue)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
   })
 
+  it('removes an item without the default signal and timeout, because cancelling that command would lose the item', async () => {
+    const one = await oneClient(DistributedQueue<number>)
+    await one.resource.add(7)
+    const limits: unknown[] = []
+    const submit = one.client.submitCommand.bind(one.client)
+    one.client.submitCommand = (write, decode, options?: OperationOptions) => {
+      limits.push(options)
+      return submit(write, decode)
+    }
+    const { signal } = new AbortController()
+
+    const item = await one.resource.withOptions({ signal, timeout: 200 }).take()
+
+    const [waiting, removal] = limits
+    expect({ item, waiting, removal }).toEqual({ item: 7, waiting: { signal, timeout: Infinity }, removal: undefined })
+  })
+
   it('waits with the signal and timeout of the call, not with the default timeout', async () => {
     const one = await oneClient(DistributedQueue<number>)
     const limits: unknown[] = []

@@ -19,7 +19,10 @@ export interface GroupedCopy {
   receive(event: unknown): void
   /** Decodes and returns the buffered updates, if there are any. */
   prepare(): PreparedUpdates | undefined
-  /** Waits until the copy shows a write that was sent at `sentAt`. Returns undefined if it already does, and never rejects. */
+  /**
+   * Waits until the copy shows a write that was sent at `sentAt`. Returns undefined if it already does, and never rejects. The
+   * wait must end with the session lease, because the results that queue behind it may be valid only in this session.
+   */
   catchUp(sentAt: number, options: CallOptions | undefined): Promise<void> | undefined
 }
 
