@@ -5,7 +5,7 @@ import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { ClosedError } from '@copycat/utils'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
 import { type Change, Reader } from './watch-reader.ts'
 
@@ -56,6 +56,27 @@ describe('DistributedMap, watched', () => {
     expect(await watch.next()).toMatchObject({ value: { key: 'a', value: 2 } })
     await expect(watch.next()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', path: '/it' })
     expect(await watch.next()).toEqual(ended)
+  })
+
+  it('goes on after a second gap that it learns of while it fetches the changes of an empty first one', async () => {
+    const { one, other } = await twoClients(DistributedMap<string, number>)
+    const reader = new Reader(one.resource)
+    await settled()
+    const query = one.client.submitQuery.bind(one.client)
+    vi.spyOn(one.client, 'submitQuery').mockImplementationOnce(async (write, decode) => {
+      const changes = await query(write, decode)
+      reportGap(one.client)
+      await settled()
+      return changes
+    })
+
+    reportGap(one.client)
+    await settled()
+    await settled()
+    await other.resource.set('a', 1)
+    await reader.stop()
+
+    expect(reader.items).toMatchObject([{ key: 'a', value: 1 }])
   })
 
   it('yields the changes of a deleted map that have arrived', async () => {
