@@ -45,7 +45,11 @@ export class WriteQueue {
   /** The last write barrier (`Log.wait`) that was started out of order, while the queue was waiting for a new segment. */
   private ahead: Promise<void> = Promise.resolve()
   private failure: StorageFailedError | undefined
-  /** Appends are skipped until this truncation or reset. It would remove them anyway, and the disk has no space for them. */
+  /**
+   * Appends are skipped until this truncation or reset. It would remove them anyway, and the disk has no space for them.
+   * Truncations on the way are skipped too. This is the first operation that removes all the skipped entries, so the earlier ones
+   * cut only entries that never reached the files.
+   */
   private skipsUntil: WriteOperation | undefined
   private isClosed = false
   private markTimer: Timer | undefined
@@ -120,6 +124,10 @@ export class WriteQueue {
   private start(operation: WriteOperation): boolean {
     if (this.skipsUntil === operation) this.skipsUntil = undefined
     if (this.skipsUntil !== undefined && operation.type === 'append') return true
+    if (this.skipsUntil !== undefined && operation.type === 'truncate') {
+      this.contents.handleFilesTruncated()
+      return true
+    }
 
     switch (operation.type) {
       case 'sync':
