@@ -57,7 +57,7 @@ it('only its owner can read a backup, even if somebody has prepared a link in it
   const trap = join(folder, 'trap')
 
   await writeFile(trap, '')
-  await symlink(trap, `${backup}.tmp`)
+  await symlink(trap, backup)
   const source = await openReplica()
   await source.run('backup', backup)
 

@@ -23,7 +23,7 @@ export interface RestoreResourceOptions {
   readonly to?: string
   /**
    * Whether the resource may exist already. Then maps, sets and values keep what they have, and get what they lack. A counter is
-   * set only if it is 0. A queue gets all items once more.
+   * set only if it is 0. A queue or job queue gets all items once more, and a job queue also gets its old settings and schedules.
    * @default false
    */
   readonly merge?: boolean
@@ -90,7 +90,8 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
       'merge',
       merge,
       'must be true',
-      `'${to}' already exists: pass merge: true to add to it, or choose another path with the \`to\` option`,
+      `'${to}' already exists: pass merge: true to add to it, or choose another path with the \`to\` option. `
+        + 'Merging into a queue or job queue duplicates the items that it still has',
     )
 
   const resource = await copycat.create(to, type)

@@ -160,6 +160,19 @@ describe('restoreResource', () => {
     expect(Object.fromEntries(await collect(map))).toEqual({ a: 'new', b: 'old' })
   })
 
+  it('does not send the last command, which may declare the resource complete, if an earlier one fails', async () => {
+    const { replica, restore, backup } = await open()
+    const map = await replica.create('/map', DistributedMap<string, string>)
+    await map.setAll(Object.entries({ first: '', tooLarge: 'x'.repeat(200_000), last: '' }))
+    await backup()
+    await replica.server.cluster.setLimits({ maxEntrySize: 128 * 1024 })
+
+    await expect(restore('/map', { to: '/new' })).rejects.toMatchObject({ outcome: 'not-applied' })
+
+    const restored = await replica.create('/new', DistributedMap)
+    expect(await collect(restored.keys())).toEqual(['first'])
+  })
+
   it('refuses a path that the backup lacks, and a resource that cannot be restored on its own', async () => {
     const { replica, restore, backup } = await open()
     await replica.create('/ids', DistributedIdGenerator)

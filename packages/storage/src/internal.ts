@@ -14,4 +14,4 @@ export { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
 export { salvageDirectory } from './salvage-directory.ts'
 
 // Creates files and folders that survive a power cut.
-export { makeDirectoryDurably, publishFile } from './durable-files.ts'
+export { makeDirectoryDurably, publishFile, publishSharedFile } from './durable-files.ts'

@@ -107,7 +107,7 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
     const snapshot = await writer.publish()
 
     // The member's storage is read-only and would keep the file in memory, so another storage writes the backup.
-    await new Storage({ level: 'MEMORY' }).writeBackup(snapshot, file)
+    await new Storage({ level: 'MEMORY' }).writeBackup(snapshot, file, context)
     return { index: snapshot.index, size: snapshot.size }
   } catch (error) {
     if (resetState !== undefined) releaseStateMachine(stateMachine, resetState)
