@@ -50,12 +50,16 @@ export class Holders {
     const lock = await this.lockAt(path, actor)
     if (lock === undefined) return
 
-    const { random } = actor
-    if (random.chance(1, 4)) {
+    if (actor.random.chance(1, 4)) {
       await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))
       return
     }
 
+    await this.holdLock(path, lock, actor)
+  }
+
+  async holdLock(path: string, lock: DistributedLock, actor: Actor): Promise<void> {
+    const { random } = actor
     const wait = random.chance(1, 2) ? undefined : random.pick([0, random.integer(2_000)])
     const demand = { path, total: 1, permits: 1, mayBeRefused: wait !== undefined }
     await this.hold(demand, actor, (signal) =>
@@ -103,6 +107,10 @@ export class Holders {
       return
     }
 
+    await this.lead(path, election, actor)
+  }
+
+  async lead(path: string, election: DistributedLeaderElection<string>, actor: Actor): Promise<void> {
     await this.hold({ path, total: 1, permits: 1, mayBeRefused: false }, actor, async (signal) => {
       const term = await election.campaign({ signal, data: actor.name })
       if (!term.signal.aborted) this.checkName(path, term.epoch, actor.name)
