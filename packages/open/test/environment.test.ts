@@ -214,3 +214,33 @@ describe('COPYCAT_SECRET', () => {
     expect(() => secretsOf(readSettings({}, env), secrets)).toThrow(`COPYCAT_SECRET ${message}`)
   })
 })
+
+describe('the data directory', () => {
+  it.each([
+    '"/data"',
+    "'/data'",
+    ' /data',
+    '~/data',
+    '$HOME/data',
+    '${HOME}/data',
+    '/home/$USER/data',
+    '/data-$(POD_NAME)',
+    '/data # the volume',
+    '/data # see /etc/fstab',
+    '/data #volume',
+    '/data   #1',
+  ])('is refused if its variable is %j', (path) => {
+    expect(() => readSettings({}, { COPYCAT_DATA_DIR: path })).toThrow('variable COPYCAT_DATA_DIR contains')
+  })
+
+  it.each(['/my disk #2', '/my #disk/data', '/c#', "/ada's data", 'data/1', 'C:\\PROGRA~1\\shop', '\\\\box\\d$\\shop'])(
+    'may be %j',
+    (path) => {
+      expect(readSettings({}, { COPYCAT_DATA_DIR: path }).dataDir).toBe(path)
+    },
+  )
+
+  it('may have any name if it is given as an option', () => {
+    expect(readSettings({ dataDir: '~data # 2' }, {}).dataDir).toBe('~data # 2')
+  })
+})
