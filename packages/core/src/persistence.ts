@@ -16,7 +16,7 @@ export type PersistenceMode = (typeof PersistenceMode)[keyof typeof PersistenceM
  */
 export interface WriteOptions extends CallOptions {
   /**
-   * Time to live in milliseconds, at least 1. It is measured by the cluster's logged time, which continues after leader changes
+   * Time to live in milliseconds, rounded up. It is measured by the cluster's logged time, which continues after leader changes
    * and restarts, and stands still while there is no leader.
    * @default `Infinity`: the value does not expire
    */

@@ -1,6 +1,6 @@
 import { callbackify } from 'node:util'
 import type { DistributedMap } from '@copycat/resources-collections'
-import { checkInteger, checkOptions, SystemContext } from '@copycat/utils'
+import { checkDuration, checkOptions, SystemContext } from '@copycat/utils'
 import { type SessionData, Store } from 'express-session'
 
 /**
@@ -33,7 +33,7 @@ export class CopycatStore extends Store {
    */
   constructor(map: DistributedMap<unknown, unknown>, options: CopycatStoreOptions = {}) {
     super()
-    checkOptions(options, { ttl: (option, value) => checkInteger(option, value, 1) }, 'new CopycatStore(options)')
+    checkOptions(options, { ttl: checkDuration }, 'new CopycatStore(options)')
     this.map = map as DistributedMap<string, string>
     this.ttl = options.ttl ?? 86_400_000
   }

@@ -77,7 +77,7 @@ describe('the methods of a store', () => {
   })
 
   it('remove a session after the time of its cookie, or after `ttl`', async () => {
-    const store = promised(new CopycatStore(map, { ttl: 3_000 }))
+    const store = promised(new CopycatStore(map, { ttl: 2_999.5 }))
     const storedIds = async (): Promise<string[]> => Object.keys((await store.all())!)
 
     await store.set('by its cookie', sessionOf(1_000))

@@ -47,6 +47,17 @@ describe('DistributedLock', () => {
     },
   )
 
+  it('accepts a computed timeout in tryLock', async () => {
+    const { one, other } = await twoClients(DistributedLock)
+    await one.resource.lock()
+
+    const trying = other.resource.tryLock({ timeout: 1.1 * 3_600_000 })
+    await settled()
+    await one.resource.unlock()
+
+    expect(await trying).toBeDefined()
+  })
+
   it('shows every client who holds it, and how many wait', async () => {
     const { one, other } = await twoClients(DistributedLock)
     const handle = await one.resource.lock()
