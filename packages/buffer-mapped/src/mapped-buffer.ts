@@ -1,5 +1,6 @@
 import { largestCapacity, checkCapacities, MemoryBuffer } from '@copycat/buffer/internal'
 import type { Memory } from '@copycat/buffer/internal'
+import { isExistingFile } from './mapped-file.ts'
 import { mappedMemory } from './mapped-store.ts'
 import type { MappedStore } from './mapped-store.ts'
 
@@ -23,16 +24,18 @@ export class MappedBuffer extends MemoryBuffer {
    * @param initialCapacity smallest size of the file in bytes. A shorter file is extended with zeros. All blocks are reserved, so
    * that no write can
    * fail because the disk is full.
-   * @default 4096
+   * @default 4096 for a new file, while an existing one keeps its length
    * @param maxCapacity size in bytes up to which writes can extend the file. Each time, the file doubles and is mapped again.
    * @default 2^31 - 1
    * @throws {RangeError} unless 0 <= initialCapacity <= maxCapacity < 2^31, and if the file is longer than `maxCapacity`.
    * @throws {BufferFileError} if the file cannot be opened, extended or mapped.
    * @throws {MappingUnavailableError} if this system cannot map files.
    */
-  static allocate(path: string, initialCapacity = 4096, maxCapacity: number = largestCapacity): MappedBuffer {
-    checkCapacities(initialCapacity, maxCapacity)
-    const { memory, store } = mappedMemory(path, initialCapacity, maxCapacity)
+  static allocate(path: string, initialCapacity?: number, maxCapacity: number = largestCapacity): MappedBuffer {
+    const minSize = initialCapacity ?? (isExistingFile(path) ? 0 : 4096)
+    checkCapacities(minSize, maxCapacity)
+
+    const { memory, store } = mappedMemory(path, minSize, maxCapacity)
     return new MappedBuffer(memory, store)
   }
 

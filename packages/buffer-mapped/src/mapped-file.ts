@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, ftruncateSync } from 'node:fs'
+import { closeSync, existsSync, fstatSync, ftruncateSync, statSync } from 'node:fs'
 import { BufferFileError, openOrCreateFile } from '@copycat/buffer/file'
 import type { Mapping, NativeMemory } from './native-memory.ts'
 
@@ -112,4 +112,9 @@ function callOrExplain<T>(path: string, what: string, call: () => T): T {
   } catch (cause) {
     throw new BufferFileError(path, what, { cause })
   }
+}
+
+/** Whether there is a regular file at this path. */
+export function isExistingFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile()
 }

@@ -55,6 +55,6 @@ export interface BufferOutput {
    * @throws {RangeError} if a character is above U+00FF.
    */
   writeLatin1(text: string, at?: number): this
-  /** Copies `bytes`. */
+  /** Copies `bytes`. A string or any other value that isn't a byte array throws `TypeError`. */
   writeBytes(bytes: Uint8Array, at?: number): this
 }

@@ -29,7 +29,7 @@ export interface Buffer extends BufferInput, BufferOutput, ReferenceCounted {
   readonly isReadOnly: boolean
   /** Byte order of numbers, `'little'` at first. It does not affect varints and single bytes. */
   readonly endian: Endian
-  /** Sets {@link endian}. */
+  /** Sets {@link endian}. Anything but `'little'` or `'big'` throws `RangeError`. */
   order(endian: Endian): this
   /** Remembers the position for {@link reset}. */
   mark(): this

@@ -10,7 +10,7 @@ export interface Bytes extends ReferenceCounted {
   readonly size: number
   /** Byte order of numbers, `'little'` at first. */
   readonly endian: Endian
-  /** Sets {@link endian}. */
+  /** Sets {@link endian}. Anything but `'little'` or `'big'` throws `RangeError`. */
   order(endian: Endian): this
   /**
    * Changes the size. New bytes are 0.

@@ -86,7 +86,7 @@ export class SystemContext implements Context {
     }
   }
 
-  random(): Random {
+  random(_stream?: string): Random {
     return systemRandom
   }
 

@@ -123,7 +123,7 @@ describe('SystemContext', () => {
   })
 
   it('draws numbers within their bounds', () => {
-    const random = new SystemContext().random()
+    const random = new SystemContext().random('dice')
     const drawn = Array.from({ length: 200 }, () => random.integer(3))
     expect(new Set(drawn)).toEqual(new Set([0, 1, 2]))
 

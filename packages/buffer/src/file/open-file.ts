@@ -1,6 +1,7 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
@@ -8,6 +9,7 @@ import {
   ftruncateSync,
   openSync,
   readSync,
+  statSync,
   writeSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
@@ -129,4 +131,9 @@ function callOrExplain<T>(path: string, what: string, call: () => T, outcome: Ou
   } catch (cause) {
     throw new BufferFileError(path, what, { cause, outcome })
   }
+}
+
+/** Whether there is a regular file at this path. */
+export function isExistingFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile()
 }

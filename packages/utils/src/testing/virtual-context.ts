@@ -16,7 +16,7 @@ export class VirtualContext extends VirtualClock implements Context {
     return this.now
   }
 
-  random(): Random {
+  random(_stream?: string): Random {
     return this.system.random()
   }
 
