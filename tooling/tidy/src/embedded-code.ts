@@ -7,7 +7,7 @@ import type { Workspace } from './workspace.ts'
  * A mark in a page, and the block of code below it, if there is one already. The mark names a file, which the tests run, and
  * perhaps a region of it.
  */
-const marked = /^<!-- code: ([^ #]+)(?:#([\w-]+))? -->\n(?:```ts\n[^]*?^```\n)?/gm
+const marked = /^<!-- code: ([^ #]+)(?:#([\w-]+))? -->\n(?:```[jt]s\n[^]*?^```\n)?/gm
 
 /** Returns the text of a source file, by its path from the root. @throws {Error} when there is none. */
 export type ReadSource = (path: string) => string
@@ -37,7 +37,8 @@ export function withCode(text: string, page: string, read: ReadSource): string {
   return text.replaceAll(marked, (_, file: string, region: string | undefined) => {
     const source = path.posix.join(path.posix.dirname(page), file)
     const name = region === undefined ? '' : `#${region}`
-    return `<!-- code: ${file}${name} -->\n\`\`\`ts\n${regionOf(read(source), region, source)}\`\`\`\n`
+    const language = file.endsWith('.mjs') ? 'js' : 'ts'
+    return `<!-- code: ${file}${name} -->\n\`\`\`${language}\n${regionOf(read(source), region, source)}\`\`\`\n`
   })
 }
 
