@@ -4,6 +4,7 @@ import path from 'node:path'
 import { browserProgram, everyFeature, jestTest, mainProgram, nestProgram } from './consumer-programs.ts'
 import { compilers, installProject } from './consumer-projects.ts'
 import { type ConsumerReport, Skipped } from './consumer-report.ts'
+import { dialingProgram, relayProgram } from './copied-certificate.ts'
 
 const success = 'everything works'
 const runTimeout = 120_000
@@ -67,6 +68,11 @@ export class ToolConsumers {
     await this.report.try('esbuild, without node_modules', () => this.runBundleAlone())
     await this.report.try('Vite, server', () => this.runViteServer())
     await this.report.try('Vite, browser', () => this.runViteBrowser())
+
+    for (const version of versions)
+      await this.report.try(`a copied certificate on Node.js ${version}`, () =>
+        this.relayCopiedCertificate('npx', ['--yes', '-p', `node@${version}`, 'node']),
+      )
     await this.report.try('Bun', () => this.runRuntime('bun', ['run']))
     await this.report.try('Deno', () => this.runRuntime('deno', ['run', '--allow-all', '--node-modules-dir=manual']))
   }
@@ -192,6 +198,14 @@ export class ToolConsumers {
     if (!isInstalled) throw new Skipped('npm cannot install it here')
 
     this.expectSuccess(binary, [...args, this.compile(name, settings['nodenext, ES modules']!)])
+    this.relayCopiedCertificate(binary, args)
+  }
+
+  /** A secret protects a connection only if the runtime's TLS refuses this relay. */
+  private relayCopiedCertificate(runtime: string, args: readonly string[]): void {
+    const relay = this.write('relay.mjs', [relayProgram])
+    const dialing = this.write('dialing.mjs', [dialingProgram])
+    this.expectSuccess(process.execPath, [relay, runtime, ...args, dialing])
   }
 
   private tool(file: string): string {
