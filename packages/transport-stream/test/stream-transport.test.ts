@@ -300,3 +300,48 @@ function gatedTransport(hub: PipeHub, options?: StreamTransportOptions): { trans
   transport.gate = new Promise((resolve) => (open = resolve))
   return { transport, open }
 }
+
+describe('A member that has only the secrets of clients', () => {
+  const one = { web: ['the secret of the web client'] }
+  const two = { ...one, ops: ['the secret of the operators'] }
+  const member: PeerIdentity = { role: 'member', name: '' }
+
+  /** Dials a listener that takes the dialing side's certificate for a member's. */
+  async function dialPeer(clients: typeof one, peerIdentity: PeerIdentity | undefined) {
+    const hub = new PipeHub()
+    const own = new Pipes(hub, { secrets: { clients } })
+    const peer = new Pipes(hub, { secrets: { clients } })
+    onTestFinished(async () => void (await Promise.all([own.close(), peer.close()])))
+    own.reported = { ...(peerIdentity && { identity: peerIdentity }) }
+    peer.reported = { identity: member }
+
+    const roles: unknown[] = []
+    const { address } = await peer.listen({ host: 'pipe', port: 0 }, ({ identity }) => roles.push(identity?.role), {
+      memberId: 2,
+    })
+    const connecting = own.connect(address, { memberId: 2 })
+    return { connecting, roles, destroy: vi.spyOn(own.dialed[0]!, 'destroy') }
+  }
+
+  it.each([one, two])('sends none of them to a certified member', async (clients) => {
+    const { connecting, roles } = await dialPeer(clients, member)
+
+    await connecting
+
+    await expect.poll(() => roles).toEqual(['member'])
+  })
+
+  it('refuses a certified client that listens in place of a member', async () => {
+    const { connecting, destroy } = await dialPeer(one, { role: 'client', name: 'web' })
+
+    await expect(connecting).rejects.toThrow('has the identity of a client')
+    expect(destroy).toHaveBeenCalled()
+  })
+
+  it('needs a secret for a peer without a certificate, and destroys the stream if it cannot choose one', async () => {
+    const { connecting, destroy } = await dialPeer(two, undefined)
+
+    await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    expect(destroy).toHaveBeenCalled()
+  })
+})

@@ -8,8 +8,9 @@ import { type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
 export interface AccessOptions {
   /**
    * Shared secrets with which connections authenticate as a member or as a client, before any message is read. A transport that
-   * has the members' secrets connects as a member. Any other needs the secrets of exactly one client to connect. Once there is
-   * any secret, every peer needs a secret or a certificate, even on this machine.
+   * has the members' secrets connects as a member. Any other needs the secrets of exactly one client to connect, unless its
+   * certificate makes it a member. Once there is any secret, every peer needs a secret or a certificate, even on this
+   * machine.
    * @default none: every program on this machine may connect; with `tls.requestCert`, only peers with a certificate
    */
   readonly secrets?: Secrets
@@ -54,8 +55,7 @@ export class Access {
     const [first] = this.#secrets
     if (first === undefined) return undefined
 
-    const { role, name } = first.identity
-    if (role === 'client' && this.#secrets.some(({ identity }) => identity.name !== name))
+    if (this.isAmbiguous)
       throw new ConfigurationError(
         'secrets',
         '(hidden)',
@@ -63,6 +63,15 @@ export class Access {
       )
 
     return this.with([first])
+  }
+
+  /**
+   * Whether this side's secrets may only be there to let clients in, so that it dials with its certificate if peers have them.
+   * @param isMemberLink whether this side dials another member as a member.
+   */
+  prefersCertificate(isMemberLink: boolean): boolean {
+    if (!this.hasSecrets || this.has('member')) return false
+    return isMemberLink || this.isAmbiguous
   }
 
   /**
@@ -105,6 +114,12 @@ export class Access {
   private identityByCertificate(certified: PeerIdentity): PeerIdentity | undefined {
     if (certified.role === 'member' && !this.has('member')) return certified
     return this.has('client') ? undefined : { role: 'client', name: certified.name }
+  }
+
+  /** Whether the secrets of several clients are known, but not those of the members. */
+  private get isAmbiguous(): boolean {
+    const names = new Set(this.#secrets.map(({ identity }) => identity.name))
+    return !this.has('member') && names.size > 1
   }
 
   private has(role: PeerIdentity['role']): boolean {
