@@ -4,7 +4,7 @@ import type { ServerAccess } from './settings.ts'
 
 /** A custom transport may lack any of these. */
 type Reloadable = Pick<TcpTransport, 'name'>
-  & Partial<Pick<TcpTransport, 'reloadSecrets' | 'reloadCertificates' | 'certificateEnd'>>
+  & Partial<Pick<TcpTransport, 'hasSecrets' | 'reloadSecrets' | 'reloadCertificates' | 'certificateEnd'>>
 
 type Secrets = NonNullable<ServerAccess['transport']['secrets']>
 
@@ -12,8 +12,8 @@ type Secrets = NonNullable<ServerAccess['transport']['secrets']>
 export interface CredentialPorts {
   /** Reads the settings again. */
   read(): ServerAccess
-  /** Calls `reload` with the secrets that the transport should have from now on, given those that were read. */
-  reloadSecrets(secrets: Secrets, reload: (secrets: Secrets) => void): void
+  /** Calls `reload` with the secrets that the transport should have from now on, given those that were read, if any. */
+  reloadSecrets(secrets: Secrets | undefined, reload: (secrets: Secrets) => void): void
 }
 
 /** Polling interval in milliseconds. File system events would miss the symlink swaps by which Kubernetes updates secrets. */
@@ -57,7 +57,7 @@ export class CredentialWatch implements Disposable {
     this.watch(files)
 
     this.attempt('secrets', () => {
-      if (secrets === undefined) return
+      if (secrets === undefined && this.transport.hasSecrets !== true) return
       if (this.transport.reloadSecrets === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
 
       this.ports.reloadSecrets(secrets, (all) => this.transport.reloadSecrets!(all))
@@ -65,7 +65,8 @@ export class CredentialWatch implements Disposable {
     })
 
     this.attempt('certificates', () => {
-      if (tls === undefined) return
+      if (tls === undefined && this.transport.certificateEnd === undefined) return
+      if (tls === undefined) throw new Error('the configuration no longer has tls, and turning that off needs a restart')
       if (this.transport.reloadCertificates === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
 
       this.transport.reloadCertificates(tls)
