@@ -27,8 +27,9 @@ async function open(dataDir: string, options: OpenCopycatOptions = {}): Promise<
   return copycat
 }
 
-function newTransport(): TcpTransport {
-  const transport = new TcpTransport({ logger: silentLogger, connectTimeout: 20_000 })
+function newTransport(secret?: Uint8Array): TcpTransport {
+  const access = secret && { secrets: { members: [secret] } }
+  const transport = new TcpTransport({ ...access, logger: silentLogger, connectTimeout: 20_000 })
   onTestFinished(() => transport.close())
   return transport
 }
@@ -43,6 +44,19 @@ describe('A program on the same machine without the secret', () => {
 
     await expect(CopycatClient.open(stranger)).rejects.toThrow()
     await expect(stranger.transport.connect(server!.address)).rejects.toThrow('the peer requires a secret')
+  })
+
+  it('does not get in with zeros after the application has wiped its secret', async () => {
+    const secret = Buffer.alloc(32, 'x')
+    const opening = open(newFolder(), { members: '127.0.0.1:0', memberId: 1, secrets: { members: [secret] } })
+
+    secret.fill(0)
+    const { server } = await opening
+
+    await expect(newTransport(secret).connect(server!.address)).rejects.toMatchObject({
+      code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
+    })
+    await expect(newTransport(Buffer.alloc(32, 'x')).connect(server!.address)).resolves.toBeDefined()
   })
 
   it('does not get in through a second listener that has no secrets', async () => {

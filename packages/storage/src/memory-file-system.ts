@@ -98,7 +98,7 @@ export class MemoryFileSystem implements FileSystem {
 
       content.durable = after
       content.durableSize = after.length
-      content.volatile = after.slice()
+      content.volatile = new Uint8Array(after)
       content.size = after.length
       content.dirty.clear()
     }
@@ -143,8 +143,8 @@ export class MemoryFileSystem implements FileSystem {
   overwrite(path: string, bytes: Uint8Array): void {
     const content = this.names.get(path)
     if (content === undefined) throw new Error(`${path} does not exist`)
-    content.volatile = bytes.slice()
-    content.durable = bytes.slice()
+    content.volatile = new Uint8Array(bytes)
+    content.durable = new Uint8Array(bytes)
     content.size = bytes.length
     content.durableSize = bytes.length
     content.dirty.clear()

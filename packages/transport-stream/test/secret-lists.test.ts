@@ -10,3 +10,12 @@ it('an environment variable can hold a comma-separated list of secrets', () => {
 
   expect(known.map(({ bytes }) => new TextDecoder().decode(bytes))).toEqual(secrets)
 })
+
+it('a secret in a Buffer survives the wiping of that Buffer', () => {
+  const secret = Buffer.from('the secret of the members')
+  const [known] = resolveSecrets({ members: [secret] })
+
+  secret.fill(0)
+
+  expect(new TextDecoder().decode(known!.bytes)).toBe('the secret of the members')
+})

@@ -6,5 +6,5 @@ const leastPart = 0.75
  * which may contain many messages. This function therefore returns a copy, unless the bytes fill most of their buffer.
  */
 export function retainBytes(bytes: Uint8Array): Uint8Array {
-  return bytes.length >= leastPart * bytes.buffer.byteLength ? bytes : bytes.slice()
+  return bytes.length >= leastPart * bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
 }

@@ -107,7 +107,7 @@ export const noResult: ResultCodec<void> = Object.freeze({
  */
 export const opaqueResult: ResultCodec<Opaque | undefined> = Object.freeze({
   encodeResult: (result: Opaque | undefined): EncodedResult => result,
-  decodeResult: (bytes: Uint8Array | undefined): Opaque | undefined => bytes?.slice(),
+  decodeResult: (bytes: Uint8Array | undefined): Opaque | undefined => bytes && new Uint8Array(bytes),
 })
 
 const scratchBytes = 4_096

@@ -157,7 +157,7 @@ class ReadOnlyFile implements File {
 
   write(bytes: Uint8Array, position: number): void {
     const { content } = this
-    content.changes.push({ position, bytes: bytes.slice() })
+    content.changes.push({ position, bytes: new Uint8Array(bytes) })
     content.size = Math.max(content.size, position + bytes.length)
   }
 

@@ -3,7 +3,8 @@ import { ConfigurationError } from '@copycat/utils'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
- * variable contains a text. Trailing line breaks are ignored. Browsers support neither `file` nor `env`.
+ * variable contains a text. Trailing line breaks are ignored. Browsers support neither `file` nor `env`. Bytes are copied, so
+ * you can wipe them afterward.
  * @inline
  */
 export type Secret = string | Uint8Array | { readonly file: string } | { readonly env: string }
@@ -68,7 +69,8 @@ function resolveList(option: string, secrets: readonly Secret[], identity: PeerI
     throw new ConfigurationError(option, '(hidden)', `must list 1 to ${maxSecrets} secrets`)
 
   return values.map((value) => {
-    const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value.slice()
+    // The caller may wipe its bytes, and a Buffer's `slice()` would not copy them.
+    const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : new Uint8Array(value)
     if (bytes.length < minSecretBytes)
       throw new ConfigurationError(option, '(hidden)', `must each be at least ${minSecretBytes} bytes long`)
     return { bytes, identity }
