@@ -6,12 +6,6 @@ import { isSpare, metaSlotBytes, metaSlots } from './durable-meta.ts'
 import { snapshotNames } from './durable-snapshots.ts'
 import { type DurableFiles, isNoticed, segmentPaths } from './log-coverage.ts'
 
-/**
- * `guarded` allows only corruption that the cluster promises to survive. `unrestricted` allows any corruption: the cluster must
- * then repair it, refuse it or stop, and must never return wrong data.
- */
-export type AtlasMode = 'guarded' | 'unrestricted'
-
 interface MemberFiles {
   readonly files: DurableFiles
   readonly directory: string
@@ -24,15 +18,13 @@ interface MemberFiles {
  * whether the cluster notices it.) Source: TigerBeetle's fault atlas.
  */
 export class FaultAtlas {
-  private members: number
-  private readonly mode: AtlasMode
+  private readonly members: number
   private readonly known = new Map<MemberId, MemberFiles>()
   private readonly corruptOnes = new Set<MemberId>()
 
   /** @param members number of voters in the cluster. */
-  constructor(members: number, mode: AtlasMode = 'guarded') {
+  constructor(members: number) {
     this.members = members
-    this.mode = mode
   }
 
   /** Adds a member that keeps its files in `directory` of this disk. @returns the guard for the disk. */
@@ -47,11 +39,6 @@ export class FaultAtlas {
     }
   }
 
-  /** Changes the number of voters. Corrupt members stay corrupt. */
-  resize(members: number): void {
-    this.members = members
-  }
-
   /** Members with corruption that was not repaired. */
   get corruptMembers(): ReadonlySet<MemberId> {
     return this.corruptOnes
@@ -59,15 +46,11 @@ export class FaultAtlas {
 
   /** Whether this member may suffer permanent corruption at all. This is the only condition for an older or an empty disk. */
   allowsCorruption(member: MemberId): boolean {
-    return (
-      this.mode === 'unrestricted' || this.corruptOnes.has(member) || this.corruptOnes.size < Math.floor((this.members - 1) / 2)
-    )
+    return this.corruptOnes.has(member) || this.corruptOnes.size < Math.floor((this.members - 1) / 2)
   }
 
   /** Whether durable bytes of a file may change. */
   mayCorrupt(member: MemberId, path: string, offset: number, length: number): boolean {
-    if (this.mode === 'unrestricted') return true
-
     const { files, directory } = this.filesOf(member)
     const content = files.durableFile(path)
     if (!this.allowsCorruption(member) || content === undefined || offset < 0 || length < 1 || offset + length > content.length)
@@ -87,7 +70,6 @@ export class FaultAtlas {
    * Whether a fault may delete this file. That is allowed only if the member can tell from its other files that it is missing.
    */
   mayLose(member: MemberId, path: string): boolean {
-    if (this.mode === 'unrestricted') return true
     if (!this.allowsCorruption(member)) return false
 
     const { files, directory } = this.filesOf(member)

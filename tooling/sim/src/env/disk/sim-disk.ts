@@ -46,10 +46,6 @@ export class SimDisk {
     return this.state.faults.counts
   }
 
-  get options(): Readonly<Required<SimDiskOptions>> {
-    return this.state.faults.options
-  }
-
   /** Changes the given options from now on and keeps the others. */
   change(options: SimDiskOptions): void {
     this.state.change(options)

@@ -68,10 +68,6 @@ export class SimNetwork {
   }
 
   /** Called with every event. Costs nothing while it is undefined. */
-  get onMessage(): NetworkTap | undefined {
-    return this.fabric.tap
-  }
-
   set onMessage(tap: NetworkTap | undefined) {
     this.fabric.tap = tap
   }
@@ -94,10 +90,6 @@ export class SimNetwork {
   /** Ends a cut. The held packets arrive after a while, unless their connection was closed meanwhile. */
   heal(from: string, to: string): void {
     this.fabric.link(from, to).heal()
-  }
-
-  isCut(from: string, to: string): boolean {
-    return this.fabric.link(from, to).isCut
   }
 
   /** Cuts these links. Links that are already cut stay cut. */

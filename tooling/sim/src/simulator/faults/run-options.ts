@@ -127,7 +127,7 @@ export interface RunOptions {
   readonly maxPendingCommands: number
   /** Bytes of memory that each server has for the state, in runs that test quotas. */
   readonly maxMemoryBytes?: number
-  /** The servers' option `snapshotThresholdBytes`. Users' simulations need it: built packages have no `buggify` hooks. */
+  /** The servers' option `snapshotThresholdBytes`, for scripted runs, which force no `buggify` marks. */
   readonly snapshotThresholdBytes?: number
   /** Names of the `buggify` points (fault injection hooks in product code) that always take their rare branch in this run. */
   readonly always: readonly string[]

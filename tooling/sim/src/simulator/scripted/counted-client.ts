@@ -1,6 +1,5 @@
 import type { ClientCore } from '@copycat/client/internal'
 import type { OperationClient, ReadOptions } from '@copycat/core'
-import { type Command, Query } from '@copycat/protocol'
 import { CopycatError, type Listener, type Timer } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
 import type { WorkloadPorts } from '../workload/workload.ts'
@@ -36,12 +35,6 @@ export class CountedClient implements OperationClient {
 
   get hasEnded(): boolean {
     return this.client.session.state === 'EXPIRED' || !this.world.mayStart
-  }
-
-  submit<R>(operation: Command<R> | Query<R>, options: ReadOptions = {}): Promise<R> {
-    return this.counted(operation.constructor.name, !(operation instanceof Query), options, (bounded) =>
-      this.client.submit(operation, bounded),
-    )
   }
 
   submitCommand: OperationClient['submitCommand'] = (write, decode, options = {}, scope) =>

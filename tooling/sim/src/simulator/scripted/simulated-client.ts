@@ -1,6 +1,3 @@
-import type { RaftSession } from '@copycat/client'
-import type { ReadOptions } from '@copycat/core'
-import type { Command, Query } from '@copycat/protocol'
 import type { Random } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
 import type { CountedClient } from './counted-client.ts'
@@ -25,13 +22,10 @@ export interface SimulatedClient {
   readonly name: string
   /** Random numbers, the same in every run of the seed. */
   readonly random: WorkloadRandom
-  readonly session: RaftSession
   /** Virtual milliseconds since the start of the run. All clients share this clock. */
   now(): number
   /** Resolves after `millis` virtual milliseconds. */
   sleep(millis: number): Promise<void>
-  /** Like `RaftClient.submit`. The default `timeout` is 10 virtual seconds. */
-  submit<R>(operation: Command<R> | Query<R>, options?: ReadOptions): Promise<R>
 }
 
 /** @param loop number of the loop, which separates the concurrent calls of one client. */
@@ -39,12 +33,10 @@ export function simulatedClient(world: ClientWorld, session: CountedClient, loop
   return {
     name: `${world.name}.${loop}`,
     random: world.random as WorkloadRandom,
-    session: session.client.session,
     now: () => world.now(),
     sleep: async (millis) => {
       await world.sleep(millis)
       if (session.hasEnded) await new Promise(() => {})
     },
-    submit: (operation, options) => session.submit(operation, options),
   }
 }

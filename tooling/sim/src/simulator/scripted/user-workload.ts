@@ -3,7 +3,6 @@ import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { SeededRandom } from '../../env/index.ts'
 import { CopycatError, type MemberId, type SessionId } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
-import type { Invariant } from '../invariants.ts'
 import type { Workload, WorkloadPorts } from '../workload/workload.ts'
 import { CountedClient, isCausedByFaults } from './counted-client.ts'
 import { errorText } from '../error-text.ts'
@@ -30,18 +29,13 @@ export interface UserWorkloadSettings {
   readonly settle: () => ReadonlyMap<SessionId, number>
 }
 
-/** {@link WorkloadPorts} whose `fail` also takes the cause. */
-interface UserPorts extends WorkloadPorts {
-  fail(invariant: Invariant, text: string, cause?: unknown): void
-}
-
 /** Clients that call a function of the user again and again. They open a new session when the previous one has ended. */
 export class UserWorkload implements Workload {
   readonly counts: SessionTally = new SessionTally()
   private readonly settings: UserWorkloadSettings
-  private readonly ports: UserPorts
+  private readonly ports: WorkloadPorts
 
-  constructor(settings: UserWorkloadSettings, ports: UserPorts) {
+  constructor(settings: UserWorkloadSettings, ports: WorkloadPorts) {
     this.settings = settings
     this.ports = ports
   }
@@ -96,7 +90,7 @@ export class UserWorkload implements Workload {
       try {
         await this.settings.round(client, session)
       } catch (error) {
-        if (!isCausedByFaults(error)) this.ports.fail('workload', `${client.name}: ${errorText(error)}`, error)
+        if (!isCausedByFaults(error)) this.ports.fail('workload', `${client.name}: ${errorText(error)}`)
       }
 
       // Sometimes close the session. All its loops then finish their current call of the workload and stop.
