@@ -1,6 +1,7 @@
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { DistributedMap } from '@copycat/resources-collections'
 import { CopycatError, silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -56,6 +57,17 @@ describe('A program on the same machine without the secret', () => {
     await expect(newTransport(secret).connect(server!.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
     })
+    await expect(newTransport(Buffer.alloc(32, 'x')).connect(server!.address)).resolves.toBeDefined()
+  })
+
+  it("is refused if JavaScript names the secret's file by its URL", async () => {
+    const file = pathToFileURL(join(newFolder(), 'secret'))
+    writeFileSync(file, 'x'.repeat(32))
+    const secrets = { members: [{ file: file as never }] }
+
+    const { server } = await open(newFolder(), { members: '127.0.0.1:0', memberId: 1, secrets })
+
+    await expect(newTransport().connect(server!.address)).rejects.toThrow('the peer requires a secret')
     await expect(newTransport(Buffer.alloc(32, 'x')).connect(server!.address)).resolves.toBeDefined()
   })
 
