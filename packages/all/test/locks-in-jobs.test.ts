@@ -2,98 +2,114 @@
 import { once } from 'node:events'
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { DistributedJobQueue, DistributedLock, UnrecoverableError } from '../src/index.ts'
+import {
+  type Copycat,
+  DistributedJobQueue,
+  DistributedLock,
+  type Job,
+  type LockHandle,
+  UnrecoverableError,
+} from '../src/index.ts'
 
-/** @param lastSecond resolves after the drain has told handlers to stop, and before it times out. */
-type Handler = (lock: DistributedLock, lastSecond: Promise<void>) => Promise<unknown>
+interface Scene {
+  readonly client: Copycat
+  readonly jobs: DistributedJobQueue<string, void>
+  readonly job: Job<string>
+  readonly lock: DistributedLock
+  /** Another client holds this lock throughout. */
+  readonly takenLock: DistributedLock
+  /** Resolves after the drain has told jobs to stop, and before it times out. */
+  readonly lastSecond: Promise<void>
+}
 
-/** Drains the client while it runs a job. @returns how often the next worker runs that job. */
-async function countRerunsAfterDrain(handler: Handler): Promise<number> {
+type Handler = (scene: Scene) => Promise<void>
+
+const ignore = (): void => {}
+
+async function workUntilLost({ signal }: LockHandle): Promise<void> {
+  await once(signal, 'abort')
+}
+
+/** Drains a client while it runs a job, and then starts another worker. `redone` counts that worker's runs of the job's step. */
+async function deployDuring(handler: Handler, { atMostOnce = false } = {}) {
   const cluster = await TestCluster.open({ size: 1, resources: [DistributedJobQueue, DistributedLock], ioTimeout: 0 })
   onTestFinished(() => cluster.close())
 
-  const leaving = await cluster.client()
-  const lock = await leaving.create('/lock', DistributedLock)
-  const jobs = await leaving.create('/jobs', DistributedJobQueue)
+  const next = await cluster.client()
+  const nextLock = await next.create('/taken', DistributedLock)
+  const nextJobs = await next.create('/jobs', DistributedJobQueue<string, void>)
+  await nextLock.lock()
 
-  // The drain also rejects this call, which is older than the job and so must not affect it.
-  await lock.forKey('taken').lock()
-  const standby = lock.forKey('taken').withLock(vi.fn())
-  standby.catch(() => undefined)
-  await cluster.advance(100)
+  const client = await cluster.client()
+  const lock = await client.create('/lock', DistributedLock)
+  const takenLock = await client.create('/taken', DistributedLock)
+  const jobs = await client.create('/jobs', DistributedJobQueue<string, void>)
 
   let beginLastSecond!: () => void
   const lastSecond = new Promise<void>((resolve) => (beginLastSecond = resolve))
-  await jobs.work(() => handler(lock, lastSecond))
-  await jobs.add('invoices', { attempts: 1 })
+  await jobs.work((job) => handler({ client, jobs, job, lock, takenLock, lastSecond }))
+  const { id } = await jobs.add('invoices', { attempts: 1, atMostOnce })
   await cluster.advance(100)
 
-  const drained = leaving.drain({ timeout: 10_000 })
+  // This unrelated request never gets its lock, which must not affect the job.
+  takenLock.withLock(ignore).catch(ignore)
+
+  const drained = client.drain({ timeout: 10_000 })
   await cluster.advance(9_000)
   beginLastSecond()
   await cluster.until(drained)
 
-  const next = await cluster.client()
-  const nextJobs = await next.create('/jobs', DistributedJobQueue)
-  const nextHandler = vi.fn()
-  await nextJobs.work(nextHandler)
+  const redo = vi.fn(ignore)
+  await nextJobs.work((job) => job.step('work', redo))
   await cluster.advance(60_000)
 
-  return nextHandler.mock.calls.length
+  const info = await nextJobs.get(id)
+  return { state: info?.state, redone: redo.mock.calls.length }
 }
 
-describe('a job that ends late in a drain, and has never read its own signal', () => {
+describe('a job that finishes in the last second of a drain', () => {
   it.each<[string, Handler]>([
+    ['uses no lock', ({ lastSecond }) => lastSecond],
+    ['takes a free lock at its end', ({ lock, lastSecond }) => lastSecond.then(() => lock.withLock(ignore))],
     [
-      "its callback returns at the lock's signal",
-      (lock) => lock.withLock(async ({ signal }) => void (await once(signal, 'abort'))),
+      "watches its lock's signal",
+      ({ lock, lastSecond }) => lock.withLock((handle) => Promise.race([lastSecond, workUntilLost(handle)])),
+    ],
+  ])('runs only once if it %s', async (_, handler) => {
+    expect(await deployDuring(handler)).toEqual({ state: 'completed', redone: 0 })
+  })
+
+  it('does not fail for being atMostOnce', async () => {
+    const outcome = await deployDuring(({ lastSecond }) => lastSecond, { atMostOnce: true })
+
+    expect(outcome).toEqual({ state: 'completed', redone: 0 })
+  })
+})
+
+describe('a job whose withLock outlasts a drain', () => {
+  it.each<[string, Handler]>([
+    ["it returns at the lock's signal", ({ lock }) => lock.withLock(workUntilLost)],
+    ["its step returns at the lock's signal", ({ job, lock }) => job.step('work', () => lock.withLock(workUntilLost))],
+    [
+      "it completes itself in a transaction at the lock's signal",
+      ({ client, jobs, job, lock }) =>
+        lock.withLock(async (handle) => {
+          await workUntilLost(handle)
+          await client.transaction((t) => {
+            t.require(handle)
+            t.on(jobs).complete(job)
+          })
+        }),
     ],
     [
-      "it catches what its callback throws at the lock's signal",
-      async (lock, lastSecond) => {
-        const work = lock.withLock(async (handle) => {
-          await lastSecond
-          handle.signal.throwIfAborted()
-        })
-        await work.catch(() => undefined)
-      },
-    ],
-    [
-      'it catches the error that ends its wait for a lock',
-      async (lock) => {
-        const work = lock.forKey('taken').withLock(vi.fn())
-        await work.catch(() => undefined)
-      },
-    ],
-    [
-      'it catches the error of a call that comes too late',
-      async (lock, lastSecond) => {
-        await lastSecond
-        await lock.withLock(vi.fn()).catch(() => undefined)
-      },
+      'its step catches the error that ends its wait',
+      ({ job, takenLock }) => job.step('work', () => takenLock.withLock(ignore).catch(ignore)),
     ],
     [
       'it turns that error into an UnrecoverableError',
-      async (lock, lastSecond) => {
-        await lastSecond
-        await lock.withLock(vi.fn()).catch(() => Promise.reject(new UnrecoverableError('no lock')))
-      },
+      ({ takenLock }) => takenLock.withLock(ignore).catch(() => Promise.reject(new UnrecoverableError('no lock'))),
     ],
-  ])('runs again if %s', async (_, handler) => {
-    expect(await countRerunsAfterDrain(handler)).toBe(1)
-  })
-
-  it.each<[string, Handler]>([
-    ['it uses no lock', (_, lastSecond) => lastSecond],
-    ["its callback ignores the lock's signal", (lock, lastSecond) => lock.withLock(() => lastSecond)],
-    [
-      'its callback has finished in time',
-      async (lock, lastSecond) => {
-        await lock.withLock(({ signal }) => signal.throwIfAborted())
-        await lastSecond
-      },
-    ],
-  ])('is completed if %s', async (_, handler) => {
-    expect(await countRerunsAfterDrain(handler)).toBe(0)
+  ])('is done by the next worker, even if %s', async (_, handler) => {
+    expect(await deployDuring(handler)).toEqual({ state: 'completed', redone: 1 })
   })
 })

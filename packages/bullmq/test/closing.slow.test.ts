@@ -75,29 +75,12 @@ it('a job that is still running when Copycat closes is logged, with advice', asy
   expect(app.errors).toEqual([])
 })
 
-it('a job that throws after a drain has told handlers to stop is left for another worker', async () => {
-  const { app, client, queue } = await withWaitingJob()
-  const worker = app.worker(async () => {
-    await once(client.stopping, 'abort')
-    throw new Error('the lock is about to be lost')
-  })
-  await next(worker, 'active')
-
-  await Promise.all([worker.close(), app.copycat.drain({ timeout: 1_000 })])
-
-  expect(await queue.getJobState('1')).toBe('active')
-})
-
 it.each([
-  { call: 'a call made while it ran', callAge: 0, state: 'active' },
-  { call: 'an older call', callAge: 60_000, state: 'completed' },
-  { call: 'no call', callAge: undefined, state: 'completed' },
-])('a job that returns after a drain has interrupted $call is $state', async ({ callAge, state }) => {
+  { state: 'completed', finish: () => Promise.resolve() },
+  { state: 'failed', finish: () => Promise.reject(new Error('no such address')) },
+])('a job that has $state in the last seconds of a drain is recorded as such', async ({ state, finish }) => {
   const { app, client, queue } = await withWaitingJob()
-  const worker = app.worker(async () => {
-    await once(client.stopping, 'abort')
-    if (callAge !== undefined) client['~interruptedCallAt'] = client.monotonic() - callAge
-  })
+  const worker = app.worker(() => once(client.stopping, 'abort').then(finish))
   await next(worker, 'active')
 
   await Promise.all([worker.close(), app.copycat.drain({ timeout: 4_000 })])

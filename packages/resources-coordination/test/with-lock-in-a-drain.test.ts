@@ -2,8 +2,6 @@ import { settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
 
-const notStarted = { code: 'COPYCAT_CLOSED', outcome: 'not-applied' }
-
 async function openDraining() {
   const { one, other } = await twoClients(DistributedLock)
   const { client, resource: lock } = one
@@ -37,53 +35,34 @@ describe('withLock during a drain', () => {
     expect(client.hasWork).toBe(false)
   })
 
-  it('fires the signal when handlers must stop, but keeps the lock until the callback ends', async () => {
+  it('keeps the lock, and does not fire its signal, when jobs are told to stop', async () => {
     const { lock, otherLock, stopping } = await openDraining()
 
     await lock.withLock(async (handle) => {
       stopping.abort()
 
-      expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
       expect(await otherLock.holders()).toMatchObject([{ token: handle.token }])
+      expect(handle.signal.aborted).toBe(false)
     })
-
-    expect(await otherLock.isLocked()).toBe(false)
   })
 
-  it('releases a lock that is granted too late, without starting the callback', async () => {
-    const { lock, otherLock, stopping } = await openDraining()
-    const callback = vi.fn()
-
-    const call = lock.withLock(callback)
-    stopping.abort()
-
-    await expect(call).rejects.toMatchObject(notStarted)
-    expect(callback).not.toHaveBeenCalled()
-    expect(await otherLock.isLocked()).toBe(false)
-  })
-
-  it('stops waiting when handlers must stop, and releases a later grant', async () => {
+  it('keeps waiting when jobs are told to stop', async () => {
     const { lock, otherLock, stopping } = await openDraining()
     const held = await otherLock.lock()
-    const onRejected = vi.fn()
-    lock.withLock(vi.fn()).catch(onRejected)
+    const booking = lock.withLock(() => 'booked')
     await settled()
 
     stopping.abort()
-    await settled()
-    expect(onRejected).toHaveBeenCalledWith(expect.objectContaining(notStarted))
-
     await held.release()
-    await settled()
-    expect(await otherLock.isLocked()).toBe(false)
+
+    expect(await booking).toBe('booked')
   })
 
-  it('does not begin to wait once handlers must stop', async () => {
-    const { lock, otherLock, stopping } = await openDraining()
-    await otherLock.lock()
+  it('takes a free lock after jobs were told to stop', async () => {
+    const { lock, stopping } = await openDraining()
 
     stopping.abort()
 
-    await expect(lock.withLock(vi.fn())).rejects.toMatchObject(notStarted)
+    expect(await lock.withLock(() => 'booked')).toBe('booked')
   })
 })
