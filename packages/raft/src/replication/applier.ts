@@ -2,7 +2,7 @@ import { recordEnd } from '@copycat/protocol/wire'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Block } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage'
-import type { Context, LogIndex } from '@copycat/utils'
+import type { Context, LogIndex, Timer } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { DiskReads } from './disk-reads.ts'
 
@@ -14,6 +14,13 @@ const maxReadBytes = 1 << 20
  * because a command cannot be interrupted.
  */
 const largeCommandBytes = 32 * 1024
+
+/** After a turn of at least `longTurnMillis`, the applier pauses for `pausePart` of that time, up to `maxPauseMillis`. */
+const longTurnMillis = 100
+const pausePart = 1 / 5
+const maxPauseMillis = 200
+
+type ApplierContext = Pick<Context, 'monotonic' | 'nextTurn' | 'timer'>
 
 /** What an {@link Applier} reports. `RaftNode` implements it. */
 export interface ApplierEvents {
@@ -32,17 +39,18 @@ export interface ApplierEvents {
 export class Applier {
   private readonly log: Log
   private readonly state: ReplicatedState
-  private readonly context: Pick<Context, 'nextTurn'>
+  private readonly context: ApplierContext
   private readonly events: ApplierEvents
   private readonly diskReads: DiskReads
   private target: LogIndex = 0
   /** True while the applier runs, or has scheduled a turn or a disk read that will continue its work. */
   private busy = false
   private stopped = false
+  private pause: Timer | undefined
   /** The block with which the next event loop turn continues: it is only partly applied, or contains a large command. */
   private open: Block | undefined
 
-  constructor(log: Log, state: ReplicatedState, context: Pick<Context, 'nextTurn'>, diskReads: DiskReads, events: ApplierEvents) {
+  constructor(log: Log, state: ReplicatedState, context: ApplierContext, diskReads: DiskReads, events: ApplierEvents) {
     this.log = log
     this.state = state
     this.context = context
@@ -78,6 +86,7 @@ export class Applier {
   /** After this nothing is applied any more. */
   stop(): void {
     this.stopped = true
+    this.pause?.cancel()
   }
 
   private run(): void {
@@ -89,22 +98,19 @@ export class Applier {
     // `busy` must stay true if and only if this run schedules a continuation. Otherwise two runs could overlap.
     let goesOnLater = false
     try {
-      if (this.open !== undefined) this.applyBlocks([this.open])
       while (state.lastApplied < this.reachable) {
-        if (this.open === undefined) {
-          const blocks = this.recentBlocks()
-          if (blocks === undefined) {
-            goesOnLater = true
-            this.readThenRun()
-            break
-          }
-          this.applyBlocks(blocks)
+        const blocks = this.open === undefined ? this.recentBlocks() : [this.open]
+        if (blocks === undefined) {
+          goesOnLater = true
+          this.readThenRun()
+          break
         }
 
+        this.applyBlocks(blocks)
         if (this.isTurnOver()) {
           cover('applier.turn-is-over')
           goesOnLater = true
-          this.context.nextTurn(() => this.resume())
+          this.resumeLater()
           break
         }
       }
@@ -130,6 +136,21 @@ export class Applier {
 
   private isTurnOver(): boolean {
     return this.open !== undefined || this.state.turn.isOver || buggify('applier.short-turn')
+  }
+
+  /**
+   * Renewing a session takes several turns of the event loop, and reconnecting takes many more. If each of them had a slow
+   * command, clients would lose their locks although no single command takes that long. So a pause follows each long turn.
+   */
+  private resumeLater(): void {
+    if (this.stopped) return
+
+    const { context } = this
+    const { usedMillis } = this.state.turn
+    if (usedMillis < longTurnMillis) return context.nextTurn(() => this.resume())
+
+    const pauseMillis = Math.min(usedMillis * pausePart, maxPauseMillis)
+    this.pause = context.timer(context.monotonic() + pauseMillis, () => this.resume())
   }
 
   private resume(): void {
@@ -162,8 +183,8 @@ export class Applier {
         }
 
         if (state.lastApplied > before) this.events.onApplied(state.lastApplied)
-        // If this turn has used up its time, continue in the next one.
-        if (this.isTurnOver()) this.context.nextTurn(() => this.resume())
+        // If this turn has used up its time, continue in a later one.
+        if (this.isTurnOver()) this.resumeLater()
         else this.resume()
       },
       (error: unknown) => {
