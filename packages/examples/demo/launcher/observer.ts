@@ -10,6 +10,9 @@ import {
 import { AdminClient } from '@copycat/client'
 import type { Index } from './check.ts'
 
+/** The observer holds nothing that others wait for, so its session can outlast any stall, unlike those of the instances. */
+const sessionTimeout = 10 * 60_000
+
 interface Resources {
   readonly files: DistributedJobQueue<string, void>
   readonly hashes: DistributedMap<string, string>
@@ -32,7 +35,7 @@ export class Observer {
     const admin = new AdminClient({ members, transport })
     await waitForLeader(admin)
 
-    const client = await CopycatClient.open({ members, transport, logger: {} })
+    const client = await CopycatClient.open({ members, transport, sessionTimeout, logger: {} })
     const files = await client.create('/files', DistributedJobQueue<string, void>)
     const hashes = await client.create('/hashes', DistributedMap<string, string>)
     const indexed = await client.create('/indexed', DistributedAtomicLong)

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { describe, expect, it, onTestFinished } from 'vitest'
 
@@ -32,6 +33,22 @@ describe('The demo', () => {
     expect(stdout).toMatch(/files indexed +3\n/)
     expect(stdout).not.toContain('127.0.0.1')
     expect(readdirSync(temporary)).toEqual([])
+  })
+
+  it("passes although its launcher stalls for longer than the instances' session timeout", { tags: 'posix' }, async () => {
+    const { demo } = launch(createFolder({ 'a.txt': 'one' }))
+    for await (const line of demo.iterable()) {
+      if (!line.includes('formed a cluster')) continue
+
+      demo.kill('SIGSTOP')
+      await delay(5_000)
+      demo.kill('SIGCONT')
+    }
+
+    const { exitCode, stdout, stderr } = await demo
+
+    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
+    expect(stdout).toContain('formed a cluster')
   })
 
   it.each([
