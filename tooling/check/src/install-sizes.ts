@@ -6,7 +6,7 @@ import { installInto } from '@copycat-tooling/release/project'
  * The most that `node_modules` may hold after the install of one package, in megabytes. The limits are meant to catch a heavy new
  * dependency, so they leave about a fifth of room.
  */
-export const maxMegabytes: Readonly<Record<string, number>> = { client: 4.2, all: 17.5 }
+export const maxMegabytes: Readonly<Record<string, number>> = { client: 3.3, all: 17.5 }
 
 /** Installs a package in an empty project, in the way that the README describes. @returns the megabytes of `node_modules`. */
 export async function measureInstall(root: string, project: string, folder: string): Promise<number> {
