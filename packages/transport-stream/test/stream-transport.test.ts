@@ -319,6 +319,8 @@ describe('A member that has only the secrets of clients', () => {
     const { address } = await peer.listen({ host: 'pipe', port: 0 }, ({ identity }) => roles.push(identity?.role), {
       memberId: 2,
     })
+    vi.spyOn(own, 'certificateEnd', 'get').mockReturnValue(Infinity)
+
     const connecting = own.connect(address, { memberId: 2 })
     return { connecting, roles, destroy: vi.spyOn(own.dialed[0]!, 'destroy') }
   }

@@ -55,14 +55,16 @@ export class Access {
     const [first] = this.#secrets
     if (first === undefined) return undefined
 
-    if (this.isAmbiguous)
-      throw new ConfigurationError(
-        'secrets',
-        '(hidden)',
-        'must have members, or the secrets of only one client, so that this side knows which identity to connect as',
-      )
-
+    this.checkOwnIdentity()
     return this.with([first])
+  }
+
+  /** @throws {ConfigurationError} if the secrets don't say as whom this side connects. */
+  checkOwnIdentity(): void {
+    if (!this.isAmbiguous) return
+
+    const rule = 'must have members, or the secrets of only one client, so that this side knows which identity to connect as'
+    throw new ConfigurationError('secrets', '(hidden)', rule)
   }
 
   /**
