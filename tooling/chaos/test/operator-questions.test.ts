@@ -102,7 +102,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
 
     copycat('put /carts ann pears')
     copycat('delete /carts bob')
-    expect(fromManual('restore monday.backup --path /carts', 1)).toContain('Add --merge')
+    expect(fromManual('restore monday.backup --path /carts', 1)).toContain('add --merge')
 
     fromManual('restore monday.backup --path /carts --merge')
     expect(copycat('get /carts')).toContain('ann  pears\nbob  apples\n')
