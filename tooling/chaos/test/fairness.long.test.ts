@@ -14,13 +14,7 @@ import { startProgram } from '../src/program.ts'
 const duration = 1_000 * Number(process.env['FAIRNESS_SECONDS'] ?? 60)
 
 /** Only these attacks must leave others their pace, because everyone's writes wait behind earlier writes and subscriptions. */
-const readAttacks = ['reads pages', 'reads pages on followers', 'reads huge pages']
-
-/**
- * Slow queries fill every turn of the event loop with a slice of 10 ms, and a write takes several turns on two members. So its
- * median time beside them depends on the slice, and not on how fast it usually is.
- */
-const maxMillisBesideSlowQueries = 200
+const readAttacks = ['reads pages', 'reads pages on followers', 'reads huge pages', 'floods with slow queries']
 
 /** A start also loads the snapshot, and replays with cold code, so it takes a multiple of what the snapshotter has measured. */
 const coldStartFactor = 6
@@ -123,11 +117,9 @@ it.each(hostile)(
     await writeWhile(() => program.process.connected)
     console.table(attacks)
 
-    const slowQueries = attacks.filter(({ title }) => title === 'floods with slow queries')
     expect(attacks, program.stderr()).toHaveLength(5)
     expect.soft(attacks.filter(({ calls }) => calls === 0)).toEqual([])
     expect.soft(attacks.filter(({ title, pace }) => readAttacks.includes(title) && pace < 0.1)).toEqual([])
-    expect.soft(slowQueries.filter(({ pace }) => usual / pace > maxMillisBesideSlowQueries)).toEqual([])
     expect.soft(hold.signal.aborted).toBe(false)
     expect(state.lost).toBe(0)
     expect(state.isGap || state.heard === state.written).toBe(true)
