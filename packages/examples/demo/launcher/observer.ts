@@ -13,6 +13,8 @@ import type { Index } from './check.ts'
 /** The observer holds nothing that others wait for, so its session can outlast any stall, unlike those of the instances. */
 const sessionTimeout = 10 * 60_000
 
+type OpenClient = (options: { sessionTimeout: number }) => Promise<CopycatClient>
+
 interface Resources {
   readonly files: DistributedJobQueue<string, void>
   readonly hashes: DistributedMap<string, string>
@@ -35,7 +37,11 @@ export class Observer {
     const admin = new AdminClient({ members, transport })
     await waitForLeader(admin)
 
-    const client = await CopycatClient.open({ members, transport, sessionTimeout, logger: {} })
+    return Observer.open(admin, (options) => CopycatClient.open({ ...options, members, transport, logger: {} }))
+  }
+
+  static async open(admin: AdminClient, openClient: OpenClient): Promise<Observer> {
+    const client = await openClient({ sessionTimeout })
     const files = await client.create('/files', DistributedJobQueue<string, void>)
     const hashes = await client.create('/hashes', DistributedMap<string, string>)
     const indexed = await client.create('/indexed', DistributedAtomicLong)
