@@ -18,9 +18,9 @@ export class SchedulerBench {
     this.waiting.push(run)
   }
 
-  /** Runs one turn of the event loop, a millisecond later. */
-  turn(): void {
-    this.now += 1
+  /** Runs one turn of the event loop, after `otherMillis` of other work. */
+  turn(otherMillis = 1): void {
+    this.now += otherMillis
     for (const run of this.waiting.splice(0)) run()
   }
 }

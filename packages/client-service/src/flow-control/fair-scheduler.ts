@@ -1,12 +1,16 @@
 import { NotLeaderError, OverloadedError, ProtocolError } from '@copycat/protocol'
 import { type Context, CopycatError, type SessionId } from '@copycat/utils'
-import { FairQueue, Quota, TimeSlice } from '@copycat/utils/flow'
+import { FairQueue, Quota } from '@copycat/utils/flow'
 import { requestMemoryLimits } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { Caller } from '../auth/permissions.ts'
 
-/** Milliseconds for which tasks may run before the scheduler yields to the event loop, so that sockets are read. */
-const sliceMillis = 10
+/** Bounds on the milliseconds for which tasks may run before the scheduler yields to the event loop, so that sockets are read. */
+const minSliceMillis = 1
+const maxSliceMillis = 10
+
+/** Within those bounds, a slice that continues a backlog lasts for this fraction of the time since the previous one. */
+const sliceFraction = 0.25
 
 /** Tasks fail after waiting for this many milliseconds, because their client has given up or asked again by then. */
 const maxWaitMillis = 5_000
@@ -38,7 +42,10 @@ type Key = Caller | SessionId
 
 /**
  * Serves a server's clients in round-robin order. A task usually runs at once. When tasks have used up a time slice, the
- * others wait for the next turn of the event loop, and their clients take turns.
+ * others wait for a later turn of the event loop, and their clients take turns.
+ *
+ * A write takes several turns of the event loop and may wait for a slice in each, so a backlog runs in short slices.
+ * They grow when other work makes the turns long, which would otherwise starve the tasks.
  *
  * A client with an authenticated name gets one turn, however many sessions it has. Clients without a name cannot be told apart,
  * so each of their sessions gets a turn.
@@ -51,13 +58,15 @@ export class FairScheduler {
   private readonly blocked = new Set<Key>()
   /** The key of the task that is running now. That task is out of its queue, but returns to the front if it blocks. */
   private running: Key | undefined
-  /** The time that tasks have used since the scheduler last yielded to the event loop. */
-  private readonly slice: TimeSlice
+  /** The length of the current slice, and how much of it tasks have used. */
+  private sliceMillis = maxSliceMillis
+  private usedMillis = 0
+  /** The monotonic time at which the previous slice ended if it left a backlog, and otherwise -Infinity. */
+  private yieldedAt = -Infinity
   private isScheduled = false
 
   constructor(context: Pick<Context, 'monotonic' | 'nextTurn'>) {
     this.context = context
-    this.slice = new TimeSlice(context, sliceMillis)
   }
 
   /** Runs a task now or later, after all earlier tasks of its session. */
@@ -74,6 +83,15 @@ export class FairScheduler {
     if (this.memory.usageOf(key).bytes > requestMemoryLimits.tasksPerClient) return task.fail(overloaded())
     this.memory.add(1, taskBytes + task.bytes, key)
     this.queue.push(key, { task, since: now })
+  }
+
+  /**
+   * Whether the running task should stop after `millis`, because it has had a whole slice. Stopping costs a round trip, so only a
+   * client with a backlog pays for it. Its other tasks keep the server busy meanwhile.
+   */
+  shouldYield(millis: number): boolean {
+    const hasBacklog = this.running !== undefined && this.queue.has(this.running)
+    return hasBacklog && millis >= this.sliceMillis
   }
 
   /** Lets all blocked tasks run again. */
@@ -94,7 +112,7 @@ export class FairScheduler {
   }
 
   private get isSliceOver(): boolean {
-    return this.slice.isOver || buggify('fair-scheduler.short-slice')
+    return this.usedMillis >= this.sliceMillis || buggify('fair-scheduler.short-slice')
   }
 
   /**
@@ -111,26 +129,41 @@ export class FairScheduler {
       else throw error
       return true
     } finally {
-      this.slice.charge(this.context.monotonic() - start)
+      this.usedMillis += this.context.monotonic() - start
     }
   }
 
-  private schedule(): void {
+  private schedule({ skipsTurn } = { skipsTurn: false }): void {
     if (this.isScheduled) return
 
     this.isScheduled = true
     this.context.nextTurn(() => {
       this.isScheduled = false
-      this.runSlice()
+      if (skipsTurn) this.schedule()
+      else this.runSlice()
     })
   }
 
+  /**
+   * Schedules the tasks that did not fit into a slice. They leave the next turn free unless turns are long, because they would
+   * otherwise run between the arrival of a write and its flush.
+   */
+  private scheduleRest(): void {
+    this.yieldedAt = this.context.monotonic()
+
+    const isShortSliceUsedUp = this.sliceMillis < maxSliceMillis && this.usedMillis >= this.sliceMillis
+    this.schedule({ skipsTurn: isShortSliceUsedUp })
+  }
+
   private runSlice(): void {
-    this.slice.reset()
+    const gapMillis = this.context.monotonic() - this.yieldedAt
+    this.sliceMillis = Math.min(Math.max(sliceFraction * gapMillis, minSliceMillis), maxSliceMillis)
+    this.usedMillis = 0
+    this.yieldedAt = -Infinity
 
     // A key with further tasks goes to the back of the queue, and is visited again.
     for (const key of this.queue.clients()) {
-      if (this.isSliceOver) return this.schedule()
+      if (this.isSliceOver) return this.scheduleRest()
       if (!this.blocked.has(key)) this.runFirst(key, this.context.monotonic())
     }
   }

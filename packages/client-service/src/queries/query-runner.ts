@@ -121,7 +121,7 @@ export class QueryRunner {
         if (!writer.add(result)) break
         // An untrusted client could hide slow queries among fast ones, so for named clients the clock is read after each query.
         const measured = this.turn.count(caller.isNamed)
-        if (measured !== undefined && this.turn.isOver) break
+        if (measured !== undefined && this.isTurnOver) break
       }
 
       const answer = writer.finish(this.state.lastApplied, session.eventIndex)
@@ -130,6 +130,10 @@ export class QueryRunner {
     } catch (error) {
       return error instanceof DeferredQueryError ? undefined : encodeFailure(this.handleError(error))
     }
+  }
+
+  private get isTurnOver(): boolean {
+    return this.turn.isOver || this.scheduler.shouldYield(this.turn.usedMillis)
   }
 
   /** Answers under the leader lease. It is checked again afterwards, because the process may have been paused. */

@@ -14,6 +14,15 @@ class Fixture extends SchedulerBench {
     for (let at = 0; at < count; at++)
       this.scheduler.add(caller, session, { bytes, run, fail: ({ code }) => this.done.push(code) })
   }
+
+  /** @returns how many tasks run in each of four turns, if other work takes `otherMillis` in each. */
+  countTasksPerTurn(otherMillis: number): number[] {
+    return Array.from({ length: 4 }, () => {
+      this.done.length = 0
+      this.turn(otherMillis)
+      return this.done.length
+    })
+  }
 }
 
 describe('FairScheduler', () => {
@@ -44,11 +53,35 @@ describe('FairScheduler', () => {
     const neighbor = callerOf(true)
     bench.add(callerOf(true), 1, 5, 200)
 
-    for (let turn = 0; turn < 100; turn++) {
+    // These turns take no time, so the tasks would never finish if the scheduler made them wait for the clock.
+    for (let turn = 0; turn < 400; turn++) {
       bench.add(neighbor, 0, 0)
-      bench.turn()
+      bench.turn(0)
     }
     expect(bench.done.filter((session) => session === 1)).toHaveLength(200)
+  })
+
+  it.each([
+    { what: 'short slices with a free turn in between', otherMillis: 0.1, counts: [1, 0, 1, 0] },
+    { what: 'a fifth of the time', otherMillis: 8, counts: [2, 0, 4, 0] },
+    { what: 'a whole slice in every turn', otherMillis: 100, counts: [10, 10, 10, 10] },
+  ])('gives a backlog $what if other work takes $otherMillis ms of each turn', ({ otherMillis, counts }) => {
+    const bench = new Fixture()
+    bench.add(callerOf(true), 1, 1, 100)
+    bench.turn()
+
+    expect(bench.countTasksPerTurn(otherMillis)).toEqual(counts)
+  })
+
+  it('returns to whole slices as soon as the backlog is gone', () => {
+    const bench = new Fixture()
+    const caller = callerOf(true)
+    bench.add(caller, 1, 1, 22)
+    for (let turn = 0; turn < 10; turn++) bench.turn(0)
+
+    bench.add(caller, 1, 1, 10)
+
+    expect(bench.countTasksPerTurn(0)).toEqual([10, 0, 0, 0])
   })
 
   it('refuses tasks that hold too much or have waited too long', () => {
