@@ -1,4 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import path from 'node:path'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { execaSync } from 'execa'
@@ -63,4 +64,46 @@ it.each([
     expect(execaSync({ cwd: project })`node --print ${"require('@copycat/all')"}`.stdout).toBe(text)
   }
   expect(readdirSync(path.join(project, 'vendor'))).toHaveLength(1)
+})
+
+/** A project for the current Yarn, which doesn't read npm's settings. */
+function plugAndPlayProject(files: Readonly<Record<string, string>>): string {
+  const registry = execaSync`npm config get registry`.stdout
+  const settings = {
+    yarnPath: createRequire(import.meta.url).resolve('@yarnpkg/cli-dist/bin/yarn.js'),
+    nodeLinker: 'pnp',
+    npmRegistryServer: registry,
+    unsafeHttpWhitelist: [new URL(registry).hostname],
+    globalFolder: newPath(),
+    enableTelemetry: false,
+  }
+
+  return folderWith({ ...files, 'package.json': { private: true, type: 'module' }, 'yarn.lock': '', '.yarnrc.yml': settings })
+}
+
+it("a member's thread finds the built-in resources and transports under Plug'n'Play", { timeout: 300_000 }, async () => {
+  const program = `
+    import { allResources, CopycatReplica, DistributedMap, openCopycat, Storage } from '@copycat/all'
+    import { WebSocketTransport } from '@copycat/transport-ws'
+
+    const common = { thread: 'worker', logger: {} }
+    const withWebSockets = {
+      memberId: 1,
+      members: [{ id: 1, host: '127.0.0.1', port: 0 }],
+      transport: new WebSocketTransport(),
+      storage: new Storage({ level: 'MEMORY' }),
+      resources: allResources,
+    }
+
+    for (const copycat of [await openCopycat(common), await CopycatReplica.open({ ...common, ...withWebSockets })]) {
+      const map = await copycat.create('/map', DistributedMap)
+      console.log(String(await map.increment('visits')))
+      await copycat.close()
+    }`
+  const project = plugAndPlayProject({ 'main.js': program })
+
+  // This needs the real packages, so they must have been built.
+  await installInto(path.join(import.meta.dirname, '../../..'), project, ['all', 'transport-ws'])
+
+  expect(execaSync({ cwd: project })`yarn node main.js`.stdout).toBe('1\n1')
 })
