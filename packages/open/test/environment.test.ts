@@ -112,6 +112,24 @@ describe('a process', () => {
     expect(() => place(shop, 'a', { memberId: 9 })).toThrow('option memberId must be one of the ids in COPYCAT_MEMBERS (1, 2, 3)')
   })
 
+  it('takes a part of listen that is undefined as absent', () => {
+    const placement = place(shop, 'shop-0', { listen: { host: undefined, port: undefined } })
+
+    expect(placement).toStrictEqual(place(shop, 'shop-0'))
+  })
+
+  it('rejects a data directory in build output, but not for a client, which stores nothing', () => {
+    const env = { ...shop, COPYCAT_DATA_DIR: '/app/.output/data' }
+
+    expect(() => place(env, 'shop-0')).toThrow('Set COPYCAT_DATA_DIR to an absolute path elsewhere')
+    expect(place(env, 'web-0')).toMatchObject({ kind: 'client' })
+    expect(place({ ...env, COPYCAT_DATA_DIR: '/app/.output-data' }, 'shop-0')).toMatchObject({ kind: 'member' })
+  })
+
+  it('tells a build not to open Copycat, when it asks for the members', () => {
+    expect(() => place({ NODE_ENV: 'production' })).toThrow('If this is a build, set nothing')
+  })
+
   it('listens at all addresses if its entry is a name, and otherwise at that entry', () => {
     expect(place(shop, 'shop-0')).toMatchObject({ listen: { host: expect.stringMatching(/^(::|0\.0\.0\.0)$/) as string } })
     expect(place({ ...shop, COPYCAT_MEMBERS: '10.0.0.1', COPYCAT_ID: '1' })).toHaveProperty('listen', {})

@@ -38,12 +38,12 @@ export interface SessionListOptions {
    * Lists only sessions whose id is higher than this. Used for paging.
    * @default 0
    */
-  readonly after?: SessionId
+  readonly after?: SessionId | undefined
   /**
    * The most sessions to list, 1 to 10 000. They are sorted by ascending id.
    * @default 1000
    */
-  readonly limit?: number
+  readonly limit?: number | undefined
 }
 
 /**
@@ -55,17 +55,17 @@ export interface ResourceListOptions {
    * Lists only resources whose path starts with this prefix.
    * @default ''
    */
-  readonly prefix?: string
+  readonly prefix?: string | undefined
   /**
    * Lists only resources whose path sorts after this one. Used for paging.
    * @default ''
    */
-  readonly after?: string
+  readonly after?: string | undefined
   /**
    * The most resources to list, 1 to 1000. They are sorted by ascending path.
    * @default 100
    */
-  readonly limit?: number
+  readonly limit?: number | undefined
 }
 
 /** A summary of a state machine's state, for operators. */
@@ -150,7 +150,7 @@ export interface MembershipOptions {
    * Milliseconds after which the call rejects. The membership change may still complete afterwards.
    * @default 30_000
    */
-  readonly timeout?: number
+  readonly timeout?: number | undefined
 }
 
 /**
@@ -162,7 +162,7 @@ export interface RemovalOptions extends MembershipOptions {
    * Removes one of two voters without a quorum, because it is permanently lost. Call `remove` on the surviving voter.
    * @default false
    */
-  readonly force?: boolean
+  readonly force?: boolean | undefined
 }
 
 /**
@@ -174,7 +174,7 @@ export interface NewMemberOptions extends MembershipOptions {
    * The type of the new member. A server that replaces a member gets that member's type.
    * @default 'voter'
    */
-  readonly type?: 'voter' | 'learner'
+  readonly type?: 'voter' | 'learner' | undefined
 }
 
 /**

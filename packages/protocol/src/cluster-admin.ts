@@ -38,7 +38,7 @@ export abstract class ClusterAdmin {
    * cluster. Resolves when the change is committed and applied here.
    * @throws (rejects) {ConfigurationError}; {NotLeaderError}; {IndeterminateError} when leadership was lost in the meantime.
    */
-  setLimits(limits: Partial<ClusterLimits>): Promise<void> {
+  setLimits(limits: { readonly [Name in keyof ClusterLimits]?: number | undefined }): Promise<void> {
     return this.call('setLimits', [limits])
   }
 
@@ -47,7 +47,7 @@ export abstract class ClusterAdmin {
    * @param client its authenticated name, or else `@` and its host. It need not be connected.
    * @throws (rejects) as {@link setLimits}.
    */
-  setClientLimits(client: string, limits: { readonly [Name in keyof ClientLimits]?: number | null }): Promise<void> {
+  setClientLimits(client: string, limits: { readonly [Name in keyof ClientLimits]?: number | null | undefined }): Promise<void> {
     return this.call('setClientLimits', [client, limits])
   }
 

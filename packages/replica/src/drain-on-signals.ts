@@ -26,20 +26,20 @@ export interface SignalDrainOptions extends ClientDrainOptions {
    * Called first. Draining begins when the promise that it returns has settled. It is the place to close an HTTP server whose
    * requests use the replica. The idle connections of a closed HTTP server are closed, so that they do not hold it up.
    */
-  readonly before?: () => unknown
+  readonly before?: (() => unknown) | undefined
   /**
    * Milliseconds after which draining begins even if `before` has not finished.
    * @default half of `timeout`: 5000
    */
-  readonly beforeTimeout?: number
+  readonly beforeTimeout?: number | undefined
   /**
    * Whether the process exits a second after the drain if something still keeps it alive, and whether a failure of the replica or
    * client ends it. With false, both are up to the application.
    * @default true
    */
-  readonly exit?: boolean
+  readonly exit?: boolean | undefined
   /** Receives warnings about what delays the exit of the process. */
-  readonly logger?: LoggerTarget
+  readonly logger?: LoggerTarget | undefined
 }
 
 const optionRules: OptionRules<SignalDrainOptions> = Object.freeze({

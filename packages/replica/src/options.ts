@@ -25,7 +25,7 @@ interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'serial
    * Milliseconds after which a call through this replica rejects, like the `callTimeout` option of `CopycatClient.open`.
    * @default 30_000
    */
-  readonly callTimeout?: number
+  readonly callTimeout?: number | undefined
   /**
    * Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`.
    * @default 10_000
@@ -61,7 +61,7 @@ export interface CopycatReplicaOptions extends CommonOptions {
    * Encodes operations and results of resources. All replicas and clients need one with the same settings.
    * @default `new Serializer()`
    */
-  readonly serializer?: NonNullable<ResourceManagerOptions['serializer']>
+  readonly serializer?: ResourceManagerOptions['serializer']
   readonly threadOptions?: never
 }
 

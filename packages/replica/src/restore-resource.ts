@@ -20,17 +20,17 @@ export interface RestoreResourceOptions {
    * The path of the resource to write in the running cluster.
    * @default `path`
    */
-  readonly to?: string
+  readonly to?: string | undefined
   /**
    * Whether the resource may exist already. Then maps, sets and values keep what they have, and get what they lack. A counter is
    * set only if it is 0. A queue or job queue gets all items once more, and a job queue also gets its old settings and schedules.
    * @default false
    */
-  readonly merge?: boolean
+  readonly merge?: boolean | undefined
   /** The replicas' serializer. Needed if a custom resource stores instances of your classes. */
-  readonly serializer?: NonNullable<ResourceManagerOptions['serializer']>
+  readonly serializer?: ResourceManagerOptions['serializer']
   /** @default `new SystemContext()` */
-  readonly context?: Context
+  readonly context?: Context | undefined
 }
 
 /** What {@link restoreResource} has done. */

@@ -71,7 +71,7 @@ export interface IdOptions extends CallOptions {
    * How many ids this instance fetches at a time, from 1 to 1,024. Ids that it has not used when it ends are lost.
    * @default 100
    */
-  readonly blockSize?: number
+  readonly blockSize?: number | undefined
 }
 
 const blockSizeDefault = 100

@@ -19,6 +19,9 @@ export { Opening } from './opening.ts'
 export { requestMemoryLimits } from './flow/request-memory-limits.ts'
 export { fairShare } from './share.ts'
 
+// The type of options with their defaults.
+export type { Filled } from './option-checks.ts'
+
 // The priority queue that orders timers.
 export { Heap } from './heap.ts'
 

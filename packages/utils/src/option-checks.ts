@@ -1,5 +1,8 @@
 import { ConfigurationError, splitArgumentName } from './errors.ts'
 
+/** Options after their defaults have been filled in. Unlike `Required`, it also removes an explicit `undefined`. */
+export type Filled<Options> = { [Option in keyof Options]-?: Exclude<Options[Option], undefined> }
+
 /** The options without the fields that are `undefined`, because an explicit `undefined` counts as absent. */
 export function definedOptions<T extends object>(options: T): T {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T

@@ -11,7 +11,7 @@ export interface IterationOptions extends ReadOptions, DecodeErrorOptions {
    * Maximum number of entries that one query returns. It returns fewer if they are large.
    * @default 1000
    */
-  readonly pageSize?: number
+  readonly pageSize?: number | undefined
 }
 
 export const pageSizeDefault = 1000

@@ -13,13 +13,13 @@ export interface AccessOptions {
    * machine.
    * @default none: every program on this machine may connect; with `tls.requestCert`, only peers with a certificate
    */
-  readonly secrets?: Secrets
+  readonly secrets?: Secrets | undefined
   /**
    * Accepts connections from other machines without authentication. Anyone who can reach the port can then read, change and
    * delete everything. It has no effect once there are secrets.
    * @default false
    */
-  readonly insecure?: boolean
+  readonly insecure?: boolean | undefined
 }
 
 /** Decides how each side of a connection authenticates, and which role it then gets. */

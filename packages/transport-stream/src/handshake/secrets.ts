@@ -15,9 +15,9 @@ export type Secret = string | Uint8Array | { readonly file: string } | { readonl
  */
 export interface Secrets {
   /** Secrets of the servers of the cluster. They also let a client administer the cluster. */
-  readonly members?: readonly Secret[]
+  readonly members?: readonly Secret[] | undefined
   /** Secrets of the clients, each list under the name of the clients that use it. Up to 64 names. */
-  readonly clients?: Readonly<Record<string, readonly Secret[]>>
+  readonly clients?: Readonly<Record<string, readonly Secret[]>> | undefined
 }
 
 /** A secret, and the identity that it authenticates. */
