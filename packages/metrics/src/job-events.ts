@@ -1,4 +1,4 @@
-// The channel of `@copycat/resources-jobs`, as far as tracing needs it. Importing it would make everybody who wants metrics
+// The channel of `@copycat/resources-jobs`, as far as we need it. Importing it would make everybody who wants metrics
 // install the job queue with all its dependencies. A test checks that the two sides agree.
 
 /** The diagnostics channel on which job queues publish a {@link JobsEvent}. */
@@ -26,5 +26,5 @@ export interface JobProcessEvent {
     readonly traceContext: string | undefined
   }
   wrap(wrapper: (run: () => unknown) => unknown): void
-  onEnd(callback: (end: { readonly outcome: string; readonly error?: unknown }) => void): void
+  onEnd(callback: (end: { readonly outcome: string; readonly error?: unknown; readonly duration: number }) => void): void
 }

@@ -7,7 +7,7 @@ export interface Instrument {
   /** The UCUM unit: `s` (seconds), `d` (days), `By` (bytes), or the counted thing in braces, such as `{member}`. */
   readonly unit: string
   readonly description: string
-  /** The metric's attribute names, in addition to {@link serverAttributes}. */
+  /** The metric's attribute names, in addition to {@link serverAttributes} if a server reports it. */
   readonly attributes: readonly string[]
 }
 
@@ -237,7 +237,7 @@ export const leaderChanges: Instrument = {
 export const refusals: Instrument = {
   name: 'copycat.request.refusals',
   unit: '{request}',
-  description: 'Client requests that the member answered with an error, by code',
+  description: 'Client requests that the member rejected as a whole, by code',
   attributes: ['error.type'],
 }
 
@@ -267,3 +267,14 @@ export const durations: Readonly<Record<DurationMetrics, Instrument>> = {
     attributes: [],
   },
 }
+
+/** Workers report it, so it names no server. */
+export const attemptDuration: Instrument = {
+  name: 'copycat.job.attempt.duration',
+  unit: 's',
+  description: "Time that this process's workers spend on an attempt of a job, by queue and outcome",
+  attributes: ['copycat.resource.path', 'copycat.job.outcome'],
+}
+
+/** Bucket bounds for {@link attemptDuration} in seconds: from a quick request to an hour's work. */
+export const attemptBucketBounds: number[] = [0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30, 100, 300, 1_000, 3_600]

@@ -10,7 +10,17 @@
 import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import type { DurationMetrics } from '@copycat/utils/internal'
 import { type Histogram, type Meter, type MetricOptions, metrics, type ObservableResult } from '@opentelemetry/api'
-import { bucketBounds, durations, gauges, type Instrument, leaderChanges, refusals } from './metric-definitions.ts'
+import { JobMetrics } from './job-metrics.ts'
+import {
+  attemptBucketBounds,
+  attemptDuration,
+  bucketBounds,
+  durations,
+  gauges,
+  type Instrument,
+  leaderChanges,
+  refusals,
+} from './metric-definitions.ts'
 import { type Attributes, ServerMetrics } from './server-metrics.ts'
 
 export { collectTraces } from './job-spans.ts'
@@ -25,16 +35,16 @@ export interface CollectMetricsOptions {
 }
 
 /**
- * Records the metrics of all replicas of this process, also of those that open later. Call it once, after the SDK has started and
- * before the replicas open.
+ * Records the metrics of all replicas and job workers of this process, also of those that open later. Call it once, after the SDK
+ * has started and before they open.
  * @returns a listener whose `close()` stops the collection.
  */
 export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   checkOptions(options, { meter: true } satisfies OptionRules<CollectMetricsOptions>, 'collectMetrics(options)')
   const { meter = metrics.getMeter('@copycat/metrics') } = options
 
-  const histogram = ({ name, ...instrument }: Instrument): Histogram =>
-    meter.createHistogram(name, { ...described(instrument), advice: { explicitBucketBoundaries: bucketBounds } })
+  const histogram = ({ name, ...instrument }: Instrument, bounds = bucketBounds): Histogram =>
+    meter.createHistogram(name, { ...described(instrument), advice: { explicitBucketBoundaries: bounds } })
   const histograms: Readonly<Record<DurationMetrics, Histogram>> = {
     commit: histogram(durations.commit),
     apply: histogram(durations.apply),
@@ -49,6 +59,9 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
     leaderChange: (server) => changes.add(1, server),
     refusal: (code, server) => refused.add(1, { ...server, 'error.type': code }),
   })
+
+  const attempts = histogram(attemptDuration, attemptBucketBounds)
+  const jobs = new JobMetrics((seconds, attributes) => attempts.record(seconds, attributes))
 
   const ends = gauges.map((gauge) => {
     const observed = new Map<string, Attributes>()
@@ -76,6 +89,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
 
   const close = (): void => {
     servers.close()
+    jobs.close()
     for (const end of ends) end()
   }
   return { close, [Symbol.dispose]: close }

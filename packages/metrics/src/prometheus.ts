@@ -1,6 +1,9 @@
 import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import { Counter, Gauge, Histogram, register as globalRegister, type Registry } from 'prom-client'
+import { JobMetrics } from './job-metrics.ts'
 import {
+  attemptBucketBounds,
+  attemptDuration,
   bucketBounds,
   durations,
   gauges,
@@ -24,8 +27,8 @@ export interface CollectMetricsOptions {
 const unitSuffixes: Readonly<Record<string, string>> = { s: '_seconds', d: '_days', By: '_bytes' }
 
 /**
- * Registers the metrics of all replicas of this process, also of those that open later. Call it once for a register, before the
- * replicas open, so that nothing is missed.
+ * Registers the metrics of all replicas and job workers of this process, also of those that open later. Call it once for a
+ * register, before they open, so that nothing is missed.
  * @returns a listener whose `close()` stops the collection and removes the metrics from the register.
  * @throws {Error} when the register has these metrics already.
  */
@@ -57,6 +60,13 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
     refusal: (code, server) => refused.inc(labelsOf({ ...server, 'error.type': code })),
   })
 
+  const attempts = new Histogram({
+    ...configure(attemptDuration),
+    labelNames: attemptDuration.attributes.map(prometheusName),
+    buckets: attemptBucketBounds,
+  })
+  const jobs = new JobMetrics((seconds, attributes) => attempts.observe(labelsOf(attributes), seconds))
+
   for (const gauge of gauges) {
     new Gauge({
       ...configure(gauge),
@@ -70,6 +80,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
 
   const close = (): void => {
     servers.close()
+    jobs.close()
     for (const name of names) register.removeSingleMetric(name)
   }
   return { close, [Symbol.dispose]: close }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { parser } from '@prometheus-io/lezer-promql'
 import { Registry } from 'prom-client'
@@ -16,9 +16,15 @@ function labelsOfSeries(): Map<string, string[]> {
   listener.close()
 
   return new Map(
-    metrics.map(({ name, type, labelNames }) =>
-      type === 'histogram' ? [`${name}_bucket`, [...labelNames, 'job', 'le']] : [name, [...labelNames, 'job']],
-    ),
+    metrics.flatMap(({ name, type, labelNames }): [string, string[]][] => {
+      const labels = [...labelNames, 'job']
+      if (type !== 'histogram') return [[name, labels]]
+
+      return [
+        [`${name}_bucket`, [...labels, 'le']],
+        [`${name}_count`, labels],
+      ]
+    }),
   )
 }
 
@@ -50,13 +56,46 @@ it('the check of queries finds wrong syntax, metrics and labels', () => {
   expect(mistakesOf('max by (le) (copycat_term{path="/"})', ['peer'])).toEqual(['peer', 'le', 'path'])
 })
 
-it('each example alert is a valid query of metrics that exist, and says what to do', () => {
-  const { groups } = parseYaml(packageFile('alerts.example.yml')) as {
-    groups: { rules: { alert: string; expr: string; annotations: { summary: string; description: string } }[] }[]
+const { groups } = parseYaml(packageFile('alerts.example.yml')) as {
+  groups: { rules: { alert: string; expr: string; annotations: { summary: string; description: string } }[] }[]
+}
+const rules = groups.flatMap((group) => group.rules)
+
+/** Whether a query selects the problems with this code. */
+function selectsProblem(query: string, code: string): boolean {
+  const selectors = query.matchAll(/copycat_problem_count\{error_type(=|=~|!~)"([^"]+)"/g)
+  return [...selectors].some(([, operator, pattern]) => new RegExp(`^(${pattern})$`).test(code) === (operator !== '!~'))
+}
+
+/** Every error code in Copycat's sources. `health()` can report any of them, as the reason why a member has failed. */
+function codesInSources(): string[] {
+  const packages = new URL('../../', import.meta.url)
+  const folders = readdirSync(packages).map((name) => new URL(`${name}/src/`, packages))
+  const files = folders
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => new URL(name, folder)))
+
+  const sources = files.filter(({ pathname }) => pathname.endsWith('.ts')).map((file) => readFileSync(file, 'utf8'))
+  return [...new Set(sources.flatMap((source) => captured(source, /'(COPYCAT_[A-Z_]+)'/g)))]
+}
+
+it('every code that health() can report is matched by an alert, and so is a future one', () => {
+  // These problems always come with a gauge that has an alert: the member is not ready, or its certificate ends within 14 days.
+  const byGauge: Record<string, string> = {
+    COPYCAT_STARTING: 'copycat_member_ready == 0',
+    COPYCAT_NO_LEADER: 'copycat_member_ready == 0',
+    COPYCAT_CERTIFICATE: 'copycat_certificate_validity_days < 14',
   }
+  const isMatched = (code: string): boolean =>
+    rules.some(({ expr }) => selectsProblem(expr, code) || (code in byGauge && expr.startsWith(byGauge[code]!)))
 
-  const rules = groups.flatMap((group) => group.rules)
+  const codes = [...codesInSources(), 'COPYCAT_FUTURE']
 
+  expect(codes).toContain('COPYCAT_JOBS_NO_WORKER')
+  expect(codes.filter((code) => !isMatched(code))).toEqual([])
+})
+
+it('each example alert is a valid query of metrics that exist, and says what to do', () => {
   expect(rules.length).toBeGreaterThan(5)
   for (const { alert, expr, annotations } of rules) {
     expect(mistakesOf(expr, captured(annotations.summary, /\$labels\.(\w+)/g)), alert).toEqual([])
@@ -89,7 +128,8 @@ describe('the dashboard', () => {
       expect(targets, title).not.toEqual([])
       for (const { expr, legendFormat } of targets) {
         expect(mistakesOf(expr.replaceAll('$__rate_interval', '1m'), captured(legendFormat, /{{(\w+)}}/g)), title).toEqual([])
-        expect(expr, title).toContain('copycat_cluster_id=~"$cluster"')
+        // Workers don't report their cluster.
+        if (!expr.includes('copycat_job_attempt')) expect(expr, title).toContain('copycat_cluster_id=~"$cluster"')
       }
     }
 

@@ -4,7 +4,7 @@ import { Registry } from 'prom-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 
-it('metrics show the jobs in each state, and since when the oldest one waits and runs', { tags: 'heavy' }, async () => {
+it('metrics show the jobs in each state, since when the oldest one waits and runs, and a pause', { tags: 'heavy' }, async () => {
   const register = new Registry()
   const listener = collectMetrics({ register })
   onTestFinished(() => listener.close())
@@ -26,7 +26,7 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
   const finished = new Promise<void>((resolve) => (finish = resolve))
   await mails.work(({ data }) => (data === 'bad' ? Promise.reject(new UnrecoverableError('no mailbox')) : finished))
 
-  const others = { delayed: 0, retrying: 0, failed: 1, cancelled: 0, workers: 1 }
+  const others = { delayed: 0, retrying: 0, failed: 1, cancelled: 0, workers: 1, paused: 0 }
   expect(await figures()).toEqual({
     ...others,
     waiting: 2,
@@ -38,4 +38,7 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
 
   finish()
   expect(await figures()).toEqual({ ...others, waiting: 0, active: 0, completed: 3 })
+
+  await mails.pause()
+  expect(await figures()).toMatchObject({ paused: 1 })
 })

@@ -1,20 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { DistributedQueue } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
-import { DataPointType, MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics'
+import { DataPointType, MeterProvider } from '@opentelemetry/sdk-metrics'
 import { expect, it, onTestFinished } from 'vitest'
 import { collectMetrics } from '../src/opentelemetry.ts'
-
-/** Collects when the test says so. */
-class Reader extends MetricReader {
-  protected override onForceFlush(): Promise<void> {
-    return Promise.resolve()
-  }
-
-  protected override onShutdown(): Promise<void> {
-    return Promise.resolve()
-  }
-}
+import { Reader } from './exporters.ts'
 
 it('records the metrics of the README, with the names and units of OpenTelemetry, for two clusters apart', async () => {
   const reader = new Reader()
@@ -53,7 +43,7 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
     expect(new Set(ids).size, name).toBe(2)
   }
 
-  // A single member has no peers, no problems, no certificate and no limited client, and has refused nothing.
+  // A single member has no peers, no problems, no certificate and no limited client, has refused nothing and has run no job.
   const rows = [...readme.matchAll(/^\| `(copycat[\w.]+)`/gm)].map(([, name]) => name!)
   const silent = [
     'copycat.replication.lag',
@@ -61,6 +51,7 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
     'copycat.request.refusals',
     'copycat.certificate.validity',
     'copycat.client.operation.limit',
+    'copycat.job.attempt.duration',
   ]
   expect(metrics.map(({ descriptor }) => descriptor.name).sort()).toEqual(rows.filter((name) => !silent.includes(name)).sort())
 

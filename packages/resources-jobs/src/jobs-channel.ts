@@ -1,8 +1,8 @@
 import type { AddedJob, Job } from './job-types.ts'
 
 /**
- * Name of the diagnostics channel on which job queues publish `JobsEvent`s, for tracing. Subscribers are called at once, in
- * the async context of the caller. While nobody subscribes, no event is made.
+ * Name of the diagnostics channel on which job queues publish `JobsEvent`s, for tracing and metrics. Subscribers are called at
+ * once, in the async context of the caller. While nobody subscribes, no event is made.
  */
 export const jobsChannel = 'copycat:jobs'
 
@@ -27,6 +27,7 @@ export interface JobProcessEvent {
   readonly type: 'process'
   /** The path of the queue. */
   readonly queue: string
+  /** Its `data` has not been decoded yet. */
   readonly job: Job<unknown>
   /** Lets `wrapper` set the async context of the handler. It must call `run` once, at once, and return what that returns. */
   wrap(wrapper: (run: () => unknown) => unknown): void
@@ -38,4 +39,6 @@ export interface JobProcessEvent {
 export interface JobProcessEnd {
   readonly outcome: 'completed' | 'failed' | 'snoozed' | 'stopped' | 'abandoned'
   readonly error?: unknown
+  /** Milliseconds since the handler was called. */
+  readonly duration: number
 }
