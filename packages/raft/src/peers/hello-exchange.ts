@@ -125,6 +125,11 @@ export class HelloExchange {
     return this.hellos.get(id)?.incarnation
   }
 
+  /** The process that sent the member's latest hello. */
+  processOf(id: MemberId): number | undefined {
+    return this.hellos.get(id)?.processId
+  }
+
   /** Whether the member's latest hello came from the same directory as `hello`, but from another process. */
   isOtherProcess({ memberId, incarnation, processId }: Hello): boolean {
     const latest = this.hellos.get(memberId)
