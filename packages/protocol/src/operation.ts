@@ -95,7 +95,8 @@ export interface OperationType<O extends Operation<unknown>> {
    * Whether servers accept the command while its resource is over quota, because memory or disks are short. Subclasses inherit
    * it.
    * - `true`: always. The command must not grow the state then, and must not give its session anything to own: the state machine
-   *   is not notified of the end of a session that has sent only such commands. So changing this needs a new code revision.
+   *   is not notified of the end of a session that has sent only such commands. A revision can't switch this, so never change it
+   *   for a command that is in production. Add a new command instead.
    * - `'reserve'`: until the resource has grown by another 2 % of the quota. For small commands that an instance needs to start,
    *   or to work off a backlog.
    * @default false: the command is refused with `QuotaError`

@@ -32,6 +32,10 @@ class TurnstileStateMachine extends StateMachine {
     this.state.subscribers.end(session)
   }
 
+  override owningSessions(): Iterable<number> {
+    return this.state.subscribers.owningSessions()
+  }
+
   override onDelete(): void {
     this.state.subscribers.delete()
   }

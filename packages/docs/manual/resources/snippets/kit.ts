@@ -30,6 +30,10 @@ class VisitorsStateMachine extends StateMachine {
     this.removeVisits(session.id)
   }
 
+  override owningSessions(): Iterable<number> {
+    return this.visits.sessions()
+  }
+
   private removeVisits(session: number): void {
     for (const visit of this.visits.of(session)) {
       // Stop so that other commands can run. IncrementalLoop calls this method again afterward.

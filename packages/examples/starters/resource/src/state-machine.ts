@@ -40,6 +40,10 @@ export class GateStateMachine extends StateMachine {
     this.state.waiting.delete(session.id)
   }
 
+  override owningSessions(): Iterable<number> {
+    return this.state.waiting.keys()
+  }
+
   override onDelete(): void {
     notifyDeletion(this.#executor, this.state.waiting.keys())
   }
