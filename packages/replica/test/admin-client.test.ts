@@ -58,6 +58,23 @@ describe('AdminClient', () => {
     }, 5_000)
   })
 
+  it('spends no time on a leader that it cannot reach, as through a port forward', async () => {
+    const { network, replicas } = await openCluster(3)
+    const { context } = time()
+    const leader = replicas.find(({ server }) => server.state === 'leader')!.server
+    const follower = replicas.find(({ server }) => server !== leader)!.server
+    network.partition(['laptop'], [leader.address.host])
+
+    const transport = new LocalTransport({ network, context, host: 'laptop', logger: silentLogger })
+    await using admin = new AdminClient({ members: [follower.address], transport, context, timeout: 800 })
+    await admin.reports()
+    const start = context.monotonic()
+
+    await admin.confirmLeader()
+
+    expect(context.monotonic() - start).toBeLessThan(400)
+  })
+
   it('lists and ends sessions', async () => {
     const cluster = await openCluster(3)
     const admin = adminOf(cluster)
