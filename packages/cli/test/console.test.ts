@@ -19,12 +19,11 @@ describe('copycat console', () => {
     await expect.poll(() => terminal.output, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}\n$/)
     const { origin, hash } = new URL(terminal.output)
 
-    expect((await fetch(`${origin}/events`)).status).toBe(401)
+    expect((await fetch(`${origin}/state`)).status).toBe(401)
 
     const login = await fetch(`${origin}/login`, { method: 'POST', body: hash.slice(1), redirect: 'manual' })
-    const events = await fetch(`${origin}/events`, { headers: { cookie: login.headers.get('set-cookie')! } })
-    const first = await events.body!.pipeThrough(new TextDecoderStream()).getReader().read()
-    expect(first.value).toContain('"manageJobs":true')
+    const state = await fetch(`${origin}/state`, { headers: { cookie: login.headers.get('set-cookie')! } })
+    expect(await state.json()).toMatchObject({ manageJobs: true })
 
     stop.abort()
     expect(await running).toBe(ExitCode.done)

@@ -1,7 +1,7 @@
 /** @import { JobRow } from './types.ts' */
 import { element, h, render } from './elements.js'
 import { counted } from './format.js'
-import { request } from './requests.js'
+import { request, requestTimeout } from './requests.js'
 
 /** What a person can do with a job in each state. */
 const actions = {
@@ -48,20 +48,55 @@ export function retryAllButton(path, failed) {
   return h('button.primary', { 'data-action': 'retryAll', 'data-path': path, 'data-count': failed }, 'Retry all')
 }
 
+/**
+ * @param {string} path
+ * @param {boolean} isPaused
+ */
+export function pauseButton(path, isPaused) {
+  const action = isPaused ? 'resume' : 'pause'
+  // With the key, a click that began on one of the two buttons can't end on the other.
+  return h('button', { 'data-key': action, 'data-action': action, 'data-path': path }, isPaused ? 'Resume' : 'Pause')
+}
+
 /** Does what one of these buttons says, and shows the outcome. @param {DOMStringMap} data of the button. */
-export async function act({ action = '', path = '', id = '', count }) {
-  const isAll = action === 'retryAll'
-  const question = isAll ? `Retry ${counted(Number(count), 'failed job')} of ${path}?` : words[action].question?.replace('#', id)
+export async function act(data) {
+  const { action = '', path = '', id = '' } = data
+  const { subject, question, timeout, outcome } = planOf(data)
   if (question !== undefined && !confirm(question)) return
-  if (isAll) notify('Retrying …', Infinity)
+
+  notify(`${subject} …`, Infinity)
   try {
-    const options = { method: 'POST', headers: { 'x-copycat-console': 'change' } }
-    const result = await request('jobs', isAll ? { path, action } : { path, action, id }, options)
-    if (isAll) notify(`Retried ${counted(result, 'job')}.`)
-    else if (result) notify(`Job ${id} ${words[action].done}.`)
-    else notify(`Job ${id} was not changed. Its state has changed since, or another job now has its key.`)
+    const signal = timeout === undefined ? null : AbortSignal.timeout(timeout)
+    const options = { method: 'POST', headers: { 'x-copycat-console': 'change' }, signal }
+    notify(outcome(await request('jobs', { path, action, id }, options)))
   } catch (error) {
-    notify(`${isAll ? 'Retry all' : `Job ${id}`}: ${/** @type {Error} */ (error).message}`)
+    const { message, status } = /** @type {Error & { status?: number }} */ (error)
+    notify(`${subject}: ${message}${status === undefined ? ' The change may or may not have been made.' : ''}`)
+  }
+}
+
+/**
+ * @param {DOMStringMap} data of a button.
+ * @returns {{ subject: string, question?: string | undefined, timeout?: number, outcome: (result: number) => string }}
+ */
+function planOf({ action = '', path, id = '', count }) {
+  // Retrying all jobs has no timeout, because it takes as long as there are jobs.
+  if (action === 'retryAll') {
+    const question = `Retry ${counted(Number(count), 'failed job')} of ${path}?`
+    return { subject: 'Retry all', question, outcome: (retried) => `Retried ${counted(retried, 'job')}.` }
+  }
+
+  const timeout = requestTimeout
+  if (action === 'pause') return { subject: 'Pause', timeout, outcome: () => 'The queue was paused. Active jobs keep running.' }
+  if (action === 'resume') return { subject: 'Resume', timeout, outcome: () => 'The queue was resumed.' }
+
+  const { label, done, question } = words[action]
+  const unchanged = 'was not changed. Its state has changed since, or another job now has its key'
+  return {
+    subject: `${label} job ${id}`,
+    question: question?.replace('#', id),
+    timeout,
+    outcome: (isChanged) => `Job ${id} ${isChanged ? done : unchanged}.`,
   }
 }
 

@@ -1,4 +1,4 @@
-/** @import { Column, Content, JobDetails, LoadedState, Query, Tone } from './types.ts' */
+/** @import { Column, Content, JobDetails, Query, State, Tone } from './types.ts' */
 import { badge, element, h, render, table } from './elements.js'
 import { count, dateAndClock, linkTo, relative } from './format.js'
 import { jobButtons } from './job-actions.js'
@@ -11,7 +11,7 @@ const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed
 const requests = new Latest()
 
 /**
- * @param {LoadedState} state
+ * @param {State} state
  * @param {Query} parameters
  * @param {boolean} isNew whether the person has just come here, or has changed the job.
  */
@@ -33,7 +33,7 @@ export function showJob(state, { path = '', id = '' }, isNew) {
 /**
  * @param {string} path
  * @param {JobDetails} job
- * @param {LoadedState} state
+ * @param {State} state
  */
 function pageOf(path, job, state) {
   const { id, name, errors, data, result, progress, steps, decodeFailure } = job
@@ -86,11 +86,11 @@ function errorOf({ title, stack }, depth) {
 
 /**
  * @param {JobDetails} job
- * @param {LoadedState} state
+ * @param {State} state
  */
 function detailsOf(job, state) {
   /** @param {number | undefined} at */
-  const time = (at) => (at === undefined ? undefined : `${dateAndClock(at)} (${relative(at, state.cluster.at)})`)
+  const time = (at) => (at === undefined ? undefined : `${dateAndClock(at)} (${relative(at, state.now)})`)
   const details = {
     Added: time(job.addedAt),
     [job.state.charAt(0).toUpperCase() + job.state.slice(1)]: time(job.since),

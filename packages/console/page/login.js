@@ -8,6 +8,9 @@ function logInFromAddress() {
   form.submit()
 }
 
+// This script has loaded, so the form's relative address leads to the console too.
+document.querySelector('button')?.removeAttribute('disabled')
+
 logInFromAddress()
 // Pasting the address into a tab that already shows this page does not load it again.
 addEventListener('hashchange', logInFromAddress)

@@ -1,7 +1,7 @@
-/** @import { Column, Counts, JobList, JobRow, LoadedState, Query, Schedule, State } from './types.ts' */
+/** @import { Column, Counts, JobList, JobRow, Query, Schedule, State } from './types.ts' */
 import { badge, detail, element, h, input, parentOf, render, table } from './elements.js'
 import { clientOf, count, counted, countTones, dateAndClock, duration, linkTo, relative } from './format.js'
-import { jobButtons, retryAllButton } from './job-actions.js'
+import { jobButtons, pauseButton, retryAllButton } from './job-actions.js'
 import { Latest } from './requests.js'
 
 /** @type {(JobRow['state'] | 'schedules')[]} */
@@ -29,7 +29,7 @@ let list
 let counts = {}
 
 /**
- * @param {LoadedState} state
+ * @param {State} state
  * @param {Query} parameters
  * @param {boolean} isNew whether the person has just come here, or has changed a job.
  */
@@ -72,7 +72,7 @@ export function leaveQueue() {
  */
 export function workerOf({ session }, { sessions }) {
   if (session === undefined) return 'a worker that has lost its session'
-  const origin = sessions.find(({ id }) => id === session)
+  const origin = sessions.latest?.find(({ id }) => id === session)
   return `${origin === undefined ? '' : `${clientOf(origin)}, `}session ${session}`
 }
 
@@ -89,7 +89,10 @@ function showHead(latest) {
   render(element('queue-tabs'), links)
   const { workers, oldestWaitingAge = 0, isPaused, failed = 0 } = counts
   const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
-  const facts = workers !== undefined && [counted(workers, 'worker'), waiting, ' ', isPaused && badge('paused', 'warning')]
+  const facts = workers !== undefined && [
+    h('span.quiet', {}, isPaused && [badge('paused', 'warning'), ' '], counted(workers, 'worker'), waiting),
+    pauseButton(path, isPaused === true),
+  ]
   render(element('queue-facts'), facts)
   // Beside the results of a search, "all" would seem to mean only these.
   render(element('queue-actions'), tab === 'failed' && failed > 0 && searchText() === '' && retryAllButton(path, failed))
@@ -164,10 +167,10 @@ function jobColumns({ path, tab, state }) {
 
 /**
  * @param {number} at
- * @param {LoadedState} state
+ * @param {State} state
  */
-function timeOf(at, { cluster }) {
-  return h('span', { title: dateAndClock(at) }, relative(at, cluster.at))
+function timeOf(at, { now }) {
+  return h('span', { title: dateAndClock(at) }, relative(at, now))
 }
 
 function loadSchedules() {
@@ -184,7 +187,7 @@ function loadSchedules() {
   const columns = [
     { head: 'Schedule', style: 'wrap', cell: ({ name, data }) => [name, detail(h('code', {}, data))] },
     { head: 'Runs', style: 'wrap', cell: ({ schedule }) => rule(schedule) },
-    { head: 'Next', style: 'wrap', cell: ({ next }) => [relative(next, state.cluster.at), detail(dateAndClock(next))] },
+    { head: 'Next', style: 'wrap', cell: ({ next }) => [relative(next, state.now), detail(dateAndClock(next))] },
     { head: 'Last', style: 'wide', cell: (schedule) => (schedule.last === undefined ? '–' : last(schedule.last)) },
     {
       head: 'Skipped',

@@ -1,20 +1,28 @@
 /** @import { Get, Query } from './types.ts' */
 import { h, render } from './elements.js'
 
+/** Milliseconds in which the console must answer. It gives up on the cluster sooner. */
+export const requestTimeout = 15_000
+
 /**
  * Sends a request to the console.
  * @param {string} name
  * @param {Query} parameters
  * @param {RequestInit} options
  * @returns its JSON.
- * @throws (rejects) an error whose message is for display.
+ * @throws (rejects) an error whose message is for display. It has a `status` if the console has answered.
  */
 export async function request(name, parameters, options) {
-  const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, options).catch((cause) => {
+  /** @param {unknown} cause */
+  const throwSilence = (cause) => {
     throw new Error('The console is not responding.', { cause })
-  })
-  if (!response.ok) throw new Error(await response.text())
-  return response.json()
+  }
+
+  const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, options).catch(throwSilence)
+  const text = await response.text().catch(throwSilence)
+  if (!response.ok) throw Object.assign(new Error(text), { status: response.status })
+
+  return JSON.parse(text)
 }
 
 /** Loads one part of the page. A new load aborts the one before, so that a late answer never replaces a newer one. */
@@ -40,7 +48,7 @@ export class Latest {
     const { signal } = (this.#controller = new AbortController())
     try {
       await load(async (name, parameters) => {
-        const answer = await request(name, parameters, { signal })
+        const answer = await request(name, parameters, { signal: AbortSignal.any([signal, AbortSignal.timeout(requestTimeout)]) })
         signal.throwIfAborted()
         return answer
       })

@@ -5,7 +5,7 @@ import type { ClusterView } from './cluster-view.ts'
 export interface LoadPoint {
   /** Milliseconds since 1970. */
   readonly at: number
-  /** Log entries committed per second. Absent at the first poll, and at the first one after polling was paused. */
+  /** Log entries committed per second. Absent unless a member has answered both this poll and one just before it. */
   readonly rate?: number
   /** Milliseconds that a majority took to confirm the leader's leadership. Absent if no confirmation came. */
   readonly latency?: number
@@ -20,7 +20,7 @@ export interface LeaderChange {
   readonly leader?: MemberId
 }
 
-/** The history that a browser page receives when it connects. */
+/** The history that a browser page shows. */
 export interface HistoryView {
   readonly points: readonly LoadPoint[]
   /** The newest one first. */
@@ -54,14 +54,12 @@ export class ClusterHistory {
     const { last } = this
     this.last = view
 
-    const [change] = this.changes
-    if (change === undefined || change.leader !== view.leader || (view.leader !== undefined && change.term !== view.term)) {
-      const { at, term, leader } = view
-      this.changes = [{ at, term, ...(leader === undefined ? {} : { leader }) }, ...this.changes].slice(0, maxChanges)
-    }
+    // That no member answers the console doesn't mean that the cluster has no leader.
+    if (view.isAnswering) this.recordLeader(view)
 
     const passed = last === undefined ? Infinity : view.at - last.at
-    const isKnown = last !== undefined && passed > 0 && passed < pauseMillis
+    const isContinued = last !== undefined && passed > 0 && passed < pauseMillis
+    const isKnown = isContinued && last.isAnswering && view.isAnswering
     const point: LoadPoint = {
       at: view.at,
       ...(isKnown ? { rate: (Math.max(0, view.commitIndex - last.commitIndex) * 1_000) / passed } : {}),
@@ -69,9 +67,17 @@ export class ClusterHistory {
     }
 
     // The graphs begin again after a pause, rather than show a long gap.
-    if (!isKnown) this.points.length = 0
+    if (!isContinued) this.points.length = 0
     this.points.push(point)
     if (this.points.length > maxPoints) this.points.shift()
     return point
+  }
+
+  private recordLeader({ at, term, leader }: ClusterView): void {
+    const [change] = this.changes
+    const isSame = change !== undefined && change.leader === leader && (leader === undefined || change.term === term)
+    if (isSame) return
+
+    this.changes = [{ at, term, ...(leader === undefined ? {} : { leader }) }, ...this.changes].slice(0, maxChanges)
   }
 }

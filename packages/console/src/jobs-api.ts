@@ -72,15 +72,26 @@ export class JobsApi {
     return { schedules: all.slice(0, maxSchedules).map(scheduleRow), total: all.length }
   }
 
-  /** Resolves with whether the job was changed; for `retryAll`, which needs no id, with the number of jobs. */
+  /**
+   * Resolves with whether the job was changed. The actions on a whole queue need no id: `retryAll` resolves with the number of
+   * jobs, and `pause` and `resume` with true.
+   */
   async change(path: string, action: string, id: number): Promise<boolean | number> {
     if (action === 'retryAll') {
       const queue = await this.queue(path)
       return queue.retryAll()
     }
 
+    if (action === 'pause' || action === 'resume') {
+      const queue = await this.queue(path)
+      await queue[action]()
+      return true
+    }
+
     const method = actions.find((each) => each === action)
-    if (method === undefined) throw new ConfigurationError('action', action, `must be one of ${actions.join(', ')}, retryAll`)
+    if (method === undefined)
+      throw new ConfigurationError('action', action, `must be one of ${actions.join(', ')}, retryAll, pause, resume`)
+
     const queue = await this.queue(path)
     return queue[method](id)
   }

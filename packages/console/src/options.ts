@@ -8,9 +8,9 @@ export interface ConsoleOptions extends Pick<AdminClientOptions, 'members' | 'tr
   /** The login token. Everybody who knows it can see the console. At least 16 characters. */
   readonly token: string
   /**
-   * Lets everybody who knows the token see the data and the errors of jobs, and retry, requeue, cancel and remove them. The
-   * transport's credentials need read and write permission for the job queues.
-   * @default false: the console shows no values, and changes nothing
+   * Lets everybody who knows the token see the data and the errors of jobs, retry, requeue, cancel and remove them, and pause and
+   * resume queues. The transport's credentials need read and write permission for the job queues.
+   * @default false: the console shows no job data, and changes nothing
    */
   readonly manageJobs?: boolean
 }

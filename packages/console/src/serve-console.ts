@@ -2,7 +2,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { formatAddress } from '@copycat/protocol'
 import { withoutAsyncContext } from '@copycat/utils'
-import { consoleHandler } from './console-handler.ts'
+import { createConsole } from './console-handler.ts'
 import type { ServeConsoleOptions } from './options.ts'
 
 /** A console that listens. */
@@ -23,7 +23,8 @@ export interface ServedConsole extends AsyncDisposable {
  * ```
  */
 export async function serveConsole({ host = '127.0.0.1', port = 0, ...options }: ServeConsoleOptions): Promise<ServedConsole> {
-  const server = createServer(consoleHandler(options))
+  const { handler, disconnect } = createConsole(options)
+  const server = createServer(handler)
   await withoutAsyncContext(
     () => new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, host, resolve)),
   )
@@ -31,6 +32,7 @@ export async function serveConsole({ host = '127.0.0.1', port = 0, ...options }:
   const close = async (): Promise<void> => {
     const closed = new Promise<void>((resolve) => void server.close(() => resolve()))
     server.closeAllConnections()
+    disconnect()
     await closed
   }
 

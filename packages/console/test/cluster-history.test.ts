@@ -3,7 +3,8 @@ import { ClusterHistory, maxPoints } from '../src/cluster-history.ts'
 import type { ClusterView } from '../src/cluster-view.ts'
 
 function view(at: number, changes: Partial<ClusterView>): ClusterView {
-  return { at, term: 1, canWrite: true, commitIndex: 0, sessions: 0, members: [], problems: [], slow: [], ...changes }
+  const lists = { members: [], problems: [], slow: [] }
+  return { at, term: 1, isAnswering: true, canWrite: true, commitIndex: 0, sessions: 0, ...lists, ...changes }
 }
 
 it('a rate needs two samples that are close together', () => {
@@ -31,6 +32,19 @@ it('a change of the leader is noted when it is seen, and so is its absence', () 
     { at: 3, term: 2 },
     { at: 1, term: 1, leader: 1 },
   ])
+})
+
+it('claims neither a rate nor the loss of the leader while no member answers', () => {
+  const history = new ClusterHistory()
+
+  history.add(view(1_000, { leader: 1, commitIndex: 100 }), undefined)
+  history.add(view(2_000, { isAnswering: false, commitIndex: 100 }), undefined)
+  history.add(view(3_000, { leader: 1, commitIndex: 900 }), undefined)
+
+  expect(history.view).toEqual({
+    points: [{ at: 1_000 }, { at: 2_000 }, { at: 3_000 }],
+    changes: [{ at: 1_000, term: 1, leader: 1 }],
+  })
 })
 
 it('only the last minutes are kept', () => {

@@ -37,6 +37,13 @@ function answer(
 
 const silence = (memberId: number): MemberReportResult => ({ address: members[memberId - 1]!, error: new Error('refused') })
 
+const missing = (memberId: number): HealthProblem => ({
+  code: 'COPYCAT_MEMBER_MISSING',
+  message: `member ${memberId} cannot be reached: refused`,
+  since: 900,
+  memberId,
+})
+
 const codes = ({ problems }: ClusterView): string[] => problems.map(({ code }) => code)
 
 describe('the view of a cluster', () => {
@@ -62,8 +69,9 @@ describe('the view of a cluster', () => {
   })
 
   it('reports at once that a member is silent, and leaves that to the members as soon as they know why', () => {
-    const first = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 1_000)
-    expect(first.members[1]).toEqual({ id: 2, address: 'host-2:5001', type: 'voter' })
+    const before = clusterView([answer(1, { state: 'leader' }), answer(2), answer(3)], 0)
+    const first = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 1_000, before)
+    expect(first.members[1]).toEqual({ id: 2, address: 'host-2:5001', type: 'voter', hasStopped: true })
     expect(first.problems).toEqual([
       { members: [], code: 'COPYCAT_NO_RESPONSE', message: 'member 2 is not responding', since: 1_000 },
     ])
@@ -71,9 +79,39 @@ describe('the view of a cluster', () => {
     const second = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 2_000, first)
     expect(second.problems).toEqual(first.problems)
 
-    const missing = { code: 'COPYCAT_MEMBER_MISSING', message: 'member 2 cannot be reached: refused', since: 900 }
-    const third = clusterView([answer(1, { state: 'leader' }, [missing]), silence(2), answer(3)], 3_000, second)
+    const third = clusterView([answer(1, { state: 'leader' }, [missing(2)]), silence(2), answer(3)], 3_000, second)
     expect(codes(third)).toEqual(['COPYCAT_MEMBER_MISSING'])
+  })
+
+  it('believes a follower if the others are out of reach, as through a port forward', () => {
+    const view = clusterView([answer(1, { leader: 2 }), silence(2), silence(3)], now)
+
+    expect(view).toMatchObject({ leader: 2, canWrite: true, members: [{ id: 1 }, { isReached: true }, { isReached: true }] })
+    expect(view.problems).toMatchObject([{ message: expect.stringContaining('cannot reach members 2, 3, but the cluster can') }])
+  })
+
+  it('reports no outage if it loses its own connection to the leader', () => {
+    const before = clusterView([answer(1, { leader: 2 }), answer(2, { state: 'leader' }), answer(3, { leader: 2 })], now)
+
+    const view = clusterView([answer(1, { leader: 2 }), silence(2), answer(3, { leader: 2 })], now, before)
+
+    expect(view).toMatchObject({ leader: 2, canWrite: true, problems: [{ message: 'member 2 is not responding' }] })
+  })
+
+  it('names no leader if the followers have lost their connection to it', () => {
+    const view = clusterView([answer(1, { leader: 2 }, [missing(2)]), silence(2), answer(3, { leader: 2 }, [missing(2)])], now)
+
+    expect(view).not.toHaveProperty('leader')
+    expect(view.members[1]).not.toHaveProperty('isReached')
+    expect(view.canWrite).toBe(false)
+  })
+
+  it("shows the leader's memory, or else that of another member", () => {
+    const memory = (usedBytes: number) => ({ usedBytes, quotaBytes: 9, smallestMember: 1, isOverQuota: false, resources: [] })
+    const follower = answer(1, { memory: memory(1) })
+
+    expect(clusterView([follower, answer(2, { state: 'leader', memory: memory(2) })], now).memory).toEqual(memory(2))
+    expect(clusterView([answer(3), follower], now).memory).toEqual(memory(1))
   })
 
   it('joins what several members report in the same words, those of the leader first', () => {
@@ -96,7 +134,7 @@ describe('the view of a cluster', () => {
 
     const view = clusterView([silence(1), silence(2), silence(3)], 2_000, before)
 
-    expect(view).toMatchObject({ term: 4, canWrite: false, commitIndex: 100 })
+    expect(view).toMatchObject({ term: 4, isAnswering: false, canWrite: false, commitIndex: 100 })
     expect(view.members.map(({ id, state }) => [id, state])).toEqual([1, 2, 3].map((id) => [id, undefined]))
     expect(view.problems).toMatchObject([{ code: 'COPYCAT_NO_RESPONSE', since: 2_000 }])
   })

@@ -14,14 +14,17 @@ export class Cluster implements AsyncDisposable {
   /** With these options a console finds the cluster. */
   readonly access: Pick<AdminClientOptions, 'members' | 'transport'>
   private readonly transports: readonly LocalTransport[]
+  private readonly network: LocalNetwork
 
   private constructor(
     replicas: readonly CopycatReplica[],
     transports: readonly LocalTransport[],
+    network: LocalNetwork,
     access: Pick<AdminClientOptions, 'members' | 'transport'>,
   ) {
     this.replicas = replicas
     this.transports = transports
+    this.network = network
     this.access = access
   }
 
@@ -45,11 +48,22 @@ export class Cluster implements AsyncDisposable {
       ),
     )
 
-    return new Cluster(replicas, transports, { members: [members[0]!], transport: transports[3]! })
+    return new Cluster(replicas, transports, network, { members: [members[0]!], transport: transports[3]! })
   }
 
   get leader(): CopycatReplica {
     return this.replicas.find(({ server }) => server.state === 'leader')!
+  }
+
+  /** Access to one replica only, as through a port forward. Dialing the others takes until the timeout. */
+  accessThrough({ server }: CopycatReplica): Pick<AdminClientOptions, 'members' | 'transport'> {
+    const others = this.replicas.filter((replica) => replica.server !== server).map((replica) => replica.server.address.host)
+    this.network.partition(['laptop'], others)
+
+    return {
+      members: [server.address],
+      transport: new LocalTransport({ network: this.network, host: 'laptop', logger: silentLogger }),
+    }
   }
 
   /** Cuts all connections of a replica at once, as the end of its process does. */

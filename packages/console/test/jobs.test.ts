@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { Serializer } from '@copycat/serializer'
@@ -5,6 +6,7 @@ import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
+import { idleTimeout } from '../src/idle-timer.ts'
 import { serveConsole } from '../src/index.ts'
 
 const token = 'a token that nobody guesses'
@@ -47,7 +49,6 @@ async function open({ manageJobs = true, mayWrite = true } = {}) {
 
   const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
   const cookie = login.headers.get('set-cookie')!.split(';')[0]!
-  const looking = await fetch(`${served.url}events`, { headers: { cookie } })
   const own = { cookie, 'x-copycat-console': 'change' }
 
   return {
@@ -55,7 +56,7 @@ async function open({ manageJobs = true, mayWrite = true } = {}) {
     mails,
     ids,
     cookie,
-    leave: () => looking.body!.cancel(),
+    close: () => served.close(),
     list: (query = 'path=/mails&state=failed') => fetch(`${served.url}jobs?${query}`, { headers: { cookie } }),
     get: async (address: string): Promise<unknown> => {
       const response = await fetch(`${served.url}${address}`, { headers: { cookie } })
@@ -94,16 +95,34 @@ it('retries, cancels and removes jobs, and says whether a job changed', { tags: 
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
 })
 
-it('has a session only while a page is open', async () => {
-  const { replica, list, leave } = await open()
+it('has a session only while a page sends requests', { tags: 'heavy' }, async () => {
+  const { replica, list, close } = await open()
   const names = async (): Promise<string[]> => (await replica.server.cluster.sessions()).map(({ name }) => name)
 
   await list()
   expect(await names()).toContain('copycat console')
+  await expect.poll(names, { timeout: 3 * idleTimeout, interval: 500 }).not.toContain('copycat console')
 
-  await leave()
-  await expect.poll(names).not.toContain('copycat console')
-  await expectStatus(list(), 503)
+  // A click works even if the page has been silent, as it is while it asks for confirmation.
+  await expectStatus(list(), 200)
+
+  await close()
+  await expect.poll(names, { timeout: idleTimeout / 2 }).not.toContain('copycat console')
+})
+
+it('pauses and resumes a queue, which the audit log records', async () => {
+  const { mails, change } = await open()
+  const audited: unknown[] = []
+  const record = (event: unknown): void => void audited.push(event)
+  subscribe('copycat.audit', record)
+  onTestFinished(() => void unsubscribe('copycat.audit', record))
+
+  await expectStatus(change('pause', ''), 200)
+  expect(await mails.counts()).toMatchObject({ isPaused: true })
+  expect(audited).toMatchObject([{ action: 'configure', path: '/mails', origin: { account: 'console' } }])
+
+  await expectStatus(change('resume', ''), 200)
+  expect(await mails.counts()).toMatchObject({ isPaused: false })
 })
 
 it(
@@ -171,6 +190,7 @@ it('changes nothing for unauthenticated users, for forms of other pages, and for
 
   await expectStatus(change('remove', ids.short, { 'x-copycat-console': 'change' }), 401)
   await expectStatus(change('remove', ids.short, { cookie }), 403)
+  await expectStatus(change('pause', '', { cookie }), 403)
   await expectStatus(change('delete', ids.short), 400)
   await expectStatus(change('remove', 'first'), 400)
   await expectStatus(list('path=/letters&state=failed'), 400)
@@ -184,6 +204,7 @@ it('neither shows nor changes jobs without the option', async () => {
 
   await expectStatus(list(), 403)
   await expectStatus(change('remove', ids.short), 405)
+  await expectStatus(change('pause', ''), 405)
 })
 
 it('only shows jobs if its client may not write', async () => {
@@ -191,5 +212,6 @@ it('only shows jobs if its client may not write', async () => {
 
   await expectStatus(list(), 200)
   await expectStatus(change('remove', ids.short), 403)
-  expect(await mails.counts()).toMatchObject({ failed: 2 })
+  await expectStatus(change('pause', ''), 403)
+  expect(await mails.counts()).toMatchObject({ failed: 2, isPaused: false })
 })

@@ -1,70 +1,10 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import path from 'node:path'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
-import { chromium, type Page } from 'playwright-core'
+import { chromium } from 'playwright-core'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { serveConsole } from '../src/index.ts'
-import { Cluster } from './cluster.ts'
-
-const token = 'a token that nobody guesses'
-
-const executablePath = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'].find(existsSync)
-const skipped =
-  executablePath === undefined ? ' (SKIPPED: there is no chromium on this machine; install the package chromium)' : ''
-
-const sizes = { wide: { width: 1280, height: 800 }, narrow: { width: 390, height: 800 } }
-
-async function saveScreenshots(page: Page, prefix: string): Promise<void> {
-  for (const colorScheme of ['dark', 'light'] as const) {
-    await page.emulateMedia({ colorScheme })
-    await page.screenshot({ path: `${prefix}-${colorScheme}.png` })
-  }
-}
-
-/** Checks that nothing is cut off, in both sizes. If SCREENSHOTS names a folder, saves pictures there, light and dark. */
-async function checkLayout(page: Page, name: string): Promise<void> {
-  const folder = process.env['SCREENSHOTS']
-
-  const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
-
-  for (const size of ['narrow', 'wide'] as const) {
-    await page.setViewportSize(sizes[size])
-    if (folder !== undefined) await saveScreenshots(page, path.join(folder, `${name}-${size}`))
-
-    expect.soft(await page.evaluate(tooWide), `${name}, ${size}`).toBe(0)
-  }
-}
-
-function openCluster(): Promise<Cluster> {
-  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-console-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  return Cluster.open(directory)
-}
-
-/** @returns the page with its login form, and the errors in the browser's console. */
-async function openPage(url: string): Promise<{ page: Page; errors: string[] }> {
-  const errors: string[] = []
-  const browser = await chromium.launch({ executablePath: executablePath! })
-  onTestFinished(() => browser.close())
-
-  const page = await browser.newPage({ viewport: sizes.wide })
-  page.setDefaultTimeout(20_000)
-  page.on('dialog', (dialog) => void dialog.accept())
-  page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
-  page.on('pageerror', ({ message }) => errors.push(message))
-
-  await page.goto(url)
-  return { page, errors }
-}
-
-/** Uses the keyboard alone, so the form must have the focus. */
-async function logIn(page: Page, typedToken: string): Promise<void> {
-  await page.keyboard.type(typedToken)
-  await page.keyboard.press('Enter')
-}
+import { checkLayout, executablePath, logIn, openCluster, openPage, skipped, token } from './browser.ts'
 
 // A cluster and a browser are expensive to start, so each test is a whole visit, in phases.
 describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 240_000 }, () => {
@@ -107,10 +47,10 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     await page.getByRole('row', { name: new RegExp(`^${follower.session.id} `) }).waitFor()
     await checkLayout(page, 'sessions')
 
-    // The loss of the leader shows within two seconds, and then its successor.
+    // The loss of the leader shows within three seconds, and then its successor.
     await page.getByRole('link', { name: 'Overview' }).click()
     await cluster.kill(leader)
-    await page.getByRole('row', { name: `${memberId} no answer` }).waitFor({ timeout: 2_000 })
+    await page.getByRole('row', { name: `${memberId} no answer` }).waitFor({ timeout: 3_000 })
     await page.getByText(new RegExp(`2 of 3 members online · member [^${memberId}] is the leader`)).waitFor()
     await checkLayout(page, 'member-gone')
 

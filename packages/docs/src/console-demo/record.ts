@@ -1,8 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { createInterface } from 'node:readline'
-import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   allResources,
@@ -91,7 +89,7 @@ const served = await serveConsole({ members, transport: new LocalTransport({ net
 const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
 const headers = { cookie: login.headers.get('set-cookie')!.split(';')[0]! }
 
-/** Each is `[milliseconds, name, data]`. The name is that of an event, or the address of a request. */
+/** Each is `[milliseconds, name, data]`. The name is the address of a request. */
 const lines: string[] = []
 const answers = new Map<string, string>()
 const begin = performance.now()
@@ -122,8 +120,7 @@ async function recordAnswer(address: string): Promise<void> {
   }
 }
 
-async function recordEvents(): Promise<void> {
-  const { body } = await fetch(`${served.url}events`, { headers })
+async function recordStates(): Promise<void> {
   const states = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled']
   const addresses = [
     'resources',
@@ -132,17 +129,18 @@ async function recordEvents(): Promise<void> {
     ...states.map((state) => `jobs?path=/mails&state=${state}`),
   ]
 
-  let name = ''
-  for await (const line of createInterface({ input: Readable.fromWeb(body!) })) {
-    if (line.startsWith('event: ')) name = line.slice('event: '.length)
-    if (!line.startsWith('data: ')) continue
+  for (let known = 0; ; await delay(100)) {
+    const response = await fetch(`${served.url}state?known=${known}`, { headers })
+    const state = (await response.json()) as { cluster: { value: { at: number } } } | null
+    if (state === null) continue
 
-    record(name, line.slice('data: '.length))
-    if (name === 'cluster') for (const address of addresses) void recordAnswer(address)
+    known = state.cluster.value.at
+    record('state', JSON.stringify(state))
+    for (const address of addresses) void recordAnswer(address)
   }
 }
 
-void recordEvents()
+void recordStates()
 await delay(15_000)
 
 const leader = instances.find(({ replica }) => replica.server.state === 'leader')!

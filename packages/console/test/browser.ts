@@ -1,0 +1,69 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { chromium, type Page } from 'playwright-core'
+import { expect, onTestFinished } from 'vitest'
+import { Cluster } from './cluster.ts'
+
+export const token = 'a token that nobody guesses'
+
+export const executablePath: string | undefined = [
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+].find(existsSync)
+export const skipped: string =
+  executablePath === undefined ? ' (SKIPPED: there is no chromium on this machine; install the package chromium)' : ''
+
+const sizes = { wide: { width: 1280, height: 800 }, narrow: { width: 375, height: 800 } }
+
+async function saveScreenshots(page: Page, prefix: string): Promise<void> {
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme })
+    await page.screenshot({ path: `${prefix}-${colorScheme}.png`, fullPage: true })
+  }
+}
+
+/** Checks that nothing is cut off, in both sizes. If SCREENSHOTS names a folder, saves pictures there, light and dark. */
+export async function checkLayout(page: Page, name: string): Promise<void> {
+  const folder = process.env['SCREENSHOTS']
+
+  const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
+
+  for (const size of ['narrow', 'wide'] as const) {
+    await page.setViewportSize(sizes[size])
+    if (folder !== undefined) await saveScreenshots(page, path.join(folder, `${name}-${size}`))
+
+    expect.soft(await page.evaluate(tooWide), `${name}, ${size}`).toBe(0)
+  }
+}
+
+export function openCluster(): Promise<Cluster> {
+  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-console-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  return Cluster.open(directory)
+}
+
+/** @returns the page with its login form, and the errors in the browser's console. */
+export async function openPage(url: string): Promise<{ page: Page; errors: string[] }> {
+  const errors: string[] = []
+  const browser = await chromium.launch({ executablePath: executablePath! })
+  onTestFinished(() => browser.close())
+
+  const context = await browser.newContext({ viewport: sizes.wide })
+  context.setDefaultTimeout(30_000)
+
+  const page = await context.newPage()
+  page.on('dialog', (dialog) => void dialog.accept())
+  page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
+  page.on('pageerror', ({ message }) => errors.push(message))
+
+  await page.goto(url)
+  return { page, errors }
+}
+
+/** Uses the keyboard alone, so the form must have the focus. */
+export async function logIn(page: Page, typedToken: string): Promise<void> {
+  await page.keyboard.type(typedToken)
+  await page.keyboard.press('Enter')
+}
