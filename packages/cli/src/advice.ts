@@ -21,7 +21,9 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
     '`copycat jobs active` shows whether any jobs are stuck. If none are, add workers or raise the concurrency.',
   COPYCAT_JOBS_INTERRUPTED: '`copycat jobs show` shows its data and steps, and `copycat jobs cancel` stops it for good.',
   COPYCAT_JOBS_NO_WORKER: 'Start a worker and check that it uses this path.',
-  COPYCAT_JOBS_RETRYING: "`copycat jobs retrying` lists these jobs, and `copycat jobs show` prints a job's stack trace.",
+  COPYCAT_JOBS_RETRYING:
+    "`copycat jobs retrying` lists these jobs, and `copycat jobs show` prints a job's stack trace. "
+    + 'If all jobs fail, `copycat jobs pause` stops the queue until you have fixed the cause.',
   COPYCAT_JOBS_DROPPED: 'Retry or remove the failed jobs in this queue, or raise its retention.failed setting.',
   COPYCAT_RATE_KEYS_EVICTED: 'If callers are making up keys, limit them by address instead, or give the members more memory.',
   COPYCAT_LEADER_SILENT: network,
@@ -35,7 +37,8 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_NOT_LEADER: 'There is no leader right now. Run `copycat status` to see why.',
   COPYCAT_OVERLOADED: 'Reduce the load, or try again later.',
   COPYCAT_QUOTA:
-    '`copycat resources` shows what is stored, `copycat clients` shows who uses what, and `copycat limits` lists the limits.',
+    '`copycat resources top` shows what fills the memory, `copycat clients` shows who uses what, and `copycat limits` lists '
+    + 'the limits.',
   COPYCAT_SCHEDULE_SKIPPING:
     '`copycat jobs schedules` shows its last job, and `copycat jobs show` says why that job has not finished.',
   COPYCAT_STARTING: 'Wait until it is ready before you restart another member.',

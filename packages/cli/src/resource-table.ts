@@ -1,4 +1,5 @@
 import type { MemoryStatus, ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
+import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { bytesText, timeText } from './quantities.ts'
 import { table } from './table.ts'
 
@@ -50,8 +51,18 @@ function sizeText({ sizeBytes }: Pick<ResourceStatus, 'sizeBytes'>): string {
   return sizeBytes === undefined ? '' : bytesText(sizeBytes)
 }
 
-function stateText({ counts, users = [], isOverQuota }: ResourceStatus): string {
-  const state = Object.entries(counts).map(([what, count]) => `${what} ${count}`)
+/** Whether a job queue is paused. Undefined for other resources, and if the member is too old to say. */
+export function isPausedQueue({ type, counts }: ResourceStatus): boolean | undefined {
+  return type === DistributedJobQueue.type && 'paused' in counts ? counts['paused'] === 1 : undefined
+}
+
+function stateText(resource: ResourceStatus): string {
+  const { counts, users = [], isOverQuota } = resource
+  const isPaused = isPausedQueue(resource)
+  const state = Object.entries(counts)
+    .filter(([what]) => what !== 'paused' || isPaused === undefined)
+    .map(([what, count]) => `${what} ${count}`)
+
   const named = (role: ResourceUserStatus['role'], verb: string): string[] => {
     const names = users.filter((user) => user.role === role).map(nameOf)
     if (names.length === 0) return []
@@ -60,8 +71,9 @@ function stateText({ counts, users = [], isOverQuota }: ResourceStatus): string 
     return [`${verb} by ${names.slice(0, maxNamed).join(', ')}${more}`]
   }
 
-  // `OVER QUOTA` comes first, because a narrow terminal cuts off the end of the cell.
-  return [...(isOverQuota ? [overQuota] : []), ...state, ...named('holder', 'held'), ...named('worker', 'taken')].join(', ')
+  // The marks come first, because a narrow terminal cuts off the end of the cell.
+  const marks = [...(isOverQuota ? [overQuota] : []), ...(isPaused ? ['PAUSED'] : [])]
+  return [...marks, ...state, ...named('holder', 'held'), ...named('worker', 'taken')].join(', ')
 }
 
 function nameOf({ session, origin }: ResourceUserStatus): string {

@@ -39,10 +39,27 @@ describe('the commands for jobs', () => {
     })
   })
 
+  it('pause a queue, mark it wherever it is shown, and resume it', async () => {
+    const { run, mails } = await openFailed()
+
+    expect(await run('jobs', 'pause', '/mails')).toContain('No job starts until you run `copycat jobs resume /mails`.')
+    expect(await mails.counts()).toMatchObject({ isPaused: true })
+    expect(await run('resources')).toMatch(/^\/mails .* PAUSED, waiting 0/m)
+    expect(await run('resources', 'show', '/mails')).toMatch(/^paused +yes/m)
+    expect(await run('jobs', 'waiting', '/mails')).toContain('The queue is paused.')
+
+    expect(await run('jobs', 'resume', '/mails')).toBe('Resumed /mails.\n')
+    expect(await mails.counts()).toMatchObject({ isPaused: false })
+    expect(await run('resources')).not.toMatch(/paused/i)
+    expect(await run('resources', 'show', '/mails')).toMatch(/^paused +no$/m)
+    expect(await run('jobs', 'waiting', '/mails')).not.toContain('paused')
+  })
+
   it('name a queue or a job that does not exist', async () => {
     const { fail } = await openFailed()
 
     expect(await fail('jobs', 'failed', '/letters')).toContain('/letters does not exist.')
+    expect(await fail('jobs', 'pause', '/letters')).toContain('/letters does not exist.')
     expect(await fail('jobs', 'show', '/mails', '999999')).toContain('/mails has no job 999999.')
   })
 

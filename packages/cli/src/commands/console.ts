@@ -9,8 +9,9 @@ Examples:
   copycat console
   copycat console --members 10.0.0.1:5001 --port 9000
 
-Anyone who has the printed address can read, retry and remove jobs. The console
-does not use TLS, so reach it from other machines through a tunnel.`
+Anyone who has the printed address can read, retry and remove jobs, and pause
+queues. The console does not use TLS, so reach it from other machines through
+a tunnel.`
 
 /** Adds `copycat console`. */
 export function addConsole(program: Command, cli: Cli): void {

@@ -19,10 +19,14 @@ Examples:
   copycat jobs retry /mails --all --name receipt
   copycat jobs requeue /mails 4713
   copycat jobs clean /mails failed --age 7d
+  copycat jobs pause /mails
+  copycat jobs resume /mails
   copycat jobs schedules /mails
 
-Listing jobs requires read permission on the queue; changing them needs write.
-\`copycat resources show /mails\` shows the number of jobs in each state.`
+Listing jobs requires read permission on the queue; changing them, or pausing
+the queue, needs write. \`copycat resources\` lists the queues, and
+\`copycat resources show /mails\` shows the number of workers and of jobs in
+each state, and whether the queue is paused.`
 
 const lists: Readonly<Record<JobState, string>> = {
   failed: 'Lists the jobs that have failed permanently, with their errors.',
@@ -86,7 +90,7 @@ const batchSize = 100
 export function addJobs(program: Command, cli: Cli): void {
   const jobs = program
     .command('jobs')
-    .description('Shows the jobs and schedules of a job queue, and retries, stops or removes jobs.')
+    .description('Shows the jobs and schedules of a job queue, retries, stops or removes jobs, and pauses the queue.')
   jobs.addHelpText('after', examples)
 
   for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
@@ -113,6 +117,7 @@ export function addJobs(program: Command, cli: Cli): void {
 
   for (const change of changes) addChange(jobs, cli, change)
   addClean(jobs, cli)
+  addPausing(jobs, cli)
 }
 
 function addList(jobs: Command, cli: Cli, state: JobState): void {
@@ -129,12 +134,15 @@ function addList(jobs: Command, cli: Cli, state: JobState): void {
       100,
     )
     .action(async (path: string, options: ListOptions) => {
-      const { jobs: listed, next } = await useQueue(cli, path, (queue) => cli.wait('the jobs', find(queue, state, options)))
+      const [{ jobs: listed, next }, { isPaused }] = await useQueue(cli, path, (queue) =>
+        cli.wait('the jobs', Promise.all([find(queue, state, options), queue.counts()])),
+      )
       const found = await withWorkers(cli, listed)
 
       const verb = options.search === undefined ? 'are' : 'may be'
       const more = next === undefined ? '' : `There ${verb} more: add --after ${next}\n`
-      cli.print({ jobs: found, next }, `${jobsText(state, found)}${more}`)
+      const paused = isPaused ? `The queue is paused. ${untilResumed(path)}\n` : ''
+      cli.print({ jobs: found, next, ...(isPaused && { isPaused }) }, `${jobsText(state, found)}${more}${paused}`)
     })
 }
 
@@ -215,6 +223,28 @@ function addClean(jobs: Command, cli: Cli): void {
       })
       cli.print({ count }, `${done} ${countText(count, 'job')}.\n`)
     })
+}
+
+function addPausing(jobs: Command, cli: Cli): void {
+  jobs
+    .command('pause <path>')
+    .description('Keeps all workers from starting jobs. Active jobs keep running, and jobs can still be added.')
+    .action(async (path: string) => {
+      await useQueue(cli, path, (queue) => cli.change('the queue', queue.pause()))
+      cli.print({ isPaused: true }, `Paused ${path}. Active jobs keep running.\n${untilResumed(path)}\n`)
+    })
+
+  jobs
+    .command('resume <path>')
+    .description('Lets the workers of a paused queue start jobs again.')
+    .action(async (path: string) => {
+      await useQueue(cli, path, (queue) => cli.change('the queue', queue.resume()))
+      cli.print({ isPaused: false }, `Resumed ${path}.\n`)
+    })
+}
+
+function untilResumed(path: string): string {
+  return `No job starts until you run \`copycat jobs resume ${path}\`.`
 }
 
 function addFilterOptions(command: Command): Command {
