@@ -40,3 +40,18 @@ it('a queue that is over quota reports its failed jobs until they are removed', 
   await queue.clean({ state: 'failed' })
   expect(problemsOf(shop)).toEqual([])
 })
+
+it('a paused queue does not claim that its failing jobs are being retried', async () => {
+  const { shop, queue } = await openShop()
+  await queue.work(() => Promise.reject(new Error('a typo')))
+  await queue.add('a', { backoff: { delay: 100 } })
+  for (let attempt = 0; attempt < 4; attempt++) {
+    await settled()
+    await shop.cluster.advance(1_000)
+  }
+  expect(problemsOf(shop)).toEqual([expect.stringContaining('1 job keeps failing and is being retried')])
+
+  await queue.pause()
+
+  expect(problemsOf(shop)).toEqual([expect.stringContaining('will be retried once the paused queue is resumed')])
+})
