@@ -38,8 +38,8 @@ type JobQueue = Omit<all.DistributedJobQueue<string>, 'clean' | 'retryAll'>
 type Callee = all.CopycatInstance | all.Cluster | Exclude<BuiltIn, { retryAll: unknown }> | JobQueue | Handle
 
 // If this fails, the compiler's message names the options.
-declare const rejecting: Rejecting<all.OpenCopycatOptions | all.SignalDrainOptions> | RejectingInCalls<Callee>
-rejecting satisfies LoggerMethod
+declare const rejecting: [Rejecting<all.OpenCopycatOptions | all.SignalDrainOptions>, RejectingInCalls<Callee>]
+rejecting satisfies [LoggerMethod, never]
 
 // The check does find such a property, even a nested one beside a parameter of type `unknown`.
 interface Planted {

@@ -61,9 +61,11 @@ describe('the attempts of jobs', () => {
     await using cluster = await TestCluster.open(options)
     const producer = await cluster.client({ serializer: new Serializer().register(Mail, { id: 1 }) })
     const worker = await cluster.client({ logger: {} })
+    const outbox = await producer.create('/mails', DistributedJobQueue<Mail>)
+    const inbox = await worker.create('/mails', DistributedJobQueue)
 
-    await (await producer.create('/mails', DistributedJobQueue<Mail>)).add(new Mail(), { attempts: 1 })
-    await (await worker.create('/mails', DistributedJobQueue)).work(() => undefined)
+    await outbox.add(new Mail(), { attempts: 1 })
+    await inbox.work(() => undefined)
     await cluster.advance(1_000)
 
     expect(attemptsIn(await scrape())).toEqual({ '/mails failed': 1 })

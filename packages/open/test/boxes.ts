@@ -39,7 +39,7 @@ export class Box {
     const write = (level: string) => (line: string, details?: unknown) => void lines.push(`${level} ${line} ${inspect(details)}`)
     const logger = Object.fromEntries(['debug', 'info', 'warn', 'error'].map((level) => [level, write(level)]))
     const all = { dataDir, address, resources: [DistributedMap], logger, handleSignals: false, ...options }
-    this.opened.push(await openCopycat(all as OpenCopycatOptions))
+    this.opened.push(await openCopycat(all))
 
     return this.opened.at(-1)!
   }

@@ -8,14 +8,14 @@ import { resolvePath, type WebSocketDialOptions } from './client/client-options.
  */
 export interface WebSocketTlsOptions {
   /** This side's private key. Required to listen. */
-  readonly key?: string | Uint8Array
+  readonly key?: string | Uint8Array | undefined
   /** This side's certificate, followed by the intermediate certificates. Required to listen. */
-  readonly cert?: string | Uint8Array
+  readonly cert?: string | Uint8Array | undefined
   /**
    * Certificates of the authorities that may sign the certificates of servers.
    * @default those that Node.js trusts
    */
-  readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[]
+  readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined
 }
 
 /**

@@ -4,7 +4,9 @@ import { TcpTransport, type TcpTransportOptions } from '@copycat/transport-tcp'
 import { ConfigurationError } from '@copycat/utils'
 
 /** What a custom transport is created with. `secrets`, `insecure` and `tls` are only present if they are configured. */
-export type TransportSettings = Pick<TcpTransportOptions, 'secrets' | 'insecure' | 'tls' | 'logger'>
+export type TransportSettings = {
+  readonly [Name in 'secrets' | 'insecure' | 'tls' | 'logger']?: NonNullable<TcpTransportOptions[Name]>
+}
 
 /** Creates a new transport with these settings. Copycat closes it. */
 export type TransportFactory = (settings: TransportSettings) => Transport | Promise<Transport>

@@ -59,7 +59,8 @@ export function findBuiltIn({ types, failures }: BuiltInResources, name: string,
   if (failures.length === 0) throw new ConfigurationError(option, name, rule)
 
   const message =
-    `the member's thread cannot find the resource type '${name}' of option ${option}. It could not import ${failures.join(', ')}. `
+    `the member's thread cannot find the resource type '${name}' of option ${option}. `
+    + `It could not import ${failures.join(', ')}. `
     + "If one of those packages has the type, add it to your application's dependencies. Otherwise, pass the URL of its module"
   throw new ConfigurationError(option, name, rule, message)
 }
