@@ -1,10 +1,10 @@
-import { readOperation, SessionExpiredError } from '@copycat/protocol'
+import { ApplicationError, readOperation, SessionExpiredError } from '@copycat/protocol'
 import { opaqueText, optionalCountResult } from '@copycat/protocol/codecs'
 import { describe, expect, it, vi } from 'vitest'
 import type { Guard, Transaction } from '../src/index.ts'
 import { encodeAnswers, isMet, operationHeaderBytes, readTransaction } from '../src/internal.ts'
 import { type Call, serializer, watch } from './scripted-client.ts'
-import { Count, openShelf, Put, type Shelf } from './shelf.ts'
+import { Count, openShelf, Put, refusal, type Shelf } from './shelf.ts'
 
 const encoded = (value: unknown): string => opaqueText(serializer.encode(value))
 /** The answer to a transaction whose first condition does not hold. */
@@ -46,6 +46,23 @@ describe('a transaction', () => {
     expect(partsOf(repeated)).toEqual({ expects: [encoded(5)], puts: [6] })
     expect(await result).toBe(6)
     expect(onCommit.mock.calls).toEqual([[6]])
+  })
+
+  it('asks the leader only after a commit has conflicted', async () => {
+    const { client, shelf } = await openShelf()
+    let runs = 0
+    void client.resources.transaction(async (t) => {
+      const count = await t.on(shelf).read(new Count(`run ${++runs}`))
+      t.on(shelf).write(new Put(count))
+    })
+
+    const first = await client.answer('count')
+    await client.answer('transaction', firstUnmet)
+    const repeated = await client.answer('readAll', encodeAnswers([undefined]))
+    const added = await client.answer('count')
+
+    const levels = [first, repeated, added].map(({ options }) => options?.consistency)
+    expect(levels).toEqual([undefined, 'LINEARIZABLE_LEASE', 'LINEARIZABLE_LEASE'])
   })
 
   it('takes turns with the other transactions of its client that lost on the same read', async () => {
@@ -183,6 +200,72 @@ describe('a transaction', () => {
     const { bytes } = await client.next('transaction')
 
     for (let end = 1; end < bytes.length; end++) expect(() => readTransaction(bytes, 0, end)).toThrow('malformed')
+  })
+})
+
+describe('a transaction whose second read fails', () => {
+  const taken = new ApplicationError('taken')
+
+  /** Starts a transaction whose second read depends on its first, and answers the first with 1. */
+  async function start() {
+    const { client, shelf } = await openShelf()
+    const result = watch(
+      client.resources.transaction(async (t) => {
+        const first = await t.on(shelf).read(new Count('first'))
+        return t.on(shelf).read(new Count(`seat ${first}`))
+      }),
+    )
+
+    await client.answer('count', encoded(1))
+    return { client, result }
+  }
+
+  it('passes on the error if the query also fails in a state that has the first answer', async () => {
+    const { client, result } = await start()
+
+    await client.fail('count', taken)
+    expect(result).toEqual({})
+
+    await client.answer('readAll', encodeAnswers([encoded(1), null]))
+    expect(result.error).toMatchObject({ message: 'taken' })
+  })
+
+  it('runs again if the query succeeds in a state that has the first answer', async () => {
+    const { client, result } = await start()
+
+    await client.fail('count', taken)
+    for (let left = 2; left > 0; left--) await client.answer('readAll', encodeAnswers([encoded(1), encoded(10)]))
+
+    expect(result).toEqual({ value: 10 })
+  })
+
+  it('passes on the error in its second run if the first answer keeps changing', async () => {
+    const { client, shelf } = await openShelf()
+    const result = watch(
+      client.resources.transaction(async (t) => [
+        await t.on(shelf).read(new Count('busy')),
+        await t.on(shelf).read(new Count('seat')),
+      ]),
+    )
+
+    await client.answer('count', encoded(1))
+    await client.fail('count', taken)
+    for (const busy of [2, 3]) await client.answer('readAll', encodeAnswers([encoded(busy), null]))
+    await client.fail('count', taken)
+
+    expect(result.error).toMatchObject({ message: 'taken' })
+  })
+
+  it('runs again without that read if its resource is deleted and the first answer has changed', async () => {
+    const { client, result } = await start()
+
+    await client.fail('count', refusal('COPYCAT_RESOURCE_DELETED'))
+    await client.answer('verify', firstUnmet)
+    await client.answer('readAll', encodeAnswers([encoded(2)]))
+    await client.answer('count', encoded(20))
+    await client.answer('verify')
+
+    expect(result).toEqual({ value: 20 })
   })
 })
 

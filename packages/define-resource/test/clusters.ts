@@ -14,6 +14,12 @@ export async function openCluster(...resources: ResourceType[]): Promise<{ clust
   return { cluster, errors }
 }
 
+/** Makes this member the leader. */
+export async function lead(cluster: TestCluster, id: number): Promise<void> {
+  const leader = await cluster.leader()
+  if (leader !== id) await cluster.until(cluster.replica(leader).server.cluster.transferLeadership(id))
+}
+
 /** An operation as a client with other code could send it. */
 export function forged(operation: string, fields: object, kind: 'command' | 'query' = 'command'): Command {
   class Forged extends ((kind === 'command' ? Command : Query) as typeof Command<void>) {

@@ -2,7 +2,7 @@ import type { ResourceType } from '@copycat/core'
 import type { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
 import { defineResource, table } from '../src/index.ts'
-import { openCluster, problemsOf } from './clusters.ts'
+import { lead, openCluster, problemsOf } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 import { Seats } from './seats.ts'
 
@@ -41,11 +41,6 @@ const Wallet = wallet()
 
 async function updateAll(cluster: TestCluster, ...resources: ResourceType[]): Promise<void> {
   for (const id of cluster.members) await cluster.update(id, resources)
-}
-
-async function lead(cluster: TestCluster, id: number): Promise<void> {
-  const leader = await cluster.leader()
-  if (leader !== id) await cluster.until(cluster.replica(leader).server.cluster.transferLeadership(id))
 }
 
 describe('a handler that is edited in place', () => {

@@ -28,7 +28,8 @@ export class PassivationPolicy {
   /** Records that a resource was created or loaded. It may passivate the oldest loaded one. */
   recordLoad(resource: ManagedResource): void {
     this.clock += 1
-    // A regularly used resource is passivated only when a snapshot finds it unused since the previous snapshot.
+    // A regularly used resource is passivated only when a snapshot finds it unused since the previous snapshot. Transactions rely
+    // on this: reloading a resource that was just passivated must not passivate another.
     if (this.clock - resource.passivatedAt <= maxRegular) return
 
     this.newest.add(resource)
