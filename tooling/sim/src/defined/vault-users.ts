@@ -1,16 +1,23 @@
+import type { Transaction } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { CopycatError } from '@copycat/utils'
 import { type Actor, type Calls, deadline } from '../resources/calls.ts'
 import { VaultHistory } from './vault-history.ts'
-import { accounts, type Booking, defineVault, type Head, type Transfer, type Vault, type VaultType } from './vault.ts'
+import { accounts, type Booking, defineVault, type Head, safeAmount, type Transfer, type Vault, type VaultType } from './vault.ts'
 
 /** A timer that is this many milliseconds late on a calm cluster counts as lost. */
 const maxLateness = 4_000
+
+/** A transaction may run so often on the same state, because its conflicts may also come from changes of the leader. */
+const maxRunsOnOneState = 6
 
 const options = { timeout: deadline }
 
 /** The methods of which a round runs a few at once. The more often one is listed, the likelier it is. */
 const activities = ['pipeline', 'pipeline', 'pipeline', 'mixed', 'mixed', 'mixed', 'copy', 'copy', 'read'] as const
+
+/** Half of the rounds run one of these as well. They replace none of the others, whose rare races some mutants need. */
+const extraActivities = ['withdraw', 'confirm'] as const
 
 /** What one round of a client works on. */
 interface Round {
@@ -57,7 +64,9 @@ export class VaultUsers {
       const activity = actor.random.pick(activities)
       return this[activity](round)
     }
-    await Promise.all(Array.from({ length: actor.random.between(1, 4) }, startActivity))
+    const running = Array.from({ length: actor.random.between(1, 4) }, startActivity)
+    if (actor.random.chance(1, 2)) running.push(this[actor.random.pick(extraActivities)](round))
+    await Promise.all(running)
 
     if (actor.random.chance(1, 4)) await this.audit(round)
   }
@@ -173,6 +182,62 @@ export class VaultUsers {
     const [head, booking] = found
     history.saw(head, knownBefore, 'a transaction that reads')
     if (booking !== undefined) history.booked(booking, 0)
+  }
+
+  /** A transaction whose second query fails unless the vault is still as the first one saw it. */
+  private async confirm({ actor, vault, history }: Round): Promise<void> {
+    const knownBefore = history.told
+    const body = async (t: Transaction): Promise<Head> => {
+      const { number } = await t.on(vault).head()
+      await actor.world.sleep(actor.random.integer(10))
+      return { number, token: await t.on(vault).tokenAt(number) }
+    }
+
+    const head = await this.calls.attempt('confirm', actor, () => this.transactWithoutErrors(actor, body))
+    if (head !== undefined) history.saw(head, knownBefore, 'a transaction that confirms the head')
+  }
+
+  /** A transfer of no more than the account has. Its queries differ between the releases, and one may follow the command. */
+  private async withdraw(round: Round): Promise<void> {
+    const { actor, vault } = round
+    const { ports } = this.calls
+    const transfer = this.draw(actor)
+    const readsAfterwards = actor.random.chance(1, 2)
+    const runsByState = new Map<string, number>()
+
+    const body = async (t: Transaction): Promise<{ expected: number; left: number }> => {
+      const { number } = await t.on(vault).head()
+      const { money } = await t.on(vault).balance(transfer.from)
+
+      const state = `${money} at number ${number}`
+      const runs = 1 + (runsByState.get(state) ?? 0)
+      runsByState.set(state, runs)
+      if (runs > maxRunsOnOneState)
+        ports.fail('transaction-progress', `the transaction ${transfer.id} has read ${state} ${runs} times`)
+
+      const amount = Math.min(transfer.amount, money, safeAmount)
+      t.on(vault).transfer({ ...transfer, amount })
+
+      const staysInAccount = transfer.from === transfer.to && transfer.hold === 0
+      const expected = staysInAccount ? money : money - amount
+      const left = readsAfterwards ? (await t.on(vault).balance(transfer.from)).money : expected
+      return { expected, left }
+    }
+
+    const result = await this.attempt(round, transfer, () => this.transactWithoutErrors(actor, body))
+    if (result !== undefined && result.left !== result.expected)
+      ports.fail('defined-single-history', `the transaction ${transfer.id} has left ${result.left}, and not ${result.expected}`)
+  }
+
+  /** Runs a transaction whose handlers fail in no single state. */
+  private async transactWithoutErrors<R>({ resources }: Actor, body: (t: Transaction) => Promise<R>): Promise<R> {
+    try {
+      return await resources.transaction(body, options)
+    } catch (error) {
+      if (CopycatError.is(error, 'MOVED') || CopycatError.is(error, 'REFUSED'))
+        this.calls.ports.fail('transaction-errors', `a transaction fails with '${error.message}', which no single state causes`)
+      throw error
+    }
   }
 
   /** Checks that rejected transfers have left nothing, and that timers fire. */

@@ -4,6 +4,9 @@ import { type DefinedResource, type DefinedResourceType, defineResource, table }
 export const accounts: readonly string[] = ['a', 'b', 'c']
 const initialMoney = 10
 
+/** The largest amount that both releases transfer. */
+export const safeAmount = 4
+
 /** A place in the vault's history. Each run of a handler draws another token, so a place that never came about is recognised. */
 export interface Head {
   readonly number: number
@@ -15,6 +18,12 @@ export interface Booking extends Head {
   readonly id: string
   /** The token of the booking before. */
   readonly before: number
+}
+
+/** The money of an account. The answer names the release that gave it, so it differs between them in every state. */
+export interface Balance {
+  readonly money: number
+  readonly release: 1 | 2
 }
 
 export interface Transfer {
@@ -32,7 +41,7 @@ export interface Transfer {
  * @param nextToken returns a number that no run of a handler has had.
  */
 export function defineVault(release: 1 | 2, nextToken: () => number): VaultType {
-  const maxAmount = release === 1 ? 6 : 4
+  const maxAmount = release === 1 ? 6 : safeAmount
   return defineResource({
     name: 'vault',
     state: {
@@ -41,7 +50,7 @@ export function defineVault(release: 1 | 2, nextToken: () => number): VaultType 
       bookings: table<Booking>(),
       holds: table<{ to: string; amount: number }>(),
     },
-    errors: ['REFUSED', 'BROKEN'],
+    errors: ['REFUSED', 'BROKEN', 'MOVED'],
     timers: {
       pay(c, id) {
         const { to, amount } = c.state.holds.get(id) ?? c.fail('BROKEN', `the hold ${id} is paid out twice`)
@@ -74,6 +83,11 @@ export function defineVault(release: 1 | 2, nextToken: () => number): VaultType 
       head: (c): Head => c.state.head,
       booking: (c, id: string): Booking | undefined => c.state.bookings.get(id),
       holds: (c): string[] => Array.from(c.state.holds.entries(), ([id]) => id),
+      balance: (c, account: string): Balance => ({ money: c.state.money[account]!, release }),
+      tokenAt(c, number: number): number {
+        const { head } = c.state
+        return head.number === number ? head.token : c.fail('MOVED', `the head is at ${head.number}, and not at ${number}`)
+      },
     },
   })
 }
@@ -86,7 +100,9 @@ interface Queries {
   head(c: never): Head
   booking(c: never, id: string): Booking | undefined
   holds(c: never): string[]
+  balance(c: never, account: string): Balance
+  tokenAt(c: never, number: number): number
 }
 
 export type Vault = DefinedResource<Commands, Queries, object, object>
-export type VaultType = DefinedResourceType<Vault, 'REFUSED' | 'BROKEN'>
+export type VaultType = DefinedResourceType<Vault, 'REFUSED' | 'BROKEN' | 'MOVED'>

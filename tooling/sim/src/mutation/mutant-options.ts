@@ -4,6 +4,7 @@ import {
   drawOptions,
   lastingFaultClasses,
   messageFaultClasses,
+  passivation,
   streamFaultClasses,
   withRestores,
 } from '../simulator/index.ts'
@@ -90,6 +91,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   edits: {},
   quotas: {},
   transactions: { shape: { profile: 'transactions', sessionTimeout: 1_500, healedMillis: 24_000, loops: 1, thinkMillis: 600 } },
+  passivation: { shape: { always: [passivation] } },
   // Segments are cut from the log as a whole, and only a server that was away needs a snapshot.
   snapshots: { faults: ['laggard', 'partition', 'kill'], shape: { maxSegmentSize: 2_048, always: ['snapshotter.small-log'] } },
   'slow-installs': {

@@ -1,6 +1,6 @@
 import type { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
-import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { DistributedJobQueue, type Job } from '@copycat/resources-jobs'
 import { deadline } from '../resources/calls.ts'
 
 const limits = { timeout: deadline }
@@ -54,7 +54,29 @@ const schedules: OpenFlood = async (resources, path) => {
   }
 }
 
-export const floods: Readonly<Record<string, OpenFlood>> = { map, failingJobs, schedules }
+/**
+ * A backlog whose jobs each complete in a transaction, with a result and a small successor. They are retried for as long as that
+ * is refused, so the queue only drains if such transactions work over quota.
+ */
+const chainedJobs: OpenFlood = async (resources, path) => {
+  const queue = await resources.create(path, DistributedJobQueue<string>, limits)
+  const work = workerOf(queue, async (job) => {
+    if (job.data === 'successor') return
+
+    await resources.transaction((t) => {
+      t.on(queue).add('successor')
+      t.on(queue).complete(job, 'done')
+    }, limits)
+  })
+
+  const retries = { attempts: Infinity, backoff: { delay: 5_000, factor: 1 } }
+  return { grow: () => queue.add('d'.repeat(5_000), { ...retries, ...limits }), drain: () => drainQueue(queue, work) }
+}
+
+/** The kinds of floods in the run with this seed, by name. */
+export function floodsOf(seed: number): Readonly<Record<string, OpenFlood>> {
+  return seed % 4 === 3 ? { chainedJobs } : { map, failingJobs, schedules }
+}
 
 function longError(): Error {
   const error = new Error('e'.repeat(3_000))
@@ -72,7 +94,7 @@ function addJobs(queue: DistributedJobQueue<string>): Promise<unknown> {
 }
 
 /** @returns a function that starts one worker, unless it has one. */
-function workerOf(queue: DistributedJobQueue<string>, handler: () => Promise<void>): () => Promise<void> {
+function workerOf(queue: DistributedJobQueue<string>, handler: (job: Job<string>) => Promise<void>): () => Promise<void> {
   let hasWorker = false
   return async () => {
     if (!hasWorker) await queue.work(handler, { concurrency: 5, ...limits })

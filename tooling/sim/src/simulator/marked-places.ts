@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../env/index.ts'
+import { SeededRandom } from '../env/index.ts'
 
 /**
  * Receives the calls of `buggify` (fault injection) and `cover` (coverage) in product code. Only a program that runs the
@@ -15,6 +15,12 @@ export interface RunInstruments {
 const onlyOnRequest: ReadonlySet<string> = new Set(['raft-node.slow-install'])
 
 /**
+ * The `buggify` point that passivates idle resources. It too fires only in a run that lists it in `always`, but then at random,
+ * so that members differ in what they have loaded. It has random numbers of its own.
+ */
+export const passivation = 'resource-table.passivates'
+
+/**
  * Decides from the seed which `buggify` points are enabled (a quarter of them) and when they fire. Also counts the `cover` calls.
  */
 export class MarkedPlaces implements RunInstruments {
@@ -23,6 +29,7 @@ export class MarkedPlaces implements RunInstruments {
   /** Whether `buggify` calls (fault injection in product code) may take their rare branch now. */
   isBuggified = false
   private readonly random: SeededRandom
+  private readonly passivationRandom: SeededRandom
   private readonly always: ReadonlySet<string>
   private readonly forced: () => void
   private readonly armed = new Map<string, boolean>()
@@ -31,13 +38,15 @@ export class MarkedPlaces implements RunInstruments {
    * @param always `buggify` points that fire throughout the run.
    * @param forced called each time that any other point fires.
    */
-  constructor(random: SeededRandom, always: readonly string[], forced: () => void) {
-    this.random = random
+  constructor(seed: number, always: readonly string[], forced: () => void) {
+    this.random = SeededRandom.of(seed, 'buggify')
+    this.passivationRandom = SeededRandom.of(seed, 'passivation')
     this.always = new Set(always)
     this.forced = forced
   }
 
   forces(name: string): boolean {
+    if (name === passivation) return this.always.has(name) && this.passivationRandom.chance(1, 4)
     if (this.always.has(name)) return true
     if (!this.isBuggified || onlyOnRequest.has(name)) return false
 

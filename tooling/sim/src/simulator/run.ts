@@ -86,7 +86,7 @@ export class Run {
 
     const { seed } = options
     this.random = SeededRandom.of(seed, 'run')
-    this.places = new MarkedPlaces(SeededRandom.of(seed, 'buggify'), options.always, () =>
+    this.places = new MarkedPlaces(seed, options.always, () =>
       this.nemesis.counts.set('buggify', (this.nemesis.counts.get('buggify') ?? 0) + 1),
     )
     this.scheduler = new Scheduler()

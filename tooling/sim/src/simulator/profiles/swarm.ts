@@ -12,6 +12,7 @@ import { editsOptions } from './edits-profile.ts'
 import { jobsOptions, workerOptions } from './jobs-profile.ts'
 import { quietOptions } from './quiet-profile.ts'
 import { quotasOptions } from './quotas-profile.ts'
+import { passivation } from '../marked-places.ts'
 import { definedOptions, transactionsOptions } from './transactions-profile.ts'
 import { upgradeOptions } from './upgrade-profile.ts'
 
@@ -40,11 +41,22 @@ const rareCorruption: readonly FaultClass[] = [
   'lostFile',
 ]
 
+/** In every fourth run of these profiles, members passivate idle resources at random. */
+const passivatingProfiles: ReadonlySet<ProfileName> = new Set(['resources', 'transactions', 'defined', 'jobs'])
+
 /**
  * Draws the options of a run: first which classes of faults exist, then how often they happen, then the size of the cluster and
  * the load. Source: swarm testing (Groce and others, 2012).
  */
 export function drawOptions(seed: number, profile: ProfileName): RunOptions {
+  const options = drawProfile(seed, profile)
+
+  // Runs have too few resources for a member to passivate one by itself while it is in use.
+  const passivates = passivatingProfiles.has(profile) && seed % 4 === 3
+  return passivates ? { ...options, always: [...options.always, passivation] } : options
+}
+
+function drawProfile(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'upgrade') return upgradeOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-upgrade'))
   if (profile === 'transactions')
     return transactionsOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-transactions'))
