@@ -75,6 +75,26 @@ describe('AdminClient', () => {
     expect(context.monotonic() - start).toBeLessThan(400)
   })
 
+  it('asks the leader first again, some time after it could not be reached', async () => {
+    const { network, replicas, members } = await openCluster(3)
+    const { context } = time()
+    const leader = replicas.find(({ server }) => server.state === 'leader')!.server
+    const transport = new LocalTransport({ network, context, host: 'laptop', logger: silentLogger })
+    await using admin = new AdminClient({ members, transport, context, timeout: 800 })
+    network.partition(['laptop'], [leader.address.host])
+    await admin.reports()
+
+    network.heal()
+    await new Promise<void>((resolve) => context.timer(context.monotonic() + 10_000, resolve))
+    const followers = members.filter(({ id }) => id !== leader.memberId).map(({ host }) => host)
+    network.partition(['laptop'], followers)
+    const start = context.monotonic()
+
+    await admin.confirmLeader()
+
+    expect(context.monotonic() - start).toBeLessThan(400)
+  })
+
   it('lists and ends sessions', async () => {
     const cluster = await openCluster(3)
     const admin = adminOf(cluster)
