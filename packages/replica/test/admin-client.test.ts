@@ -8,7 +8,7 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type Context, silentLogger, SystemContext } from '@copycat/utils'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CopycatReplica } from '../src/index.ts'
 import { type Cluster, openCluster, replicaOptions, time, transportOn } from './clusters.ts'
 
@@ -86,13 +86,11 @@ describe('AdminClient', () => {
 
     network.heal()
     await new Promise<void>((resolve) => context.timer(context.monotonic() + 10_000, resolve))
-    const followers = members.filter(({ id }) => id !== leader.memberId).map(({ host }) => host)
-    network.partition(['laptop'], followers)
-    const start = context.monotonic()
+    const connect = vi.spyOn(transport, 'connect')
 
     await admin.confirmLeader()
 
-    expect(context.monotonic() - start).toBeLessThan(400)
+    expect(connect.mock.calls.map(([{ host }]) => host)).toEqual([leader.address.host])
   })
 
   it('lists and ends sessions', async () => {
