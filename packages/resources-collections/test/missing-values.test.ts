@@ -26,7 +26,7 @@ describe('a value that is missing by mistake', () => {
     await expect(map.clear(range)).rejects.toMatchObject(refused)
     expect(await map.size()).toBe(2)
 
-    await map.clear({ timeout: undefined as never })
+    await map.clear({ timeout: undefined })
     expect(await map.size()).toBe(0)
   })
 

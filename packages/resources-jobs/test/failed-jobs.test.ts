@@ -47,7 +47,7 @@ it('a paused queue does not claim that its failing jobs are being retried', asyn
   await queue.add('a', { backoff: { delay: 100 } })
   for (let attempt = 0; attempt < 4; attempt++) {
     await settled()
-    await shop.cluster.advance(1_000)
+    shop.cluster.advance(1_000)
   }
   expect(problemsOf(shop)).toEqual([expect.stringContaining('1 job keeps failing and is being retried')])
 
