@@ -32,8 +32,14 @@ function copycat(line: string, exitCode = 0): string {
 
 /** As {@link copycat}, for a command that the manual recommends in these very words. */
 function fromManual(line: string, exitCode = 0): string {
-  expect(pageOf('who-did-it')).toContain(`copycat ${line.replace(' --yes', '').replace(/(--session|requeue \S+) \d+/, '$1 ID')}`)
+  expect(pageOf('who-did-it')).toContain(`copycat ${line.replace(' --yes', '').replace(/--session \d+/, '--session ID')}`)
   return copycat(line, exitCode)
+}
+
+/** As {@link fromManual}, for the page on jobs. That page has a queue of another name, and job ids of its own. */
+function fromJobsPage(line: string): string {
+  expect(pageOf('jobs')).toContain(`copycat ${line.replace(/\/mail.*/, '/mails')}`)
+  return copycat(line)
 }
 
 /** Starts a client in a process of its own, at a member that the command does not ask first. */
@@ -141,14 +147,14 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
   it('finds out why a queue does not get shorter', async () => {
     await start('jobs', 'hang', 'mailer').said('hangs')
 
-    const shown = fromManual('resources show /mail')
+    const shown = fromJobsPage('resources show /mail')
     expect(shown).toMatch(/^waiting +4$[^]*^active +1$/m)
 
     const [worker, session] = /^worker +20\S+Z +(\d+) +mailer +jobs .*/m.exec(shown)!
-    expect(fromManual('resources show /mail')).toContain(worker)
+    expect(fromJobsPage('resources show /mail')).toContain(worker)
 
-    const [, id] = new RegExp(`^ *(\\d+) +20\\S+Z +1 +${session} +mailer `, 'm').exec(fromManual('jobs active /mail'))!
-    expect(fromManual(`jobs requeue /mail ${id}`)).toContain('Requeued 1 job.')
+    const [, id] = new RegExp(`^ *(\\d+) +20\\S+Z +1 +${session} +mailer `, 'm').exec(fromJobsPage('jobs active /mail'))!
+    expect(fromJobsPage(`jobs requeue /mail ${id}`)).toContain('Requeued 1 job.')
   })
 
   it.skipIf(spawnSync('jq', ['--version']).status !== 0)(
