@@ -1,0 +1,102 @@
+import { createSecretKey } from 'node:crypto'
+import type { BufferInput, BufferOutput } from '@copycat/buffer'
+import { describe, expect, it } from 'vitest'
+import { Serializer } from '../src/index.ts'
+
+const slots = new WeakMap<object, string>()
+
+class Day {
+  constructor(text: string) {
+    slots.set(this, text)
+  }
+
+  toJSON(): string | undefined {
+    return slots.get(this)
+  }
+}
+
+class PolyfilledDay extends Day {}
+Object.defineProperty(PolyfilledDay.prototype, Symbol.toStringTag, { value: 'Temporal.PlainDate', configurable: true })
+
+class Money {
+  cents = 250
+
+  get euros(): number {
+    return this.cents / 100
+  }
+}
+
+const classOf = (value: object): new () => object => value.constructor as new () => object
+
+describe('register', () => {
+  it.each([
+    ['a polyfill', new PolyfilledDay('2027-01-01')],
+    ['Blob', new Blob(['hello'])],
+    ['KeyObject', createSecretKey(Buffer.from('secret'))],
+    ['Intl.Locale', new Intl.Locale('pt-BR')],
+    ['DOMException', new DOMException('too late')],
+  ])('rejects %s, whose instances would come back empty', (_, value) => {
+    expect(() => new Serializer().register(classOf(value))).toThrow(/would be lost: .*TypeSerializer/)
+  })
+
+  it.each([
+    ['assigned', { value: 'Tagged', writable: true }],
+    ['a getter', { get: () => 'Tagged' }],
+    ['read-only', { value: 'Tagged' }],
+  ])('accepts a class with fields whose tag is %s', (_, tag) => {
+    class Tagged extends Money {}
+    Object.defineProperty(Tagged.prototype, Symbol.toStringTag, tag)
+
+    const copy = new Serializer().register(Tagged).copy(new Tagged())
+
+    expect(copy.euros).toBe(2.5)
+  })
+
+  it.each([Money, class Price extends Money {}])('rejects a getter among the fields of %o', (type) => {
+    expect(() => new Serializer().register(type, { fields: ['euros'] })).toThrow('is a getter and not a field')
+  })
+
+  it('accepts a field that hides an inherited getter', () => {
+    class FixedPrice extends Money {
+      constructor() {
+        super()
+        Object.defineProperty(this, 'euros', { value: 7 })
+      }
+    }
+
+    const copy = new Serializer().register(FixedPrice, { fields: ['euros'] }).copy(new FixedPrice())
+
+    expect(copy.euros).toBe(7)
+  })
+})
+
+describe('the error for an unregistered class', () => {
+  it.each([
+    ['in fields', new Money(), 'serializer.register(Money) or'],
+    ['in a WeakMap', new Day('2027-01-01'), 'TypeSerializer'],
+    ['under a symbol', Object.assign(new Money(), { [Symbol('currency')]: 'EUR' }), 'TypeSerializer'],
+    ['in an object without a class', Object.create(Object.create(null) as object) as object, 'pass a plain copy'],
+  ])('says how to keep contents that are %s', (_, value, advice) => {
+    expect(() => new Serializer().encode(value)).toThrow(advice)
+  })
+})
+
+it('writes zeros where a class skips bytes, whatever was written before', () => {
+  class Slot {
+    content: number | undefined
+
+    writeObject(output: BufferOutput): void {
+      if (this.content === undefined) output.skip(4)
+      else output.writeInt32(this.content)
+    }
+
+    readObject(input: BufferInput): void {
+      this.content = input.readInt32()
+    }
+  }
+
+  const serializer = new Serializer().register(Slot)
+  serializer.encode(Object.assign(new Slot(), { content: 1234 }))
+
+  expect(serializer.copy(new Slot()).content).toBe(0)
+})
