@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { SnapshotList, SnapshotParts, VersionedMap } from '../src/index.ts'
+import { SnapshotList, SnapshotParts, type Snapshottable, VersionedMap } from '../src/index.ts'
 
 class State {
   numbers: readonly number[] = []
@@ -62,4 +62,17 @@ describe('SnapshotParts', () => {
 
     expect(snapshot.next().done).toBe(true)
   })
+})
+
+it('a part may read its only chunk without finishing the iteration', () => {
+  const installed: number[] = []
+  const partWith = (byte: number): Snapshottable => ({
+    snapshot: () => [Uint8Array.of(byte)],
+    install: ([chunk]) => void installed.push(...chunk!),
+  })
+  const parts = new SnapshotParts(partWith(7), partWith(8))
+
+  parts.install(parts.snapshot())
+
+  expect(installed).toEqual([7, 8])
 })
