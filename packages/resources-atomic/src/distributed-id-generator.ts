@@ -24,6 +24,7 @@ const maxBlockSize = 1_024
 /** The replicated state of a generator: the next id. */
 export class IdStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private next = 1
   private executor: Executor | undefined

@@ -12,6 +12,7 @@ const subject = 'value'
 /** The state of an atomic long. */
 export class LongStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private value = 0n
   private readonly list = new SnapshotList<bigint>(

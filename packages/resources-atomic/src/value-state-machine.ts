@@ -32,6 +32,7 @@ const key = ''
 /** The replicated state of an atomic value. Replicas store its bytes and never decode them. */
 export class ValueStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private readonly values = new StoredValues((_key, { value }, { index }) => {
     this.publishChange({ type: 'expire', version: index, key, value: undefined, previous: value })

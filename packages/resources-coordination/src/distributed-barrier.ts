@@ -66,6 +66,7 @@ export const BarrierState: QueryType<void, readonly [parties: number, waiting: n
 /** The replicated state of a barrier: the number of parties, and those that have arrived. */
 export class BarrierStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private parties = 0
   private readonly arrived = new Waiters<Omit<RoundEnd, 'request'>>(

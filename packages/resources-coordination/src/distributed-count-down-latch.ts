@@ -51,6 +51,7 @@ export const GetCount: QueryType<void, number> = defineQuery('getCount', noField
 /** The replicated state of a latch: its count, and the waiting requests. */
 export class LatchStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private count = 0
   private readonly waiting = new Waiters<void>((request) => opened.of({ request }))

@@ -80,6 +80,7 @@ interface KeptMember {
 /** The replicated state of a group: its members. They are removed when their session ends. */
 export class GroupStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   /** The members in the order in which they joined, which is the order of their ids. */
   private readonly inOrder = new Set<KeptMember>()

@@ -32,6 +32,7 @@ export const Publish: CommandType<Opaque> = defineCommand('publish', restField, 
 /** The replicated state of a topic: the subscribed sessions. */
 export class TopicStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private readonly subscribers = new Subscribers()
 

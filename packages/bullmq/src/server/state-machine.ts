@@ -39,6 +39,7 @@ const tickInterval = 1_000
  */
 export class BullMQStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private readonly state = new State()
   private readonly loop = new IncrementalLoop((session, { time }) => this.resume(session, time))

@@ -34,6 +34,8 @@ export interface CapturedTimer {
 /** Fires a timer: runs its operation. */
 export type FireTimer = (operation: Operation<unknown>, due: number, index: LogIndex) => void
 
+type CopyOperation = (operation: Operation<unknown>) => Operation<unknown>
+
 /** The timers of one state machine, in a queue that several state machines may share. */
 export class MachineTimers {
   private readonly shared: TimerQueue
@@ -42,19 +44,24 @@ export class MachineTimers {
   private readonly fire: FireTimer
   private readonly checkCancel: () => void
   private readonly rules: TimerRules
+  private readonly copy: CopyOperation | undefined
   /** This machine's timer heaps, one for delays and one for dates. Created lazily: most state machines never set a timer. */
   private readonly lanes: TimerLane[] = []
   private readonly own = new ChunkedSet<MachineTimer>()
   private hash = 0
   private bytes = 0
 
-  /** @param checkCancel throws when no timer may be cancelled now. */
-  constructor(queue: TimerQueue, fire: FireTimer, checkCancel: () => void, rules: TimerRules) {
+  /**
+   * @param checkCancel throws when no timer may be cancelled now.
+   * @param copy needed if a handler may change the operation of its timer.
+   */
+  constructor(queue: TimerQueue, fire: FireTimer, checkCancel: () => void, rules: TimerRules, copy?: CopyOperation) {
     this.shared = queue
     this.queue = queue
     this.fire = fire
     this.checkCancel = checkCancel
     this.rules = rules
+    this.copy = copy
   }
 
   get nextDue(): number {
@@ -175,13 +182,9 @@ export class MachineTimers {
     return this.own
   }
 
-  /** The timers as they are now. There may be very many, so only those that repeat are copied: the others never change. */
+  /** The timers as they are now. There may be very many, so one that can never change stands for itself. */
   capture(): CapturedTimer[] {
-    return this.own.toArray().map((timer) => {
-      if (timer.interval === 0) return timer
-      const { due, isByDate, interval, order, operation } = timer
-      return { due, isByDate, interval, order, operation }
-    })
+    return this.own.toArray().map((timer) => (timer.interval === 0 && this.copy === undefined ? timer : timer.capture()))
   }
 
   /**
@@ -248,6 +251,8 @@ export class MachineTimers {
     const queued = add((due, index) => {
       if (queued.interval === 0) this.remove(timer)
       else this.hash = (this.hash - timer.hashAt(due) + timer.hashAt(queued.due)) | 0
+
+      timer.detachCapture(this.copy)
       this.fire(timer.operation, due, index)
     })
 
@@ -283,6 +288,8 @@ export class MachineTimer implements Scheduled, CapturedTimer {
   /** A `#private` field, so that the queue does not count as memory of a machine that stores the handle. */
   #queued: QueuedTimer | undefined
   #chunk = 0
+  /** Shared by all snapshots that began since the timer last fired. */
+  #captured: (CapturedTimer & { operation: Operation<unknown> }) | undefined
   readonly #cancel: (timer: MachineTimer) => void
 
   constructor(operation: Operation<unknown>, cancel: (timer: MachineTimer) => void) {
@@ -325,6 +332,26 @@ export class MachineTimer implements Scheduled, CapturedTimer {
 
   cancel(): void {
     this.#cancel(this)
+  }
+
+  /** The timer as it is now. Its operation is copied only if the timer fires, so that a snapshot begins without a pause. */
+  capture(): CapturedTimer {
+    const { due, isByDate, interval, order, operation } = this
+    this.#captured ??= { due, isByDate, interval, order, operation }
+    return this.#captured
+  }
+
+  /** Gives snapshots their own copy of the operation, because the handler that is about to run may change it. */
+  detachCapture(copy: CopyOperation | undefined): void {
+    const captured = this.#captured
+    this.#captured = undefined
+    if (captured === undefined || copy === undefined) return
+
+    try {
+      captured.operation = copy(captured.operation)
+    } catch {
+      // The timer must fire as it does on members without a snapshot. The snapshot fails too, and reports the reason.
+    }
   }
 
   /** The hash of this timer while it is due at `due`. */

@@ -263,7 +263,11 @@ export class Recorder extends StateMachineCluster {
   }
 }
 
-function encode(tag: Parameters<typeof writeOperationHeader>[1], resource: LogIndex, operation: Operation<unknown>): Uint8Array {
+export function encode(
+  tag: Parameters<typeof writeOperationHeader>[1],
+  resource: LogIndex,
+  operation: Operation<unknown>,
+): Uint8Array {
   const out = HeapBuffer.allocate()
   writeOperationHeader(out, tag, resource)
   writeOperation(operation, out, serializer)

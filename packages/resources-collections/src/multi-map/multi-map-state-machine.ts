@@ -17,6 +17,7 @@ const maxValues = 20_000
  */
 export class MultiMapStateMachine extends MapStateMachine {
   static override readonly deterministic = true
+  static override readonly '~builtIn' = true
 
   override configure(executor: Executor): void {
     super.configure(executor)

@@ -45,6 +45,7 @@ const digits = 11
  */
 export class QueueStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   /** The items, keyed by their zero-padded position in the queue. */
   private readonly items = new VersionedMap<string>({ codec: { encode: opaqueBytes, decode: opaqueText, hash: hashItem } })

@@ -32,6 +32,7 @@ export function levelsOf(key: string): string[] {
 /** The replicated state of a sorted map: a map whose keys are UTF-8. The order of these bytes is that of the code points. */
 export class SortedMapStateMachine extends MapStateMachine {
   static override readonly deterministic = true
+  static override readonly '~builtIn' = true
 
   override configure(executor: Executor): void {
     super.configure(executor)

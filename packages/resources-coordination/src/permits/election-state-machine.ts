@@ -19,6 +19,7 @@ export const leaderChanged: EventType<Holder | undefined> = new EventType<Holder
 /** The replicated state of an election: a lock whose holder is the leader, and the sessions that listen to changes. */
 export class ElectionStateMachine extends PermitStateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static override readonly '~builtIn' = true
 
   private readonly subscribers = new Subscribers()
   /** Epoch of the leader that was last published to the listeners. 0: there is none. */

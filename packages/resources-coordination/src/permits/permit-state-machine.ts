@@ -82,6 +82,7 @@ interface Queue {
  */
 export class PermitStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private readonly size: 'fixed' | 'changeable'
   private total: number

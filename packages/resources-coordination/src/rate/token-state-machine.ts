@@ -55,6 +55,7 @@ interface Eviction {
  */
 export class TokenStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
+  static readonly '~builtIn' = true
 
   private readonly table = new AccountTable()
   /** Holds a single entry, under the key `''`, while the limiter is over quota. Empty otherwise. */
