@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { CommitLog } from './commit-log.ts'
+export { CommitLog } from './commit-log/commit-log.ts'
 export { StorageCorruptionError, StorageError, StorageFailedError, StorageLockedError, StorageMismatchError } from './errors.ts'
 export type { File, FileLock, FileSystem } from './file-system.ts'
 export { MemoryFileSystem } from './memory-file-system.ts'

@@ -1,7 +1,7 @@
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it, vi } from 'vitest'
-import { CommitLog, MemoryFileSystem, Storage } from '../src/index.ts'
+import { CommitLog, MemoryFileSystem, Storage } from '../../src/index.ts'
 
 const directory = '/log'
 const open = (fileSystem: MemoryFileSystem): Promise<CommitLog> =>
