@@ -233,7 +233,10 @@ export class SnapshotFolder implements SnapshotStore {
 
   private leave(snapshot: SnapshotFile): void {
     this.leaving.add(snapshot)
-    void snapshot.handleRemoval().finally(() => this.leaving.delete(snapshot))
+
+    // Nobody needs the file any more, so an error in closing it loses nothing.
+    const forget = (): void => void this.leaving.delete(snapshot)
+    snapshot.handleRemoval().then(forget, forget)
   }
 
   private forget(target: UnfinishedSnapshot): void {
