@@ -3,9 +3,12 @@ import { isObjectPrototype } from './realms.ts'
 // A class can keep its contents in internal slots, in a `WeakMap` or under symbols. Written field by field, its instances would
 // all come back empty. No reflection shows that for certain, so these functions look for signs of it.
 
+/** Matches code such as `slots.get(this)`, `this[kHandle]` or `this.#cents`, and functions of the engine. */
+const hiddenRead = /\(this[,)]|\bthis\[|\bthis\.#|\[native code]/
+
 /**
- * Whether a class looks like one of the platform's, such as `Blob`, or like a polyfill of one. These have a read-only
- * `Symbol.toStringTag`. So does an application's subclass of `EventTarget`, but its source shows that it uses ordinary fields.
+ * Whether a class is one of the platform's, such as `Blob`, or looks like a polyfill of one. These have a read-only
+ * `Symbol.toStringTag`. That alone proves nothing, since an application's subclass of `EventTarget` has one too.
  */
 export function isPlatformClass(prototype: object): boolean {
   const chain = prototypeChain(prototype)
@@ -13,24 +16,19 @@ export function isPlatformClass(prototype: object): boolean {
   if (tag?.writable !== false) return false
 
   const { constructor } = prototype
-  if (Reflect.get(globalThis, constructor.name) === constructor) return true
+  const isGlobal = Reflect.get(globalThis, constructor.name) === constructor
+  if (isGlobal || /^(Intl|Temporal)\./.test(String(tag.value))) return true
 
-  const source = chain.map(sourceOf).join('\n')
-  const usedNames = source.match(/(?<=\bthis\.)[\w$]+/g) ?? []
-  return usedNames.every((name) => name in prototype) && !source.includes('.assign(this')
+  const usedNames = chain.flatMap((each) => namesUsedIn(each.constructor))
+  const usesFields = usedNames.some((name) => !(name in prototype))
+  return !usesFields && chain.flatMap(readersOf).some((reader) => hiddenRead.test(sourceOf(reader)))
 }
 
-/** Whether instances get this property from a getter of their class, instead of having it as a field. */
+/** Whether instances get this property from a getter. As a listed field, it would be read back as `undefined`. */
 export function isGetter(prototype: object, name: string): boolean {
-  for (const each of prototypeChain(prototype)) {
-    const property = Object.getOwnPropertyDescriptor(each, name)
-    if (property !== undefined) return property.get !== undefined
-
-    // A subclass can hide an inherited getter behind a field.
-    if (sourceOf(each).includes(name)) return false
-  }
-
-  return false
+  // A subclass that mentions the name may hide an inherited getter behind a field.
+  const owner = prototypeChain(prototype).find((each) => Object.hasOwn(each, name) || sourceOf(each.constructor).includes(name))
+  return owner !== undefined && Object.getOwnPropertyDescriptor(owner, name)?.get !== undefined
 }
 
 /** Whether registering the class of a value without options might lose its contents. This only chooses the advice in an error. */
@@ -54,6 +52,17 @@ function prototypeChain(prototype: object | null): object[] {
   return [prototype, ...prototypeChain(Object.getPrototypeOf(prototype) as object | null)]
 }
 
-function sourceOf({ constructor }: object): string {
-  return typeof constructor === 'function' ? Function.prototype.toString.call(constructor) : ''
+/** The getters and methods through which a class shows its contents. */
+function readersOf(prototype: object): unknown[] {
+  const properties = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+  return properties.map(([name, { get, value }]) => (name === 'toJSON' || name === 'toString' ? (value as unknown) : get))
+}
+
+/** The names that follow `this.` in a class or function. */
+function namesUsedIn(code: unknown): string[] {
+  return sourceOf(code).match(/(?<=\bthis\.)[\w$]+/g) ?? []
+}
+
+function sourceOf(code: unknown): string {
+  return typeof code === 'function' ? Function.prototype.toString.call(code) : ''
 }

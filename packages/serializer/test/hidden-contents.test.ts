@@ -16,7 +16,7 @@ class Day {
 }
 
 class PolyfilledDay extends Day {}
-Object.defineProperty(PolyfilledDay.prototype, Symbol.toStringTag, { value: 'Temporal.PlainDate', configurable: true })
+Object.defineProperty(PolyfilledDay.prototype, Symbol.toStringTag, { value: 'Day', configurable: true })
 
 class Money {
   cents = 250
@@ -56,6 +56,14 @@ describe('register', () => {
     expect(() => new Serializer().register(type, { fields: ['euros'] })).toThrow('is a getter and not a field')
   })
 
+  it('accepts a subclass of EventTarget that only declares its fields', () => {
+    class Cart extends EventTarget {
+      items = ['tea']
+    }
+
+    expect(new Serializer().register(Cart).copy(new Cart()).items).toEqual(['tea'])
+  })
+
   it('accepts a field that hides an inherited getter', () => {
     class FixedPrice extends Money {
       constructor() {
@@ -70,14 +78,23 @@ describe('register', () => {
   })
 })
 
-describe('the error for an unregistered class', () => {
+describe('the error for an unregistered value', () => {
   it.each([
-    ['in fields', new Money(), 'serializer.register(Money) or'],
-    ['in a WeakMap', new Day('2027-01-01'), 'TypeSerializer'],
-    ['under a symbol', Object.assign(new Money(), { [Symbol('currency')]: 'EUR' }), 'TypeSerializer'],
-    ['in an object without a class', Object.create(Object.create(null) as object) as object, 'pass a plain copy'],
-  ])('says how to keep contents that are %s', (_, value, advice) => {
-    expect(() => new Serializer().encode(value)).toThrow(advice)
+    ['in a WeakMap', new Day('2027-01-01')],
+    ['under a symbol', Object.assign(new Money(), { [Symbol('currency')]: 'EUR' })],
+  ])('keeps its released text, and warns in its cause about contents %s', (_, value) => {
+    const expected = {
+      message: expect.stringMatching(/, id\) on every client and server before it is used$/) as unknown,
+      cause: expect.objectContaining({ message: expect.stringContaining('TypeSerializer') as unknown }) as unknown,
+    }
+
+    expect(() => new Serializer().encode(value)).toThrow(expect.objectContaining(expected))
+  })
+
+  it('advises a copy of an object that has no class', () => {
+    const query: unknown = Object.create(Object.create(null) as object)
+
+    expect(() => new Serializer().encode(query)).toThrow('pass a plain copy')
   })
 })
 
