@@ -58,9 +58,16 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
     ...(members === undefined ? [] : resolveList('secrets.members', members, { role: 'member', name: '' })),
     ...names.flatMap((name) => resolveList(`secrets.clients.${name}`, clients[name]!, { role: 'client', name })),
   ]
-  if (known.length === 0) throw new ConfigurationError('secrets', '(hidden)', 'must have members or clients')
+  if (known.length === 0) throw noSecretsError(secrets)
   checkAreDifferent(known)
   return known
+}
+
+function noSecretsError(secrets: Secrets): ConfigurationError {
+  const [missing] = Object.entries(secrets).find(([, value]) => value === undefined) ?? []
+  if (missing === undefined) return new ConfigurationError('secrets', '(hidden)', 'must have members or clients')
+
+  return new ConfigurationError(`secrets.${missing}`, undefined, 'must have a value, because there is no other secret')
 }
 
 function resolveList(option: string, secrets: readonly Secret[], identity: PeerIdentity): readonly KnownSecret[] {
