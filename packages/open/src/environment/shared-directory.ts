@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LockOwner, lockOwner } from '@copycat/storage/internal'
 import { CopycatError } from '@copycat/utils'
+import { hasMemberData } from './local-cluster.ts'
 
 /** Milliseconds between two attempts to record the member's port. */
 const recordInterval = 500
@@ -39,6 +40,11 @@ export class SharedDirectory {
    */
   owner(options: { readonly wait?: boolean } = {}): Promise<LockOwner | undefined> {
     return lockOwner(join(this.path, 'lock'), options).catch(() => undefined)
+  }
+
+  /** Whether the directory holds a member's data. If that disappears, a takeover could start a new, empty cluster. */
+  get hasData(): boolean {
+    return hasMemberData(this.path)
   }
 
   /** Whether the member was removed from its cluster, and no process has started it since. */
