@@ -66,3 +66,17 @@ describe('withLock during a drain', () => {
     expect(await lock.withLock(() => 'booked')).toBe('booked')
   })
 })
+
+it('withLock does not start its callback if the lock arrives while the client is closing', async () => {
+  const { one, other } = await twoClients(DistributedLock)
+  const held = await other.resource.lock()
+  const book = vi.fn()
+  const booking = one.resource.withLock(book).catch((error: unknown) => error)
+  await settled()
+
+  vi.spyOn(one.client, 'isClosed', 'get').mockReturnValue(true)
+  await held.release()
+
+  expect(await booking).toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+  expect(book).not.toHaveBeenCalled()
+})
