@@ -1,5 +1,5 @@
 // @module-tag heavy
-import { mkdtemp, open, readdir, rm } from 'node:fs/promises'
+import { mkdtemp, open, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { allResources, CopycatReplica, DistributedLock, DistributedMap, Storage, TcpTransport } from '@copycat/all'
@@ -227,4 +227,32 @@ describe('the commands for directories', () => {
 
     expect(code).toBe(ExitCode.usage)
   })
+})
+
+describe.each(['backup', 'recover'])('copycat %s', { tags: 'posix' }, (command) => {
+  it.each(['-', 'link', '.'])('rejects the target %s, which is not a regular file', async (name) => {
+    const folder = await newFolder()
+    await writeFile(join(folder, 'file'), '')
+    await symlink('file', join(folder, 'link'))
+    const source = command === 'recover' ? [folder, '--yes'] : []
+
+    const { code, output, errors } = await run([command, ...source, name === '-' ? name : join(folder, name)])
+
+    expect({ code, output }).toEqual({ code: ExitCode.failed, output: '' })
+    expect(errors).toContain('is not a regular file')
+  })
+})
+
+it.each([
+  ['a whole backup', []],
+  ['one resource', ['--path', '/carts']],
+])('restoring %s does not advise another backup only because the file cannot be opened', async (_, flags) => {
+  const folder = await newFolder()
+  await using member = await openMember(join(folder, 'data'))
+  const members = `127.0.0.1:${member.server.address.port}`
+
+  const { errors } = await run(['restore', join(folder, 'missing'), '--members', members, ...flags])
+
+  expect(errors).toContain('ENOENT')
+  expect(errors).not.toContain('Use another backup')
 })

@@ -25,3 +25,12 @@ it('lets no other user read what a member has stored', { tags: 'posix' }, async 
 
   expect([...new Set(modes)].filter((mode) => mode !== undefined).sort()).toEqual(['directory 700', 'file 600'])
 })
+
+it('needs no write access to check a backup', { tags: 'linux' }, async () => {
+  // Tests may run as root, who ignores the mode of an ordinary file.
+  const readOnlyEvenForRoot = '/proc/sys/kernel/ostype'
+
+  const opening = new Storage({ level: 'MEMORY' }).openBackup(readOnlyEvenForRoot, new SystemContext())
+
+  await expect(opening).rejects.toThrow('the file is not a backup')
+})
