@@ -125,6 +125,20 @@ describe('the example alerts', () => {
     expect(alertsAfter(scrapes)).toEqual(['CopycatMemberNotReady'])
   })
 
+  it.each([
+    { minutes: 125, waiting: 3, paused: 1, alerts: ['CopycatQueueStaysPaused'] },
+    { minutes: 115, waiting: 3, paused: 1, alerts: [] },
+    { minutes: 125, waiting: 0, paused: 1, alerts: [] },
+    { minutes: 125, waiting: 3, paused: 0, alerts: [] },
+  ])('are $alerts after $minutes minutes with $waiting jobs and paused at $paused', ({ minutes, waiting, paused, alerts }) => {
+    const stat = (name: string): string => `copycat_resource_stat{${member},copycat_resource_path="/jobs",copycat_stat="${name}"}`
+    const quiet = Array.from({ length: minutes }, () => healthy[0]!)
+
+    const scrapes = withValues(quiet, () => ({ [stat('waiting')]: waiting, [stat('paused')]: paused }))
+
+    expect(alertsAfter(scrapes)).toEqual(alerts)
+  })
+
   it('wait out the ten minutes before an upgrade', () => {
     const pending = `copycat_problem_count{${member},error_type="COPYCAT_UPGRADE_PENDING"}`
 

@@ -1,7 +1,7 @@
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { TestCluster } from '@copycat/testing'
-import { context, propagation, SpanStatusCode } from '@opentelemetry/api'
-import { expect, it, onTestFinished } from 'vitest'
+import { context, propagation, ROOT_CONTEXT, SpanStatusCode, trace } from '@opentelemetry/api'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { collectTraces } from '../src/opentelemetry.ts'
 import { spansOf, startTracing } from './tracing.ts'
 
@@ -92,4 +92,40 @@ it('a job whose trace context makes no sense runs in a trace of its own', async 
 
   expect(await cluster.until(mails.result(id))).toBe('sent')
   expect(spansOf(exporter).find(({ name }) => name === 'process /mails')).toMatchObject({ parent: undefined, links: [] })
+})
+
+async function expectJobToCarryItsTrace(): Promise<void> {
+  const { mails } = await open()
+
+  await mails.add('ada')
+
+  const [send] = spansOf(exporter)
+  const { jobs } = await mails.list('waiting')
+  expect(jobs).toMatchObject([{ traceContext: `00-${send!.trace}-${send!.id}-01` }])
+}
+
+it("a job carries its trace if the propagator accepts only the active context, as Sentry's does", async () => {
+  const inject = propagation.inject.bind(propagation)
+  using _inject = vi.spyOn(propagation, 'inject').mockImplementation((given, carrier) => {
+    if (given === context.active()) inject(given, carrier)
+  })
+
+  await expectJobToCarryItsTrace()
+})
+
+it('a job carries its trace without a context manager', async () => {
+  using _active = vi.spyOn(context, 'active').mockReturnValue(ROOT_CONTEXT)
+
+  await expectJobToCarryItsTrace()
+})
+
+it('a job without a producer asks for a root span, because Sentry would reuse a trace', async () => {
+  using startSpan = vi.spyOn(trace.getTracer('@copycat/metrics'), 'startSpan')
+  const { cluster, mails } = await open()
+  await mails.work(() => 'sent')
+
+  await mails.schedule('digest', { every: 1_000 }, 'ada')
+  await cluster.advance(2_000)
+
+  expect(startSpan).toHaveBeenCalledWith('process /mails', expect.objectContaining({ root: true }), ROOT_CONTEXT)
 })

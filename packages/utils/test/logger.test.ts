@@ -67,6 +67,30 @@ describe('warningLogger', () => {
     expect(lines).toEqual(['plain', 'text: more', 'data: {"a":1}'])
   })
 
+  it.each([
+    ['a chain', new TypeError('a', { cause: new Error('b') }), ['TypeError: a', 'Error: b']],
+    ['an AggregateError', new AggregateError([new Error('b'), 'c'], 'a'), ['AggregateError: a', 'Error: b', 'c']],
+    ['data', { status: 503 }, ['{"status":503}']],
+    ['a line break', 'a\nforged', ['a\\u000aforged']],
+  ])('writes one line for each cause: %s', (_, cause, expected) => {
+    const { logger, lines } = recordingLogger()
+    const error = new Error('x', { cause })
+
+    logger.error('failed', error)
+
+    expect(lines[0]!.split('\nCaused by: ')).toEqual([`failed: ${error.stack}`, ...expected])
+  })
+
+  it('writes at most eight causes, and follows no cycle', () => {
+    const { logger, lines } = recordingLogger()
+    const error = new AggregateError(Array.from({ length: 20 }, (_, index) => index))
+    error.cause = error
+
+    logger.error('failed', error)
+
+    expect(lines[0]!.match(/(?<=Caused by: ).*/g)).toEqual(['0', '1', '2', '3', '4', '5', '6', '7'])
+  })
+
   it('writes the stack of an error', () => {
     const { logger, lines } = recordingLogger()
     const error = new Error('x')
