@@ -1,6 +1,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -26,7 +27,10 @@ beforeAll(async () => {
     await promisify(execFile)('npm', ['run', 'install-into', project], { cwd: path.resolve(template, '../../../..') })
 }, 900_000)
 
-afterAll(() => (installed === undefined ? rmSync(project, { recursive: true }) : undefined))
+// Next.js installs thousands of files, which take a while to delete.
+afterAll(async () => {
+  if (installed === undefined) await rm(project, { recursive: true })
+}, 300_000)
 
 /** Runs a script of the template. The shell gives its place to Next.js, so that signals reach it. */
 function run(script: string, variables: object = {}): { child: ChildProcess; output: () => string; ended: Promise<unknown> } {

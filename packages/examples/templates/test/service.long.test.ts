@@ -141,7 +141,8 @@ describe('The template of a service', { timeout: 300_000 }, () => {
   it('runs alone with `npm start`, and prints no warning', async () => {
     const [port] = await freePorts(1)
     const lines: string[] = []
-    const npm = launch(['npm', 'start'], { PORT: port }, lines)
+    // npm's own warnings are about the user's configuration, and say nothing about the template.
+    const npm = launch(['npm', 'start', '--loglevel=error'], { PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /'), patiently).toBe('200 Hello from member 1')
 
     process.kill(-npm.pid!, 'SIGINT')
