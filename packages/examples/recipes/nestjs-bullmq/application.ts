@@ -1,10 +1,10 @@
-// An application with @nestjs/bullmq and Bull Board, on Copycat. Only the first line of `start` differs from one on Redis.
+// An application with @nestjs/bullmq and Bull Board, on Copycat. Only the first lines of `start` differ from one on Redis.
 // This repository compiles no decorators, so they are called as functions: `Processor('mails')(Mails)` is `@Processor('mails')`.
 import 'reflect-metadata'
 import { createBullBoard } from '@bull-board/api'
 import { BullMQAdapter } from '@bull-board/api/bullMQAdapter'
 import { ExpressAdapter } from '@bull-board/express'
-import type { Copycat } from '@copycat/all'
+import { type Copycat, CopycatError } from '@copycat/all'
 import { createBackend } from '@copycat/bullmq'
 import { BullModule, getQueueToken, Processor, WorkerHost } from '@nestjs/bullmq'
 import { type INestApplicationContext, Module } from '@nestjs/common'
@@ -35,6 +35,12 @@ Module({
  */
 export async function start(copycat: Copycat): Promise<{ app: INestApplicationContext; mails: Queue; web: Express }> {
   setDefaultBackendFactory(createBackend(copycat))
+
+  // After a failure, Nest shuts down so that the supervisor restarts the process. A removed member must stay away.
+  copycat.onFailure((failure) => {
+    if (!CopycatError.is(failure, 'COPYCAT_REMOVED')) process.kill(process.pid, 'SIGTERM')
+  })
+
   const app = await NestFactory.createApplicationContext(AppModule, { logger: ['error', 'warn'] })
   const mails = app.get<Queue>(getQueueToken('mails'))
 

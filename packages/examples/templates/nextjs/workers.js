@@ -14,7 +14,7 @@ const closeServers = () => Promise.all([...servers].map((server) => new Promise(
 
 const { copycat, mails } = await shop()
 
-// The requests end first, then the running jobs, and then the process.
+// The requests end first, then the running jobs, and then the process. It also exits if Copycat fails.
 if (endsItself) drainOnSignals(copycat, { before: closeServers })
 
 await mails.work(async ({ data }) => {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
@@ -7,6 +8,13 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 
 // Only a copy of the template has its dependencies installed.
 vi.mock('prom-client', () => ({ Gauge: vi.fn() }))
+
+/** Loads the module anew, because it reads its variables when it is loaded. */
+async function startBackups(copycat: object): Promise<void> {
+  const file = path.join(import.meta.dirname, '../service/backups.mjs')
+  const backups = (await import(`${file}?${randomUUID()}`)) as { startBackups: typeof startBackups }
+  await backups.startBackups(copycat)
+}
 
 it('the service deletes no backup on the day of a restore, and keeps the restored one after that', async () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'backups-'))
@@ -21,9 +29,6 @@ it('the service deletes no backup on the day of a restore, and keeps the restore
   vi.spyOn(console, 'log').mockReturnValue()
 
   const work = vi.fn<(job: () => Promise<void>) => void>()
-  const { startBackups } = (await import(path.join(import.meta.dirname, '../service/backups.mjs'))) as {
-    startBackups: (copycat: object) => Promise<void>
-  }
   await startBackups({
     create: () => ({ work, local: vi.fn(), set: vi.fn(), waitUntilCreated: vi.fn(), schedule: vi.fn() }),
     server: { cluster: { backup: (file: string) => writeFileSync(file, '') } },
@@ -37,4 +42,17 @@ it('the service deletes no backup on the day of a restore, and keeps the restore
   await takeBackup()
   expect(readdirSync(directory)).toContain(old[0])
   expect(readdirSync(directory)).not.toContain(old[1])
+})
+
+it('a client starts to take backups once it has taken over the member', { tags: 'heavy' }, async () => {
+  const resource = { work: vi.fn(), local: vi.fn(), waitUntilCreated: vi.fn(), schedule: vi.fn() }
+  const client = { create: () => resource }
+  const starting = startBackups(client)
+  await expect.poll(() => resource.local, { timeout: 10_000 }).toHaveBeenCalled()
+  expect(resource.work).not.toHaveBeenCalled()
+
+  Object.assign(client, { server: {} })
+  await starting
+
+  expect(resource.work).toHaveBeenCalledOnce()
 })
