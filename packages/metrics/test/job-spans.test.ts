@@ -106,15 +106,17 @@ async function expectJobToCarryItsTrace(): Promise<void> {
 
 it("a job carries its trace if the propagator accepts only the active context, as Sentry's does", async () => {
   const inject = propagation.inject.bind(propagation)
-  using _inject = vi.spyOn(propagation, 'inject').mockImplementation((given, carrier) => {
+  const picky = vi.spyOn(propagation, 'inject').mockImplementation((given, carrier) => {
     if (given === context.active()) inject(given, carrier)
   })
+  onTestFinished(() => picky.mockRestore())
 
   await expectJobToCarryItsTrace()
 })
 
 it('a job carries its trace without a context manager', async () => {
-  using _active = vi.spyOn(context, 'active').mockReturnValue(ROOT_CONTEXT)
+  const active = vi.spyOn(context, 'active').mockReturnValue(ROOT_CONTEXT)
+  onTestFinished(() => active.mockRestore())
 
   await expectJobToCarryItsTrace()
 })
