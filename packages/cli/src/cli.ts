@@ -81,10 +81,10 @@ export class Cli {
     throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
   }
 
-  /** Awaits a promise, and prints progress messages if that takes long. */
-  async wait<T>(what: string, answer: Promise<T>): Promise<T> {
+  /** Awaits a promise, and prints progress messages if that takes long. Pass a function if `what` changes meanwhile. */
+  async wait<T>(what: string | (() => string), answer: Promise<T>): Promise<T> {
     const waiting = new AbortController()
-    void this.showProgress(what, waiting.signal)
+    void this.showProgress(typeof what === 'string' ? () => what : what, waiting.signal)
     try {
       return await answer
     } finally {
@@ -147,12 +147,12 @@ export class Cli {
     this.notify(`This command is using ${this.origin}.`)
   }
 
-  private async showProgress(what: string, signal: AbortSignal): Promise<void> {
+  private async showProgress(describe: () => string, signal: AbortSignal): Promise<void> {
     try {
       await delay(firstProgressDelay, undefined, { signal, ref: false })
       this.nameCluster()
       for (let seconds = firstProgressDelay / 1_000; ; seconds += progressInterval / 1_000) {
-        this.terminal.writeError(`waiting for ${what} (${seconds} s)\n`)
+        this.terminal.writeError(`waiting for ${describe()} (${seconds} s)\n`)
         await delay(progressInterval, undefined, { signal, ref: false })
       }
     } catch {

@@ -13,5 +13,8 @@ export type { LockOwner } from './node/lock-file.ts'
 export { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
 export { salvageDirectory } from './salvage-directory.ts'
 
+// `copycat backup` learns a backup's size from its first bytes.
+export { decodeSnapshotHeader } from './snapshot/snapshot-format.ts'
+
 // Creates files and folders that survive a power cut.
 export { makeDirectoryDurably, publishFile, publishSharedFile } from './durable-files.ts'
