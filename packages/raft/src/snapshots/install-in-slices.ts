@@ -11,6 +11,15 @@ const maxSliceMillis = 8
  */
 const maxSimulatedPauseMillis = 1_500
 
+/** Calls `onProgress` after each step of the installation. */
+export function* withProgress(installation: SnapshotInstallation, onProgress: () => void): SnapshotInstallation {
+  while (installation.next().done !== true) {
+    onProgress()
+    yield
+  }
+  onProgress()
+}
+
 /**
  * Installs a snapshot in short time slices, and yields to the event loop between them.
  * @param isStopped checked after each pause. If it returns true, the installation is abandoned and the state stays incomplete.

@@ -4,11 +4,25 @@ import { type Log, StorageCorruptionError, type StoredSnapshot } from '@copycat/
 import type { Logger } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 
+/** How a starting member reads and installs a snapshot. */
+export interface SnapshotLoader {
+  /** As {@link readChunks}. */
+  read(snapshot: Pick<StoredSnapshot, 'chunks'>): Promise<Iterable<Uint8Array>>
+  /** @returns false if the work may be unfinished, because the server is stopping. */
+  run(work: SnapshotInstallation): Promise<boolean>
+}
+
+const withoutPauses: SnapshotLoader = {
+  read: readChunks,
+  run(work) {
+    runToEnd(work)
+    return Promise.resolve(true)
+  },
+}
+
 /**
  * Loads the newest intact snapshot into an empty state. An older snapshot can stand in for a corrupt one if the log still has all
  * entries after it.
- * @param run runs the installation.
- * @default without pauses
  * @throws (rejects) {StorageCorruptionError} when entries are missing between the snapshots and the log.
  */
 export async function loadNewestSnapshot(
@@ -16,15 +30,15 @@ export async function loadNewestSnapshot(
   stored: readonly StoredSnapshot[],
   log: Log,
   logger: Pick<Logger, 'warn'>,
-  run: (installation: SnapshotInstallation) => Promise<void> | void = runToEnd,
+  loader: SnapshotLoader = withoutPauses,
 ): Promise<void> {
   let corruption: Error | undefined
   for (const snapshot of stored) {
     if (snapshot.index < log.start.index) break
 
     try {
-      const chunks = await readChunks(snapshot)
-      await run(state.installInSlices(chunks))
+      const chunks = await loader.read(snapshot)
+      await loader.run(state.installInSlices(chunks))
       return
     } catch (error) {
       if (!(error instanceof StorageCorruptionError)) throw error
@@ -47,9 +61,13 @@ export async function loadNewestSnapshot(
  * Reads and verifies all chunks of a snapshot.
  * @throws (rejects) {StorageCorruptionError}
  */
-export async function readChunks(snapshot: Pick<StoredSnapshot, 'chunks'>): Promise<Iterable<Uint8Array>> {
+export async function readChunks(snapshot: Pick<StoredSnapshot, 'chunks'>, onChunk?: () => void): Promise<Iterable<Uint8Array>> {
   const chunks: Uint8Array[] = []
-  for await (const chunk of snapshot.chunks()) chunks.push(chunk)
+  for await (const chunk of snapshot.chunks()) {
+    chunks.push(chunk)
+    onChunk?.()
+  }
+
   return drain(chunks.reverse())
 }
 

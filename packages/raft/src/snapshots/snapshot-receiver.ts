@@ -10,6 +10,8 @@ import type { Driver } from '../replication/driver.ts'
 export interface SnapshotInstaller {
   /** @throws (rejects) when the server must stop, because its state would be wrong. */
   install(snapshot: StoredSnapshot): Promise<void>
+  /** Called when more of a snapshot has arrived than in any earlier attempt. */
+  onProgress(): void
   fail(error: Error): void
 }
 
@@ -27,6 +29,8 @@ export class SnapshotReceiver {
   private readonly context: Pick<Context, 'monotonic' | 'timer'>
   private readonly logger: Pick<Logger, 'warn'>
   private current: { readonly position: LogPosition; readonly size: number; readonly file: SnapshotFile } | undefined
+  /** The most bytes that any transfer has reached. One that keeps failing and starting again is not progress. */
+  private mostReceived = 0
 
   constructor(
     snapshots: SnapshotStore,
@@ -66,6 +70,11 @@ export class SnapshotReceiver {
     const file = await this.openFile({ index: lastIndex, term: lastTerm }, size)
     if (offset === file.received) file.append(offset, chunk)
     else cover('snapshot-receiver.resumes-elsewhere')
+
+    if (file.received > this.mostReceived) {
+      this.mostReceived = file.received
+      this.installer.onProgress()
+    }
     if (file.received < size) return file.received
 
     this.current = undefined

@@ -37,7 +37,9 @@ function createReceiver() {
   }
 
   const driver = { step: (input: Input) => void requestedOffsets.push((input as Input & { type: 'snapshotReceived' }).offset) }
+  const progress: number[] = []
   const installer = {
+    onProgress: () => void progress.push(disk.received),
     install: ({ index }: StoredSnapshot) => Promise.resolve(void installed.push(index)),
     fail: (error: Error) => {
       throw error
@@ -58,7 +60,7 @@ function createReceiver() {
   })
   const receive = (offset: number): Promise<void> =>
     receiver.receive({ type: 'receiveSnapshot', from: 's1', request: chunkAt(offset) })
-  return { requestedOffsets, disk, installed, receive, timers }
+  return { requestedOffsets, disk, installed, progress, receive, timers }
 }
 
 it('asks for one chunk after the other, and installs the snapshot when it is whole', async () => {
@@ -95,4 +97,13 @@ it('asks for the same chunk a second later when the disk is full', async () => {
 
   timers[0]!()
   expect(requestedOffsets).toEqual([40, 40])
+})
+
+it('reports each new chunk as progress, but not a transfer that keeps starting again', async () => {
+  const { disk, progress, receive } = createReceiver()
+  disk.isDamaging = true
+
+  for (const offset of [0, 40, 80, 0, 40, 80]) await receive(offset)
+
+  expect(progress).toEqual([40, 80, 100])
 })
