@@ -1,3 +1,6 @@
+import type { SnapshotInstallation } from '@copycat/state-machine'
+import { sortPositions } from './sort-positions.ts'
+
 /** Largest number of keys in a chunk. */
 const maxChunkKeys = 512
 
@@ -38,7 +41,7 @@ export class KeySequence {
 
   /**
    * Adds a key at the end.
-   * @param ordinal must be higher than every ordinal in the sequence.
+   * @param ordinal must be higher than every ordinal in the sequence, unless {@link sortInSlices} follows.
    */
   append(ordinal: number, key: string): void {
     let last = this.chunks.at(-1)
@@ -50,6 +53,33 @@ export class KeySequence {
     last.ordinals.push(ordinal)
     last.keys.push(key)
     this.count += 1
+  }
+
+  /**
+   * Sorts a sequence that was filled only by {@link append}, with non-negative integers in any order. That is several times faster
+   * than inserting each key. The sequence must not be used meanwhile.
+   */
+  *sortInSlices(): SnapshotInstallation {
+    const { chunks, count } = this
+    if (count < 2) return
+
+    const ordinals = new Float64Array(count)
+    for (const [index, chunk] of chunks.entries()) {
+      ordinals.set(chunk.ordinals, index * maxChunkKeys)
+      yield
+    }
+
+    const positions = yield* sortPositions(ordinals)
+    const appendFrom = (position: number): void => {
+      const chunk = chunks[Math.floor(position / maxChunkKeys)]!
+      this.append(ordinals[position]!, chunk.keys[position % maxChunkKeys]!)
+    }
+
+    this.clear()
+    for (let start = 0; start < count; start += maxChunkKeys) {
+      positions.subarray(start, start + maxChunkKeys).forEach(appendFrom)
+      yield
+    }
   }
 
   /** @param ordinal any number. If other keys have it too, the new key comes after them, and `remove` must not be used. */

@@ -34,6 +34,16 @@ export class SortedKeys {
     chunks.splice(chunkIndex + 1, 0, tail)
   }
 
+  /** Like {@link add}, but needs no search if the key comes after all others, as those of a snapshot do. */
+  append(key: string): void {
+    const chunk = this.makeChangeable(this.chunks.length - 1)
+    const fitsAtEnd = chunk.length > 0 && chunk.length < maxChunkKeys && key > chunk.at(-1)!
+    if (!fitsAtEnd) return this.add(key)
+
+    chunk.push(key)
+    this.count += 1
+  }
+
   /** Removes a key, if it is in the list. */
   remove(key: string): void {
     const { chunks } = this
