@@ -56,7 +56,7 @@ export class KeySequence {
   }
 
   /**
-   * Sorts a sequence that was filled only by {@link append}, with non-negative integers in any order. That is several times faster
+   * Sorts a sequence that was filled only by {@link append}, with non-negative integers in any order. That is much faster
    * than inserting each key. The sequence must not be used meanwhile.
    */
   *sortInSlices(): SnapshotInstallation {
