@@ -70,7 +70,8 @@ describe('warningLogger', () => {
   it.each([
     ['a chain', new TypeError('a', { cause: new Error('b') }), ['TypeError: a', 'Error: b']],
     ['an AggregateError', new AggregateError([new Error('b'), 'c'], 'a'), ['AggregateError: a', 'Error: b', 'c']],
-    ['data', { status: 503 }, ['{"status":503}']],
+    ['an unreadable error', Object.assign(new Error('a'), { stack: Object.create(null) as string }), []],
+    ['data, without its credentials', { status: 503, headers: { authorization: 'secret' } }, ['{"status":503}']],
     ['a line break', 'a\nforged', ['a\\u000aforged']],
   ])('writes one line for each cause: %s', (_, cause, expected) => {
     const { logger, lines } = recordingLogger()
