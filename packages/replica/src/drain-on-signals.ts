@@ -142,14 +142,11 @@ class Shutdown {
   }
 
   private async run(): Promise<void> {
-    const { timeout } = this.options
     drains.inFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
 
     await this.runBefore().catch((error: unknown) => this.report('the `before` function failed', error))
-    await this.copycat
-      .drain(timeout === undefined ? {} : { timeout })
-      .catch((error: unknown) => this.report('the drain failed', error))
+    await this.drain().catch((error: unknown) => this.report('the drain failed', error))
 
     // This timer fires only if something else keeps the process alive.
     setTimeout(() => {
@@ -157,6 +154,15 @@ class Shutdown {
       drains.inFlight -= 1
       if (drains.inFlight === 0 && !this.isCancelled) this.end()
     }, exitDelay).unref()
+  }
+
+  private async drain(): Promise<void> {
+    // A failed instance of `openCopycat` closes by itself. Draining it would let a request open a new one just before the exit.
+    const { unhandledFailure, closed } = this.copycat as { unhandledFailure?: Error; closed?: Promise<void> }
+    if (unhandledFailure !== undefined) return closed
+
+    const { timeout } = this.options
+    await this.copycat.drain(timeout === undefined ? {} : { timeout })
   }
 
   private async runBefore(): Promise<void> {
