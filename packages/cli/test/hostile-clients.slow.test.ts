@@ -51,7 +51,7 @@ it('paths, keys and values are escaped for the terminal, and exact in JSON', asy
   expect(JSON.parse(json)).toEqual([{ key: hostile, value: { [hostile]: hostile } }])
 })
 
-it('only its owner can read a backup, even if somebody has prepared a link in its place', async () => {
+it('only its owner can read a backup, even if somebody has prepared a link or a file in its place', async () => {
   const folder = await newFolder()
   const backup = join(folder, 'backup')
   const trap = join(folder, 'trap')
@@ -59,10 +59,12 @@ it('only its owner can read a backup, even if somebody has prepared a link in it
   await writeFile(trap, '')
   await symlink(trap, backup)
   const source = await openReplica()
-  await source.run('backup', backup)
 
-  expect((await stat(backup)).mode & 0o777).toBe(0o600)
+  await expect(source.run('backup', backup)).rejects.toThrow(/not\s+a\s+regular\s+file/)
   expect(await readFile(trap, 'utf8')).toBe('')
+
+  await source.run('backup', trap)
+  expect((await stat(trap)).mode & 0o777).toBe(0o600)
 })
 
 it('the probes listen only where the member does', async () => {
