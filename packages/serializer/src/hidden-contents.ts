@@ -4,7 +4,7 @@ import { isObjectPrototype } from './realms.ts'
 // all come back empty. No reflection shows that for certain, so these functions look for signs of it.
 
 /** Matches code such as `slots.get(this)`, `this[kHandle]` or `this.#cents`, and functions of the engine. */
-const hiddenRead = /\(this[,)]|\bthis\[|\bthis\.#|\[native code]/
+const hiddenRead = /(?<!stringify)\(this[,)]|\bthis\[|\bthis\.#|\[native code]/
 
 /**
  * Whether a class is one of the platform's, such as `Blob`, or looks like a polyfill of one. These have a read-only
@@ -15,8 +15,10 @@ export function isPlatformClass(prototype: object): boolean {
   const tag = chain.map((each) => Object.getOwnPropertyDescriptor(each, Symbol.toStringTag)).find(Boolean)
   if (tag?.writable !== false) return false
 
+  // A global that the application has assigned is enumerable.
   const { constructor } = prototype
-  const isGlobal = Reflect.get(globalThis, constructor.name) === constructor
+  const isGlobal =
+    Reflect.get(globalThis, constructor.name) === constructor && !Object.keys(globalThis).includes(constructor.name)
   if (isGlobal || /^(Intl|Temporal)\./.test(String(tag.value))) return true
 
   const usedNames = chain.flatMap((each) => namesUsedIn(each.constructor))
@@ -34,7 +36,6 @@ export function isGetter(prototype: object, name: string): boolean {
 /** Whether registering the class of a value without options might lose its contents. This only chooses the advice in an error. */
 export function mayHideContents(value: object, prototype: object): boolean {
   if ('writeObject' in prototype) return false
-  if (isPlatformClass(prototype)) return true
   if (value instanceof Error) return false
 
   const fieldCount = Object.keys(value).length

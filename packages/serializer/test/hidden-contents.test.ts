@@ -1,6 +1,6 @@
 import { createSecretKey } from 'node:crypto'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Serializer } from '../src/index.ts'
 
 const slots = new WeakMap<object, string>()
@@ -64,6 +64,18 @@ describe('register', () => {
     expect(new Serializer().register(Cart).copy(new Cart()).items).toEqual(['tea'])
   })
 
+  it('accepts a tagged class that prints itself as JSON, even if the application has made it global', () => {
+    class Basket extends EventTarget {
+      override toString(): string {
+        return JSON.stringify(this)
+      }
+    }
+    vi.stubGlobal('Basket', Basket)
+    onTestFinished(() => void vi.unstubAllGlobals())
+
+    expect(() => new Serializer().register(Basket)).not.toThrow()
+  })
+
   it('accepts a field that hides an inherited getter', () => {
     class FixedPrice extends Money {
       constructor() {
@@ -79,22 +91,20 @@ describe('register', () => {
 })
 
 describe('the error for an unregistered value', () => {
-  it.each([
-    ['in a WeakMap', new Day('2027-01-01')],
-    ['under a symbol', Object.assign(new Money(), { [Symbol('currency')]: 'EUR' })],
-  ])('keeps its released text, and warns in its cause about contents %s', (_, value) => {
-    const expected = {
-      message: expect.stringMatching(/, id\) on every client and server before it is used$/) as unknown,
-      cause: expect.objectContaining({ message: expect.stringContaining('TypeSerializer') as unknown }) as unknown,
-    }
+  const bare = Object.create(null) as object
+  const namespace = Object.create(null, { [Symbol.toStringTag]: { value: 'Module' } }) as object
 
-    expect(() => new Serializer().encode(value)).toThrow(expect.objectContaining(expected))
-  })
+  it.each<[string, unknown, string]>([
+    ['contents in a WeakMap', new Day('2027-01-01'), 'TypeSerializer'],
+    ['contents under a symbol', Object.assign(new Money(), { [Symbol('currency')]: 'EUR' }), 'TypeSerializer'],
+    ['an object without a class', Object.create(bare), 'pass a plain copy'],
+    ['an object that inherits from a module', Object.create(namespace), 'TypeSerializer'],
+  ])('keeps its released text, and gives advice in its stack: %s', async (_, value, hint) => {
+    const encoding = Promise.resolve().then(() => new Serializer().encode(value))
 
-  it('advises a copy of an object that has no class', () => {
-    const query: unknown = Object.create(Object.create(null) as object)
-
-    expect(() => new Serializer().encode(query)).toThrow('pass a plain copy')
+    await expect(encoding).rejects.toThrow(/^class \S+ is not registered: .* on every client and server before it is used$/)
+    await expect(encoding).rejects.toSatisfy((error: Error) => error.cause === undefined)
+    await expect(encoding).rejects.toHaveProperty('stack', expect.stringContaining(hint))
   })
 })
 
