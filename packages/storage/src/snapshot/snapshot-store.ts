@@ -13,6 +13,7 @@ export interface StoredSnapshot extends LogPosition {
   read(offset: number, length: number): Promise<Uint8Array>
   /**
    * The chunks as they were written. Each is verified before it is passed on. A removed snapshot can still be read to its end.
+   * Neighboring chunks may be views of one buffer, so copy a chunk that you keep.
    * @throws {StorageCorruptionError} {StorageFailedError}
    */
   chunks(): AsyncIterable<Uint8Array>

@@ -33,12 +33,12 @@ it.each([
   expect(reads).toBeLessThanOrEqual(maxReads)
 })
 
-it('returns each chunk in a buffer of its own, even if it crosses or exceeds a read', async () => {
+it('returns each chunk whole, even if it crosses or exceeds a read', async () => {
   const sizes = [10, 3 * mebibyte, 5 * mebibyte, 1, 20]
   const { snapshot } = await storeChunks(sizes)
 
   const found: unknown[] = []
-  for await (const chunk of snapshot.chunks()) found.push({ size: chunk.buffer.byteLength, first: chunk[0], last: chunk.at(-1) })
+  for await (const chunk of snapshot.chunks()) found.push({ size: chunk.length, first: chunk[0], last: chunk.at(-1) })
 
   expect(found).toEqual(sizes.map((size, index) => ({ size, first: index + 1, last: index + 1 })))
 })
