@@ -71,7 +71,8 @@ export class EventReader {
   }
 
   /**
-   * Sends `GetEvents` first, so that the start position precedes every call that the application makes after `new QueueEvents`.
+   * Sends `GetEvents` first, to start as early as possible. A write can still overtake that read, so the application has to await
+   * `waitUntilReady()` if it needs the events of its next call.
    */
   private async findStart(): Promise<number> {
     const [{ latest }] = await Promise.all([this.connection.send(GetEvents, { from: limits.number }), this.presence.begin()])
