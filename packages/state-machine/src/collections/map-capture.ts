@@ -1,8 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { itemsPerSlice } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { fromStored } from './plain-values.ts'
-import type { SnapshotInstallation } from '../snapshottable.ts'
 import { firstNotBefore, type SortedKeys } from './sorted-keys.ts'
 import type { HashedChunks } from '../state-hash.ts'
 
@@ -154,15 +152,12 @@ export class MapCapture<V> {
   }
 
   /**
-   * Reads a chunk that {@link chunks} made. Its thousands of entries are too many for one step while garbage is being collected.
+   * Reads a chunk that {@link chunks} made.
    * @throws {BufferUnderflowError} when the chunk ends too early.
    */
-  static *read<V>(chunk: Uint8Array, codec: ValueCodec<V>, entry: (key: string, value: V) => void): SnapshotInstallation {
+  static read<V>(chunk: Uint8Array, codec: ValueCodec<V>, entry: (key: string, value: V) => void): void {
     const input = HeapBuffer.wrap(chunk)
-    for (let count = 1; input.remaining > 0; count++) {
-      entry(input.readString(), codec.decode(input.readView(input.readVarint())))
-      if (count % itemsPerSlice === 0) yield
-    }
+    while (input.remaining > 0) entry(input.readString(), codec.decode(input.readView(input.readVarint())))
   }
 
   private checkOpen(): void {
