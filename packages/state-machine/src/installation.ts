@@ -1,7 +1,7 @@
 import type { SnapshotInstallation, Snapshottable } from './snapshottable.ts'
 
 /** Items that {@link forEachInSlices} visits between two pauses. */
-const itemsPerSlice = 256
+export const itemsPerSlice = 256
 
 /** Runs a snapshot installation to completion, without pauses. Use it to implement `install` on top of `installInSlices`. */
 export function runToEnd<Result>(installation: SnapshotInstallation<Result>): Result {

@@ -8,7 +8,7 @@ function filledMap(size: number): VersionedMap<string> {
   return map
 }
 
-it('a map drops its old entries first, and pauses after each chunk', () => {
+it('a map drops its old entries first, and pauses after at most 256 new ones', () => {
   const size = 5_000
   const minChunks = 5
   const chunks = [...new SnapshotParts(filledMap(size)).snapshot()]
@@ -17,9 +17,10 @@ it('a map drops its old entries first, and pauses after each chunk', () => {
 
   const installation = new SnapshotParts(map).installInSlices(chunks)
   const pauses = Array.from(installation, () => ({ hasOldEntry: map.has('old'), size: map.size }))
+  const steps = pauses.map((pause, at) => pause.size - (pauses[at - 1]?.size ?? 0))
 
   expect(chunks.length).toBeGreaterThan(minChunks)
-  expect(pauses).toHaveLength(chunks.length)
+  expect(Math.max(...steps)).toBe(256)
   expect(pauses.filter(({ hasOldEntry }) => hasOldEntry)).toEqual([])
   expect(pauses[0]!.size).toBeGreaterThan(0)
   expect(pauses[0]!.size).toBeLessThan(size / minChunks)

@@ -1,4 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
+import { itemsPerSlice } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { fromStored } from './plain-values.ts'
 import { firstNotBefore, type SortedKeys } from './sorted-keys.ts'
@@ -152,12 +153,12 @@ export class MapCapture<V> {
   }
 
   /**
-   * Reads a chunk that {@link chunks} made.
+   * Reads the next entries of a chunk that {@link chunks} made. All of them at once can take too long during garbage collection.
    * @throws {BufferUnderflowError} when the chunk ends too early.
    */
-  static read<V>(chunk: Uint8Array, codec: ValueCodec<V>, entry: (key: string, value: V) => void): void {
-    const input = HeapBuffer.wrap(chunk)
-    while (input.remaining > 0) entry(input.readString(), codec.decode(input.readView(input.readVarint())))
+  static read<V>(chunk: HeapBuffer, codec: ValueCodec<V>, entry: (key: string, value: V) => void): void {
+    for (let count = 0; count < itemsPerSlice && chunk.remaining > 0; count++)
+      entry(chunk.readString(), codec.decode(chunk.readView(chunk.readVarint())))
   }
 
   private checkOpen(): void {
