@@ -106,6 +106,15 @@ describe('the error for an unregistered value', () => {
     await expect(encoding).rejects.toSatisfy((error: Error) => error.cause === undefined)
     await expect(encoding).rejects.toHaveProperty('stack', expect.stringContaining(hint))
   })
+
+  it("doesn't run the application's stack formatter, which may not be deterministic", () => {
+    const formatStack = vi.spyOn(Error, 'prepareStackTrace')
+    onTestFinished(() => formatStack.mockRestore())
+
+    expect(() => new Serializer().encode(new Day('2027-01-01'))).toThrow('is not registered')
+
+    expect(formatStack).not.toHaveBeenCalled()
+  })
 })
 
 it('writes zeros where a class skips bytes, whatever was written before', () => {
