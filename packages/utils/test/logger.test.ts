@@ -72,7 +72,9 @@ describe('warningLogger', () => {
     ['an AggregateError', new AggregateError([new Error('b'), 'c'], 'a'), ['AggregateError: a', 'Error: b', 'c']],
     ['an unreadable error', Object.assign(new Error('a'), { stack: Object.create(null) as string }), []],
     ['data, without its credentials', { status: 503, headers: { authorization: 'secret' } }, ['{"status":503}']],
-    ['a URL, without its password', new Error('no postgres://ada:s@cret@db/a'), ['Error: no postgres://***@db/a']],
+    ['a URL with a password', new Error('no postgres://ada:s/c?r@t@db/a here'), ['Error: no postgres://*** here']],
+    ['a URL with a query', 'https://api/?key=secret', ['https://***']],
+    ['other URLs', 'https://api/a file:///@scope/a.js', ['https://api/a file:///@scope/a.js']],
     ['a line break', 'a\nforged', ['a\\u000aforged']],
   ])('writes one line for each cause: %s', (_, cause, expected) => {
     const { logger, lines } = recordingLogger()
