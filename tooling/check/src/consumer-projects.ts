@@ -41,9 +41,9 @@ const transport = new TcpTransport({ secrets: { members: ['the secret of the mem
 const copycat = await CopycatClient.open({ members: [process.argv[2]!], transport })
 const users = await copycat.create('/users', DistributedMap<string, string>)
 const key = 'ada on ' + process.version + ' from ' + process.argv[3]
-const previous: string | undefined = await users.set(key, 'Ada Lovelace')
+const previous: string | undefined = await users.getAndSet(key, 'Ada Lovelace')
 const value: string | undefined = await users.get(key)
-if (previous !== undefined || value !== 'Ada Lovelace') throw new Error('put gave ' + previous + ', get gave ' + value)
+if (previous !== undefined || value !== 'Ada Lovelace') throw new Error('getAndSet gave ' + previous + ', get gave ' + value)
 await copycat.close()
 await transport.close()
 console.log('ended')

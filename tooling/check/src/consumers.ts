@@ -54,7 +54,7 @@ async function runClients(directory: string, tarballs: ReadonlyMap<string, strin
 function runClient(directory: string, version: string, members: readonly string[]): void {
   const member = members[Number(version) % members.length]!
   for (const compiled of version === '20' ? ['dist-nodenext', 'dist-bundler'] : ['dist-nodenext']) {
-    // The second run on one version uses a key of its own, because `set` tells the previous value.
+    // The second run on one version uses a key of its own, because `getAndSet` returns the previous value.
     const output = execFileSync('npx', ['--yes', '-p', `node@${version}`, 'node', `${compiled}/client.js`, member, compiled], {
       cwd: directory,
       timeout: clientTimeout,
