@@ -28,7 +28,7 @@ export function packState(chunks: Iterator<Uint8Array>): SmallState | IterableIt
 
 /** The chunks that {@link packState} put together. */
 export function* unpackState(state: SmallState): Generator<Uint8Array, void, undefined> {
-  const input = HeapBuffer.wrap(Uint8Array.from(state, (character) => character.charCodeAt(0)))
+  const input = HeapBuffer.allocate(state.length).writeLatin1(state).flip()
   while (input.remaining > 0) yield input.readBytes(input.readVarint())
 }
 
