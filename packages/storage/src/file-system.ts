@@ -2,6 +2,7 @@
 export interface File {
   /**
    * Writes all of `bytes` at `position`, synchronously, into the system's cache. They are durable after {@link sync}.
+   * The caller may reuse the array as soon as this returns.
    * @throws when not all bytes could be written (full disk, I/O error). The content of this part of the file is then unknown.
    */
   write(bytes: Uint8Array, position: number): void

@@ -1,12 +1,13 @@
 import type { Checksum } from '../checksum.ts'
 import {
-  encodeChunk,
+  chunkHeaderBytes,
   encodeSnapshotEnd,
   encodeSnapshotHeader,
   snapshotEndBytes,
   snapshotHeaderBytes,
   snapshotSeed,
   type SnapshotSubject,
+  writeChunk,
 } from './snapshot-format.ts'
 import type { SnapshotWriter, StoredSnapshot } from './snapshot-store.ts'
 import type { UnfinishedSnapshot, SnapshotPublisher } from './unfinished-snapshot.ts'
@@ -20,6 +21,8 @@ export class NewSnapshot implements SnapshotWriter {
   private readonly seed: number
   private chunks = 0
   private chain: number
+  /** Serves for all chunks, because a file doesn't keep the array that it is given. */
+  private buffer = new Uint8Array(0)
 
   constructor(folder: SnapshotPublisher, subject: SnapshotSubject, target: UnfinishedSnapshot, checksum: Checksum) {
     this.folder = folder
@@ -36,8 +39,12 @@ export class NewSnapshot implements SnapshotWriter {
   }
 
   append(chunk: Uint8Array): void {
-    const { bytes, chain } = encodeChunk(chunk, this.chain, this.checksum)
-    this.target.write(bytes, this.size)
+    const length = chunkHeaderBytes + chunk.length
+    if (this.buffer.length < length) this.buffer = new Uint8Array(Math.max(length, 2 * this.buffer.length))
+
+    const chain = writeChunk(this.buffer, chunk, this.chain, this.checksum)
+    this.target.write(this.buffer.subarray(0, length), this.size)
+
     this.chain = chain
     this.chunks += 1
   }

@@ -79,12 +79,12 @@ export interface ChunkHeader {
 }
 
 /**
- * Makes a chunk with its header.
+ * Writes a chunk with its header to the start of `bytes`.
  * @param chain the `chain` of the previous chunk, or the seed for the first one.
+ * @returns the `chain` of this chunk.
  */
-export function encodeChunk(data: Uint8Array, chain: number, checksum: Checksum): { bytes: Uint8Array; chain: number } {
-  const bytes = new Uint8Array(chunkHeaderBytes + data.length)
-  const view = new DataView(bytes.buffer)
+export function writeChunk(bytes: Uint8Array, data: Uint8Array, chain: number, checksum: Checksum): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, chunkHeaderBytes)
   view.setUint32(0, chunkMagic, true)
   view.setUint32(4, data.length, true)
   view.setUint32(8, checksum(data), true)
@@ -92,7 +92,7 @@ export function encodeChunk(data: Uint8Array, chain: number, checksum: Checksum)
   const next = checksum(bytes.subarray(0, 12), chain)
   view.setUint32(12, next, true)
   bytes.set(data, chunkHeaderBytes)
-  return { bytes, chain: next }
+  return next
 }
 
 /** @returns undefined when the header is corrupt, or does not follow the chunk with the checksum `chain`. */
