@@ -188,7 +188,7 @@ export function readHeader(input: HeapBuffer): StatePosition {
 
 /** Collects records until they fill a chunk. */
 class ChunkWriter {
-  buffer: HeapBuffer = this.allocate()
+  readonly buffer = HeapBuffer.allocate()
 
   /** Whether the next record belongs into the next chunk. */
   get isFull(): boolean {
@@ -197,12 +197,8 @@ class ChunkWriter {
 
   take(): Uint8Array {
     const chunk = this.buffer.flip().readBytes(this.buffer.remaining)
-    this.buffer = this.allocate()
+    this.buffer.clear()
     return chunk
-  }
-
-  private allocate(): HeapBuffer {
-    return HeapBuffer.allocate(4_096, 0x7fff_ffff)
   }
 }
 

@@ -58,7 +58,7 @@ export async function loadNewestSnapshot(
 }
 
 /**
- * Reads and verifies all chunks of a snapshot.
+ * Reads and verifies all chunks of a snapshot. Neighboring chunks may be views of one buffer.
  * @throws (rejects) {StorageCorruptionError}
  */
 export async function readChunks(snapshot: Pick<StoredSnapshot, 'chunks'>, onChunk?: () => void): Promise<Iterable<Uint8Array>> {
@@ -73,7 +73,5 @@ export async function readChunks(snapshot: Pick<StoredSnapshot, 'chunks'>, onChu
 
 /** Releases each chunk once it is consumed, so that a large state and its whole snapshot are never in memory together. */
 function* drain(lastFirst: Uint8Array[]): Generator<Uint8Array, void, undefined> {
-  // A state machine may keep its chunk, which must not keep the neighbors in memory. The copy is made here, within the slices of
-  // an installation, because with a large heap each new buffer can cost milliseconds of garbage collection.
-  while (lastFirst.length > 0) yield new Uint8Array(lastFirst.pop()!)
+  while (lastFirst.length > 0) yield lastFirst.pop()!
 }
