@@ -10,6 +10,7 @@ import {
   runToEnd,
   type Snapshottable,
 } from '@copycat/state-machine'
+import { createNext } from '@copycat/state-machine/internal'
 import { checkOptions, type OptionRules } from '@copycat/utils'
 
 /** A leaf that gets more entries is split. Inserting into a leaf moves half of them on average. */
@@ -372,22 +373,36 @@ function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: numbe
 }
 
 /** Encodes the entries as snapshot chunks. The bytes depend only on the entries, not on how they are divided into leaves. */
-function* encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generator<Uint8Array, void, undefined> {
-  let out: HeapBuffer | undefined
-  for (const { keys, subkeys, values } of leaves) {
-    for (let position = 0; position < keys.length; position++) {
-      out ??= HeapBuffer.allocate(leaves.length === 1 ? 1_024 : chunkBytes + 4_096)
-      writeKey(out, keys[position]!)
-      writeKey(out, subkeys[position]!)
-      field.write(out, values[position] as V)
-      if (out.position < chunkBytes) continue
+function encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): IterableIterator<Uint8Array> {
+  const entries = entriesOf(leaves)
 
-      yield out.flip().readBytes(out.remaining)
-      out = undefined
-    }
+  const iterator: IterableIterator<Uint8Array> = {
+    [Symbol.iterator]: () => iterator,
+    next: createNext((out) => {
+      const start = out.position
+      while (out.position - start < chunkBytes) {
+        const entry = entries.next().value
+        if (entry === undefined) break
+
+        writeKey(out, entry.key)
+        writeKey(out, entry.subkey)
+        field.write(out, entry.value)
+      }
+      return out.position > start
+    }),
+    return: () => {
+      entries.return(undefined)
+      return { done: true, value: undefined }
+    },
   }
+  return iterator
+}
 
-  if (out !== undefined) yield out.flip().readBytes(out.remaining)
+function* entriesOf<V>(leaves: readonly Leaf<V>[]): Generator<NumberEntry<V>, undefined, undefined> {
+  for (const { keys, subkeys, values } of leaves) {
+    for (let position = 0; position < keys.length; position++)
+      yield { key: keys[position]!, subkey: subkeys[position]!, value: values[position] as V }
+  }
 }
 
 /** Most keys are small integers: they are written as a varint of the key plus one. A 0 announces a double. */

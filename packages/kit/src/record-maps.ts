@@ -1,5 +1,6 @@
-import { decodeField, encodeField, type FieldCodec } from '@copycat/protocol/codecs'
+import { decodeField, type FieldCodec } from '@copycat/protocol/codecs'
 import { hashNumber, hashText, mixHash, type ValueCodec, VersionedMap } from '@copycat/state-machine'
+import { createEncode } from '@copycat/state-machine/internal'
 import { checkOptions } from '@copycat/utils'
 
 /**
@@ -9,7 +10,7 @@ import { checkOptions } from '@copycat/utils'
  */
 export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCodec<T>> = {}): VersionedMap<T> {
   checkOptions(codec, { encode: true, decode: true, hash: true, memoryBytes: true }, 'versionedMapOf(codec)')
-  const encode = (value: T): Uint8Array => encodeField(field, value)
+  const encode = createEncode<T>((out, value) => field.write(out, value))
   return new VersionedMap<T>({ codec: { encode, decode: (bytes) => decodeField(field, bytes), hash: hashRecord, ...codec } })
 }
 

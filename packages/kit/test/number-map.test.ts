@@ -15,6 +15,19 @@ function installCopy(chunks: Iterable<Uint8Array>): NumberMap<number> {
 }
 
 describe('NumberMap', () => {
+  it('leaves zeros where a codec skips bytes, in every chunk of a snapshot', () => {
+    const map = new NumberMap<number>({
+      write: (out, length) => void out.writeVarint(length).skip(length),
+      read: (input) => Math.max(0, ...input.sizedView()),
+    })
+    for (let key = 0; key < 1_000; key++) map.set(key, key)
+
+    map.install([...map.snapshot()])
+
+    const highestBytes = Array.from(map.entries(), ({ value }) => value)
+    expect(new Set(highestBytes)).toEqual(new Set([0]))
+  })
+
   it('agrees with a sorted list, and its snapshots do not see later changes', () => {
     // Runs of keys fill, split, empty and merge leaves.
     const run = fc.record({

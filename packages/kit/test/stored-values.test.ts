@@ -21,6 +21,7 @@ const Delete = defineCommand('delete', textField, noResult)
 const Clear = defineCommand('clear', noField, noResult)
 
 class Shelf extends StateMachine {
+  value = 'value'
   readonly ended: string[] = []
   readonly values = new StoredValues((key) => this.ended.push(key))
 
@@ -32,7 +33,7 @@ class Shelf extends StateMachine {
     this.values.configure(executor)
     executor.register(Store, (commit) => {
       const { keys, retention } = commit.operation.input
-      for (const key of keys) this.values.set(key, 'value', retention, commit)
+      for (const key of keys) this.values.set(key, this.value, retention, commit)
     })
     executor.register(Delete, ({ operation }) => void this.values.delete(operation.input))
     executor.register(Clear, () => this.values.clear())
@@ -184,4 +185,14 @@ describe('StoredValues', () => {
     for (let slice = 0; slice < 100 && values.orphanCount > 0; slice++) tester.advance(1)
     expect([...before.machine.ended, ...tester.machine.ended]).toEqual(keys)
   })
+})
+
+it('a snapshot fails instead of changing a value that is not bytes', () => {
+  const shelf = new Shelf()
+  shelf.value = '5 €'
+  const tester = new StateMachineTester(shelf)
+
+  tester.register().submit(new Store({ keys: ['price'], retention: permanent }))
+
+  expect(() => [...shelf.snapshot()]).toThrow('character 2 does not fit in a byte')
 })

@@ -18,6 +18,31 @@ class State {
 }
 
 describe('SnapshotParts', () => {
+  const partOf = (snapshot: Snapshottable['snapshot']): Snapshottable => ({ snapshot, install: () => {} })
+
+  it('number the chunks of nested parts, even empty ones and those that a part reuses', () => {
+    const reusing = partOf(function* () {
+      const chunk = Uint8Array.of(7)
+      yield chunk
+      yield chunk.fill(8)
+      yield chunk.subarray(1)
+    })
+    const empty = new SnapshotParts(new VersionedMap())
+
+    const chunks = [...new SnapshotParts(empty, empty, new SnapshotParts(empty, reusing), empty).snapshot()]
+
+    expect(chunks).toEqual([Uint8Array.of(2, 1, 7), Uint8Array.of(2, 1, 8), Uint8Array.of(2, 1)])
+  })
+
+  it("take their chunks from a `next` that has replaced a map's", () => {
+    const map = new VersionedMap<string>()
+    map.set('key', 'value')
+    const replacements = [Uint8Array.of(9)].values()
+    const wrapper = partOf(() => Object.assign(map.snapshot(), { next: () => replacements.next() }))
+
+    expect([...new SnapshotParts(wrapper).snapshot()]).toEqual([Uint8Array.of(0, 9)])
+  })
+
   it('capture all parts at once, and install each part from its own chunks', { tags: 'heavy' }, () => {
     const state = new State()
     state.numbers = Array.from({ length: 1000 }, (_, at) => at)

@@ -1,5 +1,15 @@
 import { EventType } from '@copycat/core'
-import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/kit'
+import {
+  type CommitOf,
+  type FieldCodec,
+  IncrementalLoop,
+  notifyDeletion,
+  opaqueText,
+  RequestTable,
+  restField,
+  usersOf,
+  versionedMapOf,
+} from '@copycat/kit'
 import type { Command, StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
@@ -12,7 +22,6 @@ import {
   SnapshotParts,
   type Snapshottable,
   StateMachine,
-  VersionedMap,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from './queue-operations.ts'
@@ -36,6 +45,8 @@ interface Waiter {
 // Decides replicated state.
 const digits = 11
 
+const itemField: FieldCodec<string> = { write: restField.write, read: (input) => input.rest() }
+
 /**
  * The replicated state of a queue: its items in order, and the requests that wait for one.
  *
@@ -48,7 +59,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   static readonly '~builtIn' = true
 
   /** The items, keyed by their zero-padded position in the queue. */
-  private readonly items = new VersionedMap<string>({ codec: { encode: opaqueBytes, decode: opaqueText, hash: hashItem } })
+  private readonly items = versionedMapOf(itemField, { hash: hashItem })
   private lastPosition = 0
   private readonly waiters = new RequestTable<Waiter>()
   /** The waiters that are not notified, in the order in which they arrived. */

@@ -1,4 +1,5 @@
-import { HeapBuffer } from '@copycat/buffer'
+import type { HeapBuffer } from '@copycat/buffer'
+import { createNext, createSizedWriter } from '../direct-writes.ts'
 import { itemsPerSlice } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { fromStored } from './plain-values.ts'
@@ -8,9 +9,6 @@ import type { HashedChunks } from '../state-hash.ts'
 /** A chunk ends with the first entry that reaches this size, in bytes. */
 // Decides the state hash.
 const chunkBytes = 64 * 1024
-
-/** Maps with fewer entries start with a small buffer: a server may have a million of them. */
-const smallMapSize = 256
 
 /**
  * Encodes the values of a `VersionedMap` for its snapshots.
@@ -126,6 +124,7 @@ export class MapCapture<V> {
     this.checkOpen()
 
     const keys = this.keys('')
+    const writeValue = createSizedWriter(codec)
     let left = this.size
     const end = (): { done: true; value: undefined } => {
       this.release()
@@ -136,17 +135,20 @@ export class MapCapture<V> {
     const iterator: HashedChunks = {
       stateHash: this.stateHash,
       [Symbol.iterator]: () => iterator,
-      next: () => {
-        if (left === 0) return end()
-
-        const out = HeapBuffer.allocate(this.size < smallMapSize ? 1_024 : chunkBytes)
-        for (; left > 0 && out.position < chunkBytes; left--) {
-          const key = keys.next().value!
-          const bytes = codec.encode(this.stored(key)!)
-          out.writeString(key).writeVarint(bytes.length).writeBytes(bytes)
+      next: createNext((out) => {
+        if (left === 0) {
+          end()
+          return false
         }
-        return { done: false, value: out.flip().readBytes(out.remaining) }
-      },
+
+        const fullAt = out.position + chunkBytes
+        for (; left > 0 && out.position < fullAt; left--) {
+          const key = keys.next().value!
+          out.writeString(key)
+          writeValue(out, this.stored(key)!)
+        }
+        return true
+      }),
       return: end,
     }
     return iterator

@@ -1,3 +1,4 @@
+import type { BufferOutput } from '@copycat/buffer'
 import { containerKind } from '../containers.ts'
 import { decodeExactly, encodeExactly, UnstorableValueError } from '../exact-values.ts'
 import { hashPlain } from '../plain-hash.ts'
@@ -57,12 +58,9 @@ export function fromStored<V>(stored: V): V {
 // Decides replicated state.
 const encodedMarker = 0xc1
 
-export function encodeStored(stored: unknown): Uint8Array {
-  if (!(stored instanceof EncodedValue)) return plainSerializer.encode(stored)
-
-  const bytes = new Uint8Array(1 + stored.bytes.length).fill(encodedMarker, 0, 1)
-  bytes.set(stored.bytes, 1)
-  return bytes
+export function writeStored(out: BufferOutput, stored: unknown): void {
+  if (stored instanceof EncodedValue) out.writeUint8(encodedMarker).writeBytes(stored.bytes)
+  else plainSerializer.writeObject(stored, out)
 }
 
 export function decodeStored(bytes: Uint8Array): unknown {
