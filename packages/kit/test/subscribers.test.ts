@@ -1,3 +1,4 @@
+import { testStateMachine, type TestRunner } from '@copycat/executor/conformance'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
@@ -61,5 +62,37 @@ describe('Subscribers', () => {
 
     restored.expire(restored.session(c.id))
     expect(restored.machine.subscribers.has()).toBe(false)
+  })
+})
+
+describe('the conformance suite', () => {
+  function checkClassThatListsFrom(revision: number): Promise<void> {
+    class Machine extends TalkStateMachine {
+      #executor!: Executor
+
+      override configure(executor: Executor): void {
+        super.configure(executor)
+        this.#executor = executor
+      }
+
+      override owningSessions(): Iterable<number> {
+        return this.#executor.revision >= revision ? this.subscribers.owningSessions() : []
+      }
+    }
+
+    const cases = new Map<string, () => Promise<void>>()
+    const test: TestRunner = { describe: (_, body) => body(), it: (name, body) => cases.set(name, body) }
+    testStateMachine({ test, create: () => new Machine(), operation: () => new Say({ topic: '', words: '' }), probes: [] })
+
+    const [, run] = [...cases].find(([name]) => name.includes('Subscribers'))!
+    return run()
+  }
+
+  it('finds a class that never lists its subscribers', async () => {
+    await expect(checkClassThatListsFrom(Infinity)).rejects.toThrow('must include subscribers.owningSessions()')
+  })
+
+  it.each([1, 2])('accepts a class that lists them from revision %i on', async (revision) => {
+    await expect(checkClassThatListsFrom(revision)).resolves.toBeUndefined()
   })
 })

@@ -71,3 +71,17 @@ it('finds an owningSessions() that returns all open sessions', () => {
 
   expect(() => run('not from the open sessions', OpenLedger)).toThrow('lists the new session 1')
 })
+
+it.each([
+  [undefined, 'returns no list'],
+  [[undefined], 'it listed undefined'],
+  [['1'], 'must list session ids'],
+])('finds an owningSessions() that returns %j in a later state', (result, message) => {
+  class CarelessLedger extends Ledger {
+    override owningSessions(): Iterable<number> {
+      return this.state.changes === 3 ? (result as never) : []
+    }
+  }
+
+  expect(() => run('always lists session ids', CarelessLedger)).toThrow(message)
+})
