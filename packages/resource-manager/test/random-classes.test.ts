@@ -9,7 +9,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { ObservedMember } from './support/observed-member.ts'
 import { encode, Recorder } from './support/recorder.ts'
-import { Assign, type BoardOptions, buildBoard, hookNames, isAllowed, Show } from './task-board.ts'
+import { Assign, type BoardOptions, buildBoard, hookNames, isAllowed, ListHolders, Show } from './task-board.ts'
 
 class Unknown extends Command<string> {
   static readonly operation = 'unknown'
@@ -55,13 +55,16 @@ class ThreeMembers {
   private readonly leader: Recorder
   private readonly boards: LogIndex[]
   private readonly clients: SessionId[]
+  private readonly disconnected = new Set<SessionId>()
+  /** The hooks that the leader has run. */
+  private hookCalls: string[] = []
   private unloading: ObservedMember
   private installing: ObservedMember
   /** A snapshot that has begun, but whose chunks are made only after further entries. */
   private unfinished: Iterable<Uint8Array> | undefined
 
   constructor(options: BoardOptions) {
-    const type = buildBoard(options, 2)
+    const type = buildBoard(options, 2, (name, session) => this.hookCalls.push(`${name} ${session}`))
 
     this.options = options
     this.leader = new Recorder([type], 1)
@@ -92,10 +95,10 @@ class ThreeMembers {
         return leader.setTimeOfDay(leader.timeOfDay + 100 * (step.millis - 150))
       case 'disconnect':
       case 'reconnect':
-        return leader.logSession({ kind: action, session })
+        return this.changeConnection(session, action)
       case 'closed':
       case 'expired':
-        leader.endSession(session, action)
+        this.endSession(session, action)
         clients[step.client] = leader.register()
         return
       case 'snapshot':
@@ -139,6 +142,43 @@ class ThreeMembers {
     }
   }
 
+  /** The leader logs the lost connections of exactly those sessions that a hook would hear of. */
+  checkWatched(): void {
+    const hasHook = this.options.hooks.includes('onConnectionChange')
+    const expected = this.clients.filter((session) => hasHook && this.boardsListing(session).length > 0)
+
+    expect(this.clients.filter((session) => this.leader.runtime.watchesConnection?.(session))).toEqual(expected)
+  }
+
+  private boardsListing(session: SessionId): LogIndex[] {
+    return this.boards.filter((board) => this.leader.ask(board, new ListHolders()).includes(session))
+  }
+
+  private changeConnection(session: SessionId, kind: 'disconnect' | 'reconnect'): void {
+    const { leader, disconnected } = this
+    const isChange = disconnected.has(session) === (kind === 'reconnect')
+    if (kind === 'disconnect') disconnected.add(session)
+    else disconnected.delete(session)
+
+    this.expectHooks(session, isChange ? ['onConnectionChange'] : [], () => leader.logSession({ kind, session }))
+  }
+
+  private endSession(session: SessionId, end: 'closed' | 'expired'): void {
+    const firstHook = end === 'closed' ? 'onUnregister' : 'onExpire'
+
+    this.expectHooks(session, [firstHook, 'onClose'], () => this.leader.endSession(session, end))
+  }
+
+  /** Members would also agree if all of them skipped a hook, so check that it runs on each board that lists the session. */
+  private expectHooks(session: SessionId, names: BoardOptions['hooks'], logEntry: () => void): void {
+    const listing = this.boardsListing(session)
+    const callsPerBoard = names.filter((name) => this.options.hooks.includes(name)).map((name) => `${name} ${session}`)
+
+    this.hookCalls = []
+    logEntry()
+    expect(this.hookCalls).toEqual(listing.flatMap(() => callsPerBoard))
+  }
+
   private assignOnAllBoards(assign: Assign, session: SessionId): void {
     if (this.options.snapshot === 'entries') return
 
@@ -178,6 +218,7 @@ it('members agree on any class that follows the manual, whenever they unload it 
     for (const step of steps) {
       members.perform(step)
       members.replicate()
+      members.checkWatched()
     }
 
     members.compareStates()

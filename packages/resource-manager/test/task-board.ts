@@ -63,6 +63,13 @@ export class Show extends Query<string> {
   static readonly operation = 'show'
 }
 
+export class ListHolders extends Query<SessionId[]> {
+  static readonly operation = 'listHolders'
+}
+
+/** Is told of each call of a hook, even of one that waits for its revision. */
+type HookListener = (name: string, session: SessionId) => void
+
 /** The simplest custom snapshot. */
 class JsonMap extends Map<string, StoredTask> implements Snapshottable {
   snapshot(): Uint8Array[] {
@@ -109,6 +116,7 @@ class BoardMachine extends StateMachine {
 
     executor.register(ConfiguredAssign, (commit) => this.assign(commit), cannotFail)
     executor.register(Show, () => this.show())
+    executor.register(ListHolders, () => this.listHolders())
     if (!usesDefaultHandler) return executor.register(Remind, ({ operation }) => this.remind(operation))
 
     executor.register(Remind)
@@ -181,8 +189,15 @@ class BoardMachine extends StateMachine {
   }
 }
 
-function hookMethods(machine: BoardMachine, { hooks }: BoardOptions): object {
-  const methods = hooks.map((name) => [name, (session: ClientSession) => machine.runHook(name, session)] as const)
+function hookMethods(machine: BoardMachine, { hooks }: BoardOptions, onHook?: HookListener): object {
+  const methods = hooks.map((name) => {
+    const method = (session: ClientSession): void => {
+      onHook?.(name, session.id)
+      machine.runHook(name, session)
+    }
+    return [name, method] as const
+  })
+
   return { ...Object.fromEntries(methods), owningSessions: () => machine.listHolders() }
 }
 
@@ -196,7 +211,7 @@ function snapshotMethods(source: Snapshottable): Snapshottable {
 }
 
 /** The resource class, as the application's release with this revision has it. */
-export function buildBoard(options: BoardOptions, revision: 1 | 2): ResourceType {
+export function buildBoard(options: BoardOptions, revision: 1 | 2, onHook?: HookListener): ResourceType {
   class Machine extends BoardMachine {
     static override readonly deterministic = options.deterministic
   }
@@ -205,7 +220,7 @@ export function buildBoard(options: BoardOptions, revision: 1 | 2): ResourceType
     const machine = new Machine(options)
     const tasks = machine.state.tasks as Snapshottable
 
-    if (revision === 2 || !options.addsHooksLater) Object.assign(machine, hookMethods(machine, options))
+    if (revision === 2 || !options.addsHooksLater) Object.assign(machine, hookMethods(machine, options, onHook))
     if (options.snapshot === 'methods') Object.assign(machine, snapshotMethods(tasks))
     if (options.snapshot === 'parts') Object.assign(machine, snapshotMethods(new SnapshotParts(tasks, new JsonMap())))
     return machine
