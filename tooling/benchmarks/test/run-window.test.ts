@@ -50,6 +50,15 @@ describe('runWindow', () => {
     expect(store.calls.every((call) => call.startsWith('put key-') && call.endsWith(' 100'))).toBe(true)
   })
 
+  it('leaves only values of 10 kB in a store for large values', async () => {
+    const store = countingStore()
+    await fill(store, 100, 'large')
+    await runWindow([store], { operation: 'write', inFlight: 1, keys: 100, size: 'large', duration: 5 })
+
+    const lengths = store.calls.map((call) => call.split(' ')[2])
+    expect(new Set(lengths)).toEqual(new Set(['10000']))
+  })
+
   it('fails when an operation fails', async () => {
     const store = { ...countingStore(), get: () => Promise.reject(new Error('gone')) }
     await expect(runWindow([store], { operation: 'read', inFlight: 2, keys: 1000, duration: 5 })).rejects.toThrow('gone')

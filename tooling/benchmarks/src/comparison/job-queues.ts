@@ -5,7 +5,7 @@ import { DistributedJobQueue } from '@copycat/resources-jobs'
 import type { Address } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type BackendFactory, createRedisBackend, Queue, Worker } from 'bullmq'
-import type { StoreAddress } from '../load/messages.ts'
+import type { StoreAddress, ValueSize } from '../load/messages.ts'
 import { secrets } from '../load/secrets.ts'
 
 /** Calls of `add` in flight, and jobs that run at a time beside them. */
@@ -20,8 +20,11 @@ const completedCount = 1_000
 /** Jobs in one `addBulk`. */
 const bulkSize = 500
 
-/** 200 bytes as JSON. */
-const mail = { to: 'ada@example.org', text: 'v'.repeat(166) }
+/** 200 bytes and 10 kB as JSON. */
+const mails = {
+  small: { to: 'ada@example.org', text: 'v'.repeat(166) },
+  large: { to: 'ada@example.org', text: 'v'.repeat(9_966) },
+}
 
 /** What the measurements need of a job queue. */
 export interface JobQueue extends AsyncDisposable {
@@ -36,7 +39,8 @@ export interface JobQueue extends AsyncDisposable {
 /** Measures so many jobs, and leaves the queue without workers and unfinished jobs. @returns jobs a second. */
 export type JobWorkload = (queue: JobQueue, count: number) => Promise<number>
 
-export async function openCopycatJobs(servers: readonly Address[]): Promise<JobQueue> {
+export async function openCopycatJobs(servers: readonly Address[], size: ValueSize): Promise<JobQueue> {
+  const mail = mails[size]
   const members = servers.map(({ host, port }) => ({ host, port }))
   const client = await CopycatClient.open({ members, transport: new TcpTransport({ secrets }) })
   const queue = await client.create('/mails', DistributedJobQueue<typeof mail, void>)
@@ -52,19 +56,21 @@ export async function openCopycatJobs(servers: readonly Address[]): Promise<JobQ
 }
 
 /** The same queue and workers as on Redis, with Copycat as their backend. */
-export async function openBullmqOnCopycat([server]: readonly Address[]): Promise<JobQueue> {
+export async function openBullmqOnCopycat([server]: readonly Address[], size: ValueSize): Promise<JobQueue> {
   const client = await CopycatClient.open({
     members: [{ host: server!.host, port: server!.port }],
     transport: new TcpTransport({ secrets }),
   })
-  const queue = openBullmq(server!, createBackend(client))
+  const queue = openBullmq(server!, size, createBackend(client))
   return { ...queue, [Symbol.asyncDispose]: async () => queue[Symbol.asyncDispose]().then(() => client.close()) }
 }
 
 export function openBullmq(
   { host, port, enableAutoPipelining = false }: Pick<StoreAddress, 'host' | 'port' | 'enableAutoPipelining'>,
+  size: ValueSize,
   backend: BackendFactory = createRedisBackend,
 ): JobQueue {
+  const mail = mails[size]
   const connection = { host, port, enableAutoPipelining }
   const queue = new Queue('mails', { connection, defaultJobOptions: { removeOnComplete: completedCount } }, backend)
   return {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LoadClient } from '../load/load-client.ts'
-import type { StoreAddress } from '../load/messages.ts'
+import type { StoreAddress, ValueSize } from '../load/messages.ts'
 import {
   addAndWork,
   addOnly,
@@ -48,7 +48,7 @@ const figures = 5
 /** Without Sentinel, which is not measured, no replica takes the place of a Redis. */
 const withoutFailover = ['redis', 'redis-replicas'] as const
 
-/** All lines, in the order in which they are measured. */
+/** The lines for small values, in the order in which they are measured. */
 export const lines: readonly Line[] = [
   rate('writes per second, one at a time', 'write', 1),
   rate('writes per second, 64 in flight', 'write', 64),
@@ -59,7 +59,7 @@ export const lines: readonly Line[] = [
   embedded('writes per second from inside a follower, 64 in flight', 64, 'follower'),
   { ...rate('up-to-date reads per second, one at a time', 'read', 1), without: ['zookeeper'] },
   { ...rate('up-to-date reads per second, 64 in flight', 'read', 64), without: ['zookeeper'] },
-  rate('possibly stale reads per second, 64 in flight', 'serializable', 64, 'follower'),
+  rate('possibly stale reads per second, 64 in flight', 'serializable', 64, { connection: 'follower' }),
   rate('lock acquisitions per second, one client', 'lock', 1),
   rate('lock acquisitions per second, 16 competing clients', 'lock', 16),
   jobs('jobs added per second, 64 in flight', addOnly),
@@ -85,6 +85,13 @@ export const lines: readonly Line[] = [
   },
 ]
 
+/** These get servers of their own, because their data would change the memory use and the failovers of the others. */
+export const largeValueLines: readonly Line[] = [
+  rate('writes of 10 kB per second, 64 in flight', 'write', 64, { size: 'large' }),
+  { ...rate('up-to-date reads of 10 kB per second, 64 in flight', 'read', 64), without: ['zookeeper'] },
+  jobs('jobs of 10 kB added and processed per second, 64 at a time', addAndWork, { count: 4_000, size: 'large' }),
+]
+
 /** A line that is measured while each sync takes `syncMillis` longer. */
 export interface SlowDiskLine extends Line {
   readonly syncMillis: number
@@ -101,10 +108,18 @@ function onSlowDisk(syncMillis: number, line: Line): SlowDiskLine {
   return { ...line, syncMillis, title: `${line.title}, ${syncMillis} ms syncs` }
 }
 
-function rate(title: string, operation: Operation, inFlight: number, connection: Connection = 'leader'): Line {
+interface RateOptions {
+  readonly connection?: Connection
+  /** Applies to writes. Reads get the values with which the store was filled. */
+  readonly size?: ValueSize
+}
+
+function rate(title: string, operation: Operation, inFlight: number, options: RateOptions = {}): Line {
+  const { connection = 'leader', size = 'small' } = options
+
   const open = async ({ system, kind, client }: Contender): Promise<Probe> => {
     const take = async (): Promise<number> =>
-      ((await client.run({ operation, inFlight, keys, duration })).operations * 1_000) / duration
+      ((await client.run({ operation, inFlight, keys, size, duration })).operations * 1_000) / duration
     const address = await system.address(connection)
     const connect: OpenProbe = async (enableAutoPipelining) => {
       await client.open({ ...address, enableAutoPipelining })
@@ -120,7 +135,7 @@ function rate(title: string, operation: Operation, inFlight: number, connection:
 
 /** The application calls the member in its own process, which only Copycat can offer. */
 function embedded(title: string, inFlight: number, role: Connection): Line {
-  const line = rate(title, 'write', inFlight, role)
+  const line = rate(title, 'write', inFlight, { connection: role })
   return {
     ...line,
     without: ['etcd', 'zookeeper', 'redis', 'redis-replicas'],
@@ -128,11 +143,21 @@ function embedded(title: string, inFlight: number, role: Connection): Line {
   }
 }
 
-function jobs(title: string, workload: JobWorkload, { openOnCopycat = openCopycatJobs, count = 10_000 } = {}): Line {
+interface JobOptions {
+  readonly openOnCopycat?: typeof openCopycatJobs
+  /** Jobs for one figure. */
+  readonly count?: number
+  readonly size?: ValueSize
+}
+
+function jobs(title: string, workload: JobWorkload, options: JobOptions = {}): Line {
+  const { openOnCopycat = openCopycatJobs, count = 10_000, size = 'small' } = options
+
   const open: Line['open'] = async ({ system, kind }, isQuick) => {
     const address = await system.address('leader')
     const connect: OpenProbe = async (enableAutoPipelining) => {
-      const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq({ ...address, enableAutoPipelining })
+      const queue =
+        kind === 'copycat' ? await openOnCopycat([address], size) : openBullmq({ ...address, enableAutoPipelining }, size)
       return { take: () => workload(queue, isQuick ? count / 20 : count), close: async () => queue[Symbol.asyncDispose]() }
     }
 

@@ -9,33 +9,34 @@ import { measureLatency } from '../latency/measure-latency.ts'
 import { latencyPlot, latencyTable } from '../latency/report.ts'
 import { SlowSyncs } from '../latency/slow-syncs.ts'
 import { LoadClient } from '../load/load-client.ts'
+import type { ValueSize } from '../load/messages.ts'
 import { CopycatSystem } from '../systems/copycat-system.ts'
-import { startEtcd } from '../systems/etcd-system.ts'
+import { largeQuota, startEtcd } from '../systems/etcd-system.ts'
 import { findProgram } from '../systems/programs.ts'
 import { redisSetups, startRedis, syncedRedis } from '../systems/redis-system.ts'
 import type { System } from '../systems/system.ts'
 import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
 import { whole } from '../table.ts'
 import { warmUp } from '../warm-up.ts'
-import { type Contender, keys, type Line, lines, type SlowDiskLine, slowDiskLines } from './lines.ts'
+import { type Contender, keys, largeValueLines, type Line, lines, type SlowDiskLine, slowDiskLines } from './lines.ts'
 import type { Probe } from './probe.ts'
 import { settings } from './settings.ts'
 import { type Result, tableOf } from './table.ts'
 
 const usage = `pnpm compare [options]
   --lines TEXT   only the lines of the table whose title contains TEXT (or several texts, separated by commas);
-                 'latency' selects the table of latencies, and 'syncs' the one for slow disks
+                 'latency' selects the table of latencies, 'syncs' the one for slow disks, and '10 kB' the one for large values
   --plot FILE    also write a plot of the latencies as SVG; FILE is relative to the repository's root
   --quick        one figure of each instead of the median of several, a short warm-up, and few jobs`
 
 /** Starts the systems that are installed, one after the other. With slow syncs, only those that the delay affects. */
-async function* startSystems(directory: string, { hasSlowSyncs = false } = {}): AsyncGenerator<System> {
+async function* startSystems(directory: string, { hasSlowSyncs = false, hasLargeValues = false } = {}): AsyncGenerator<System> {
   const missing = (name: string): void => console.error(`not measured, because it is not installed: apt-get install ${name}`)
   yield CopycatSystem.start(path.join(directory, 'copycat'))
 
   const [etcd, java, redis] = ['etcd', 'java', 'redis-server'].map(findProgram)
   if (etcd === undefined) missing('etcd-server')
-  else if (!hasSlowSyncs) yield startEtcd(etcd, directory)
+  else if (!hasSlowSyncs) yield startEtcd(etcd, directory, hasLargeValues ? [largeQuota] : [])
   if (java === undefined || !existsSync(zooKeeperJar)) missing('zookeeper')
   else yield startZooKeeper(java, directory)
   if (redis === undefined) missing('redis-server')
@@ -43,12 +44,12 @@ async function* startSystems(directory: string, { hasSlowSyncs = false } = {}): 
 }
 
 /** Fills the store, and lets Java and Node.js compile their code. */
-async function prepare({ system, client }: Contender, duration: number): Promise<void> {
+async function prepare({ system, client }: Contender, size: ValueSize, duration: number): Promise<void> {
   // The two halves differ only for Redis, whose client is measured in both ways.
   for (const enableAutoPipelining of [false, true]) {
     await client.open({ ...(await system.address('leader')), enableAutoPipelining })
-    await client.fill(keys)
-    await client.run({ operation: 'write', inFlight: 64, keys, duration: duration / 2 })
+    await client.fill(keys, size)
+    await client.run({ operation: 'write', inFlight: 64, keys, size, duration: duration / 2 })
     await client.close()
   }
 }
@@ -103,6 +104,7 @@ async function describeRun(directory: string): Promise<string> {
 interface Options {
   readonly chosen: readonly Line[]
   readonly chosenOnSlowDisk: readonly SlowDiskLine[]
+  readonly chosenWithLargeValues: readonly Line[]
   readonly hasLatency: boolean
   readonly plot: string | undefined
   readonly isQuick: boolean
@@ -116,11 +118,18 @@ async function reportLatency(directory: string, { plot, isQuick }: Options): Pro
   if (plot !== undefined) await writeFile(path.resolve(import.meta.dirname, '../../../..', plot), latencyPlot(latencies))
 }
 
+interface TableOptions<Chosen extends Line> {
+  readonly isQuick: boolean
+  /** The size of the values with which the stores are filled. */
+  readonly size?: ValueSize
+  readonly beforeLine?: (line: Chosen) => void
+}
+
 /** Starts the systems, prints a table of the lines, and stops the systems again. */
 async function reportLines<Chosen extends Line>(
   starting: AsyncIterable<System>,
   chosen: readonly Chosen[],
-  { isQuick, beforeLine }: { readonly isQuick: boolean; readonly beforeLine?: (line: Chosen) => void },
+  { isQuick, size = 'small', beforeLine }: TableOptions<Chosen>,
 ): Promise<void> {
   const systems: System[] = []
   const contenders: Contender[] = []
@@ -131,7 +140,7 @@ async function reportLines<Chosen extends Line>(
       const { kind } = await system.address('leader')
       contenders.push({ system, kind, client: new LoadClient() })
     }
-    for (const contender of contenders) await prepare(contender, isQuick ? 500 : 6_000)
+    for (const contender of contenders) await prepare(contender, size, isQuick ? 500 : 6_000)
 
     const results: Result[] = []
     for (const line of chosen) {
@@ -158,8 +167,15 @@ async function reportSlowDisk(parent: string, { chosenOnSlowDisk, isQuick }: Opt
   await syncs.applyTo(() => reportLines(systems, chosenOnSlowDisk, { isQuick, beforeLine }))
 }
 
+async function reportLargeValues(parent: string, { chosenWithLargeValues, isQuick }: Options): Promise<void> {
+  const directory = await mkdtemp(path.join(parent, 'large-values-'))
+  const systems = startSystems(directory, { hasLargeValues: true })
+
+  await reportLines(systems, chosenWithLargeValues, { isQuick, size: 'large' })
+}
+
 async function main(options: Options): Promise<void> {
-  const { chosen, chosenOnSlowDisk, hasLatency, isQuick } = options
+  const { chosen, chosenOnSlowDisk, chosenWithLargeValues, hasLatency, isQuick } = options
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
 
   try {
@@ -168,6 +184,7 @@ async function main(options: Options): Promise<void> {
     if (hasLatency) await reportLatency(directory, options)
     if (chosenOnSlowDisk.length > 0) await reportSlowDisk(directory, options)
     if (chosen.length > 0) await reportLines(startSystems(directory), chosen, { isQuick })
+    if (chosenWithLargeValues.length > 0) await reportLargeValues(directory, options)
 
     console.log(`\n${description}\n\n${settings}`)
   } finally {
@@ -184,10 +201,11 @@ try {
   const isChosen = (title: string): boolean => values.lines.split(',').some((part) => title.includes(part))
   const chosen = lines.filter(({ title }) => isChosen(title))
   const chosenOnSlowDisk = slowDiskLines.filter(({ title }) => isChosen(title))
+  const chosenWithLargeValues = largeValueLines.filter(({ title }) => isChosen(title))
   const hasLatency = isChosen('latency')
-  if (chosen.length + chosenOnSlowDisk.length === 0 && !hasLatency)
+  if (chosen.length + chosenOnSlowDisk.length + chosenWithLargeValues.length === 0 && !hasLatency)
     throw new Error(`no line of the table contains '${values.lines}'`)
-  parsed = { chosen, chosenOnSlowDisk, hasLatency, plot: values.plot, isQuick: values.quick }
+  parsed = { chosen, chosenOnSlowDisk, chosenWithLargeValues, hasLatency, plot: values.plot, isQuick: values.quick }
 } catch (error) {
   console.error(`${(error as Error).message}\n\n${usage}`)
   process.exitCode = 2

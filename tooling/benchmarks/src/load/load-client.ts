@@ -9,6 +9,7 @@ import type {
   StoreAddress,
   Traffic,
   TrafficResult,
+  ValueSize,
   WindowResult,
   Work,
 } from './messages.ts'
@@ -31,8 +32,8 @@ export class LoadClient {
     await this.call({ type: 'open', address, clients })
   }
 
-  async fill(keys: number): Promise<void> {
-    await this.call({ type: 'fill', keys })
+  async fill(keys: number, size: ValueSize = 'small'): Promise<void> {
+    await this.call({ type: 'fill', keys, size })
   }
 
   async run(window: LoadWindow): Promise<WindowResult> {

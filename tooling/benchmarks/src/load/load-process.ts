@@ -25,7 +25,7 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
       }
       return {}
     case 'fill':
-      await fill(opened()[0]!, request.keys)
+      await fill(opened()[0]!, request.keys, request.size)
       return {}
     case 'run':
       return { result: await runWindow(opened(), request.window) }

@@ -16,7 +16,7 @@ export interface StoreAddress {
 export type LoadRequest =
   | { readonly type: 'open'; readonly address: StoreAddress; readonly clients: number }
   /** Puts every key once, so that reads find something. */
-  | { readonly type: 'fill'; readonly keys: number }
+  | { readonly type: 'fill'; readonly keys: number; readonly size: ValueSize }
   | { readonly type: 'run'; readonly window: LoadWindow }
   /** Opens a store on a member of its own. Unlike that of `startMember`, it can run in a worker thread, and reports no status. */
   | { readonly type: 'embed'; readonly options: EmbeddedOptions }
@@ -82,11 +82,16 @@ export interface Work {
   readonly allocatedBytes: number
 }
 
+/** A small value has 100 bytes and a small job 200. Large ones have 10 kB. */
+export type ValueSize = 'small' | 'large'
+
 /** The load of one window. */
 export interface LoadWindow {
   readonly operation: Operation
   readonly inFlight: number
   readonly keys: number
+  /** The size of the values that are written. The default is small. */
+  readonly size?: ValueSize
   /** Milliseconds. */
   readonly duration: number
 }

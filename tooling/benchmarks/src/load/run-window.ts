@@ -2,21 +2,20 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Operation } from '../rows.ts'
 import { Latencies } from './latencies.ts'
-import type { LoadWindow, WindowResult } from './messages.ts'
+import type { LoadWindow, ValueSize, WindowResult } from './messages.ts'
 import type { Locker, Store } from './store.ts'
 
 /** Bytes of a value. */
-export const valueBytes = 100
+const valueBytes = { small: 100, large: 10_000 }
 
 /** Returns the key with this number. */
 export function keyOf(number: number): string {
   return `key-${String(number).padStart(6, '0')}`
 }
 
-/** Some values of {@link valueBytes} characters. They are created in advance, so that their creation is not measured. */
-const values: readonly string[] = Array.from({ length: 64 }, (_, number) =>
-  String(number).padStart(3, '0').padEnd(valueBytes, 'abcdefghij'),
-)
+function valueOf(number: number, size: ValueSize): string {
+  return String(number).padStart(3, '0').padEnd(valueBytes[size], 'abcdefghij')
+}
 
 /** Milliseconds after which a failover has failed. */
 const maxOutage = 60_000
@@ -27,9 +26,11 @@ const lockers = new WeakMap<Store, Locker[]>()
 type Call = (key: string, value: string) => Promise<unknown>
 
 /** Puts every key once. */
-export async function fill(store: Store, keys: number): Promise<void> {
+export async function fill(store: Store, keys: number, size: ValueSize = 'small'): Promise<void> {
+  const value = valueOf(0, size)
+
   for (let first = 0; first < keys; first += 64) {
-    const batch = Array.from({ length: Math.min(64, keys - first) }, (_, offset) => store.put(keyOf(first + offset), values[0]!))
+    const batch = Array.from({ length: Math.min(64, keys - first) }, (_, offset) => store.put(keyOf(first + offset), value))
     await Promise.all(batch)
   }
 }
@@ -40,10 +41,12 @@ export async function fill(store: Store, keys: number): Promise<void> {
  */
 export async function runWindow(
   stores: readonly Store[],
-  { operation, inFlight, keys, duration }: LoadWindow,
+  { operation, inFlight, keys, size = 'small', duration }: LoadWindow,
 ): Promise<WindowResult> {
   const calls = await callsOf(stores, operation, inFlight)
   const names = Array.from({ length: keys }, (_, number) => keyOf(number))
+  const values = Array.from({ length: 64 }, (_, number) => valueOf(number, size))
+
   const latencies = new Latencies()
   const cpuBefore = process.cpuUsage()
   const start = performance.now()
@@ -88,7 +91,7 @@ export async function failOver(store: Store, pid: number, signal: NodeJS.Signals
   // The leader may still answer in the first moment, so the first write waits too.
   for (await delay(2); end === undefined; await delay(10)) {
     if (performance.now() - start > maxOutage) throw new Error(`no write has succeeded within ${maxOutage} ms`)
-    store.put(keyOf(0), values[0]!).then(
+    store.put(keyOf(0), valueOf(0, 'small')).then(
       () => (end ??= performance.now()),
       () => {},
     )

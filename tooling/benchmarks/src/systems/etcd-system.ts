@@ -5,8 +5,11 @@ import { ProgramSystem } from './program-system.ts'
 import { versionOf } from './programs.ts'
 import type { System } from './system.ts'
 
+/** etcd keeps every old value, so large writes would soon exhaust its default quota of 2 GiB. */
+export const largeQuota: string = `--quota-backend-bytes=${16 * 2 ** 30}`
+
 /** Starts three etcd servers with default options, which its tuning guide recommends for a local network. */
-export async function startEtcd(program: string, directory: string): Promise<System> {
+export async function startEtcd(program: string, directory: string, extraArgs: readonly string[] = []): Promise<System> {
   const ports = await freePorts(6)
   const members = ['a', 'b', 'c'].map((name, at) => ({ name, peers: urlOf(ports[2 * at]!), port: ports[2 * at + 1]! }))
   const servers = members.map(({ name, peers, port }) => {
@@ -20,7 +23,8 @@ export async function startEtcd(program: string, directory: string): Promise<Sys
       'advertise-client-urls': urlOf(port),
       'log-level': 'error',
     }
-    return { port, args: Object.entries(settings).flatMap(([option, value]) => [`--${option}`, value]) }
+    const args = Object.entries(settings).flatMap(([option, value]) => [`--${option}`, value])
+    return { port, args: [...args, ...extraArgs] }
   })
   return ProgramSystem.start({ name: `etcd ${versionOf(program, ['--version'])}`, kind: 'etcd', program, servers, roleAt })
 }
