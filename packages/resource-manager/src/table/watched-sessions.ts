@@ -18,7 +18,6 @@ export class WatchedSessions {
   /** How often each session occurs in {@link lists}. */
   private readonly counts = new Map<SessionId, number>()
 
-  /** @param uses of the resources that have the hook. */
   constructor(uses: SessionUses) {
     this.uses = uses
   }
@@ -31,13 +30,12 @@ export class WatchedSessions {
     if (this.isListed(session)) return true
 
     // A resource without a list hears of the sessions that have used it.
-    return this.uses.candidates(session).some((resource) => !this.lists.has(resource))
+    return this.uses.candidates(session).some((resource) => resource.executor!.watchesConnection() && !this.lists.has(resource))
   }
 
   /** The resource is new, or about to change. */
   invalidate(resource: ManagedResource): void {
-    const { executor } = resource
-    if (executor?.listsOwners !== true || !executor.watchesConnection()) return
+    if (resource.executor?.listsOwners !== true) return
 
     this.forgetAnswer(resource)
     this.changed.add(resource)
@@ -58,9 +56,11 @@ export class WatchedSessions {
   }
 
   private ask(resource: ManagedResource): void {
-    const owners = resource.executor!.owningSessions
+    const executor = resource.executor!
     this.changed.delete(resource)
+    if (!executor.watchesConnection()) return
 
+    const owners = executor.owningSessions
     if (owners === 'unknown') {
       this.failing.add(resource)
     } else if (owners !== undefined) {
