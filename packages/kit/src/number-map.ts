@@ -1,6 +1,7 @@
 import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
 import { encodeField, type FieldCodec, OpaqueReader, opaqueText } from '@copycat/protocol/codecs'
 import {
+  type HashedChunks,
   hashNumber,
   hashText,
   type SnapshotInstallation,
@@ -10,7 +11,7 @@ import {
   runToEnd,
   type Snapshottable,
 } from '@copycat/state-machine'
-import { createNext } from '@copycat/state-machine/internal'
+import { createNext, ScratchBuffer, writeNextChunk } from '@copycat/state-machine/internal'
 import { checkOptions, type OptionRules } from '@copycat/utils'
 
 /** A leaf that gets more entries is split. Inserting into a leaf moves half of them on average. */
@@ -251,7 +252,15 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** Captures the map by copying the list of its leaves, and encodes it in chunks of about 64 KiB. */
   snapshot(): IterableIterator<Uint8Array> & { readonly stateHash: number } {
     this.epoch += 1
-    return Object.assign(encodeChunks(this.leaves.slice(), this.field), { stateHash: this.hash })
+    const views = encodeChunks(this.leaves.slice(), this.field)
+
+    const iterator: HashedChunks = {
+      stateHash: this.hash,
+      [Symbol.iterator]: () => iterator,
+      next: createNext((out) => writeNextChunk(out, views)),
+      return: () => views.return(),
+    }
+    return iterator
   }
 
   /**
@@ -372,37 +381,28 @@ function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: numbe
   return low
 }
 
-/** Encodes the entries as snapshot chunks. The bytes depend only on the entries, not on how they are divided into leaves. */
-function encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): IterableIterator<Uint8Array> {
-  const entries = entriesOf(leaves)
+/**
+ * Encodes the entries as snapshot chunks. The bytes depend only on the entries, not on how they are divided into leaves.
+ * @returns views, each of which is overwritten by the next.
+ */
+function* encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generator<Uint8Array, void, undefined> {
+  const scratch = new ScratchBuffer()
+  let out: HeapBuffer | undefined
 
-  const iterator: IterableIterator<Uint8Array> = {
-    [Symbol.iterator]: () => iterator,
-    next: createNext((out) => {
-      const start = out.position
-      while (out.position - start < chunkBytes) {
-        const entry = entries.next().value
-        if (entry === undefined) break
-
-        writeKey(out, entry.key)
-        writeKey(out, entry.subkey)
-        field.write(out, entry.value)
-      }
-      return out.position > start
-    }),
-    return: () => {
-      entries.return(undefined)
-      return { done: true, value: undefined }
-    },
-  }
-  return iterator
-}
-
-function* entriesOf<V>(leaves: readonly Leaf<V>[]): Generator<NumberEntry<V>, undefined, undefined> {
   for (const { keys, subkeys, values } of leaves) {
-    for (let position = 0; position < keys.length; position++)
-      yield { key: keys[position]!, subkey: subkeys[position]!, value: values[position] as V }
+    for (let position = 0; position < keys.length; position++) {
+      out ??= scratch.begin()
+      writeKey(out, keys[position]!)
+      writeKey(out, subkeys[position]!)
+      field.write(out, values[position] as V)
+      if (out.position < chunkBytes) continue
+
+      yield scratch.end()
+      out = undefined
+    }
   }
+
+  if (out !== undefined) yield scratch.end()
 }
 
 /** Most keys are small integers: they are written as a varint of the key plus one. A 0 announces a double. */

@@ -1,4 +1,5 @@
 import { runCount } from '@copycat-tooling/vitest-config/runs'
+import { SnapshotParts } from '@copycat/state-machine'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { countField, NumberMap } from '../src/index.ts'
@@ -15,6 +16,16 @@ function installCopy(chunks: Iterable<Uint8Array>): NumberMap<number> {
 }
 
 describe('NumberMap', () => {
+  it('shows a codec the same positions when it is a part of a larger snapshot', () => {
+    const map = new NumberMap<number>({ ...countField, write: (out) => void out.writeVarint(out.position) })
+    map.set(1, 0)
+
+    const [alone] = map.snapshot()
+    const [numbered] = new SnapshotParts(map).snapshot()
+
+    expect(numbered!.subarray(1)).toEqual(alone)
+  })
+
   it('leaves zeros where a codec skips bytes, in every chunk of a snapshot', () => {
     const map = new NumberMap<number>({
       write: (out, length) => void out.writeVarint(length).skip(length),

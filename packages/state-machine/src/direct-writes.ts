@@ -14,15 +14,42 @@ type Encode<V> = ((value: V) => Uint8Array) & { readonly '~write'?: WriteValue<V
 /** Buffers start small, because a server may have a million small states. */
 const initialBytes = 256
 
+/** A buffer for writing one thing after another, each as if into a new buffer. */
+export class ScratchBuffer {
+  private out: HeapBuffer | undefined
+
+  /** Discards what was written, and returns the buffer to write to. */
+  begin(): HeapBuffer {
+    this.out ??= HeapBuffer.allocate(initialBytes)
+
+    // Bytes that a codec skips must be zeros.
+    this.out.bytes.fill(0, 0, this.out.position)
+    return this.out.clear()
+  }
+
+  /** A view of what was written, which is valid until the next {@link begin}. */
+  end(): Uint8Array {
+    const out = this.out!
+
+    // Only a write grows the buffer, and a codec may have ended with `skip`.
+    if (out.position > out.capacity) out.writeUint8(0, out.position - 1)
+    return out.bytes.subarray(0, out.position)
+  }
+
+  release(): void {
+    this.out = undefined
+  }
+}
+
 /** Creates the `next` method of an iterator over chunks. Each chunk that it returns is the caller's to keep. */
 export function createNext(write: WriteChunk): () => IteratorResult<Uint8Array> {
-  let out: HeapBuffer | undefined
+  const scratch = new ScratchBuffer()
 
   const next = (): IteratorResult<Uint8Array> => {
-    out = reuseOrAllocate(out)
-    if (write(out)) return { done: false, value: writtenBytes(out).slice() }
+    const hasChunk = write(scratch.begin())
+    if (hasChunk) return { done: false, value: scratch.end().slice() }
 
-    out = undefined
+    scratch.release()
     return { done: true, value: undefined }
   }
 
@@ -45,43 +72,20 @@ export function writeNextChunk(out: HeapBuffer, chunks: { readonly next: Next })
 /** Creates the `encode` method of a `ValueCodec`. */
 export function createEncode<V>(write: WriteValue<V>): (value: V) => Uint8Array {
   const encode = (value: V): Uint8Array => {
-    const out = HeapBuffer.allocate(initialBytes)
-    write(out, value)
-    return writtenBytes(out)
+    const scratch = new ScratchBuffer()
+    write(scratch.begin(), value)
+    return scratch.end()
   }
 
   encode['~write'] = write
   return encode
 }
 
-/** Returns a function that appends a value in the encoding of any codec, after its length as a varint. */
-export function createSizedWriter<V>(codec: { readonly encode: Encode<V> }): WriteValue<V> {
-  let scratch: HeapBuffer | undefined
+/** Encodes a value with any codec. The result may be a view of `scratch`. */
+export function encodeBorrowed<V>(codec: { readonly encode: Encode<V> }, value: V, scratch: ScratchBuffer): Uint8Array {
+  const write = codec.encode['~write']
+  if (write === undefined) return codec.encode(value)
 
-  return (out, value) => {
-    const write = codec.encode['~write']
-    if (write === undefined) return writeSized(out, codec.encode(value))
-
-    scratch = reuseOrAllocate(scratch)
-    write(scratch, value)
-    writeSized(out, writtenBytes(scratch))
-  }
-}
-
-function writeSized(out: BufferOutput, bytes: Uint8Array): void {
-  out.writeVarint(bytes.length).writeBytes(bytes)
-}
-
-function writtenBytes(out: HeapBuffer): Uint8Array {
-  // Only a write grows the buffer, and a codec may have ended with `skip`.
-  out.writeUint8(0, out.position)
-  return out.bytes.subarray(0, out.position)
-}
-
-function reuseOrAllocate(used: HeapBuffer | undefined): HeapBuffer {
-  if (used === undefined) return HeapBuffer.allocate(initialBytes)
-
-  // Bytes that a codec skips must be zeros, as in a new buffer.
-  used.bytes.fill(0, 0, used.position)
-  return used.clear()
+  write(scratch.begin(), value)
+  return scratch.end()
 }

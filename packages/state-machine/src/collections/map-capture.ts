@@ -1,5 +1,5 @@
 import type { HeapBuffer } from '@copycat/buffer'
-import { createNext, createSizedWriter } from '../direct-writes.ts'
+import { createNext, encodeBorrowed, ScratchBuffer } from '../direct-writes.ts'
 import { itemsPerSlice } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { fromStored } from './plain-values.ts'
@@ -124,10 +124,11 @@ export class MapCapture<V> {
     this.checkOpen()
 
     const keys = this.keys('')
-    const writeValue = createSizedWriter(codec)
+    const scratch = new ScratchBuffer()
     let left = this.size
     const end = (): { done: true; value: undefined } => {
       this.release()
+      scratch.release()
       left = 0
       return { done: true, value: undefined }
     }
@@ -144,8 +145,8 @@ export class MapCapture<V> {
         const fullAt = out.position + chunkBytes
         for (; left > 0 && out.position < fullAt; left--) {
           const key = keys.next().value!
-          out.writeString(key)
-          writeValue(out, this.stored(key)!)
+          const bytes = encodeBorrowed(codec, this.stored(key)!, scratch)
+          out.writeString(key).writeVarint(bytes.length).writeBytes(bytes)
         }
         return true
       }),
