@@ -19,7 +19,6 @@ export interface LaggingOptions {
   readonly memberId: number
   readonly members: readonly Member[]
   readonly directory: string
-  readonly sessionTimeout: number
 }
 
 /** The parent's requests. Each gets one answer: `hang` the last index of the log, and `resume` an {@link InstallReport}. */
