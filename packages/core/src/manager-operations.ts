@@ -102,7 +102,10 @@ export function encodeKeys(keys: readonly string[]): Uint8Array {
 /** @throws anything when the bytes are not a list of keys. */
 export function decodeKeys(bytes: Uint8Array): string[] {
   const input = HeapBuffer.wrap(bytes)
-  return Array.from({ length: input.readVarint() }, () => input.readString())
+
+  const keys: string[] = []
+  for (let count = input.readVarint(); count > 0; count--) keys.push(input.readString())
+  return keys
 }
 
 const idBytes = /* @__PURE__ */ new Uint8Array(8)

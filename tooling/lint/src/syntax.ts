@@ -35,6 +35,11 @@ export const restrictedInProducts: readonly RestrictedSyntax[] = [
     selector: 'CallExpression[callee.name="Date"], NewExpression[callee.name="Date"][arguments.length=0]',
     message: 'This reads the clock: use Context, so that a simulated run repeats exactly.',
   },
+  {
+    selector:
+      'CallExpression[callee.property.name="from"] Property[key.name="length"][value.callee.property.name=/^(read|varint)/]',
+    message: 'This allocates as much as malformed input asks for. Push the items in a loop, or check the count first.',
+  },
   restrictedImport('^[.](?!.*[.](ts|json)$)', 'A relative import ends in .ts.'),
 ]
 

@@ -100,7 +100,10 @@ export function decodeHello(bytes: Uint8Array): Hello {
     const wall = input.readSafeInteger()
     const listsReceiver = input.readUint8() === 1
     const processId = input.readUint32()
-    const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
+
+    const initialMembers: MemberId[] = []
+    for (let count = input.readUint16(); count > 0; count--) initialMembers.push(input.readUint32())
+
     const otherVotersAt = { index: input.readSafeInteger(), term: input.readSafeInteger() }
     const receiverHad = { index: input.readSafeInteger(), term: input.readSafeInteger() }
 

@@ -89,13 +89,9 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
       ...((flags & clientsFlag) === 0 ? {} : { limitedClients: readLimitedClients(input) }),
     }
 
-    const servers: Server[] = []
-    for (let count = input.readUint16(); count > 0; count--) servers.push(readServer(input))
-
-    const removed =
-      (flags & removedFlag) === 0 ? {} : { removedIds: Array.from({ length: input.readUint16() }, () => input.readUint32()) }
-    const assigned =
-      (flags & assignedFlag) === 0 ? {} : { assignedIds: Array.from({ length: input.readUint16() }, () => readMember(input)) }
+    const servers = readList(input, readServer)
+    const removed = (flags & removedFlag) === 0 ? {} : { removedIds: readList(input, () => input.readUint32()) }
+    const assigned = (flags & assignedFlag) === 0 ? {} : { assignedIds: readList(input, readMember) }
     if (flags > (leasesFlag | limitsFlag | jointFlag | clientsFlag | removedFlag | assignedFlag) || input.remaining > 0)
       throw new RangeError('it contains fields that this version does not know')
 
@@ -108,6 +104,12 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   } catch (error) {
     throw new ProtocolError('a configuration is malformed', { cause: error })
   }
+}
+
+function readList<T>(input: HeapBuffer, readItem: (input: HeapBuffer) => T): T[] {
+  const items: T[] = []
+  for (let count = input.readUint16(); count > 0; count--) items.push(readItem(input))
+  return items
 }
 
 function readLimits(input: HeapBuffer): ClusterLimits {

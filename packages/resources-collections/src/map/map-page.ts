@@ -88,7 +88,9 @@ export function decodePage<T>(
   const input = new OpaqueReader(bytes, 0, bytes.length)
   const through = input.varint()
   const next = input.varint()
-  const fields = Array.from({ length: input.varint() }, () => decode(input.sizedView()))
+
+  const fields: T[] = []
+  for (let count = input.varint(); count > 0; count--) fields.push(decode(input.sizedView()))
   return { through, next, fields }
 }
 
