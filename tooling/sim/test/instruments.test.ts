@@ -27,6 +27,7 @@ describe('coverage points', () => {
           'quotas',
           'partial',
           'appliance',
+          'expiry',
           'sick',
           'membership',
           'upgrade',

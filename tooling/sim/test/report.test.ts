@@ -106,6 +106,19 @@ describe('Tally', () => {
     })
   })
 
+  it('counts the coverage of an extra run, but not its operations', () => {
+    const tally = new Tally()
+
+    tally.addExtra({ job: { options: drawOptions(1, 'expiry') }, summary })
+
+    expect(tally.totals()).toMatchObject({
+      seeds: 0,
+      acknowledged: 0,
+      extraRuns: new Map([['expiry', 1]]),
+      coverage: new Map([['a.b', 1]]),
+    })
+  })
+
   it('keeps failed runs in the order of their seeds, also those without a summary', () => {
     const tally = new Tally()
 

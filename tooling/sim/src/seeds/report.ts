@@ -11,13 +11,13 @@ export function clusterHoursPerCpuMinute({ millis, cpuMicros }: Pick<Totals, 'mi
 
 /** The results of many seeds as lines of text. */
 export function formatTotals(totals: Totals, profile: ProfileName): string[] {
-  const { seeds, millis, cpuMicros, events, leaderChanges, failures, quietRuns = 0 } = totals
+  const { seeds, millis, cpuMicros, events, leaderChanges, failures, extraRuns = [] } = totals
   const hours = (millis / 3_600_000).toFixed(2)
   const minutes = (cpuMicros / 60_000_000).toFixed(2)
   return [
     `${whole(seeds)} seeds of profile ${profile}: ${hours} cluster-hours in ${minutes} CPU-minutes, `
       + `${clusterHoursPerCpuMinute(totals).toFixed(2)} cluster-hours per CPU-minute`,
-    ...(quietRuns === 0 ? [] : [`and ${whole(quietRuns)} seeds of profile quiet`]),
+    ...Array.from(extraRuns, ([other, runs]) => `and ${whole(runs)} seeds of profile ${other}`),
     operationsLine(totals),
     `leader changes: median ${leaderChanges.median}, least ${leaderChanges.least}, most ${leaderChanges.most}; `
       + `events: ${whole(events)}`,

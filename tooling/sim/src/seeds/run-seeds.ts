@@ -1,4 +1,4 @@
-import { type ProfileName, drawOptions } from '../simulator/index.ts'
+import { type ProfileName, drawOptions, type RunOptions } from '../simulator/index.ts'
 import type { Outcome } from '../jobs/job.ts'
 import { WorkerPool } from '../jobs/worker-pool.ts'
 import { failureLine } from './failure-line.ts'
@@ -29,11 +29,11 @@ export async function runSeeds({ seeds, from, profile, jobs }: SeedsOptions, pri
     const outcome: Outcome = await pool.run({ options: drawOptions(seed, profile) })
     tally.add(outcome)
     if (outcome.failure !== undefined) print(failureLine(outcome.job, outcome.failure))
-    if (withQuietRuns.includes(profile) && seed % 4 === 0) {
-      // Each profile adds other quiet runs.
-      const quiet = await pool.run({ options: drawOptions(seed / 4 + 1_000_000 * withQuietRuns.indexOf(profile), 'quiet') })
-      tally.addQuiet(quiet)
-      if (quiet.failure !== undefined) print(failureLine(quiet.job, quiet.failure))
+
+    for (const options of drawExtraRuns(seed, profile)) {
+      const extra = await pool.run({ options })
+      tally.addExtra(extra)
+      if (extra.failure !== undefined) print(failureLine(extra.job, extra.failure))
     }
 
     progress.update(tally.seeds, `${tally.failed} failed`)
@@ -52,4 +52,18 @@ export async function runSeeds({ seeds, from, profile, jobs }: SeedsOptions, pri
   }
 
   return tally.totals()
+}
+
+/** The runs of other profiles that go with a seed. */
+function drawExtraRuns(seed: number, profile: ProfileName): RunOptions[] {
+  const runs: RunOptions[] = []
+
+  // Each profile adds other quiet runs.
+  if (withQuietRuns.includes(profile) && seed % 4 === 0)
+    runs.push(drawOptions(seed / 4 + 1_000_000 * withQuietRuns.indexOf(profile), 'quiet'))
+
+  // Among random faults, an expiry hardly ever races with a command or a renewal.
+  if (profile === 'default' && seed % 20 === 0) runs.push(drawOptions(seed / 20, 'expiry'))
+
+  return runs
 }

@@ -1,4 +1,4 @@
-import type { FaultClass } from '../simulator/index.ts'
+import type { FaultClass, ProfileName } from '../simulator/index.ts'
 import type { Outcome } from '../jobs/job.ts'
 import { median } from '../table.ts'
 
@@ -11,8 +11,8 @@ export interface FaultTally {
 /** Sums over many runs. */
 export interface Totals {
   readonly seeds: number
-  /** Runs of the profile `quiet` that were made besides. Only their failures count here. */
-  readonly quietRuns?: number
+  /** The numbers of additional runs in other profiles. Only their failures and their coverage count here. */
+  readonly extraRuns?: ReadonlyMap<ProfileName, number>
   /** Virtual milliseconds. */
   readonly millis: number
   readonly cpuMicros: number
@@ -36,7 +36,7 @@ export class Tally {
   private readonly faults = new Map<FaultClass, { happened: number; enabled: number }>()
   private readonly coverage = new Map<string, number>()
   private readonly failures: Outcome[] = []
-  private quietRuns = 0
+  private readonly extraRuns = new Map<ProfileName, number>()
 
   get seeds(): number {
     return this.sums.seeds
@@ -60,18 +60,20 @@ export class Tally {
       const tally = this.faults.get(fault) ?? { happened: 0, enabled: 0 }
       this.faults.set(fault, { happened: tally.happened + (summary.faults[fault] ?? 0), enabled: tally.enabled + 1 })
     }
-    for (const name of summary.coverage) this.coverage.set(name, (this.coverage.get(name) ?? 0) + 1)
+    for (const name of summary.coverage) increment(this.coverage, name)
   }
 
-  addQuiet(outcome: Outcome): void {
-    this.quietRuns += 1
+  addExtra(outcome: Outcome): void {
+    increment(this.extraRuns, outcome.job.options.profile)
     if (outcome.failure !== undefined) this.failures.push(outcome)
+
+    for (const name of outcome.summary?.coverage ?? []) increment(this.coverage, name)
   }
 
   totals(): Totals {
     return {
       ...this.sums,
-      quietRuns: this.quietRuns,
+      extraRuns: new Map(this.extraRuns),
       leaderChanges: {
         least: Math.min(...this.leaderChanges),
         median: median(this.leaderChanges),
@@ -82,4 +84,8 @@ export class Tally {
       failures: [...this.failures].sort((a, b) => a.job.options.seed - b.job.options.seed),
     }
   }
+}
+
+function increment<K>(counts: Map<K, number>, key: K): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1)
 }

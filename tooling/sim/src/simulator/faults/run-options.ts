@@ -9,6 +9,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `stream`: the real codec on byte streams, with corrupt chunks.
  * - `overload`: clients submit far more than the servers can handle.
  * - `reads`, `events`, `sessions`, `resources`: the faults that matter for these.
+ * - `expiry`: short sessions expire while their commands and renewals wait for slow disks.
  * - `transactions`: clients of a bank move money by transactions, and keep local copies.
  * - `defined`: defined resources with pipelined commands, timers and mixed transactions, on members whose code changes.
  * - `jobs`: clients add and change jobs, and run workers that fail, drain, hang, are blocked and die.
@@ -34,6 +35,7 @@ export const profileNames = [
   'reads',
   'events',
   'sessions',
+  'expiry',
   'resources',
   'transactions',
   'defined',

@@ -68,6 +68,7 @@ function drawProfile(seed: number, profile: ProfileName): RunOptions {
 
   const drawn = drawAll(seed, profile)
   if (profile === 'edits') return editsOptions(drawn, SeededRandom.of(seed, 'swarm-edits'))
+  if (profile === 'expiry') return expiryOptions(drawn)
   if (profile === 'quiet') return quietOptions(drawn, SeededRandom.of(seed, 'swarm-quiet'))
   if (profile === 'snapshots') return snapshotOptions(drawn, SeededRandom.of(seed, 'swarm-snapshots'))
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
@@ -82,6 +83,23 @@ function drawProfile(seed: number, profile: ProfileName): RunOptions {
   // Without this, only one in some hundred runs has a leader that cannot read the entries which a follower needs.
   const isUnreadable = profile === 'default' && seed % 16 === 9 && drawn.servers >= 3
   return isUnreadable ? withUnreadableLog(drawn, SeededRandom.of(seed, 'swarm-unreadable')) : drawn
+}
+
+/** Disks stall for longer than a session lasts, so that expiries meet commands and renewals in the log. */
+function expiryOptions(options: RunOptions): RunOptions {
+  return {
+    ...options,
+    // With two servers, each stalled disk holds up the log.
+    servers: 2,
+    clients: 3,
+    loops: 3,
+    burst: 1,
+    thinkMillis: 400,
+    sessionTimeout: 400,
+    faults: ['clientPause', 'slowDisk', 'diskHang'],
+    rates: { clientPause: 60, slowDisk: 60, diskHang: 40 },
+    healing: 'all',
+  }
 }
 
 /** Default timeouts and a short phase with faults, followed by the scenarios of `faults/appliance.ts`. */
