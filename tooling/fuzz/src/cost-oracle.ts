@@ -1,7 +1,7 @@
 /** An input is too costly if it takes this many times the median of its size. */
 const costlyFactor = 50
-/** The fastest of this many repetitions counts, because other work on the machine slows down single ones. */
-const repetitions = 5
+/** The fastest of this many repetitions counts. Among millions of harmless inputs, some are slow several times in a row. */
+const maxRepetitions = 100
 /** Number of recent times from which a median is taken. */
 const maxKept = 127
 /** Number of times before a median is trusted. */
@@ -31,9 +31,12 @@ export class CostOracle {
     if (found === undefined) this.#classes.set(name, (found = { times: [], next: 0, median: 0 }))
 
     const { times, median } = found
-    if (times.length >= minKept && time > median * costlyFactor) {
-      const fastest = Math.min(...Array.from({ length: repetitions }, repeat))
-      if (fastest > median * costlyFactor)
+    if (times.length >= minKept) {
+      const limit = median * costlyFactor
+      let fastest = time
+      for (let left = maxRepetitions; left > 0 && fastest > limit; left--) fastest = Math.min(fastest, repeat())
+
+      if (fastest > limit)
         return `an input of ${size} bytes took ${fastest.toFixed(2)} ms, others of its size ${median.toFixed(4)} ms`
     }
 

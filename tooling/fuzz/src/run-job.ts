@@ -5,6 +5,9 @@ import type { Job, Progress } from './messages.ts'
 /** Milliseconds without a report after which the process is considered hanging. */
 const maxSilence = 30_000
 
+/** On Node.js 24, the young generation would take minutes to grow to 128 MiB, which looks like a leak. */
+const gcFlags = ['--expose-gc', '--max-semi-space-size=16']
+
 /** The result of a job. */
 export interface JobResult extends Progress {
   readonly job: Job
@@ -19,7 +22,7 @@ export function runJob(job: Job, told: (progress: Progress) => void): Promise<Jo
   return new Promise((resolve, reject) => {
     const start = performance.now()
     const child = fork(fileURLToPath(new URL('fuzz-process.ts', import.meta.url)), [JSON.stringify(job)], {
-      execArgv: ['--expose-gc', '--import', import.meta.resolve('tsx'), '--conditions=@copycat/source'],
+      execArgv: [...gcFlags, '--import', import.meta.resolve('tsx'), '--conditions=@copycat/source'],
       env: { ...process.env, NODE_ENV: 'production' },
     })
 

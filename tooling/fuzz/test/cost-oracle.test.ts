@@ -17,7 +17,7 @@ describe('CostOracle', () => {
   it('finds an input that always takes more than 50 times the median of its size', () => {
     const times = [90, 51, 60, 70, 80]
 
-    expect(trainedOracle().judge('a', 900, 100, () => times.pop()!)).toBe(
+    expect(trainedOracle().judge('a', 900, 100, () => times.pop() ?? 90)).toBe(
       'an input of 900 bytes took 51.00 ms, others of its size 1.0000 ms',
     )
     expect(times).toEqual([])
@@ -26,6 +26,13 @@ describe('CostOracle', () => {
   it('accepts an input whose fastest repetition is not too slow', () => {
     const times = [90, 50, 60, 70, 80]
     expect(trainedOracle().judge('a', 900, 100, () => times.pop()!)).toBeUndefined()
+  })
+
+  it('accepts an input that is slow for a while, and stops repeating it once it is quick', () => {
+    const times = [...Array<number>(50).fill(70), 1, 2]
+
+    expect(trainedOracle().judge('a', 900, 100, () => times.shift()!)).toBeUndefined()
+    expect(times).toEqual([2])
   })
 
   it('does not repeat ordinary inputs, or compare inputs of other sizes or targets', () => {
