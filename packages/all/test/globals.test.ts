@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest'
 
 /** The state of the test runner, and lists in which Node.js notes the modules that it has loaded. */
-const changing = /vitest|jest|expect-global|^process\.(moduleLoadList|stdout|stderr|stdin|channel|_channel)/
+const changing =
+  /vitest|jest|expect-global|^process\.(moduleLoadList|stdout|stderr|stdin|channel|_channel|Symbol\(kChannelHandle\))/
 
 /** The two properties that an import adds, which copies of Copycat in one process must share. */
 const shared = /^Symbol\(copycat\.(writeBacks|drains)\)/
