@@ -9,6 +9,18 @@ const conditions = ['@copycat/source', ...defaultServerConditions.filter((condit
 /** The files that `--mode fast` and `--mode slow` leave out. Without a mode, `vitest run FILE` runs any file. */
 const leftOut = { fast: ['**/*.slow.test.ts', '**/*.long.test.ts'], slow: ['**/*.long.test.ts'] }
 
+const measuresCoverage = process.argv.includes('--coverage')
+
+/**
+ * Node.js 20 can crash if V8 shrinks the instances of a class while it optimizes their constructor in the background. Measuring
+ * coverage makes that likely, because V8 then inlines even constructors that have hardly run. Node.js 22 has the fix, which V8
+ * calls `DependOnNoSlackTrackingChange`.
+ */
+const hasCompilerRace = measuresCoverage && process.versions.node.startsWith('20.')
+
+/** Only a process accepts flags of V8, so this doesn't work with threads. */
+const foregroundCompiler = { pool: 'forks', execArgv: ['--no-concurrent-recompilation'] }
+
 /** A description completes the sentence with which `npm test` explains why it skipped tests. */
 export const tagsOf = (mode) => [
   {
@@ -44,13 +56,14 @@ export function vitestConfig(test = {}) {
       },
       setupFiles: [path.join(import.meta.dirname, 'fail-on-warnings.ts')],
       // Measuring coverage slows down busy code several times.
-      testTimeout: process.argv.includes('--coverage') ? 60_000 : 20_000,
+      testTimeout: measuresCoverage ? 60_000 : 20_000,
       // A poll ends as soon as its condition holds. Its default limit, one second, is short for a busy machine.
       expect: { poll: { timeout: 10_000 } },
       // The test files of a package share a thread and the modules that they import, which halves the time. A package whose tests
       // change global state takes a process for each file instead.
       pool: 'threads',
       isolate: false,
+      ...(hasCompilerRace ? foregroundCompiler : {}),
       ...test,
     },
   })
