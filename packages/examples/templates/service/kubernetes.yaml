@@ -75,7 +75,8 @@ spec:
                 secretKeyRef: { name: shop, key: members }
             # Half of the container's memory. The shared state may take half of the heap.
             - name: NODE_OPTIONS
-              value: --max-old-space-size=512
+              # This replaces the image's value, so it repeats the option against long garbage collection pauses.
+              value: --max-old-space-size=512 --max-semi-space-size=16
           ports:
             - { name: http, containerPort: 8000 }
             - { name: copycat, containerPort: 5001 }
@@ -164,7 +165,8 @@ spec:
               valueFrom:
                 secretKeyRef: { name: shop, key: members }
             - name: NODE_OPTIONS
-              value: --max-old-space-size=512
+              # This replaces the image's value, so it repeats the option against long garbage collection pauses.
+              value: --max-old-space-size=512 --max-semi-space-size=16
           ports:
             - { name: http, containerPort: 8000 }
             - { name: metrics, containerPort: 9464 }

@@ -39,7 +39,7 @@ const read = (file: string): string => readFileSync(path.join(template, file), '
 /** @param lines finds the lists of `NAME=value` in the text. */
 function variablesOf(text: string, lines: RegExp): Variables {
   const pairs = [...text.matchAll(lines)].flatMap(([, list]) => list!.split(' '))
-  return Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string]))
+  return Object.fromEntries(pairs.map((pair) => pair.split(/=(.*)/, 2) as [string, string]))
 }
 
 /** What follows an instruction of the Dockerfile. */
