@@ -238,7 +238,9 @@ export class SessionManager {
     const { context, logger } = this.options
     const stall: ClientStall = { type: 'stalled', session: current.id, milliseconds, isValid: current.isValid }
     const fate = stall.isValid ? 'is still alive' : 'may have ended'
-    const advice = 'Move blocking work to a worker thread, give the process more CPU, or raise sessionTimeout'
+    const advice =
+      'The cause may be garbage collection (see "Memory" in the manual). '
+      + 'Otherwise, move blocking work to a worker thread, give the process more CPU, or raise sessionTimeout'
     logger.warn(`the event loop was blocked for ${Math.round(milliseconds)} ms; session ${current.id} ${fate}. ${advice}`)
 
     context.channel(clientChannel).publish(stall)

@@ -54,6 +54,7 @@ describe('a client whose event loop is blocked', () => {
       expect.stringContaining('session 10 is still alive'),
       expect.stringContaining('session 10 is still alive'),
     ])
+    expect(warnings[0]).toMatch(/garbage collection.*"Memory" in the manual/)
 
     await close(client, cluster.context)
   })

@@ -125,7 +125,8 @@ export class Watchdog {
 
         this.logger.warn(
           `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout, so this leader is `
-            + "stepping down. Give the process more CPU, or isolate the member from blocking work with thread: 'worker'",
+            + 'stepping down. The cause may be garbage collection (see "Memory" in the manual). '
+            + "Otherwise, give the process more CPU, or isolate the member from blocking work with thread: 'worker'",
         )
         this.driver.step({ type: 'unfit' })
       })
