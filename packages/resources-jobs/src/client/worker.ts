@@ -70,6 +70,7 @@ export class Worker<T, R> implements JobWorker {
   private readonly running = new Map<Attempt, Timer | undefined>()
   /** Tokens of the attempts whose reports were rejected. Their handlers may have run, so they must not be given back. */
   private readonly unreported = new Set<number>()
+  private hasWarnedOfUnconfirmed = false
   private abandoned = 0
   /** The value of `abandoned` that was last registered with the cluster. */
   private registeredAbandoned = 0
@@ -242,11 +243,27 @@ export class Worker<T, R> implements JobWorker {
       if (!attempt.isReleased) this.notify(attempt, answer)
     } catch (error) {
       this.unreported.add(attempt.token)
+      if (this.client.isClosed && attempt.needsConfirmation) this.warnOfUnconfirmedJobs()
       this.handleFailure(error)
     }
 
     this.attempts.delete(attempt.token)
     this.checkClosing?.()
+  }
+
+  /** Warns for all jobs when the first report fails. The process may exit before the other reports and handlers have settled. */
+  private warnOfUnconfirmedJobs(): void {
+    if (this.hasWarnedOfUnconfirmed) return
+    this.hasWarnedOfUnconfirmed = true
+
+    const { logger, path } = this.queue.context
+    const unconfirmed = [...this.attempts.values()].filter((attempt) => attempt.needsConfirmation)
+    const jobs = unconfirmed.length === 1 ? '1 finished job' : `${unconfirmed.length} finished jobs`
+
+    logger.warn(
+      `the client closed before the cluster confirmed ${jobs} in '${path}', which may run again, as may any that are still `
+        + 'running. Shut down with a drain, and keep a majority of the members running until it ends',
+    )
   }
 
   /**
