@@ -1,4 +1,7 @@
-# Three instances on one machine: docker compose up --build
+# Three instances on one machine. The first start: docker compose up --build --detach
+#
+# That command would replace all three at once, and their running jobs would run twice. So update them one at a time:
+#   for id in 1 2 3; do docker compose up --build --wait shop-$id || break; done
 x-container: &container
   build: .
   # Passes on a SIGTERM that arrives before Node.js has a listener for it.
@@ -26,6 +29,8 @@ x-instance: &instance
   healthcheck:
     test: [CMD, node, --eval, "fetch('http://127.0.0.1:8000/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
     interval: 10s
+    # Loading a large state takes time. Without this, `up --wait` would give up after 30 seconds.
+    start_period: 5m
 
 # No `depends_on`: the first time, each instance waits until it has met the other two.
 services:

@@ -1,6 +1,6 @@
-import { execFile, spawnSync } from 'node:child_process'
+import { exec, execFile, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -32,6 +32,22 @@ class Project {
   async docker(command: string, variables: Readonly<Record<string, string>> = {}): Promise<string> {
     const options = { cwd: this.folder, env: { ...process.env, ...variables }, maxBuffer: 64 << 20 }
     return (await promisify(execFile)('docker', command.split(' '), options)).stdout
+  }
+
+  editService(before: string, after: string): void {
+    const file = path.join(this.folder, 'service.mjs')
+    const source = readFileSync(file, 'utf8')
+    expect(source).toContain(before)
+
+    writeFileSync(file, source.replace(before, after))
+  }
+
+  /** Runs the README's command for an update. */
+  async update(): Promise<void> {
+    const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
+    const [command] = /^for id .*docker compose up.*$/m.exec(readme)!
+
+    await promisify(exec)(command, { cwd: this.folder, maxBuffer: 64 << 20 })
   }
 
   /** Waits until all three instances are ready and vote. */
@@ -139,3 +155,30 @@ it.skipIf(!hasDocker)(
     await expectAnswer(4, 'GET /', 'Copycat console')
   },
 )
+
+/** A handler that takes up to three seconds, and notes each mail on the volume that all instances share. */
+const slowHandler = `async ({ data }) => {
+  await new Promise((resolve) => setTimeout(resolve, 3000 * Math.random()))
+  process.getBuiltinModule('fs').appendFileSync('/backups/sent', data + ' ')
+}`
+
+it.skipIf(!hasDocker)(`an update of compose.yaml's instances runs no job twice${skipped}`, { timeout: 1_800_000 }, async () => {
+  const project = await startProject()
+  await project.whole()
+  project.editService("({ data }) => console.log('sending a mail to', data)", slowHandler)
+  await project.update()
+
+  // These keep the workers busy for over a minute.
+  const mails = Array.from({ length: 700 }, (_, number) => `mail-${number}`)
+  for (const mail of mails) expect(await ask(8001, `POST /mails?to=${mail}`)).toMatch(/^202/)
+
+  project.editService("?? 'Hello'} from", "?? 'Updated'} from")
+  await project.update()
+  for (const id of ids) expect(await ask(8000 + id, 'GET /')).toBe(`200 Updated from member ${id}`)
+
+  const showQueue = (): Promise<string> => project.docker('compose exec -T shop-1 copycat resources show /mails')
+  await expect.poll(showQueue, patiently).toMatch(new RegExp(`^completed +${mails.length}$`, 'm'))
+
+  const sent = await project.docker('compose exec -T shop-1 cat /backups/sent')
+  expect(sent.trim().split(' ').sort()).toEqual(mails.sort())
+})
