@@ -7,6 +7,7 @@ import {
   Serializer,
   TcpTransport,
 } from '@copycat/all'
+import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
@@ -172,6 +173,7 @@ describe('the commands for resources', () => {
     const { signal } = await next
     await expect.poll(() => signal.aborted, { timeout: 5_000 }).toBe(true)
     expect(await fail('resources', 'release', '/lock', '--yes')).toContain('Nobody holds /lock.')
+    expect(takeWarnings()).toEqual([expect.stringContaining('was ended by an operator')])
   })
 
   it('release only the chosen session if several hold keys of a lock', async () => {
@@ -187,6 +189,7 @@ describe('the commands for resources', () => {
     await run('resources', 'release', '/orders', '--yes', '--session', String(stuck.session.id))
     expect(await orders.forKey('stuck').isLocked()).toBe(false)
     expect(await orders.forKey('healthy').isLocked()).toBe(true)
+    await expect.poll(takeWarnings, { timeout: 5_000 }).toEqual([expect.stringContaining('was ended by an operator')])
   })
 
   it('list a sorted map in order, with values that they cannot decode, and remove these', async () => {

@@ -1,0 +1,111 @@
+import { silentLogger } from '@copycat/utils'
+import { describe, expect, it } from 'vitest'
+import type { RaftClientOptions } from '../src/index.ts'
+import { closeClient, command, query } from './calls.ts'
+import { ScriptedCluster } from './scripted-cluster.ts'
+
+/** A client whose session holds something, as it would with a lock. */
+async function openHolder(options: Partial<RaftClientOptions> = {}) {
+  const cluster = new ScriptedCluster()
+  const warnings: string[] = []
+  const client = await cluster.client({ logger: { ...silentLogger, warn: (line) => warnings.push(line) }, ...options })
+
+  return { cluster, client, warnings, hold: client.lease.hold() }
+}
+
+/** Lets the client's lease run out without an answer from any server. */
+async function cutOff(cluster: ScriptedCluster): Promise<void> {
+  cluster.kill()
+  await cluster.context.advance(2 * cluster.sessionTimeout)
+}
+
+describe('a client warns', () => {
+  it.each(['recover', 'close'] as const)("once that its session has expired, with recovery: '%s'", async (recovery) => {
+    const { cluster, client, warnings } = await openHolder({ recovery })
+
+    cluster.behavior = 'expired'
+    command(client)
+    query(client)
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([expect.stringMatching(/session has ended\. .*lost any locks/)])
+  })
+
+  it('of each session that expires, even without a lock', async () => {
+    const { cluster, client, warnings, hold } = await openHolder({ recovery: 'recover' })
+    hold.close()
+
+    for (let count = 0; count < 2; count++) {
+      await cutOff(cluster)
+      cluster.behavior = 'expired'
+      await cluster.context.advance(5_000)
+    }
+    await closeClient(cluster, client)
+
+    expect(warnings).toHaveLength(2)
+  })
+
+  it.each([
+    ['the session has expired', 'expired'],
+    ['the session has survived', 'serving'],
+    ['the cluster stays down', 'dead'],
+  ] as const)('as soon as an outage costs it a lock, and not again if %s', async (_, behavior) => {
+    const { cluster, client, warnings } = await openHolder()
+
+    await cutOff(cluster)
+    expect(warnings).toEqual([expect.stringMatching(/session 10 may have expired\. .*lost its locks/)])
+
+    cluster.behavior = behavior
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+    expect(warnings).toHaveLength(1)
+  })
+
+  it('of an expiry that follows an outage which the session survived', async () => {
+    const { cluster, client, warnings } = await openHolder()
+    await cutOff(cluster)
+    cluster.behavior = 'serving'
+    await cluster.context.advance(5_000)
+
+    cluster.behavior = 'expired'
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([expect.stringContaining('may have expired'), expect.stringContaining('has ended')])
+  })
+})
+
+describe('a client stays silent', () => {
+  it.each(['close', 'drain'] as const)('in an ordinary %s', async (method) => {
+    const { cluster, client, warnings } = await openHolder()
+
+    await Promise.all([client[method](), cluster.context.advance(5_000)])
+
+    expect(warnings).toEqual([])
+  })
+
+  it('in a failover', async () => {
+    const { cluster, client, warnings } = await openHolder()
+    cluster.kill()
+    await cluster.context.advance(cluster.sessionTimeout / 5)
+
+    cluster.behavior = 'serving'
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([])
+  })
+
+  it('if it holds nothing, and its session survives an outage', async () => {
+    const { cluster, client, warnings, hold } = await openHolder()
+    hold.close()
+    await cutOff(cluster)
+
+    cluster.behavior = 'serving'
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([])
+  })
+})
