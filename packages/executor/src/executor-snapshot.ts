@@ -34,8 +34,14 @@ export function snapshotChunks(
   const iterator: IterableIterator<Uint8Array> = {
     [Symbol.iterator]: () => iterator,
     next: () => {
-      const step = first.next()
-      return step.done === true ? own.next() : step
+      try {
+        const step = first.next()
+        return step.done === true ? own.next() : step
+      } catch (error) {
+        // Callers expect an iterator that throws to clean up after itself, as a generator does.
+        own.return?.()
+        throw error
+      }
     },
     // This must also work before the first chunk was taken: a captured map costs memory until it is released.
     return: () => {

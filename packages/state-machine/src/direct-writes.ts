@@ -41,9 +41,21 @@ export class ScratchBuffer {
   }
 }
 
-/** Creates the `next` method of an iterator over chunks. Each chunk that it returns is the caller's to keep. */
-export function createNext(write: WriteChunk): () => IteratorResult<Uint8Array> {
+/**
+ * Creates the `next` method of an iterator over chunks. Each chunk that it returns is the caller's to keep.
+ * @param release called if a chunk fails, because `for...of` and `yield*` don't call `return()` on an iterator that has thrown.
+ */
+export function createNext(writeChunk: WriteChunk, release?: () => void): () => IteratorResult<Uint8Array> {
   const scratch = new ScratchBuffer()
+
+  const write: WriteChunk = (out) => {
+    try {
+      return writeChunk(out)
+    } catch (error) {
+      release?.()
+      throw error
+    }
+  }
 
   const next = (): IteratorResult<Uint8Array> => {
     const hasChunk = write(scratch.begin())

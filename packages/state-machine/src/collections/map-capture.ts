@@ -118,7 +118,7 @@ export class MapCapture<V> {
   }
 
   /**
-   * Encodes the entries, one chunk for each step of the iteration. The end of the iteration, or `return()`, releases the capture.
+   * Encodes the entries, one chunk for each step of the iteration. Its end, an error or `return()` releases the capture.
    */
   chunks(codec: ValueCodec<V>): HashedChunks {
     this.checkOpen()
@@ -149,7 +149,7 @@ export class MapCapture<V> {
           out.writeString(key).writeVarint(bytes.length).writeBytes(bytes)
         }
         return true
-      }),
+      }, end),
       return: end,
     }
     return iterator
