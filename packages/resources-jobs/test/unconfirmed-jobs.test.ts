@@ -1,15 +1,21 @@
+import { ForbiddenError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
+import type { StateMachineClient } from '@copycat/resource-manager/testing'
 import { ClosedError } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
 import { openShop } from './shop.ts'
 
-/** A draining client with three running jobs. The cluster answers none of its commands before `answer` is called. */
-async function drainWithoutMajority() {
+async function runThreeJobs() {
   const { client, copycat, queue, warnings, manualWorker } = await openShop()
   const { runs } = await manualWorker(3)
   await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data })))
   await settled()
 
+  return { client, copycat, queue, runs, warnings }
+}
+
+/** Starts a drain. The cluster answers none of the client's commands before `answer` is called. */
+function drainInOutage(client: StateMachineClient) {
   let resume!: () => void
   const outage = new Promise<void>((resolve) => (resume = resolve))
   const submit = client.submitCommand.bind(client)
@@ -31,7 +37,13 @@ async function drainWithoutMajority() {
   }
 
   client.drain()
-  return { copycat, queue, runs, warnings, answer, close }
+  return { answer, close }
+}
+
+/** A draining client with three running jobs, whose commands the cluster doesn't answer. */
+async function drainWithoutMajority() {
+  const running = await runThreeJobs()
+  return { ...running, ...drainInOutage(running.client) }
 }
 
 describe('a drain without a majority', () => {
@@ -74,6 +86,17 @@ describe('a drain without a majority', () => {
     expect(warnings).toEqual([expect.stringContaining('1 finished job')])
   })
 
+  it('does not count a job that a transaction has completed, although its handler still runs', async () => {
+    const { client, copycat, queue, runs, warnings } = await runThreeJobs()
+    await copycat.transaction((t) => [t.on(queue).complete(runs[0]!.job)])
+
+    const { close } = drainInOutage(client)
+    await runs[1]!.succeed()
+    await close()
+
+    expect(warnings).toEqual([expect.stringContaining("1 finished job in '/jobs'")])
+  })
+
   it('does not count jobs that their signal has stopped', async () => {
     const { runs, warnings, close } = await drainWithoutMajority()
 
@@ -91,5 +114,16 @@ describe('a drain without a majority', () => {
     await close()
 
     expect(warnings).toEqual([])
+  })
+})
+
+describe('a client that is still open', () => {
+  it('does not warn of unconfirmed jobs when the cluster rejects a report', async () => {
+    const { client, runs, warnings } = await runThreeJobs()
+    client.failNext(new ForbiddenError('not now'))
+
+    await runs[0]!.succeed()
+
+    expect(warnings).toEqual([expect.stringContaining("a worker for '/jobs' is closing")])
   })
 })
