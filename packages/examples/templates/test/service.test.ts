@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { placeOn } from './manifest.ts'
-import { starts } from './supervisors.ts'
+import { starts, unitSetting } from './supervisors.ts'
 
 describe.each(starts)('service/%s', (_file, instances) => {
   it('gives each instance its place in the list of members, and lets the others reach it', () => {
@@ -28,5 +28,11 @@ describe.each(starts)('service/%s', (_file, instances) => {
 
   it('waits longer than the 17 seconds that a drain may take', () => {
     for (const { graceSeconds } of instances) expect(graceSeconds).toBeGreaterThan(17)
+  })
+})
+
+describe('the systemd unit', () => {
+  it("sends SIGTERM only to Node.js, so that a job's child process can finish", () => {
+    expect(unitSetting('KillMode')).toBe('mixed')
   })
 })

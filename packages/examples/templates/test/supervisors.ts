@@ -45,6 +45,10 @@ function variablesOf(text: string, lines: RegExp): Variables {
 /** What follows an instruction of the Dockerfile. */
 export const instruction = (name: string): string => new RegExp(`^${name} (.+)$`, 'm').exec(read('Dockerfile'))![1]!
 
+/** The value of a setting in the systemd unit. */
+export const unitSetting = (name: string): string | undefined =>
+  new RegExp(`^${name}=(.+)$`, 'm').exec(read('shop@.service'))?.[1]
+
 const image = {
   command: JSON.parse(instruction('CMD')) as string[],
   variables: variablesOf(read('Dockerfile'), /^ENV (?!PATH=)(.+)$/gm),
