@@ -76,7 +76,7 @@ spec:
             # Half of the container's memory. The shared state may take half of the heap.
             - name: NODE_OPTIONS
               # This replaces the image's value, so it repeats the option against long garbage collection pauses.
-              value: --max-old-space-size=512 --max-semi-space-size=16
+              value: --max-old-space-size=512 --max-semi-space-size=8
           ports:
             - { name: http, containerPort: 8000 }
             - { name: copycat, containerPort: 5001 }
@@ -166,7 +166,7 @@ spec:
                 secretKeyRef: { name: shop, key: members }
             - name: NODE_OPTIONS
               # This replaces the image's value, so it repeats the option against long garbage collection pauses.
-              value: --max-old-space-size=512 --max-semi-space-size=16
+              value: --max-old-space-size=512 --max-semi-space-size=8
           ports:
             - { name: http, containerPort: 8000 }
             - { name: metrics, containerPort: 9464 }

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs'
+import type { IContainer } from 'kubernetes-models/v1'
 import { describe, expect, it } from 'vitest'
 import { manifestOf } from './manifest.ts'
 import { starts } from './supervisors.ts'
 
-const option = '--max-semi-space-size=16'
+const mainThreadOption = '--max-semi-space-size=16'
+const workerThreadOption = '--max-semi-space-size=8'
 
 const read = (file: string): string => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8')
 
@@ -13,30 +15,45 @@ function optionsOf(command: string): string[] {
   return options.split(' ')
 }
 
-describe(`Node.js gets ${option}`, () => {
+function optionsOfContainer({ env }: IContainer): string[] {
+  const variable = env!.find(({ name }) => name === 'NODE_OPTIONS')
+  return variable?.value?.split(' ') ?? []
+}
+
+function optionsOfNpmStart(template: string): string[] {
+  const { scripts } = JSON.parse(read(`${template}/package.json`)) as { scripts: { start: string } }
+  return optionsOf(scripts.start)
+}
+
+describe(`the service, which uses a worker thread, gets ${workerThreadOption}`, () => {
   it.each(starts)('from service/%s', (_file, instances) => {
     for (const { command, variables } of instances) {
       const fromEnvironment = variables['NODE_OPTIONS']?.split(' ') ?? []
-      expect([...optionsOf(command.join(' ')), ...fromEnvironment]).toContain(option)
+      expect([...optionsOf(command.join(' ')), ...fromEnvironment]).toContain(workerThreadOption)
     }
   })
 
-  it.each([
-    ['the standalone servers', manifestOf('cluster').container],
-    ["the service's clients", manifestOf('service').clients!.spec!.template.spec!.containers[0]!],
-  ])('in the pods of %s', (_, { env }) => {
-    const variable = env!.find(({ name }) => name === 'NODE_OPTIONS')
+  it('in the pods of its clients', () => {
+    const container = manifestOf('service').clients!.spec!.template.spec!.containers[0]!
 
-    expect(variable?.value?.split(' ')).toContain(option)
+    expect(optionsOfContainer(container)).toContain(workerThreadOption)
   })
 
-  it.each(['service', 'nextjs'])('from `npm start` in %s', (template) => {
-    const { scripts } = JSON.parse(read(`${template}/package.json`)) as { scripts: { start: string } }
-
-    expect(optionsOf(scripts.start)).toContain(option)
+  it('from `npm start`', () => {
+    expect(optionsOfNpmStart('service')).toContain(workerThreadOption)
   })
 
   it('from `npm run three`', () => {
-    expect(read('service/three-instances.mjs')).toContain(`spawn(process.execPath, ['${option}', `)
+    expect(read('service/three-instances.mjs')).toContain(`spawn(process.execPath, ['${workerThreadOption}', `)
+  })
+})
+
+describe(`the other templates pass ${mainThreadOption}`, () => {
+  it('in the pods of the standalone servers', () => {
+    expect(optionsOfContainer(manifestOf('cluster').container)).toContain(mainThreadOption)
+  })
+
+  it('from `npm start` in nextjs', () => {
+    expect(optionsOfNpmStart('nextjs')).toContain(mainThreadOption)
   })
 })
