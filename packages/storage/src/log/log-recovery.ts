@@ -10,6 +10,7 @@ import { Segment } from './segment.ts'
 import type { LogDirectory } from './segment-files.ts'
 import { blockHeaderBytes, blockMagic, toBlock, decodeBlockHeader, type StoredBlock } from './block-format.ts'
 import { decodeSegmentHeader, parseSegmentFileName, segmentHeaderBytes, segmentSeed } from './segment-format.ts'
+import { isSpareFileName } from './spare-files.ts'
 
 /** Bytes that are read at a time. */
 const readBytes = 4 * 1024 * 1024
@@ -154,7 +155,7 @@ function startProgress(first: Segment | undefined, visitor: LogVisitor): Progres
 async function openSegments(directory: StoredLog, opened: Segment[]): Promise<string[]> {
   const { fileSystem, path: folder, owner, checksum } = directory
   const names = [...(await fileSystem.list(folder))].sort()
-  const leftovers = names.filter((name) => name.endsWith('.tmp')).map((name) => `${folder}/${name}`)
+  const leftovers = names.filter(isSpareFileName).map((name) => `${folder}/${name}`)
 
   const newest = new Map<LogIndex, { readonly path: string; readonly generation: number }>()
   for (const name of names) {

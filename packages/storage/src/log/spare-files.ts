@@ -25,6 +25,11 @@ export interface FileRequest {
   readonly isSuperfluous?: (() => boolean) | undefined
 }
 
+/** Whether {@link SpareFiles} gives this name to one of its files. */
+export function isSpareFileName(name: string): boolean {
+  return /^spare-[1-9]\d*\.tmp$/.test(name)
+}
+
 /**
  * Keeps up to two files ready for future segments.
  *

@@ -4,7 +4,8 @@ import { makeDirectoryDurably, renameDurably, syncRenames } from '../durable-fil
 import { isOutOfSpace } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
 import { parseSegmentFileName } from '../log/segment-format.ts'
-import { parseSnapshotFileName } from '../snapshot/snapshot-format.ts'
+import { isSpareFileName } from '../log/spare-files.ts'
+import { isUnfinishedName, parseSnapshotFileName } from '../snapshot/snapshot-format.ts'
 import { withFormerReserve } from './disk-reserve.ts'
 import { readIdentity, writeIdentity } from './identity-file.ts'
 import type { BootstrapRecord } from './member-storage.ts'
@@ -18,10 +19,16 @@ export function quarantineFolder(directory: string): string {
 /** The file with the identity of the next incarnation. While it exists, the old files are still being quarantined. */
 const nextIdentity = 'identity.next'
 
-/** The folders of a member, each with a parser for the names of the files that are worth keeping. Other files are deleted. */
-const folders: readonly (readonly [name: string, parse: (file: string) => unknown])[] = [
-  ['log', parseSegmentFileName],
-  ['snapshots', parseSnapshotFileName],
+/** A folder of a member. A file that is neither complete nor temporary belongs to somebody else, and must stay where it is. */
+interface Folder {
+  readonly name: string
+  readonly isComplete: (file: string) => boolean
+  readonly isTemporary: (file: string) => boolean
+}
+
+const folders: readonly Folder[] = [
+  { name: 'log', isComplete: (file) => parseSegmentFileName(file) !== undefined, isTemporary: isSpareFileName },
+  { name: 'snapshots', isComplete: (file) => parseSnapshotFileName(file) !== undefined, isTemporary: isUnfinishedName },
 ]
 
 /** Why a member quarantines its files. */
@@ -83,7 +90,7 @@ export async function finishQuarantine(options: MetaFileOptions): Promise<void> 
 
   if ((await fileSystem.list(directory)).includes('identity')) {
     cover('setting-aside.moves')
-    for (const [folder, parse] of folders) await moveFolder(fileSystem, directory, folder, parse)
+    for (const folder of folders) await moveFolder(fileSystem, directory, folder)
     await move(fileSystem, directory, 'meta')
     await move(fileSystem, directory, 'identity')
   }
@@ -114,8 +121,9 @@ export async function removeQuarantine(fileSystem: FileSystem, directory: string
   // `identity` is deleted last, so its presence shows that quarantined files remain, also after an interrupted removal.
   if (!(await fileSystem.list(path)).includes('identity')) return false
 
-  for (const [folder] of folders) {
-    const names = await fileSystem.list(`${path}/${folder}`)
+  for (const { name: folder, isComplete, isTemporary } of folders) {
+    const found = await fileSystem.list(`${path}/${folder}`)
+    const names = found.filter((name) => isComplete(name) || isTemporary(name))
     for (const name of names) await fileSystem.unlink(`${path}/${folder}/${name}`)
     if (names.length > 0) await fileSystem.syncDirectory(`${path}/${folder}`)
   }
@@ -124,22 +132,17 @@ export async function removeQuarantine(fileSystem: FileSystem, directory: string
   return true
 }
 
-async function moveFolder(
-  fileSystem: FileSystem,
-  directory: string,
-  folder: string,
-  parse: (file: string) => unknown,
-): Promise<void> {
-  const from = `${directory}/${folder}`
-  const to = `${quarantineFolder(directory)}/${folder}`
+async function moveFolder(fileSystem: FileSystem, directory: string, folder: Folder): Promise<void> {
+  const from = `${directory}/${folder.name}`
+  const to = `${quarantineFolder(directory)}/${folder.name}`
   await makeDirectoryDurably(fileSystem, to)
   // The loss of this folder may be the very reason for the quarantine, and a missing folder cannot be synced.
   await makeDirectoryDurably(fileSystem, from)
 
   for (const name of await fileSystem.list(from)) {
-    if (parse(name) === undefined) await fileSystem.unlink(`${from}/${name}`)
+    if (folder.isTemporary(name)) await fileSystem.unlink(`${from}/${name}`)
     // eslint-disable-next-line no-restricted-syntax -- One sync below serves all files.
-    else await fileSystem.rename(`${from}/${name}`, `${to}/${name}`)
+    else if (folder.isComplete(name)) await fileSystem.rename(`${from}/${name}`, `${to}/${name}`)
   }
 
   // Sync even if there was nothing to move: an earlier attempt may have moved all files and failed before its sync.

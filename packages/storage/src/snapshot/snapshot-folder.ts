@@ -10,7 +10,7 @@ import type { SnapshotsOfLog } from '../log/log-recovery.ts'
 import { NewSnapshot } from './new-snapshot.ts'
 import { ReceivedSnapshot } from './received-snapshot.ts'
 import { SnapshotFile } from './snapshot-file.ts'
-import { newestFirst, snapshotFileName, type SnapshotSubject } from './snapshot-format.ts'
+import { isUnfinishedName, newestFirst, snapshotFileName, type SnapshotSubject, unfinishedName } from './snapshot-format.ts'
 import { type CorruptSnapshot, findSnapshots, type SnapshotDirectory } from './snapshot-recovery.ts'
 import type { SnapshotReceiver, SnapshotStore, SnapshotWriter, StoredSnapshot } from './snapshot-store.ts'
 import { UnfinishedSnapshot } from './unfinished-snapshot.ts'
@@ -85,7 +85,7 @@ export class SnapshotFolder implements SnapshotStore {
   create({ index, term }: LogPosition): Promise<SnapshotWriter> {
     const { fileSystem, path: folder, clusterId, checksum } = this.directory
     this.lastNumber += 1
-    const path = `${folder}/${snapshotFileName({ index, term })}-${this.lastNumber}.tmp`
+    const path = `${folder}/${unfinishedName({ index, term }, this.lastNumber, 'tmp')}`
 
     return onDisk(path, 'cannot be created', async () => {
       await this.directory.freeSpace()
@@ -103,13 +103,13 @@ export class SnapshotFolder implements SnapshotStore {
     if (isSame && !current.target.isLost) return current
 
     await current?.discard()
-    const name = `${snapshotFileName({ index, term })}-${size}.part`
+    const name = unfinishedName({ index, term }, size, 'part')
     const path = `${folder}/${name}`
 
     return onDisk(path, 'cannot be received', async () => {
       await this.directory.freeSpace()
       const names = await fileSystem.list(folder)
-      for (const other of names) {
+      for (const other of names.filter(isUnfinishedName)) {
         if (other.endsWith('.part') && other !== name) await fileSystem.unlink(`${folder}/${other}`)
       }
 

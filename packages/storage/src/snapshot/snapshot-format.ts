@@ -151,6 +151,16 @@ export function parseSnapshotFileName(name: string): LogPosition | undefined {
   return match === null ? undefined : { index: Number(match[1]), term: Number(match[2]) }
 }
 
+/** Name of a snapshot's file while it is being written (`tmp`, with a serial number) or received (`part`, with its size). */
+export function unfinishedName(position: LogPosition, number: number, extension: 'tmp' | 'part'): string {
+  return `${snapshotFileName(position)}-${number}.${extension}`
+}
+
+/** Whether {@link unfinishedName} makes this name. */
+export function isUnfinishedName(name: string): boolean {
+  return /^\d{20}-\d+\.snap-\d+\.(tmp|part)$/.test(name)
+}
+
 /** Comparator that sorts snapshots from the newest to the oldest. */
 export function newestFirst(a: LogPosition, b: LogPosition): number {
   return b.index === a.index ? b.term - a.term : b.index - a.index

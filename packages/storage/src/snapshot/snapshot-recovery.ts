@@ -9,6 +9,7 @@ import { SnapshotFile } from './snapshot-file.ts'
 import {
   decodeSnapshotEnd,
   decodeSnapshotHeader,
+  isUnfinishedName,
   newestFirst,
   parseSnapshotFileName,
   snapshotEndBytes,
@@ -112,7 +113,8 @@ async function inspect(
 
 /** Whether a file was left behind by an earlier process, and is of no use. */
 function isLeftover(name: string, newest: LogIndex): boolean {
+  if (!isUnfinishedName(name)) return false
   if (name.endsWith('.tmp')) return true
   // A partly received snapshot is kept for resuming only if it is newer than every complete one.
-  return name.endsWith('.part') && Number(name.slice(0, 20)) <= newest
+  return Number(name.slice(0, 20)) <= newest
 }
