@@ -106,9 +106,10 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const [port, metricsPort, memberPort] = await freePorts(3)
     const backups = mkdtempSync(path.join(scratch, 'backups-'))
     const old = Array.from({ length: 14 }, (_, day) => `shop-2020-01-${day + 10}T023000.000Z.backup`)
-    const unfinished = 'shop-2020-01-01T023000.000Z.backup.tmp'
+    const unfinished = ['tmp', '5f0c9a1e7b3d2c48.tmp'].map((suffix) => `shop-2020-01-01T023000.000Z.backup.${suffix}`)
+    const others = ['before-the-upgrade.backup', 'shop-2019-12-31Z.backup']
 
-    for (const name of [...old, unfinished, 'before-the-upgrade.backup']) writeFileSync(path.join(backups, name), '')
+    for (const name of [...old, ...unfinished, ...others]) writeFileSync(path.join(backups, name), '')
     const variables = {
       COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`,
       COPYCAT_ID: 1,
@@ -130,12 +131,13 @@ describe('The template of a service', { timeout: 300_000 }, () => {
 
     await runUntil('0 0 29 2 *', /^\+Inf$/)
     await runUntil('* * * * * *', /^\d\d?(\.|$)/)
-    const [other, ...kept] = readdirSync(backups).sort()
+    const names = readdirSync(backups)
+    const kept = names.filter((name) => !others.includes(name))
 
-    expect(other).toBe('before-the-upgrade.backup')
+    expect(names).toEqual(expect.arrayContaining(others))
     expect(kept).toHaveLength(14)
     expect(kept).not.toContain(old[0]!)
-    expect(kept).not.toContain(unfinished)
+    expect(kept.filter((name) => unfinished.includes(name))).toEqual([])
   })
 
   it('runs alone with `npm start`, and prints no warning', async () => {
