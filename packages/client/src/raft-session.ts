@@ -147,6 +147,8 @@ export class SessionTracker implements RaftSessionSource {
   readonly timeout: number
   /** Whether the application held a lock or the like (see `SessionLease.hold`) when the session was last suspended. */
   hasLostHolds = false
+  /** Whether the process was paused when the session was last suspended, and woke only after the session's timeout. */
+  hasOverslept = false
   private readonly holds = new Set<Listener>()
   private readonly events: SessionEventSource
   private readonly context: Context
@@ -223,6 +225,11 @@ export class SessionTracker implements RaftSessionSource {
 
     cover('raft-session.suspended')
     this.hasLostHolds = this.holds.size > 0
+
+    // A process that keeps running gets here at `validUntil`, well before the timeout.
+    const { monotonic, wall } = readClocks(this.context)
+    this.hasOverslept = Math.max(monotonic - this.renewedAt.monotonic, wall - this.renewedAt.wall) >= this.timeout
+
     this.change('SUSPENDED', new SessionSuspendedError(`the cluster may have ended session ${this.id}: ${suspensionReason}`))
   }
 

@@ -1,4 +1,4 @@
-import { silentLogger } from '@copycat/utils'
+import { type Logger, silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import type { RaftClientOptions } from '../src/index.ts'
 import { closeClient, command, query } from './calls.ts'
@@ -8,9 +8,11 @@ import { ScriptedCluster } from './scripted-cluster.ts'
 async function openHolder(options: Partial<RaftClientOptions> = {}) {
   const cluster = new ScriptedCluster()
   const warnings: string[] = []
-  const client = await cluster.client({ logger: { ...silentLogger, warn: (line) => warnings.push(line) }, ...options })
+  const infos: string[] = []
+  const logger: Logger = { ...silentLogger, warn: (line) => warnings.push(line), info: (line) => infos.push(line) }
+  const client = await cluster.client({ logger, ...options })
 
-  return { cluster, client, warnings, hold: client.lease.hold() }
+  return { cluster, client, warnings, infos, hold: client.lease.hold() }
 }
 
 /** Lets the client's lease run out without an answer from any server. */
@@ -73,6 +75,70 @@ describe('a client warns', () => {
     await closeClient(cluster, client)
 
     expect(warnings).toEqual([expect.stringContaining('may have expired'), expect.stringContaining('has ended')])
+  })
+})
+
+describe('a client whose session expires', () => {
+  const withoutStalls = { stallThreshold: Infinity }
+  const loss = expect.stringContaining('This client has lost')
+
+  const pauses = {
+    'its process was frozen': ({ context }: ScriptedCluster) => context.stall(2_000),
+    'its machine was suspended': ({ context }: ScriptedCluster) => void (context.wallAhead += 60_000),
+  }
+
+  describe.each(Object.entries(pauses))('while %s', (_, pause) => {
+    it.each(['a call', 'a timer'])('only informs if it held nothing, and %s finds out', async (finder) => {
+      const { cluster, client, warnings, infos, hold } = await openHolder(withoutStalls)
+      hold.close()
+
+      pause(cluster)
+      cluster.behavior = 'expired'
+      if (finder === 'a call') command(client)
+      await cluster.context.advance(5_000)
+      await closeClient(cluster, client)
+
+      expect(warnings).toEqual([])
+      expect(infos).toContainEqual(loss)
+    })
+
+    it('warns if it held a lock', async () => {
+      const { cluster, client, warnings } = await openHolder(withoutStalls)
+
+      pause(cluster)
+      cluster.behavior = 'expired'
+      await cluster.context.advance(5_000)
+      await closeClient(cluster, client)
+
+      expect(warnings).toEqual([loss])
+    })
+  })
+
+  it('in a network cut warns, even if it made a call meanwhile', async () => {
+    const { cluster, client, warnings, hold } = await openHolder()
+    hold.close()
+
+    await cutOff(cluster)
+    command(client)
+    cluster.behavior = 'expired'
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([loss])
+  })
+
+  it.each(['an operator', 'a network cut'])('because of %s warns, although it survived a pause earlier', async (cause) => {
+    const { cluster, client, warnings, hold } = await openHolder(withoutStalls)
+    hold.close()
+    cluster.context.stall(2_000)
+    await cluster.context.advance(5_000)
+
+    if (cause === 'a network cut') await cutOff(cluster)
+    cluster.behavior = 'expired'
+    await cluster.context.advance(5_000)
+    await closeClient(cluster, client)
+
+    expect(warnings).toEqual([loss])
   })
 })
 
