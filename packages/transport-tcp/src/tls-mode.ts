@@ -3,7 +3,8 @@ import type { OpenedStream } from '@copycat/transport-stream'
 
 // There are two modes: configured certificates (`tls-options.ts`), and throwaway ones (`throwaway-tls.ts`).
 
-export const minVersion = 'TLSv1.3'
+/** Both bounds are set, because the defaults depend on options of the process, such as `--tls-max-v1.2`. */
+export const tlsVersions = { minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } as const
 
 /** What a completed TLS handshake contributes to Copycat's handshake. */
 export type TlsSession = Pick<OpenedStream, 'identity'> & { readonly channelBinding: Uint8Array }
