@@ -345,6 +345,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
           'callTimeout',
           'drainTimeout',
           'stallThreshold',
+          'maxEntrySize',
           'recovery',
           'name',
         ),

@@ -328,6 +328,16 @@ describe('CopycatReplica', () => {
     expect(replica.session.id).toBeGreaterThan(0)
   })
 
+  it('applies its maxEntrySize to its own client', { tags: 'heavy' }, async () => {
+    const replica = await openReplica({ ...singleMemberOptions(), maxEntrySize: 10_000_000 })
+    const map = await replica.create('/files', DistributedMap<string, Uint8Array>)
+
+    await map.set('large', new Uint8Array(9_000_000))
+
+    expect(await map.has('large')).toBe(true)
+    await expect(map.set('too large', new Uint8Array(11_000_000))).rejects.toThrow('the limit is 10000000')
+  })
+
   it('is built by the builder with the same options, then opened', async () => {
     const replica = CopycatReplica.builder()
       .withMemberId(1)
