@@ -11,6 +11,7 @@ import {
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
 import { createDeterminismGuard } from '@copycat/raft/internal'
+import { defaultLimits } from '@copycat/replicated-state'
 import { ResourceManager } from '@copycat/resource-manager'
 import {
   bindAsyncContext,
@@ -337,6 +338,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         context: this.context,
         logger: this.logger,
         signal,
+        // A lower value is left to the server, because an operator may have raised the cluster's limit since the first start.
+        maxEntrySize: Math.max(this.#options.maxEntrySize ?? 0, defaultLimits.maxEntrySize),
         ...(await loadSerializer(this.#options)),
         ...picked(
           this.#options,
@@ -345,7 +348,6 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
           'callTimeout',
           'drainTimeout',
           'stallThreshold',
-          'maxEntrySize',
           'recovery',
           'name',
         ),

@@ -328,7 +328,7 @@ describe('CopycatReplica', () => {
     expect(replica.session.id).toBeGreaterThan(0)
   })
 
-  it('applies its maxEntrySize to its own client', { tags: 'heavy' }, async () => {
+  it('applies a raised maxEntrySize to its own client', { tags: 'heavy' }, async () => {
     const replica = await openReplica({ ...singleMemberOptions(), maxEntrySize: 10_000_000 })
     const map = await replica.create('/files', DistributedMap<string, Uint8Array>)
 
@@ -336,6 +336,18 @@ describe('CopycatReplica', () => {
 
     expect(await map.has('large')).toBe(true)
     await expect(map.set('too large', new Uint8Array(11_000_000))).rejects.toThrow('the limit is 10000000')
+  })
+
+  it("follows the cluster's limit if it was started with a low maxEntrySize", async () => {
+    const replica = await openReplica({ ...singleMemberOptions(), maxEntrySize: 10_000 })
+    const map = await replica.create('/files', DistributedMap<string, Uint8Array>)
+    const file = new Uint8Array(20_000)
+    await expect(map.set('file', file)).rejects.toThrow('larger than maxEntrySize')
+
+    await replica.server.cluster.setLimits({ maxEntrySize: 30_000 })
+    await map.set('file', file)
+
+    expect(await map.has('file')).toBe(true)
   })
 
   it('is built by the builder with the same options, then opened', async () => {
