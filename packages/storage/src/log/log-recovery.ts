@@ -4,12 +4,19 @@ import type { Checksum } from '../checksum.ts'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'
-import type { File } from '../file-system.ts'
+import type { File, FileSystem } from '../file-system.ts'
 import type { TornWrite } from './log.ts'
 import { Segment } from './segment.ts'
 import type { LogDirectory } from './segment-files.ts'
 import { blockHeaderBytes, blockMagic, toBlock, decodeBlockHeader, type StoredBlock } from './block-format.ts'
-import { decodeSegmentHeader, parseSegmentFileName, segmentHeaderBytes, segmentSeed } from './segment-format.ts'
+import {
+  decodeSegmentHeader,
+  decodeSegmentOwner,
+  type LogOwner,
+  parseSegmentFileName,
+  segmentHeaderBytes,
+  segmentSeed,
+} from './segment-format.ts'
 import { isSpareFileName } from './spare-files.ts'
 
 /** Bytes that are read at a time. */
@@ -54,6 +61,8 @@ interface Progress {
   lastTime: number
   /** The highest index that any valid header records as synced. */
   mark: LogIndex
+  /** The last index of each term so far. */
+  readonly termEnds: Map<Term, LogIndex>
 }
 
 /**
@@ -90,6 +99,7 @@ async function recover(
     if (next === undefined) torn = await evaluateTail(segment, progress, checksum)
     else if (next.firstIndex === progress.nextIndex && next.previousTerm === progress.lastTerm) continue
     else if (isInterruptedReset(segment, next, snapshots.newest)) {
+      checkNothingFollows(segment, next, progress)
       cover('log-recovery.interrupted-reset')
       for (const superfluous of opened.splice(0, position + 1)) {
         await superfluous.file.close()
@@ -132,6 +142,19 @@ function isInterruptedReset(old: Segment, next: Segment, newest: LogPosition): b
   return next.firstIndex <= newest.index && next.generation > old.generation
 }
 
+/**
+ * A log is never reset to an entry that it has. So if `old` continues after that entry, it was missing at the time, and an
+ * operator has put it back. No snapshot covers its last entries.
+ * @throws {StorageCorruptionError}
+ */
+function checkNothingFollows(old: Segment, next: Segment, { termEnds }: Progress): void {
+  const termEnd = termEnds.get(next.previousTerm) ?? 0
+  if (termEnd < next.firstIndex - 1) return
+
+  const problem = `the segment was started while ${old.path} was missing, which has the original entries from here on`
+  throw new StorageCorruptionError(next.path, 0, next.firstIndex, problem)
+}
+
 /** @throws {StorageCorruptionError} unless the log goes on where the newest snapshot ends, or starts before that. */
 function checkStart(first: Segment | undefined, { newest, corrupt }: SnapshotsOfLog): void {
   if (first === undefined || first.firstIndex <= newest.index) return
@@ -144,7 +167,7 @@ function checkStart(first: Segment | undefined, { newest, corrupt }: SnapshotsOf
 function startProgress(first: Segment | undefined, visitor: LogVisitor): Progress {
   const { firstIndex, previousTerm } = first ?? { firstIndex: 1, previousTerm: 0 }
   visitor.onStart({ index: firstIndex - 1, term: previousTerm })
-  return { nextIndex: firstIndex, lastTerm: previousTerm, lastTime: 0, mark: 0 }
+  return { nextIndex: firstIndex, lastTerm: previousTerm, lastTime: 0, mark: 0, termEnds: new Map() }
 }
 
 /**
@@ -164,14 +187,17 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
 
     const known = newest.get(parsed.firstIndex)
     const path = `${folder}/${name}`
-    if (known !== undefined) cover('log-recovery.older-generation')
-    if (known !== undefined && known.generation > parsed.generation) {
-      leftovers.push(path)
-      continue
-    }
+    const isNewest = parsed.generation >= (known?.generation ?? 0)
+    if (isNewest) newest.set(parsed.firstIndex, { path, generation: parsed.generation })
+    if (known === undefined) continue
 
-    if (known !== undefined) leftovers.push(known.path)
-    newest.set(parsed.firstIndex, { path, generation: parsed.generation })
+    cover('log-recovery.older-generation')
+    const older = isNewest ? known.path : path
+    // Generations order the segments of one incarnation only. An operator may have put back those of an earlier one.
+    const { incarnation } = (await readSegmentOwner(fileSystem, older, checksum)) ?? owner
+    if (incarnation !== owner.incarnation)
+      throw new StorageCorruptionError(older, 0, parsed.firstIndex, 'the segment belongs to another member')
+    leftovers.push(older)
   }
 
   for (const [firstIndex, { path, generation }] of [...newest].sort(([a], [b]) => a - b)) {
@@ -202,6 +228,13 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
   return leftovers
 }
 
+/** The member that wrote a segment, or undefined if its header is corrupt. */
+export async function readSegmentOwner(fileSystem: FileSystem, path: string, checksum: Checksum): Promise<LogOwner | undefined> {
+  const file = await fileSystem.open(path)
+  const header = await file.read(0, segmentHeaderBytes).finally(() => file.close())
+  return decodeSegmentOwner(header, checksum)
+}
+
 /**
  * Verifies the blocks of a segment from its start.
  * @returns the offset after the last valid block.
@@ -229,6 +262,7 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
       progress.nextIndex += stored.count
       progress.lastTerm = stored.term
       progress.lastTime = stored.time
+      progress.termEnds.set(stored.term, progress.nextIndex - 1)
       visitor.onBlock(toBlock(stored, body))
     }
 
