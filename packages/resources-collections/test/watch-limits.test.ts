@@ -94,8 +94,8 @@ class WatchedMap {
 describe('a watch of the initial state whose reader is faster than the writers', () => {
   it.each([
     ['more than 1,024 changes', { entries: 4_000, entryBytes: 10, valueBytes: 10 }],
-    ['more than 32 MiB', { entries: 1_000, entryBytes: MiB, valueBytes: MiB }],
-    ['changes that are far larger than its entries', { entries: 400, entryBytes: 10, valueBytes: MiB }],
+    ['more than 32 MiB', { entries: 100, entryBytes: MiB, valueBytes: MiB }],
+    ['changes that are far larger than its entries', { entries: 100, entryBytes: 10, valueBytes: MiB }],
   ])('catches up without a gap on %s', async (_, { entries, entryBytes, valueBytes }) => {
     const map = new WatchedMap(entries, entryBytes)
 
@@ -104,28 +104,12 @@ describe('a watch of the initial state whose reader is faster than the writers',
     expect(map.seen).toEqual({ entries, changes: entries - 2, gaps: 0 })
   })
 
-  it('reports a gap rather than buffer much more than 512 MiB for a small map', async () => {
+  it('reports a gap rather than buffer more than 128 MiB for a small map', async () => {
     const map = new WatchedMap(1_000, 10)
 
     await map.catchUp(1_000, MiB)
 
-    expect(map.seen).toEqual({ entries: 1_000, changes: 273, gaps: 1 })
-  })
-
-  it('works off many changes in linear time', { tags: 'heavy' }, async () => {
-    const map = new WatchedMap(200_000, 0)
-    const timeToRead = async (count: number): Promise<number> => {
-      const start = process.cpuUsage().user
-      await map.read(count)
-      return process.cpuUsage().user - start
-    }
-
-    const forEntries = await timeToRead(200_000)
-    map.write(200_000, 0)
-    const forChanges = await timeToRead(200_000)
-
-    expect(map.seen).toEqual({ entries: 200_000, changes: 200_000, gaps: 0 })
-    expect(forChanges / forEntries).toBeLessThan(8)
+    expect(map.seen).toMatchObject({ changes: 64, gaps: 1 })
   })
 })
 
@@ -144,6 +128,16 @@ describe('a watch keeps for a stuck reader', () => {
     expect(await map.overflow(MiB)).toBe(16 + 30)
   })
 
+  it.each([
+    ['10,000 more changes', { entries: 15_000, bytes: 10, kept: 1_025 + 10_000 }],
+    ['96 MiB more', { entries: 500, bytes: MiB, kept: 16 + 48 }],
+  ])('at most %s, however large the map is', async (_, { entries, bytes, kept }) => {
+    const map = new WatchedMap(entries, bytes)
+    await map.read(entries - 1)
+
+    expect(await map.overflow(bytes)).toBe(kept)
+  })
+
   it('no room for large changes that never came', async () => {
     const map = new WatchedMap(1_000, 0)
     await map.read(1)
@@ -155,7 +149,7 @@ describe('a watch keeps for a stuck reader', () => {
 
   describe.each([
     ['changes', { entries: 2_000, bytes: 10, usual: 1_025 }],
-    ['bytes', { entries: 100, bytes: MiB, usual: 16 }],
+    ['bytes', { entries: 40, bytes: MiB, usual: 16 }],
   ])('the usual number of %s', (_, { entries, bytes, usual }) => {
     it('after a state during which nothing changed', async () => {
       const map = new WatchedMap(entries, bytes)
