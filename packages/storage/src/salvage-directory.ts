@@ -4,10 +4,9 @@ import type { Checksum } from './checksum.ts'
 import { publishFile } from './durable-files.ts'
 import { onDisk, StorageCorruptionError } from './errors.ts'
 import type { File } from './file-system.ts'
-import { recoverLog } from './log/log-recovery.ts'
+import { readSegmentOwner, recoverLog } from './log/log-recovery.ts'
 import {
   decodeSegmentHeader,
-  decodeSegmentOwner,
   encodeSegmentHeader,
   type LogOwner,
   parseSegmentFileName,
@@ -80,12 +79,11 @@ class Salvage implements SalvagedDirectory {
       return identity.bootstrap && { ...identity, clusterId: identity.bootstrap.clusterId }
 
     for (const { path } of await this.listSegments()) {
-      const header = await this.withFile(path, (file) => file.read(0, segmentHeaderBytes))
-      const owner = decodeSegmentOwner(header, this.checksum)
+      const owner = await readSegmentOwner(fileSystem, path, this.checksum)
       if (owner === undefined) continue
 
       const bootstrap = { clusterId: owner.clusterId, members: [{ id: owner.memberId, incarnation: owner.incarnation }] }
-      await writeIdentity(fileSystem, directory, { ...owner, bootstrap, hasOtherVoters: false }, context)
+      await writeIdentity(fileSystem, directory, { ...owner, bootstrap, isReplicated: false }, context)
       this.repairs.push(`${directory}/identity is missing or corrupt, but it holds no data.`)
       return owner
     }

@@ -45,7 +45,14 @@ const foreignFiles = [
 ]
 
 /** What a crash of any release since 0.6.0 can leave behind. Keep these names, even if we stop using them. */
-const leftovers = ['log/spare-7.tmp', 'log/spare-10.tmp', `snapshots/${snapshot}-12.tmp`, `snapshots/${snapshot}-4096.part`]
+const leftovers = [
+  'log/spare-7.tmp',
+  'log/spare-10.tmp',
+  `snapshots/${snapshot}-12.tmp`,
+  `snapshots/${snapshot}-4096.part`,
+  'snapshots/00000000000000000005-12.snap-1.tmp',
+  'snapshots/00000000000000000005-12.snap-4096.part',
+]
 
 async function createFiles(disk: MemoryFileSystem, paths: readonly string[]): Promise<void> {
   for (const path of paths) {
@@ -151,10 +158,12 @@ describe('the quarantine', () => {
   it('is emptied of our files only', async () => {
     const disk = new MemoryFileSystem()
     await stoppedMember(disk)
-    await restart(disk, reason)
+    const { member } = await openMember(disk, 'data', reason)
+    await member.close()
     await createFiles(disk, [...foreignFiles, ...leftovers.map((name) => `data/quarantine/${name}`)])
 
-    await removeQuarantine(disk, 'data')
+    const options = { fileSystem: disk, directory: 'data', memberId: 1, context: new SystemContext(), logger: silentLogger }
+    await removeQuarantine(options, { ...member.identity, isReplicated: true })
 
     for (const folder of ['data/quarantine', 'data/quarantine/log', 'data/quarantine/snapshots'])
       expect(new Set(await disk.list(folder))).toEqual(new Set(foreignNames))
@@ -181,6 +190,7 @@ describe('the quarantine', () => {
     // The second repair deletes what the first has moved.
     for (let repairs = 0; repairs < 2; repairs++) {
       const repaired = await storage.resetAndRejoin(owner, reason)
+      await repaired.storeHasOthers(true)
       await repaired.close()
     }
 

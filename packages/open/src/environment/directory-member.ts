@@ -29,7 +29,7 @@ export async function checkDirectoryMember(
   if (identity === undefined || identity.memberId === memberId) return
 
   const { sources } = settings
-  const isUnused = identity.bootstrap === undefined && !identity.hasOtherVoters
+  const isUnused = identity.bootstrap === undefined && !identity.isReplicated
   const stored = isUnused
     ? `It has never been part of a cluster, so you can delete it if you want to use it for member ${memberId}`
     : 'Do not delete it: it has been part of a cluster'

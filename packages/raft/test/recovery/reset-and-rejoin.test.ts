@@ -152,6 +152,44 @@ describe('a member with corrupt files', () => {
     })
   })
 
+  it('repairs itself a second time once it has caught up', async () => {
+    await openCluster(3)
+    await damage(3, flipBits)
+    const repaired = await cluster.open(3)
+    await repaired.close()
+    await disks[2]!.unlink('data/meta')
+
+    const again = await cluster.open(3)
+
+    await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
+  })
+
+  it('refuses a second repair if it has met no leader, and comes back from its quarantine', async () => {
+    await openCluster(3)
+    const client = await cluster.client()
+    await client.submit(new Add(7))
+    await client.close()
+    await cluster.closeServers()
+
+    for (const [at, disk] of disks.entries()) {
+      const segment = await segmentOf(disk)
+      await disk.rename(segment, 'left-behind')
+      await expect(cluster.open(at + 1)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+      await disk.rename('left-behind', segment)
+
+      await expect(cluster.open(at + 1)).rejects.toMatchObject({
+        code: 'COPYCAT_STORAGE_CORRUPTION',
+        message: expect.stringMatching(/belongs to another member; data\/quarantine may be the only copy.*"Lost majority"$/),
+      })
+      await disk.rename(segment, segment.replace('data', 'data/quarantine'))
+    }
+
+    const storages = disks.map((fileSystem) => new Storage({ directory: 'data/quarantine', fileSystem }))
+    await Promise.all(storages.map((storage, at) => cluster.open(at + 1, { storage })))
+    const reader = await cluster.client()
+    expect(await reader.submit(new Get())).toBe(7)
+  })
+
   it('counts the voters that the cluster has, not those that bootstrapped it', async () => {
     await openCluster(1)
     await cluster.join(2, 1)

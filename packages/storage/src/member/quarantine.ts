@@ -1,13 +1,14 @@
 import type { Context } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { makeDirectoryDurably, renameDurably, syncRenames } from '../durable-files.ts'
-import { isOutOfSpace } from '../errors.ts'
+import { isOutOfSpace, StorageCorruptionError, StorageFailedError } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
+import { readSegmentOwner } from '../log/log-recovery.ts'
 import { parseSegmentFileName } from '../log/segment-format.ts'
 import { isSpareFileName } from '../log/spare-files.ts'
 import { isUnfinishedName, parseSnapshotFileName } from '../snapshot/snapshot-format.ts'
 import { withFormerReserve } from './disk-reserve.ts'
-import { readIdentity, writeIdentity } from './identity-file.ts'
+import { readIdentity, type StoredIdentity, writeIdentity } from './identity-file.ts'
 import type { BootstrapRecord } from './member-storage.ts'
 import { MetaFile, type MetaFileOptions } from './meta-file.ts'
 
@@ -48,18 +49,23 @@ export function newIncarnation(context: Pick<Context, 'random'>): string {
  * never bootstraps a second cluster. It gets a new incarnation, because the old one may have cast votes and acknowledged entries
  * that are now lost. An earlier quarantine is deleted. The caller must hold the lock.
  * @throws (rejects) `reason` when there is no other voter to fetch the data from.
+ * @throws (rejects) {StorageFailedError} with `reason` as its cause, when the earlier quarantine may be the only copy.
  */
 export async function quarantine(options: MetaFileOptions, { reason, bootstrap }: QuarantineCause): Promise<void> {
   const { fileSystem, directory, memberId, context, logger } = options
 
   // If an earlier process crashed while quarantining the files, its new identity is used and its work is finished.
   if (!(await isInFlight(fileSystem, directory))) {
-    const former =
-      bootstrap === undefined ? await readIdentity(fileSystem, directory, context) : { memberId, bootstrap, hasOtherVoters: true }
-    if (former?.memberId !== memberId || !former.hasOtherVoters) throw reason
+    const former = await readIdentity(fileSystem, directory, context)
+    if (former?.memberId !== memberId) throw reason
 
-    await removeQuarantine(fileSystem, directory)
-    const next = { ...former, incarnation: newIncarnation(context) }
+    if (former.isReplicated) await removeQuarantine(options, former)
+    if (await hasQuarantine(options))
+      throw new StorageFailedError(onlyCopyAdvice(directory), { outcome: 'not-applied', cause: reason })
+    if (!former.isReplicated && bootstrap === undefined) throw reason
+
+    const kept = bootstrap === undefined ? former : { memberId, bootstrap }
+    const next = { ...kept, incarnation: newIncarnation(context), isReplicated: false }
     await withFormerReserve(fileSystem, directory, () => writeIdentity(fileSystem, directory, next, context, nextIdentity))
   }
 
@@ -96,30 +102,46 @@ export async function finishQuarantine(options: MetaFileOptions): Promise<void> 
   }
 
   // Create `meta` before the new identity takes effect, because a bootstrapped member without that file counts as corrupt.
-  await makeMeta(options).catch(async (error: unknown) => {
-    if (!isOutOfSpace(error)) throw error
-
-    const hasFreedSpace = await removeQuarantine(fileSystem, directory)
-    if (!hasFreedSpace) throw error
-    await makeMeta(options)
-  })
+  const meta = await MetaFile.open(options, true)
+  await meta.close()
 
   await renameDurably(fileSystem, `${directory}/${nextIdentity}`, `${directory}/identity`)
 }
 
-async function makeMeta(options: MetaFileOptions): Promise<void> {
-  const meta = await MetaFile.open(options, true)
-  await meta.close()
+/** Whether the quarantine holds an identity, a segment or a snapshot. */
+export async function hasQuarantine({ fileSystem, directory }: MetaFileOptions): Promise<boolean> {
+  const path = quarantineFolder(directory)
+
+  for (const { name, isComplete } of folders) {
+    if ((await fileSystem.list(`${path}/${name}`)).some(isComplete)) return true
+  }
+  return (await fileSystem.list(path)).includes('identity')
+}
+
+/** Adds advice to the error of a full disk if there is a quarantine, which the operator might otherwise delete for space. */
+export async function withFullDiskAdvice(options: MetaFileOptions, error: unknown): Promise<unknown> {
+  const isFull = error instanceof StorageFailedError && isOutOfSpace(error.cause)
+  if (!isFull || !(await hasQuarantine(options).catch(() => false))) return error
+
+  const message = `${error.message}; make room elsewhere on the disk if you can. ${onlyCopyAdvice(options.directory)}`
+  return new StorageFailedError(message, { outcome: 'not-applied', cause: error.cause })
+}
+
+function onlyCopyAdvice(directory: string): string {
+  return (
+    `${quarantineFolder(directory)} may be the only copy of the data, so the member has kept it. If a majority is running `
+    + `without this member, empty ${directory} and follow "Lost disk" in the manual. Otherwise, see "Lost majority"`
+  )
 }
 
 /**
- * Deletes the quarantined files.
- * @returns whether there were any.
+ * Deletes the quarantined files. Call it only if a leader has sent data to `current`: a leader has all committed entries.
+ * @returns whether they were deleted. They are kept unless `current` has taken the place of their owner.
  */
-export async function removeQuarantine(fileSystem: FileSystem, directory: string): Promise<boolean> {
+export async function removeQuarantine(options: MetaFileOptions, current: StoredIdentity): Promise<boolean> {
+  const { fileSystem, directory } = options
   const path = quarantineFolder(directory)
-  // `identity` is deleted last, so its presence shows that quarantined files remain, also after an interrupted removal.
-  if (!(await fileSystem.list(path)).includes('identity')) return false
+  if (!(await isSuccessor(options, current))) return false
 
   for (const { name: folder, isComplete, isTemporary } of folders) {
     const found = await fileSystem.list(`${path}/${folder}`)
@@ -128,7 +150,32 @@ export async function removeQuarantine(fileSystem: FileSystem, directory: string
     if (names.length > 0) await fileSystem.syncDirectory(`${path}/${folder}`)
   }
 
+  // `identity` is deleted last, so that an interrupted removal can be finished.
   for (const name of ['meta', 'identity']) await fileSystem.unlink(`${path}/${name}`)
+  return true
+}
+
+/**
+ * Whether `current` has replaced the quarantined incarnation. It has not if an operator has started another cluster here, or has
+ * put some of the old files back: the rest of them may then exist only in the quarantine.
+ */
+async function isSuccessor({ fileSystem, directory, context }: MetaFileOptions, current: StoredIdentity): Promise<boolean> {
+  const former = await readIdentity(fileSystem, quarantineFolder(directory), context).catch((error: unknown) => {
+    if (error instanceof StorageCorruptionError) return undefined
+    throw error
+  })
+  if (former === undefined || former.incarnation === current.incarnation) return false
+
+  // Without other voters, a member quarantines its files only to leave a cluster that nobody has written to.
+  const wasUnused = !former.isReplicated
+  if (!wasUnused && former.bootstrap?.clusterId !== current.bootstrap?.clusterId) return false
+
+  for (const name of await fileSystem.list(`${directory}/log`)) {
+    if (parseSegmentFileName(name) === undefined) continue
+
+    const owner = await readSegmentOwner(fileSystem, `${directory}/log/${name}`, (bytes) => context.checksum(bytes))
+    if (owner?.incarnation === former.incarnation) return false
+  }
   return true
 }
 
