@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { AdminClient, MemberReportResult } from '@copycat/client'
 import type { Copycat } from '@copycat/core'
 import type { MemberReport } from '@copycat/protocol'
-import { CopycatError } from '@copycat/utils'
+import { ConfigurationError, CopycatError } from '@copycat/utils'
 import type { Command } from 'commander'
 import { type ConnectionOptions, openConnection } from './connection.ts'
 import { ClusterClients } from './cluster-clients.ts'
@@ -134,7 +134,8 @@ export class Cli {
       return await use(clients)
     } catch (error) {
       const cause = error instanceof CommandFailure ? error.cause : error
-      if (CopycatError.is(cause) && noAnswer.test(cause.code)) this.nameCluster()
+      const isOtherCluster = cause instanceof ConfigurationError && cause.option === 'clusterId'
+      if (isOtherCluster || (CopycatError.is(cause) && noAnswer.test(cause.code))) this.nameCluster()
       throw error
     }
   }

@@ -5,6 +5,7 @@ import {
   clientSettings,
   createTransport,
   type Environment,
+  environmentFor,
   type GivenSettings,
   findLocalDirectory,
   LocalClusterTransport,
@@ -84,7 +85,9 @@ export interface OpenedConnection {
  * @throws {CommandFailure} if a file cannot be read.
  */
 export async function openConnection(options: ConnectionOptions, env: Environment): Promise<OpenedConnection> {
-  const given = clientSettings(readSettings(connectionSettings(options), env))
+  const isChosenByDirectory = options.dataDir !== undefined && options.members === undefined
+  const variables = isChosenByDirectory ? await environmentFor(options.dataDir, env) : env
+  const given = clientSettings(readSettings(connectionSettings(options), variables))
   const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
   const local = given.members === undefined ? readLocalCluster(path) : undefined
   const directory = local && new SharedDirectory(path)
@@ -101,7 +104,10 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   const transport = directory === undefined ? inner : new LocalClusterTransport(directory, inner)
 
   const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
-  return { connection, secrets, origin: originOf(given, path, local !== undefined), directory }
+  const origin = originOf(given, path, local !== undefined)
+  const isRestricted = isChosenByDirectory && clusterId !== undefined && given.stored?.hasMembers !== true && local === undefined
+  const restriction = isRestricted ? `, but only if it is the cluster of the member in ${path}` : ''
+  return { connection, secrets, origin: `${origin}${restriction}`, directory }
 }
 
 /**

@@ -16,6 +16,6 @@ export type { Placement } from './environment/placement.ts'
 export { memberSecretsOf, readSettings, secretsOf, withGeneratedSecret, withSource } from './environment/settings.ts'
 export type { Environment, GivenSettings, Settings } from './environment/settings.ts'
 export { SharedDirectory } from './environment/shared-directory.ts'
-export { clientSettings, memberSettings } from './environment/stored-settings.ts'
+export { clientSettings, environmentFor, memberSettings } from './environment/stored-settings.ts'
 // For `@copycat/all`, which supplies the built-in resources.
 export { openWithResources } from './open/open-copycat.ts'

@@ -10,5 +10,8 @@ export { copycatVersion } from './base/version.ts'
 export { IdentityError } from './base/errors.ts'
 export { onDialingMember } from './peers/dialing-member.ts'
 
+// The `copycat` command connects only to the cluster of the directory that it is given.
+export { uniqueIdOf } from './peers/handshake.ts'
+
 // The `copycat` command reads snapshots in order to describe the entries around them.
 export { readSnapshotParts } from './recovery/read-snapshot-parts.ts'
