@@ -70,8 +70,8 @@ export interface MemberStorage {
   storeInitialMembers(members: readonly InitialMember[]): Promise<BootstrapRecord>
   /**
    * Stores whether the cluster has other voters. If it has none, these files may be the only copy of the data, and
-   * `Storage.resetAndRejoin` refuses to quarantine them. Call it only after the member has caught up with a leader, because `true`
-   * also allows an earlier quarantine to be deleted. Calls may overlap.
+   * `Storage.resetAndRejoin` refuses to quarantine them. Call it only after the member has caught up with a leader, because
+   * `true` also allows an earlier quarantine to be deleted. Calls may overlap.
    */
   storeHasOthers(hasOtherVoters: boolean): Promise<void>
   /**

@@ -174,7 +174,7 @@ async function isSuccessor({ fileSystem, directory, context }: MetaFileOptions, 
     if (parseSegmentFileName(name) === undefined) continue
 
     const owner = await readSegmentOwner(fileSystem, `${directory}/log/${name}`, (bytes) => context.checksum(bytes))
-    if (owner?.incarnation === former.incarnation) return false
+    if (owner !== undefined && owner.incarnation !== current.incarnation) return false
   }
   return true
 }
