@@ -17,6 +17,10 @@ export class CommandFailure extends Error {
 export function failureText(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   const sentence = /[.!?]$/.test(message) ? message : `${message}.`
+
+  // Such a message says when the directory may be emptied, which the general advice for its code would contradict.
+  if (message.includes('"Lost disk"')) return sentence
+
   const advice = CopycatError.is(error) ? adviceFor(error.code) : undefined
   return advice === undefined ? sentence : `${sentence} ${advice}`
 }
