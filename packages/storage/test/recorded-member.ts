@@ -107,7 +107,10 @@ export class RecordedMember {
     await this.member.storeHasOthers(true)
     await this.close()
     this.mayResetAndRejoin = true
-    const { member } = await openMember(this.fileSystem, 'data', new Error('the test says so'))
+
+    // If an earlier attempt failed after it had moved the files, a server would find nothing wrong at its next start.
+    const hasMoved = this.fileSystem.contentOf('data/quarantine/identity') !== undefined
+    const { member } = await openMember(this.fileSystem, 'data', hasMoved ? undefined : new Error('the test says so'))
     await member.close()
   }
 
