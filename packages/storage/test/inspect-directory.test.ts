@@ -61,7 +61,8 @@ async function corruptByte(path: string, offset: number): Promise<void> {
 async function corruptEntry(directory: string, index: LogIndex): Promise<{ readonly file: string; readonly offset: number }> {
   const entry = String.fromCharCode(index).repeat(500)
   for (const [file, content] of await filesOf(`${directory}/log`)) {
-    const at = content.indexOf(entry)
+    // The checksum before the entry is random, so it may end with the same byte.
+    const at = content.lastIndexOf(entry)
     if (at === -1) continue
 
     await corruptByte(file, at + 100)
