@@ -57,14 +57,17 @@ export async function quarantine(options: MetaFileOptions, { reason, bootstrap }
   // If an earlier process crashed while quarantining the files, its new identity is used and its work is finished.
   if (!(await isInFlight(fileSystem, directory))) {
     const former = await readIdentity(fileSystem, directory, context)
-    if (former?.memberId !== memberId) throw reason
+    if (former !== undefined && former.memberId !== memberId) throw reason
 
-    if (former.isReplicated) await removeQuarantine(options, former)
+    if (former?.isReplicated === true) await removeQuarantine(options, former)
     if (await hasQuarantine(options))
       throw new StorageFailedError(onlyCopyAdvice(directory), { outcome: 'not-applied', cause: reason })
-    if (!former.isReplicated && bootstrap === undefined) throw reason
 
-    const kept = bootstrap === undefined ? former : { memberId, bootstrap }
+    // Leaving an unused cluster needs no other copy, and no identity either: at level `MEMORY`, it is gone by now.
+    const replicated = former?.isReplicated === true ? former : undefined
+    const kept = bootstrap === undefined ? replicated : { memberId, bootstrap }
+    if (kept === undefined) throw reason
+
     const next = { ...kept, incarnation: newIncarnation(context), isReplicated: false }
     await withFormerReserve(fileSystem, directory, () => writeIdentity(fileSystem, directory, next, context, nextIdentity))
   }
