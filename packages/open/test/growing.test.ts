@@ -3,7 +3,9 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, symlin
 import { join } from 'node:path'
 import { parseAddress } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
-import { describe, expect, it } from 'vitest'
+import { NodeFileSystem } from '@copycat/storage'
+import { quotaErrors } from '@copycat/storage/test/white-box'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { encodeJoinToken } from '../src/environment/join-token.ts'
 import { readSettings } from '../src/environment/settings.ts'
 import { memberSettings } from '../src/environment/stored-settings.ts'
@@ -111,6 +113,18 @@ describe('a member with an address', () => {
     symlinkSync(dataDir, dataDir)
 
     await expect(box.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
+  })
+
+  it.each([
+    ['lock', 'lock', { bootstrap: 'single' }],
+    ['file', 'open', { bootstrap: 'single' }],
+    ['local cluster', 'lock', { address: undefined }],
+  ] as const)('names a used-up quota if it cannot create its %s', { tags: 'posix' }, async (_, operation, options) => {
+    const [box] = await boxes(1)
+    const failing = vi.spyOn(NodeFileSystem.prototype, operation).mockRejectedValue(quotaErrors.asynchronous)
+    onTestFinished(() => failing.mockRestore())
+
+    await expect(box.open(options)).rejects.toThrow('EDQUOT: disk quota exceeded')
   })
 
   it('names its file if that is missing', async () => {

@@ -1,3 +1,5 @@
+// eslint-disable-next-line no-restricted-imports -- The numbers of errors are constants, so a simulated run still repeats.
+import { constants } from 'node:os'
 import {
   CopycatError,
   type CopycatErrorOptions,
@@ -95,7 +97,12 @@ export async function onDisk<T>(directory: string, problem: string, work: () => 
 /** Whether an error of a file system says that the disk is full, or that a quota is used up. Everything else is a failure. */
 export function isOutOfSpace(error: unknown): boolean {
   const code = codeOf(error)
-  return code === 'ENOSPC' || code === 'EDQUOT'
+  return code === 'ENOSPC' || code === 'EDQUOT' || isUnnamedQuotaError(error)
+}
+
+/** Node.js 20 and 24 have no name for `EDQUOT`. They call it an unknown error, so only its number identifies it. */
+function isUnnamedQuotaError(error: unknown): boolean {
+  return (error as { readonly errno?: unknown } | null | undefined)?.errno === -constants.errno.EDQUOT
 }
 
 /** Whether the process or the whole system has run out of file descriptors. */
@@ -112,6 +119,7 @@ export function isShortage(error: unknown): boolean {
 
 /** The text of an error of a file system. In Node.js, it begins with the code. */
 export function messageOf(error: unknown): string {
+  if (isUnnamedQuotaError(error)) return 'EDQUOT: disk quota exceeded'
   return error instanceof Error ? error.message : String(error)
 }
 

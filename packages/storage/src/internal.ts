@@ -18,3 +18,6 @@ export { decodeSnapshotHeader } from './snapshot/snapshot-format.ts'
 
 // Creates files and folders that survive a power cut.
 export { makeDirectoryDurably, publishFile, publishSharedFile } from './durable-files.ts'
+
+// Describes the errors of a file system, including those that Node.js has no name for.
+export { messageOf, onDisk } from './errors.ts'

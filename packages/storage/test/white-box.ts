@@ -15,3 +15,4 @@ export {
   snapshotHeaderBytes,
   snapshotSeed,
 } from '../src/snapshot/snapshot-format.ts'
+export { quotaErrors } from './quota-errors.ts'

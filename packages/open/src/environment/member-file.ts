@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Member } from '@copycat/protocol'
 import type { ReplicaServer } from '@copycat/replica'
 import { NodeFileSystem } from '@copycat/storage'
-import { publishFile } from '@copycat/storage/internal'
+import { onDisk, publishFile } from '@copycat/storage/internal'
 import { ConfigurationError, type Listener, type Logger } from '@copycat/utils'
 
 /** Milliseconds between two attempts to write the file, for example while the disk is full. */
@@ -62,7 +62,8 @@ export function readMemberFile(directory: string): MemberFile | undefined {
 /** Replaces the file durably. Only its owner can read it. */
 export function writeMemberFile(directory: string, content: MemberFile): Promise<void> {
   const bytes = Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`)
-  return publishFile(new NodeFileSystem(), memberFilePath(directory), (file) => file.write(bytes, 0))
+  const path = memberFilePath(directory)
+  return onDisk(path, 'cannot be written', () => publishFile(new NodeFileSystem(), path, (file) => file.write(bytes, 0)))
 }
 
 /**

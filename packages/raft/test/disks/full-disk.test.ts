@@ -2,6 +2,7 @@
 import type { Member } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
+import { quotaErrors } from '@copycat/storage/test/white-box'
 import { afterEach, expect, it } from 'vitest'
 import { Cluster, memoryDisks } from '../cluster.ts'
 import { Add } from '../counter.ts'
@@ -129,27 +130,31 @@ it.each([
   expect(message).not.toMatch(/has not responded|entries/)
 })
 
-it('names the full disk of a server that cannot begin its term', async () => {
-  const fileSystem = new MemoryFileSystem()
-  cluster = new Cluster([fileSystem])
-  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 2_048 })
-  const firstRun = await cluster.open(1, { storage })
-  await firstRun.close()
+it.each(Object.entries(quotaErrors))(
+  'names the quota of a server that cannot begin its term (%s)',
+  { tags: 'posix' },
+  async (_, error) => {
+    const fileSystem = new MemoryFileSystem()
+    cluster = new Cluster([fileSystem])
+    const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 2_048 })
+    const firstRun = await cluster.open(1, { storage })
+    await firstRun.close()
 
-  fileSystem.faults.before = (operation, path) => {
-    if (operation === 'open' && path.endsWith('.tmp')) throw Object.assign(new Error('over quota'), { code: 'EDQUOT' })
-  }
-
-  // Each start adds an entry to the last segment, until that is full.
-  const restart = async (): Promise<void> => {
-    for (let start = 0; start < 50; start++) {
-      const restarted = await cluster.open(1, { openTimeout: 1_500, storage })
-      await restarted.close()
+    fileSystem.faults.before = (operation, path) => {
+      if (operation === 'open' && path.endsWith('.tmp')) throw error
     }
-  }
 
-  await expect(restart()).rejects.toThrow('the disk of member 1 is nearly full')
-})
+    // Each start adds an entry to the last segment, until that is full.
+    const restart = async (): Promise<void> => {
+      for (let start = 0; start < 50; start++) {
+        const restarted = await cluster.open(1, { openTimeout: 1_500, storage })
+        await restarted.close()
+      }
+    }
+
+    await expect(restart()).rejects.toThrow(/the disk of member 1 is nearly full .*check the quota/)
+  },
+)
 
 function messagesOf({ health }: RaftServer): string {
   return health.problems.map(({ message }) => message).join()

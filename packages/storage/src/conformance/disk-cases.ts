@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isOutOfSpace } from '../errors.ts'
 import { readContent, type FileSystemCase, makeFile, pattern } from './file-system-setup.ts'
 
 /** Cases about power cuts and full disks. */
@@ -120,7 +121,3 @@ export const diskCases: readonly FileSystemCase[] = [
     },
   },
 ]
-
-function isOutOfSpace(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')
-}

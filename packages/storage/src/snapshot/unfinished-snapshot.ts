@@ -1,4 +1,4 @@
-import { StorageFailedError } from '../errors.ts'
+import { messageOf, StorageFailedError } from '../errors.ts'
 import type { File } from '../file-system.ts'
 import type { SnapshotSubject } from './snapshot-format.ts'
 import type { StoredSnapshot } from './snapshot-store.ts'
@@ -77,7 +77,6 @@ export class UnfinishedSnapshot {
   }
 
   private toWriteError(error: unknown): StorageFailedError {
-    const problem = error instanceof Error ? error.message : String(error)
-    return new StorageFailedError(`${this.path} cannot be written: ${problem}`, { outcome: 'not-applied', cause: error })
+    return new StorageFailedError(`${this.path} cannot be written: ${messageOf(error)}`, { outcome: 'not-applied', cause: error })
   }
 }
