@@ -27,6 +27,8 @@ function endOnSignals(): AbortSignal {
 let ending: AbortSignal | undefined
 // The reader of a pipe may leave early, as `head` does.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1))
+// A full log disk or a dead reader must not stop a server. Node.js drops the line, and tries the next one again.
+process.stderr.on('error', () => {})
 
 void runCli(process.argv.slice(2), {
   env: process.env,
