@@ -55,3 +55,43 @@ describe('a segment that is put back after the log has restarted from a snapshot
     expect(await disk.list('data/log')).toContain(lastSegment)
   })
 })
+
+describe('a segment that a power cut has left beside its replacement is not taken for one that was put back', () => {
+  const oldSegment = 'data/log/00000000000000000001-1.seg'
+
+  /** Replaces a segment with the entries 1 to 3 of term 1. @returns the disk after a power cut just before it is removed. */
+  async function cutPowerDuring(replace: (member: RecordedMember) => Promise<void> | void): Promise<MemoryFileSystem> {
+    const disk = new MemoryFileSystem()
+    const member = new RecordedMember(disk)
+    await member.open()
+    await member.vote(2)
+    for (let index = 1; index <= 3; index++) member.append(1, [100])
+    await member.sync()
+
+    let left: MemoryFileSystem | undefined
+    disk.faults.before = (operation, path) => {
+      if (operation === 'unlink' && path === oldSegment) left = disk.copy()
+    }
+    await replace(member)
+    await member.sync()
+    await member.close()
+
+    left!.powerCut()
+    return left!
+  }
+
+  it("if it goes on after the leader's snapshot, but in another term", async () => {
+    const disk = await cutPowerDuring((member) => member.install({ index: 2, term: 2 }))
+
+    expect(await startAndStop(disk)).toBe(2)
+    expect(disk.contentOf(oldSegment)).toBeUndefined()
+  })
+
+  it('if it was truncated, and its header is corrupt', async () => {
+    const disk = await cutPowerDuring((member) => member.truncate(3))
+    disk.overwrite(oldSegment, disk.contentOf(oldSegment)!.with(0, 0))
+
+    expect(await startAndStop(disk)).toBe(2)
+    expect(disk.contentOf(oldSegment)).toBeUndefined()
+  })
+})
