@@ -59,6 +59,48 @@ describe('DistributedMap, computed', () => {
     expect(await map.computeIfAbsent('b', quicker)).toBe(null)
   })
 
+  it('computes a value for the key and with the options that it was given, even if the caller changes them', async () => {
+    const { cluster, resource: map } = await oneClient(DistributedMap<{ id: number }, string>)
+    const key = { id: 1 }
+    const options = { ttl: 60_000 }
+
+    const computing = map.computeIfAbsent(key, () => 'first', options)
+    key.id = 2
+    options.ttl = 1
+    await computing
+
+    cluster.advance(100)
+    expect(await map.get({ id: 1 })).toBe('first')
+    expect(await map.has({ id: 2 })).toBe(false)
+  })
+
+  it.each(['update', 'updateIfPresent'] as const)(
+    'repeats %s with the original key, if the caller changes it',
+    async (method) => {
+      const { resource: map } = await oneClient(DistributedMap<{ id: number }, string>)
+      await map.set({ id: 1 }, 'old')
+      await map.set({ id: 2 }, 'other')
+      const key = { id: 1 }
+      const seen: (string | undefined)[] = []
+
+      await map[method](key, async (value: string | undefined) => {
+        seen.push(value)
+        if (seen.length > 1) return 'updated'
+
+        // The callback causes a conflict, so the call has to read again.
+        key.id = 2
+        await map.setAll([
+          [{ id: 1 }, 'newer'],
+          [{ id: 2 }, 'other'],
+        ])
+        return 'outdated'
+      })
+
+      expect(seen).toEqual(['old', 'newer'])
+      expect(await map.get({ id: 1 })).toBe('updated')
+    },
+  )
+
   it('loses no update when many run at once', async () => {
     const { parties } = await createFixture(DistributedMap<string, number>, 3)
     const updatesEach = 8

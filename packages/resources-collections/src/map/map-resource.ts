@@ -17,6 +17,7 @@ import {
   type Decoded,
   decodedOptional,
   type LocalOptions,
+  type Opaque,
   OpaqueReader,
   opaqueText,
   type PublishedChange,
@@ -250,7 +251,7 @@ export abstract class MapResource<K, V> extends Resource {
     checkArgumentCount('getVersioned(key)', arguments.length, 1)
     checkOptions(options, readRules, 'getVersioned(options)')
 
-    return this.submitDecoded(new GetVersioned(this.encodeKey(key)), (bytes) => bytes && this.decodeVersioned(bytes), options)
+    return this.readVersioned(this.encodeKey(key), options)
   }
 
   /**
@@ -328,18 +329,21 @@ export abstract class MapResource<K, V> extends Resource {
     checkCallback('computeIfAbsent(make)', make)
     checkOptions(options, writeRules, 'computeIfAbsent(options)')
 
+    const retention = retentionOf(this.callDefaults, options)
+    const keyText = opaqueText(this.encodeKey(key))
+
     // These calls need not take turns: after a conflict the key has a value, so the next attempt only reads.
     return this.withinLimit({ ...options, operation: 'computeIfAbsent' }, async (limits, meanwhile) => {
       let made: { readonly value: V | undefined } | undefined
       for (;;) {
-        const present = await this.getVersioned(key, { ...limits, ...upToDate })
+        const present = await this.readVersioned(keyText, { ...limits, ...upToDate })
         if (present !== undefined) return present.value
 
         made ??= { value: await meanwhile(make()) }
         const { value } = made
         if (value === undefined) return undefined
 
-        const isStored = await this.setIfAbsent(key, value, { ...options, ...limits })
+        const isStored = await this.submit(new SetIfAbsent({ key: keyText, value: this.bytesOf(value), retention }), limits)
         if (isStored) return value
       }
     })
@@ -378,7 +382,7 @@ export abstract class MapResource<K, V> extends Resource {
     const keyText = opaqueText(this.encodeKey(key))
 
     return this.retryOnConflict<V | undefined>(keyText, { ...options, operation }, async (limits, meanwhile) => {
-      const present = await this.getVersioned(key, { ...limits, ...upToDate })
+      const present = await this.readVersioned(keyText, { ...limits, ...upToDate })
       if (present === undefined && operation === 'updateIfPresent') return { value: undefined }
 
       const value = await meanwhile(change(present?.value))
@@ -392,6 +396,11 @@ export abstract class MapResource<K, V> extends Resource {
       const isStored = await this.submit(write, limits)
       return isStored ? { value } : undefined
     })
+  }
+
+  /** Takes an encoded key, because the caller may change an object key while a call with several steps is waiting. */
+  private readVersioned(key: Opaque, options: ReadOptions | undefined): Promise<VersionedEntry<V> | undefined> {
+    return this.submitDecoded(new GetVersioned(key), (bytes) => bytes && this.decodeVersioned(bytes), options)
   }
 
   private encodeWrite(key: K, value: V, options: WriteOptions | undefined): Write {
