@@ -5,6 +5,10 @@ const log =
   'Read its log and restart it. If it fails again, see "Lost disk" in the manual. '
   + 'Keep its directory until the other members are ready, because it may hold the only copy of your data.'
 
+/** What to do if too many voters have lost their data. */
+export const lostDataAdvice =
+  'Check that their volumes are mounted. Keep every data directory and quarantine, and see "Lost majority" in the manual.'
+
 /** Suggested remedies, by error or problem code. */
 const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_CERTIFICATE: 'Renew its certificate. `copycat server` reloads the files automatically.',

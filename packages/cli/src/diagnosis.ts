@@ -1,7 +1,7 @@
 import type { MemberReportResult } from '@copycat/client'
 import { type ClusterMember, formatAddress, type HealthProblem, type MemberReport, type RevisionStatus } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
-import { adviceFor } from './advice.ts'
+import { adviceFor, lostDataAdvice } from './advice.ts'
 
 type Address = MemberReportResult['address']
 
@@ -77,6 +77,7 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   const told = newest.flatMap(({ health }) => health.revisions ?? []).sort((a, b) => b.oldest - a.oldest)
   const revisions = [...new Map(told.map((status) => [status.type, status])).values()]
   const [clusterId, otherId] = new Set(asked.flatMap(({ report }) => report?.clusterId ?? []))
+  const lost = leadership.canWrite || otherId !== undefined ? [] : lostData(asked, newest)
 
   const responding = asked.filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
   const statuses = [
@@ -92,8 +93,9 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
     members: statuses,
     problems: [
       ...severalClusters(asked),
+      ...lost,
       ...silent.map(silence),
-      ...reportedProblems(newest, silent, votes),
+      ...reportedProblems(newest, silent, lost.length > 0 || votes.answering < votes.needed),
       ...outdated.map(noMember),
     ],
     ...(revisions.length === 0 ? {} : { revisions }),
@@ -256,6 +258,30 @@ function severalClusters(asked: readonly MemberReportResult[]): ClusterProblem[]
   return [{ code: 'COPYCAT_SPLIT_BRAIN', message: `there are ${clusters.size} clusters: ${places.join(', ')}`, advice }]
 }
 
+/** Names the members without data, if there are so many that starting all other members would not make a majority. */
+function lostData(asked: readonly MemberReportResult[], newest: readonly MemberReport[]): ClusterProblem[] {
+  // A member that is starting or has failed reports neither its real log nor who votes.
+  const running = newest.filter(({ state, health }) => health.isLive && state !== 'starting')
+  const empty = running.filter(({ state, term, lastIndex }) => state === 'follower' && term === 0 && lastIndex === 0)
+  const emptyIds = empty.map(({ memberId }) => memberId).sort((a, b) => a - b)
+  if (emptyIds.length < 2) return []
+
+  // This list may be older than the cluster's, so any other address may belong to a voter that has the data.
+  const { members } = running[0]!
+  const knownIds = new Set([...members.map(({ id }) => id), ...emptyIds])
+  const unknown = asked.filter(({ address, report }) =>
+    report === undefined ? memberAt(address, members) === undefined : !knownIds.has(report.memberId),
+  )
+
+  const voters = members.filter(({ type }) => type === 'voter')
+  const emptyVoters = voters.filter(({ id }) => emptyIds.includes(id))
+  if (2 * emptyVoters.length < voters.length + unknown.length) return []
+
+  const ids = new Intl.ListFormat('en-GB').format(emptyIds.map(String))
+  const message = `members ${ids} have no data, so too few voters are left to elect a leader`
+  return [{ code: 'COPYCAT_NO_LEADER', message, advice: lostDataAdvice }]
+}
+
 function silence({ address, error, member, isReached }: Silent): ClusterProblem {
   const code = CopycatError.is(error) ? error.code : 'COPYCAT_NO_RESPONSE'
   const who = member === undefined ? formatAddress(address) : `member ${member.id}`
@@ -280,12 +306,12 @@ function noMember({ address }: Silent): ClusterProblem {
 }
 
 /** The problems that members report, deduplicated, and without those already derived from missing answers. */
-function reportedProblems(reports: readonly MemberReport[], silent: readonly Silent[], votes: Votes): ClusterProblem[] {
+function reportedProblems(reports: readonly MemberReport[], silent: readonly Silent[], lacksMajority: boolean): ClusterProblem[] {
   const said = new Map<string, { readonly problem: HealthProblem; readonly by: number[] }>()
   for (const { memberId, health } of reports) {
     for (const problem of health.problems) {
       const { code, message } = problem
-      if (code === 'COPYCAT_NO_LEADER' && votes.answering < votes.needed) continue
+      if (code === 'COPYCAT_NO_LEADER' && lacksMajority) continue
       if (silent.some(({ member, isReached }) => isReached !== true && isAboutMissing(problem, member))) continue
 
       const known = said.get(message)

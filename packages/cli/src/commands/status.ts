@@ -1,4 +1,6 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { lostDataAdvice } from '../advice.ts'
 import { parseCount } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { type ClusterStatus, diagnose, type MemberStatus } from '../diagnosis.ts'
@@ -26,7 +28,16 @@ export function addStatus(program: Command, cli: Cli): void {
     .option('--timeout <milliseconds>', 'how long to wait for each member to respond', parseCount, defaultTimeout)
     .addHelpText('after', examples)
     .action(async ({ timeout }: { timeout: number }) => {
-      const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))
+      const ask = async () => diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))
+      let status = await ask()
+
+      // A new cluster has no data either until its first election, which begins within two election timeouts.
+      if (status.problems.some(({ advice }) => advice === lostDataAdvice)) {
+        const electionTimeout = Math.max(500, Number(cli.terminal.env['COPYCAT_ELECTION_TIMEOUT'] ?? 0))
+        await delay(2 * electionTimeout + 1_000)
+        status = await ask()
+      }
+
       if (status.members.every(({ state }) => state === undefined)) cli.nameCluster()
 
       cli.print(status, statusText(status, Date.now(), cli.terminal.columns))
