@@ -1,6 +1,6 @@
 import { exec, execFile, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -12,6 +12,7 @@ import { ask, installService } from './installed-service.ts'
 const hasDocker = spawnSync('docker', ['compose', 'ls'], { timeout: 60_000 }).status === 0
 const skipped = hasDocker ? '' : ' (SKIPPED: `docker compose` finds no Docker engine on this machine)'
 
+const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
 const ids = [1, 2, 3]
 const patiently = { timeout: 180_000, interval: 1_000 }
 
@@ -44,10 +45,19 @@ class Project {
 
   /** Runs the README's command for an update. */
   async update(): Promise<void> {
-    const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
     const [command] = /^for id .*docker compose up.*$/m.exec(readme)!
 
     await promisify(exec)(command, { cwd: this.folder, maxBuffer: 64 << 20 })
+  }
+
+  /** Runs the README's commands for a restore, in a shell that doesn't stop at errors by itself. @returns their output. */
+  async restore(file: string): Promise<string> {
+    const section = readme.slice(readme.indexOf('### Restoring with Docker Compose'))
+    const [commands] = /^ +\($.*?^ +\)$/ms.exec(section)!
+
+    const running = promisify(exec)(commands, { cwd: this.folder, env: { ...process.env, file }, maxBuffer: 64 << 20 })
+    running.child.stdin!.end()
+    return (await running).stdout
   }
 
   /** Waits until all three instances are ready and vote. */
@@ -136,16 +146,28 @@ it.skipIf(!hasDocker)(
     expect(await ask(8001, 'PUT /greeting?text=Lost')).toBe('200 changed')
 
     await project.docker('compose cp shop-1:/backups .')
-    expect(readdirSync(path.join(project.folder, 'backups'))).toContain(path.basename(file))
+    const backup = path.join(project.folder, file)
 
-    // Delete all three volumes, and restore as the README describes.
-    await project.docker('compose down')
-    await project.docker(`volume rm ${ids.map((id) => `${project.name}_data-${id}`).join(' ')}`)
-    expect(await project.docker('compose run --rm -T shop-1 ls /backups')).toContain(path.basename(file))
+    // A truncated file changes nothing.
+    const truncated = path.join(project.folder, 'truncated.backup')
+    writeFileSync(truncated, readFileSync(backup).subarray(0, -10))
+    await expect(project.restore(truncated)).rejects.toThrow('Use another backup')
+    expect(await project.whole()).toMatchObject({ clusterId })
+    for (const id of ids) await expectAnswer(id, 'GET /', `200 Lost from member ${id}`)
 
-    await project.docker('compose up --detach', { COPYCAT_CLUSTER_ID: '', COPYCAT_RESTORE: file })
+    // The whole file replaces the data of the running cluster, and the old data stays on the volumes.
+    const output = await project.restore(backup)
+    const replaced = await project.whole()
+    expect(replaced.clusterId).not.toBe(clusterId)
+    expect(output).toContain(replaced.clusterId)
+    for (const id of ids) await expectAnswer(id, 'GET /', `200 Saved from member ${id}`)
+    for (const id of ids) expect(await project.docker(`compose exec -T shop-${id} ls /data`)).toContain('copycat.old-')
+
+    // Lose everything but the file.
+    await project.docker('compose down --volumes')
+    await project.restore(backup)
     const restored = await project.whole()
-    expect(restored.clusterId).not.toBe(clusterId)
+    expect([clusterId, replaced.clusterId]).not.toContain(restored.clusterId)
     for (const id of ids) await expectAnswer(id, 'GET /', `200 Saved from member ${id}`)
     await expectAnswer(2, 'POST /mails?to=grace', /^202 job \d+$/)
     await expect.poll(() => project.docker('compose logs'), patiently).toContain('sending a mail to grace')
