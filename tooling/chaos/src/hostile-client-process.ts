@@ -21,6 +21,8 @@ export interface MalformedOperationsOptions {
 export interface MalformedOperationsReport {
   readonly title: string
   readonly calls?: number
+  /** How many milliseconds a successful call took on average. */
+  readonly callMillis?: number
 }
 
 /** A call, and how many of them each session keeps in flight. */
@@ -44,12 +46,14 @@ async function inOwnSession(path: string, work: (map: DistributedMap<unknown, un
   await work(await client.create(path, DistributedMap))
 }
 
-async function reader(client: CopycatClient): Attacks {
+async function reader(client: CopycatClient, member: Member): Attacks {
   const map = await client.create('/reader', DistributedMap)
+  const notebooks = await Promise.all(numbers(20).map(() => open(member).then((other) => other.create('/notes', Notebook))))
   return {
     'reads pages': [300, () => map.values().next()],
     'reads pages on followers': [300, () => map.values({ consistency: 'SERIALIZABLE' }).next()],
-    'reads huge pages': [20, () => map.entries({ pageSize: 1e9 }).next()],
+    'reads huge pages': [60, () => map.entries({ pageSize: 1e9 }).next()],
+    'queries from many sessions': [200, () => notebooks[counter++ % notebooks.length]!.send(new Count())],
     'listens to long keys': [4, async () => (await map.onChange(String(counter++).padStart(900_000), () => {})).close()],
     'leaves many listeners': [
       1,
@@ -82,28 +86,34 @@ async function custom(client: CopycatClient): Attacks {
   }
 }
 
-/** @returns how many calls have succeeded. */
-async function attack([inFlight, call]: Attack, until: number): Promise<number> {
-  let succeeded = 0
+/** @returns the milliseconds that each successful call took. */
+async function attack([inFlight, call]: Attack, until: number): Promise<number[]> {
+  const millis: number[] = []
   const loop = async (): Promise<void> => {
-    while (performance.now() < until)
+    while (performance.now() < until) {
+      const before = performance.now()
       await call().then(
-        () => succeeded++,
+        () => millis.push(performance.now() - before),
         () => delay(10),
       )
+    }
   }
 
   await Promise.all(numbers(inFlight).map(loop))
-  return succeeded
+  return millis
 }
 
 process.on('disconnect', () => process.exit(0))
-const sessions = await Promise.all(members.map((member) => open(member).then({ reader, writer, custom }[name])))
+const prepare = { reader, writer, custom }[name]
+const sessions = await Promise.all(members.map(async (member) => prepare(await open(member), member)))
 const titles = Object.keys(sessions[0]!)
 for (const title of titles) {
   process.send!({ title } satisfies MalformedOperationsReport)
   const until = performance.now() + duration / titles.length
-  const counts = await Promise.all(sessions.map((attacks) => attack(attacks[title]!, until)))
-  process.send!({ title, calls: counts.reduce((sum, count) => sum + count) } satisfies MalformedOperationsReport)
+  const millisBySession = await Promise.all(sessions.map((attacks) => attack(attacks[title]!, until)))
+
+  const millis = millisBySession.flat()
+  const callMillis = millis.reduce((a, b) => a + b, 0) / millis.length
+  process.send!({ title, calls: millis.length, callMillis } satisfies MalformedOperationsReport)
 }
 process.disconnect()

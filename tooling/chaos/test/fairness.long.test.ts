@@ -7,14 +7,24 @@ import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
 import type { MalformedOperationsOptions, MalformedOperationsReport } from '../src/hostile-client-process.ts'
+import { Notebook, Write } from '../src/notebook.ts'
 import { ProcessCluster } from '../src/process-cluster.ts'
 import { startProgram } from '../src/program.ts'
 
 /** Milliseconds for which each hostile client does its worst. */
 const duration = 1_000 * Number(process.env['FAIRNESS_SECONDS'] ?? 60)
 
-/** Only these attacks must leave others their pace, because everyone's writes wait behind earlier writes and subscriptions. */
-const readAttacks = ['reads pages', 'reads pages on followers', 'reads huge pages', 'floods with slow queries']
+/**
+ * How many times faster than the hostile calls a write must be during each flood of reads. The usual time of a write is no
+ * yardstick here, because a batch of reads may run for 20 ms however fast the machine is. Only the flood from many sessions
+ * needs the fair scheduler to meet its bound. Writes and subscriptions have none, since later writes wait behind them.
+ */
+const minLeads: Record<string, number> = {
+  'reads pages': 2,
+  'reads pages on followers': 2,
+  'reads huge pages': 2,
+  'queries from many sessions': 8,
+}
 
 /** A start also loads the snapshot, and replays with cold code, so it takes a multiple of what the snapshotter has measured. */
 const coldStartFactor = 6
@@ -22,6 +32,23 @@ const coldStartFactor = 6
 const hostile = ['reader', 'writer', 'custom'] as const
 const secretOf = (name: string): string => `the secret of the client ${name}`
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >>> 1] ?? Infinity
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
+
+/** The mean duration of the write that is under way at a random moment, so that many fast writes can't hide a few stalls. */
+const typicalWait = (millis: readonly number[]): number => sum(millis.map((each) => each * each)) / sum(millis)
+
+/** How the honest client fared during one attack. */
+interface Outcome {
+  readonly title: string
+  readonly calls: number
+  readonly writes: number
+  /** The usual time of a write, divided by its median time during the attack. */
+  readonly pace: number
+  /** The mean time of a hostile call, divided by the {@link typicalWait} of the writes. */
+  readonly lead: number
+  readonly slowest: number
+  readonly isHeld: boolean
+}
 
 async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient }> {
   const clients = Object.fromEntries(['honest', ...hostile].map((name) => [name, [secretOf(name)]]))
@@ -30,6 +57,7 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
     permissions: [
       { client: 'honest', access: ['read', 'write', 'create'] },
       { client: 'reader', path: '/reader', access: ['read'] },
+      { client: 'reader', path: '/notes', access: ['read'] },
       { client: 'writer', path: '/writer', access: ['read', 'write', 'create'] },
       { client: 'custom', path: '/custom', access: ['read', 'write', 'create'] },
     ],
@@ -42,6 +70,9 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
 
   const large = await client.create('/reader', DistributedMap)
   for (let from = 0; from < 100_000; from += 5_000) await large.setAll(Array.from({ length: 5_000 }, (_, at) => [from + at, 'v']))
+
+  const notebook = await client.create('/notes', Notebook)
+  await Promise.all(Array.from({ length: 5_000 }, (_, page) => notebook.send(new Write(page, 'note'))))
   return { cluster, client }
 }
 
@@ -89,7 +120,7 @@ async function honestWriter(client: CopycatClient) {
 }
 
 it.each(hostile)(
-  'a hostile %s leaves another client its lock and its events, and its pace beside reads',
+  'a hostile %s leaves another client its lock and its events, and lets its writes overtake reads',
   { timeout: duration + 300_000 },
   async (name) => {
     const { cluster, client } = await start()
@@ -105,21 +136,24 @@ it.each(hostile)(
     const program = startProgram(new URL('../src/hostile-client-process.ts', import.meta.url), configuration)
     onTestFinished(() => void program.process.kill('SIGKILL'))
 
-    const attacks: { title: string; calls: number; writes: number; pace: number; slowest: number; isHeld: boolean }[] = []
-    program.process.on('message', ({ title, calls }: MalformedOperationsReport) => {
+    const attacks: Outcome[] = []
+    program.process.on('message', ({ title, calls, callMillis = 0 }: MalformedOperationsReport) => {
       const millis = state.millis.splice(0)
+      if (calls === undefined) return
+
+      const pace = usual / median(millis)
+      const lead = millis.length === 0 ? 0 : callMillis / typicalWait(millis)
       const slowest = Math.round(millis.reduce((a, b) => Math.max(a, b), 0))
-      const isHeld = !hold.signal.aborted
-      if (calls !== undefined)
-        attacks.push({ title, calls, writes: millis.length, pace: usual / median(millis), slowest, isHeld })
+      attacks.push({ title, calls, writes: millis.length, pace, lead, slowest, isHeld: !hold.signal.aborted })
     })
 
     await writeWhile(() => program.process.connected)
     console.table(attacks)
 
-    expect(attacks, program.stderr()).toHaveLength(5)
+    expect(attacks, program.stderr()).toHaveLength(name === 'reader' ? 6 : 5)
     expect.soft(attacks.filter(({ calls }) => calls === 0)).toEqual([])
-    expect.soft(attacks.filter(({ title, pace }) => readAttacks.includes(title) && pace < 0.1)).toEqual([])
+    expect.soft(attacks.filter(({ title, lead }) => lead < (minLeads[title] ?? 0))).toEqual([])
+    expect.soft(attacks.filter(({ title, pace }) => title === 'floods with slow queries' && pace < 0.1)).toEqual([])
     expect.soft(hold.signal.aborted).toBe(false)
     expect(state.lost).toBe(0)
     expect(state.isGap || state.heard === state.written).toBe(true)
