@@ -74,7 +74,7 @@ start_members() {
 upload_backup() {
   for pod in $pods; do
     if ! report=$(kubectl exec --stdin "$pod" --container restore -- sh -c "cat > $copy && copycat restore $copy" < "$file"); then
-      fail "$file could not be copied to $pod and verified there. No data was moved, and the members are stopped." \
+      fail "$file could not be copied to $pod and verified there. This run has moved no data, and the members are stopped." \
         "Try again, try another file, or start them with: $0 $name --start"
     fi
     echo "$pod: $report" | head -n 1
@@ -102,9 +102,10 @@ restore_backup() {
 
   stop_members
   upload_backup
-  move_data_aside
 
+  # The variables come first, so that members can't start an empty cluster after an interruption.
   kubectl set env statefulset "$name" COPYCAT_RESTORE=$copy COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-
+  move_data_aside
   start_members
 
   # From now on, a pod that loses its volume must join the restored cluster, instead of looking for the backup.

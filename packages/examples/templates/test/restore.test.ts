@@ -40,8 +40,8 @@ describe.skipIf(process.platform === 'win32')('restore.sh', () => {
   const steps = [
     'replace pods',
     ...['verify shop-0', 'verify shop-1', 'verify shop-2'],
-    ...['move shop-0', 'move shop-1', 'move shop-2'],
     'set COPYCAT_RESTORE=/data/restore.backup COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-',
+    ...['move shop-0', 'move shop-1', 'move shop-2'],
     'replace pods',
     'set COPYCAT_RESTORE- COPYCAT_CLUSTER_ID=new-id',
   ]
