@@ -1,4 +1,5 @@
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readlinkSync, realpathSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll } from 'vitest'
@@ -15,10 +16,11 @@ export interface TemporaryFiles {
 
 /** Makes the folder. Called once in a file, outside of its tests. */
 export function temporaryFiles(): TemporaryFiles {
-  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-test-'))
+  // macOS keeps its temporary folder behind a link, which Node.js resolves in the paths of modules.
+  const directory = realpathSync(mkdtempSync(path.join(tmpdir(), 'copycat-test-')))
 
   // The directory may hold a whole installation, with tens of thousands of files.
-  afterAll(() => rmSync(directory, { recursive: true, force: true }), 120_000)
+  afterAll(() => removeFolder(directory), 120_000)
   let count = 0
 
   const descriptors = (): string[] =>
@@ -28,6 +30,14 @@ export function temporaryFiles(): TemporaryFiles {
       .sort()
 
   return Object.assign(() => path.join(directory, `${count++}.bin`), { descriptors })
+}
+
+/**
+ * Removes a folder in which a member has run. Windows can't do that while a file is open, and a member may still be touching its
+ * lock just after it has closed. `rmSync` would retry in vain, because it blocks the code that closes the file.
+ */
+export function removeFolder(folder: string): Promise<void> {
+  return rm(folder, { recursive: true, force: true, maxRetries: 5 })
 }
 
 /** What a descriptor leads to; nothing for one that was closed since it was listed. */

@@ -1,7 +1,8 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { RestoreResourceOptions } from '@copycat/replica'
 import { allResources, CopycatReplica, defineResource, LocalTransport, restoreResource, Storage, table } from '../src/index.ts'
@@ -20,7 +21,7 @@ async function open(resources: RestoreResourceOptions['resources']) {
   })
   onTestFinished(async () => {
     await replica.close()
-    await rm(folder, { recursive: true })
+    await removeFolder(folder)
   })
 
   const file = join(folder, 'backup')

@@ -1,8 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DistributedMap } from '@copycat/all'
 import { Command } from 'commander'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { backUpWithProgress } from '../src/backup-progress.ts'
 import { Cli } from '../src/cli.ts'
@@ -12,7 +13,7 @@ import { openReplica } from './one-replica.ts'
 
 it('shows the progress of a backup only in a terminal', { tags: 'heavy' }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-backup-'))
-  onTestFinished(() => rm(directory, { recursive: true }))
+  onTestFinished(() => removeFolder(directory))
   const { replica, env } = await openReplica()
   const map = await replica.create('/map', DistributedMap<number, string>)
   for (let key = 0; key < 5; key++) await map.set(key, 'x'.repeat(500_000))

@@ -1,9 +1,10 @@
 // @module-tag linux
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, constants, mkdtempSync, openSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
@@ -12,7 +13,7 @@ const main = ['--import', 'tsx', '--conditions=@copycat/source', join(import.met
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'copycat-cli-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return folder
 }
 

@@ -1,10 +1,11 @@
 // @module-tag heavy
-import { mkdtemp, open, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, open, readdir, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { allResources, CopycatReplica, DistributedLock, DistributedMap, Storage, TcpTransport } from '@copycat/all'
 import { recoverBackup } from '@copycat/raft/recovery'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
@@ -66,7 +67,7 @@ async function daysOf(directory: string): Promise<number[]> {
 
 async function newFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'copycat-cli-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return folder
 }
 

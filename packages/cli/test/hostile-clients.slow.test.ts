@@ -1,10 +1,11 @@
 import { once } from 'node:events'
-import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, stat, symlink, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DistributedMap } from '@copycat/all'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished } from 'vitest'
 import { runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
@@ -16,7 +17,7 @@ const harmful = /[^\n -~…]|^forged/m
 
 async function newFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'copycat-cli-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return folder
 }
 
@@ -51,21 +52,25 @@ it('paths, keys and values are escaped for the terminal, and exact in JSON', asy
   expect(JSON.parse(json)).toEqual([{ key: hostile, value: { [hostile]: hostile } }])
 })
 
-it('only its owner can read a backup, even if somebody has prepared a link or a file in its place', async () => {
-  const folder = await newFolder()
-  const backup = join(folder, 'backup')
-  const trap = join(folder, 'trap')
+it(
+  'only its owner can read a backup, even if somebody has prepared a link or a file in its place',
+  { tags: 'posix' },
+  async () => {
+    const folder = await newFolder()
+    const backup = join(folder, 'backup')
+    const trap = join(folder, 'trap')
 
-  await writeFile(trap, '')
-  await symlink(trap, backup)
-  const source = await openReplica()
+    await writeFile(trap, '')
+    await symlink(trap, backup)
+    const source = await openReplica()
 
-  await expect(source.run('backup', backup)).rejects.toThrow(/not\s+a\s+regular\s+file/)
-  expect(await readFile(trap, 'utf8')).toBe('')
+    await expect(source.run('backup', backup)).rejects.toThrow(/not\s+a\s+regular\s+file/)
+    expect(await readFile(trap, 'utf8')).toBe('')
 
-  await source.run('backup', trap)
-  expect((await stat(trap)).mode & 0o777).toBe(0o600)
-})
+    await source.run('backup', trap)
+    expect((await stat(trap)).mode & 0o777).toBe(0o600)
+  },
+)
 
 it('the probes listen only where the member does', async () => {
   // Probes that listened on all addresses would find their port in use.

@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
@@ -19,7 +20,7 @@ describe('--transport', () => {
     onTestFinished(async () => {
       stop.abort()
       await Promise.all([running, stranger.close()])
-      rmSync(folder, { recursive: true })
+      await removeFolder(folder)
     })
 
     const openAt = /is open at [\d.]+:(\d+)/

@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { DistributedMap } from '@copycat/resources-collections'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { onTestFinished } from 'vitest'
 import type { MemberFile } from '../src/environment/member-file.ts'
 import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../src/index.ts'
@@ -20,7 +21,7 @@ export class Box {
     this.address = address
     onTestFinished(async () => {
       for (const copycat of this.opened) await copycat.drain({ timeout: 0 })
-      rmSync(this.dataDir, { recursive: true, force: true })
+      await removeFolder(this.dataDir)
     })
   }
 

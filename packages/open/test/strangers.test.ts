@@ -1,9 +1,10 @@
-import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { DistributedMap } from '@copycat/resources-collections'
 import { CopycatError, silentLogger } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SharedDirectory } from '../src/environment/shared-directory.ts'
 import { CopycatClient } from '@copycat/core'
@@ -12,7 +13,7 @@ import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../s
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'copycat-strangers-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return folder
 }
 

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { AdminClient } from '@copycat/client'
@@ -8,6 +8,7 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type Context, silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CopycatReplica } from '../src/index.ts'
 import { type Cluster, openCluster, replicaOptions, time, transportOn } from './clusters.ts'
@@ -21,7 +22,7 @@ function adminOf({ network, members }: Pick<Cluster, 'network' | 'members'>, con
 
 async function saveToFile(bytes: Uint8Array): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-backup-'))
-  onTestFinished(() => rm(directory, { recursive: true }))
+  onTestFinished(() => removeFolder(directory))
 
   const file = join(directory, 'backup')
   await writeFile(file, bytes)

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { CopycatClient } from '@copycat/core'
@@ -8,6 +8,7 @@ import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CopycatReplica } from '../src/index.ts'
 
@@ -37,7 +38,7 @@ async function open(writable: string) {
   onTestFinished(async () => {
     await web.close()
     await replica.close()
-    rmSync(directory, { recursive: true })
+    await removeFolder(directory)
   })
 
   const restart = async (path: string): Promise<CopycatReplica> => {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Resource, ResourceType } from '@copycat/core'
@@ -13,6 +13,7 @@ import {
 import { Storage } from '@copycat/storage'
 import { LocalTransport } from '@copycat/transport-local'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { CopycatReplica, restoreResource, type RestoreResourceOptions } from '../src/index.ts'
 
@@ -41,7 +42,7 @@ async function open() {
   })
   onTestFinished(async () => {
     await replica.close()
-    await rm(folder, { recursive: true })
+    await removeFolder(folder)
   })
 
   const file = join(folder, 'backup')

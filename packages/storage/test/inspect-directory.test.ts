@@ -1,12 +1,13 @@
-import { mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, open, readdir, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { Storage } from '@copycat/storage'
 import { inspectDirectory } from '../src/inspect-directory.ts'
 import type { Log } from '../src/log/log.ts'
 import type { MemberStorage } from '../src/member/member-storage.ts'
 import { ReadOnlyFileSystem } from '../src/node/read-only-file-system.ts'
 import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { bootstrapAlone, clusterId, sync } from './steps.ts'
 
@@ -22,7 +23,7 @@ interface Running {
 /** A member with 20 entries of 500 bytes in several segments, and a snapshot at entry 5. */
 async function runMember(): Promise<Running> {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-inspect-'))
-  onTestFinished(() => rm(directory, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(directory))
   const member = await new Storage({ directory, maxSegmentSize: 4_096 }).open(owner)
   await bootstrapAlone(member)
 
@@ -66,7 +67,8 @@ async function corruptEntry(directory: string, index: LogIndex): Promise<{ reado
     if (at === -1) continue
 
     await corruptByte(file, at + 100)
-    return { file, offset: at - 64 }
+    // The storage joins paths with a slash, also on Windows.
+    return { file: `${directory}/log/${basename(file)}`, offset: at - 64 }
   }
 
   throw new Error(`no file has entry ${index}`)

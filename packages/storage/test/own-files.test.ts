@@ -1,8 +1,9 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { CommitLog, MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parseSegmentFileName } from '../src/log/segment-format.ts'
 import { isSpareFileName } from '../src/log/spare-files.ts'
@@ -171,7 +172,7 @@ describe('the quarantine', () => {
 
   it('is not held up by foreign folders on a real disk, and says nothing about them', { tags: 'heavy' }, async () => {
     const directory = await mkdtemp(join(tmpdir(), 'copycat-own-files-'))
-    onTestFinished(() => rm(directory, { recursive: true }))
+    onTestFinished(() => removeFolder(directory))
     const folders = ['log/@eaDir', 'log/upload.tmp', 'snapshots/camera', 'quarantine/log/@eaDir']
     for (const folder of folders) {
       await mkdir(join(directory, folder), { recursive: true })

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { salvageDirectory } from '../src/salvage-directory.ts'
 import { Storage } from '../src/storage.ts'
@@ -13,7 +14,7 @@ const member = { memberId: 1, context, logger: silentLogger }
 /** A directory with the entries 1 to 5, each in a segment of its own, and a snapshot of entry 2. */
 async function writeDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-  onTestFinished(() => rm(directory, { recursive: true }))
+  onTestFinished(() => removeFolder(directory))
   const storage = await new Storage({ directory, maxSegmentSize: 4_096 }).open(member)
   await bootstrapAlone(storage)
 

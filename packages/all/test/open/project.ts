@@ -1,5 +1,6 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { afterAll, beforeAll } from 'vitest'
 import { install, Program } from './processes.ts'
 
@@ -39,7 +40,7 @@ export class Project {
 export function useProjects(): () => Project {
   let root: string
   beforeAll(async () => void (root = await install()), 120_000)
-  afterAll(() => rmSync(root, { recursive: true, force: true }))
+  afterAll(() => removeFolder(root))
   return () => new Project(root)
 }
 

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RaftClient } from '@copycat/client'
@@ -8,6 +8,7 @@ import { type Executor, StateMachine } from '@copycat/state-machine'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished } from 'vitest'
 import { Book, Ids } from '../integrity/bookings.ts'
 
@@ -22,7 +23,7 @@ class Lottery extends StateMachine {
 
 it('the runbook rebuilds a working cluster although every member computes a different state', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'copycat-diverged-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   const members = [1, 2, 3].map((id) => ({ id, host: `host${id}`, port: 1 }))
   const open = async (name: string, options: Partial<RaftServerOptions> = {}) => {
     const shared = {

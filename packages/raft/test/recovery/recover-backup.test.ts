@@ -8,6 +8,7 @@ import { readBackup, recoverBackup } from '@copycat/raft/recovery'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Diary, Write } from '../diary.ts'
 
@@ -48,7 +49,7 @@ async function contentsOf(directory: string): Promise<readonly (readonly [string
 /** A temporary folder, with paths for the old member's directory and for the backup. */
 async function createPaths(): Promise<{ folder: string; directory: string; file: string }> {
   const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return { folder, directory: join(folder, 'old'), file: join(folder, 'backup') }
 }
 

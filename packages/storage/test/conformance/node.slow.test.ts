@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Storage } from '@copycat/storage'
@@ -6,6 +6,7 @@ import { NodeFileSystem } from '../../src/node/node-file-system.ts'
 import { ReadOnlyFileSystem } from '../../src/node/read-only-file-system.ts'
 import { testFileSystem } from '@copycat/storage/conformance'
 import { tuned } from '@copycat/utils/flow'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, it } from 'vitest'
 import { logOf } from './log-of.ts'
 import { testLog } from './test-log.ts'
@@ -14,7 +15,7 @@ const powerCut = { capability: 'powerCut', reason: 'the power of this machine st
 
 async function folder(): Promise<{ readonly directory: string; readonly remove: () => Promise<void> }> {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-conformance-'))
-  return { directory, remove: () => rm(directory, { recursive: true }) }
+  return { directory, remove: () => removeFolder(directory) }
 }
 
 describe.each([NodeFileSystem, ReadOnlyFileSystem])('%o', (FileSystem) => {

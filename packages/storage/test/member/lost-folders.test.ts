@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished } from 'vitest'
 
 const options = { memberId: 1, context: new SystemContext(), logger: silentLogger }
@@ -10,7 +11,7 @@ const options = { memberId: 1, context: new SystemContext(), logger: silentLogge
 // This needs real files, because the file system in memory can sync a folder that does not exist.
 it.each(['log', 'snapshots', 'log snapshots meta'])('a member that has lost its %s can reset', async (lost) => {
   const directory = mkdtempSync(join(tmpdir(), 'copycat-lost-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  onTestFinished(() => removeFolder(directory))
   const storage = new Storage({ directory, maxSegmentSize: 16_384 })
 
   const former = await storage.open(options)

@@ -43,7 +43,7 @@ describe('moduleUrl', () => {
   it.each([
     [new URL('file:///a/b.js'), 'file:///a/b.js'],
     ['file:///a/b.js', 'file:///a/b.js'],
-    ['/a/b c.js', 'file:///a/b%20c.js'],
+    process.platform === 'win32' ? ['C:\\a\\b c.js', 'file:///C:/a/b%20c.js'] : ['/a/b c.js', 'file:///a/b%20c.js'],
   ])('takes the URLs and paths that Node.js gives: %s', (module, url) => {
     expect(moduleUrl(module, 'module')).toBe(url)
   })
