@@ -4,6 +4,9 @@ import { connect, createServer, type Server } from 'node:net'
 import { basename, dirname } from 'node:path'
 import { isOutOfSpace } from '../errors.ts'
 
+/** The longest address of a Unix socket on macOS. Node.js 20 and 22 silently cut off a longer one, and use another file. */
+const maxAddressBytes = 103
+
 /**
  * A socket beside a lock file. It accepts connections as long as the owner of the lock lives. The operating system ensures that,
  * also when the process is killed, its thread ends or its event loop is blocked. Unlike a process id, a socket works across
@@ -13,9 +16,9 @@ export class LivenessSocket {
   /** Identifies the socket for {@link knock}. */
   readonly name: string
   private readonly server: Server | undefined
-  private readonly place: Place
+  private readonly place: Place | undefined
 
-  private constructor(name: string, server: Server | undefined, place: Place) {
+  private constructor(name: string, server?: Server, place?: Place) {
     this.name = name
     this.server = server
     this.place = place
@@ -25,6 +28,8 @@ export class LivenessSocket {
   static async listen(path: string): Promise<LivenessSocket> {
     const name = randomBytes(8).toString('hex')
     const place = openPlace(path, name)
+    if (place === undefined) return new LivenessSocket(name)
+
     const server = createServer((connection) => connection.destroy())
     server.unref()
 
@@ -38,10 +43,10 @@ export class LivenessSocket {
 
     place.leave()
     if (isOutOfSpace(problem)) throw problem
-    return new LivenessSocket(name, undefined, place)
+    return new LivenessSocket(name)
   }
 
-  /** False if the file system does not support sockets. */
+  /** False if the file system does not support sockets, or if the path is too long for one. */
   get isListening(): boolean {
     return this.server?.listening === true
   }
@@ -50,16 +55,21 @@ export class LivenessSocket {
     if (!this.isListening) return
 
     await new Promise((resolve) => this.server!.close(resolve))
-    this.place.leave()
+    this.place!.leave()
   }
 }
 
-/** The result of connecting to a socket. It is `unclear` after any other error, such as a full queue on Linux. */
-export type SocketAnswer = 'connected' | 'refused' | 'missing' | 'unclear'
+/**
+ * The result of connecting to a socket. It is `unclear` after any other error, such as a full queue on Linux. `too-long` says
+ * nothing about the owner, which may have reached the same folder by a shorter path than ours.
+ */
+export type SocketAnswer = 'connected' | 'refused' | 'missing' | 'unclear' | 'too-long'
 
 /** Connects to the socket `name` of the lock file at `path`, and hangs up. */
 export async function knock(path: string, name: string): Promise<SocketAnswer> {
   const place = openPlace(path, name)
+  if (place === undefined) return 'too-long'
+
   try {
     const code = await new Promise<string | undefined>((resolve) => {
       const connection = connect(place.address, () => {
@@ -89,11 +99,18 @@ interface Place {
   readonly leave: () => void
 }
 
-/** A Unix socket path is limited to about 100 bytes. On Linux, the path is shortened via a file descriptor of its folder. */
-function openPlace(path: string, name: string): Place {
+/**
+ * On Linux, the path is shortened via a file descriptor of its folder.
+ * @returns undefined if the path is too long for a socket.
+ */
+function openPlace(path: string, name: string): Place | undefined {
   const nothing = (): void => {}
   if (process.platform === 'win32') return { address: `\\\\.\\pipe\\copycat-${name}`, leave: nothing }
-  if (process.platform !== 'linux') return { address: `${path}.${name}`, leave: nothing }
+
+  if (process.platform !== 'linux') {
+    const address = `${path}.${name}`
+    return Buffer.byteLength(address) > maxAddressBytes ? undefined : { address, leave: nothing }
+  }
 
   const descriptor = openSync(dirname(path), 'r')
   return { address: `/proc/self/fd/${descriptor}/${basename(path)}.${name}`, leave: () => closeSync(descriptor) }
