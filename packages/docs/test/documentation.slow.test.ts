@@ -57,7 +57,7 @@ describe('documentation', () => {
     for (const file of files) {
       expect(messages.get(file) ?? []).toEqual([])
 
-      // Otherwise `openCopycat` would look upwards, and all pages would share the cluster of this package.
+      // Otherwise `openCopycat` would look upwards, and all pages would share the cluster of this workspace.
       mkdirSync(path.join(path.dirname(file), '.copycat'), { recursive: true })
       const { exitCode, output } = await runSnippet(root, file, 60_000)
       expect(exitCode, output).toBe(0)

@@ -2,14 +2,9 @@
 export { createTransport } from './environment/create-transport.ts'
 export { checkDirectoryMember } from './environment/directory-member.ts'
 export { issueJoinToken, noTokenWithoutAddress } from './environment/issue-token.ts'
-export {
-  ensureLocalCluster,
-  findLocalDirectory,
-  localMember,
-  readLocalCluster,
-  unreachableReason,
-} from './environment/local-cluster.ts'
+export { ensureLocalCluster, localMember, readLocalCluster, unreachableReason } from './environment/local-cluster.ts'
 export { LocalClusterTransport } from './environment/local-cluster-transport.ts'
+export { findLocalDirectory } from './environment/local-directory.ts'
 export { MemberFileUpdater } from './environment/member-file.ts'
 export { placementOf } from './environment/placement.ts'
 export type { Placement } from './environment/placement.ts'

@@ -1,11 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseMembers } from '../src/environment/member-list.ts'
 import {
   ensureLocalCluster,
   type Environment,
+  findLocalDirectory,
   type GivenSettings,
   placementOf,
   readSettings,
@@ -20,7 +22,7 @@ function place(env: Environment, hostname = 'laptop', options: GivenSettings = {
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'copycat-environment-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  onTestFinished(() => removeFolder(folder))
   return folder
 }
 
@@ -61,7 +63,7 @@ describe('a process', () => {
     { NODE_ENV: 'test', DYNO: 'web.1' },
     { COPYCAT_MEMBERS: '', COPYCAT_CLUSTER_ID: '' },
   ])('runs the local cluster with %j', (env) => {
-    expect(place(env)).toEqual({ kind: 'local', dataDir: resolve('.copycat') })
+    expect(place(env)).toEqual({ kind: 'local', dataDir: findLocalDirectory() })
   })
 
   it.each([
@@ -162,9 +164,8 @@ describe('a process', () => {
 })
 
 describe('the local cluster', () => {
-  it('draws its secret once, also for callers at the same time, and hides them from git and other users', async () => {
+  it('draws its secret once, also for callers at the same time, and hides it from git', async () => {
     const directory = join(newFolder(), '.copycat')
-    const groupAndOthers = 0o077
 
     const [first, ...others] = await Promise.all([1, 2, 3, 4].map(() => ensureLocalCluster(directory)))
     const later = await ensureLocalCluster(directory)
@@ -172,6 +173,14 @@ describe('the local cluster', () => {
     expect(others).toEqual([first, first, first])
     expect(later).toEqual(first)
     expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
+  })
+
+  it('hides its secret from other users', { tags: 'posix' }, async () => {
+    const directory = join(newFolder(), '.copycat')
+    const groupAndOthers = 0o077
+
+    await ensureLocalCluster(directory)
+
     expect(statSync(join(directory, 'local.json')).mode & groupAndOthers).toBe(0)
   })
 

@@ -1,9 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
 import { AdminClient } from '@copycat/client'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findLocalDirectory } from '../src/environment/local-cluster.ts'
+import { describe, expect, it, vi } from 'vitest'
+import { findLocalDirectory } from '../src/environment/local-directory.ts'
 import { placementOf, temporaryPlacementOf } from '../src/environment/placement.ts'
 import { readSettings } from '../src/environment/settings.ts'
 import { DistributedMap } from '@copycat/resources-collections'
@@ -31,6 +29,8 @@ describe('under a test runner', () => {
 
   it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {
     const logger = { info: vi.fn(), warn: vi.fn() }
+    // Somebody may have run an example in this clone.
+    const hadDirectory = existsSync(findLocalDirectory())
     const options = { role, resources: [DistributedMap], logger, handleSignals: false }
     const first = await openCopycat(options)
     const second = await openCopycat(options)
@@ -45,22 +45,8 @@ describe('under a test runner', () => {
     await second.close()
     await using next = await openCopycat(options)
     expect(await next.keys()).toEqual([])
-    expect(existsSync(findLocalDirectory())).toBe(false)
+    expect(existsSync(findLocalDirectory())).toBe(hadDirectory)
     expect(logger.warn.mock.calls).toEqual([])
     expect(String(logger.info.mock.calls)).toContain('is running a temporary in-memory cluster because VITEST is set')
   })
-})
-
-it.each([
-  [['shop/package.json'], 'shop'],
-  [['shop/package.json', 'shop/scripts/.copycat'], 'shop/scripts'],
-  [['shop/package.json', 'package.json', '.copycat'], 'shop'],
-])('with %j, a script in shop/scripts/old uses the cluster in %s', (files, expected) => {
-  const root = mkdtempSync(join(tmpdir(), 'copycat-project-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
-
-  mkdirSync(join(root, 'shop/scripts/old'), { recursive: true })
-  for (const file of files) writeFileSync(join(root, file), '')
-
-  expect(findLocalDirectory(join(root, 'shop/scripts/old'))).toBe(join(root, expected, '.copycat'))
 })

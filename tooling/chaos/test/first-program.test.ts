@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { parseEnv } from 'node:util'
 import { namedPrograms } from '@copycat/docs'
@@ -27,8 +27,8 @@ async function createProject(): Promise<string> {
   const directory = await mkdtemp(path.join(root, 'tooling/chaos/.readme-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
 
-  // Otherwise `.copycat` would be created beside the manifest of this package.
-  await writeFile(path.join(directory, 'package.json'), '{}')
+  // Otherwise the programs would share the cluster of this workspace.
+  await mkdir(path.join(directory, '.copycat'))
   return directory
 }
 

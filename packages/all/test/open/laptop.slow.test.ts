@@ -78,6 +78,31 @@ describe('on a laptop', { timeout }, () => {
     expect(script.stderr).toContain(`handlers run in process ${server.child.pid} (remote.mjs), so edits`)
   })
 
+  it('the applications of a workspace share one cluster, whichever of them runs it', async () => {
+    const project = newProject()
+    writeFileSync(join(project.folder, 'pnpm-workspace.yaml'), 'packages: [web, worker]')
+    const openApplication = async (name: string): Promise<Program> => {
+      const folder = join(project.folder, name)
+      mkdirSync(folder, { recursive: true })
+      writeFileSync(join(folder, 'package.json'), '{}')
+
+      const program = new Program(folder, '../remote.mjs', { OPTIONS: '{ "sessionTimeout": 30000 }' })
+      await program.prints(/^ready$/m)
+      return program
+    }
+
+    const web = await openApplication('web')
+    const worker = await openApplication('worker')
+    await web.ask('put', 'who', 'web')
+    expect(await worker.ask('get', 'who')).toBe('web')
+
+    await web.kill('SIGKILL')
+    const restarted = await openApplication('web')
+
+    expect(await restarted.ask('get', 'who')).toBe('web')
+    expect(existsSync(join(project.folder, '.copycat'))).toBe(true)
+  })
+
   it('a second container on the same folder fails instead of waiting', async () => {
     const project = newProject()
     const server = await project.open()
