@@ -26,11 +26,17 @@ export class LocalServer implements TransportServer, LocalListener {
    */
   accept(connection: LocalConnection): void {
     connection.onEnded(this.connections.add(() => connection.close()))
-    try {
-      this.onConnection(connection)
-    } catch (error) {
+
+    const refuse = (error: unknown): void => {
       this.end.logger.error('the connection callback threw an error', error)
       connection.close()
+    }
+
+    try {
+      // The callback may be an `async` function, whose rejection would otherwise end the process.
+      Promise.resolve(this.onConnection(connection)).catch(refuse)
+    } catch (error) {
+      refuse(error)
     }
   }
 

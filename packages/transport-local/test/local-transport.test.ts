@@ -92,6 +92,16 @@ describe('LocalTransport', () => {
     expect(connection.isOpen).toBe(false)
   })
 
+  it('closes a connection if its callback rejects', async () => {
+    const transport = new LocalTransport({ logger: silentLogger })
+    const server = await transport.listen({ host: 'a', port: 0 }, (): unknown => Promise.reject(new Error('boom')))
+    const connection = await transport.connect(server.address)
+
+    const request = connection.request(1, [], { timeout: Infinity })
+
+    await expect(request).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
+  })
+
   it('refuses maxFrameBytes 0, naming the option', () => {
     expect(() => new LocalTransport({ maxFrameBytes: 0 })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION', option: 'maxFrameBytes' }),

@@ -10,8 +10,9 @@ import {
 } from '@copycat/transport'
 import { assert } from '@copycat/utils'
 import type { Context, Logger, Timer } from '@copycat/utils'
+import { isThenable, onRejection, textOf } from './callback-errors.ts'
 import { PendingRequests } from './pending-requests.ts'
-import { FailureReason, FrameKind, messageLength } from './framing/frame.ts'
+import { FailureReason, FrameKind, messageLength, partsLength } from './framing/frame.ts'
 import { decodeFailure, encodeFailure } from './framing/failure.ts'
 
 /**
@@ -75,7 +76,10 @@ export abstract class BaseConnection implements Connection {
     })
   }
 
-  /** @throws {TransportError} `COPYCAT_TRANSPORT_FRAME_TOO_LARGE` if the message is larger than one of the sides accepts. */
+  /**
+   * @throws {TransportError} `COPYCAT_TRANSPORT_FRAME_TOO_LARGE` if the message is larger than one of the sides accepts.
+   * @throws {ConfigurationError} if `parts` is not an array of `Uint8Array`s.
+   */
   send(type: number, parts: Parts): boolean {
     this.checkAlive?.()
     const bodyBytes = messageLength(type, parts)
@@ -96,7 +100,16 @@ export abstract class BaseConnection implements Connection {
 
   onDrain(callback: () => void): void {
     this.checkAlive?.()
-    this.drainCallback = callback
+
+    const report = (error: unknown): void => this.#reportCallback('onDrain', error)
+    this.drainCallback = () => {
+      try {
+        onRejection(callback(), report)
+      } catch (error) {
+        // The caller may be an event of a socket, where an exception would end the process.
+        report(error)
+      }
+    }
   }
 
   onClose(callback: (reason: CloseReason) => void): void {
@@ -197,10 +210,10 @@ export abstract class BaseConnection implements Connection {
       return this.logger.debug(`${this.remoteAddress}: dropped a message of type ${type}: it has no handler`)
 
     try {
-      handler(body, undefined)
+      const result: unknown = handler(body, undefined)
+      if (isThenable(result)) onRejection(result, this.#reportHandler.bind(this, type))
     } catch (error) {
-      this.checkAlive?.()
-      this.logger.error(`the handler for messages of type ${type} threw an error`, error)
+      this.#reportHandler(type, error)
     }
   }
 
@@ -217,28 +230,53 @@ export abstract class BaseConnection implements Connection {
       this.respond(type, correlation, parts)
     }
 
+    // The two ways to fail don't share a closure, because every request would have to allocate it.
     try {
-      handler(body, respond)
-    } catch (error) {
-      this.checkAlive?.()
-      this.logger.error(`the handler for messages of type ${type} threw an error`, error)
-      if (isAnswered) return
+      const result: unknown = handler(body, respond)
+      if (!isThenable(result)) return
 
+      onRejection(result, (error) => {
+        this.#reportHandler(type, error)
+        if (!isAnswered) this.#respondThrown(type, correlation, error)
+        isAnswered = true
+      })
+    } catch (error) {
+      this.#reportHandler(type, error)
+      if (!isAnswered) this.#respondThrown(type, correlation, error)
       isAnswered = true
-      const text = (error as Error | undefined)?.message ?? String(error)
-      this.respondFailure(correlation, FailureReason.handlerThrew, `the handler for type ${type} threw: ${text}`)
     }
+  }
+
+  #reportHandler(type: number, error: unknown): void {
+    this.checkAlive?.()
+    this.logger.error(`the handler for messages of type ${type} threw an error`, error)
+  }
+
+  #reportCallback(name: string, error: unknown): void {
+    this.checkAlive?.()
+    this.logger.error(`the ${name} callback threw an error`, error)
   }
 
   private respond(type: number, correlation: number, parts: Parts): void {
     if (this.state !== 'open') return
 
-    let bodyBytes = 0
-    for (const part of parts) bodyBytes += part.length
+    let bodyBytes: number
+    try {
+      bodyBytes = partsLength(parts)
+    } catch (error) {
+      // A handler may respond from a timer or another callback, where an exception would end the process.
+      this.logger.error(`the response to a message of type ${type} was not sent`, error)
+      return this.respondFailure(correlation, FailureReason.handlerThrew, 'the response is not an array of Uint8Arrays')
+    }
+
     if (bodyBytes <= this.maxMessageBytes) return this.queue(FrameKind.response, type, correlation, parts, bodyBytes)
 
     this.logger.error(`the response to a message of type ${type} is ${bodyBytes} bytes, more than ${this.maxMessageBytes}`)
     this.respondFailure(correlation, FailureReason.responseTooLarge, `the response is larger than ${this.maxMessageBytes} bytes`)
+  }
+
+  #respondThrown(type: number, correlation: number, error: unknown): void {
+    this.respondFailure(correlation, FailureReason.handlerThrew, `the handler for type ${type} threw: ${textOf(error)}`)
   }
 
   private respondFailure(correlation: number, reason: FailureReason, message: string): void {
@@ -252,7 +290,7 @@ export abstract class BaseConnection implements Connection {
     this.context.execute(() => {
       const callback = this.closeCallback
       this.closeCallback = undefined
-      callback?.(this.closeReason!)
+      onRejection(callback?.(this.closeReason!), (error) => this.#reportCallback('onClose', error))
     })
   }
 

@@ -10,6 +10,7 @@ import { FrameDecoder } from './framing/frame-decoder.ts'
 import { nonceBytes } from './handshake/authentication.ts'
 import { Handshake } from './handshake/handshake.ts'
 import { Heartbeat } from './heartbeat.ts'
+import { onRejection, textOf } from './callback-errors.ts'
 import { OutgoingFrames } from './framing/outgoing-frames.ts'
 import { closeTimeout, frameTimeoutDefault, queuedBytesHigh, maxQueuedBytesOf, resolveStreamLimits } from './stream-options.ts'
 import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
@@ -123,7 +124,8 @@ export class StreamConnection extends BaseConnection {
   }
 
   onProgress(callback: (messageBytes: number) => void): void {
-    this.#progressCallback = callback
+    const fail = (error: unknown): void => this.fail(new Error(textOf(error), { cause: error }))
+    this.#progressCallback = (messageBytes) => onRejection(callback(messageBytes), fail)
   }
 
   close(): void {

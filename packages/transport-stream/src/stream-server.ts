@@ -4,6 +4,7 @@ import { Admission, type AdmissionLimits } from './admission.ts'
 import { toTransportError } from './dial-errors.ts'
 import { transportClosedError } from './dialer.ts'
 import type { Access } from './handshake/access.ts'
+import { onRejection } from './callback-errors.ts'
 import { OpenConnections } from './open-connections.ts'
 import { type BoundListener, PausingListener } from './pausing-listener.ts'
 import type { AcceptStream, OpenedStream, PendingStream, StreamListener } from './stream-listener.ts'
@@ -136,7 +137,7 @@ export class StreamServer implements TransportServer {
       const opening = new TrackedConnection(opened, { ...options, ...own }, onEnded)
       connection = opening
       opening.onOpen((error) => {
-        if (error === undefined && admitted.opened(opening.identity)) this.#owner.onConnection(opening)
+        if (error === undefined && admitted.opened(opening.identity)) this.handOver(opening)
         if (opening.wasSoughtWithWrongSecret) this.#owner.onWrongSecret?.(host)
       })
     }
@@ -153,5 +154,13 @@ export class StreamServer implements TransportServer {
       })
 
     incoming.upgrade(start)
+  }
+
+  /** If the callback throws, the connection fails by itself, because this runs while it receives the handshake. */
+  private handOver(connection: Connection): void {
+    onRejection(this.#owner.onConnection(connection), (error) => {
+      this.#owner.options.logger.error('the connection callback threw an error', error)
+      connection.close()
+    })
   }
 }

@@ -89,6 +89,18 @@ describe('StreamTransport', () => {
     },
   })
 
+  it('closes a connection if its callback rejects', async () => {
+    const hub = new PipeHub()
+    const transport = new Pipes(hub)
+    onTestFinished(() => transport.close())
+    const server = await transport.listen({ host: 'here', port: 0 }, (): unknown => Promise.reject(new Error('boom')))
+    const connection = await transport.connect(server.address)
+
+    const request = connection.request(1, [], { timeout: Infinity })
+
+    await expect(request).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED' })
+  })
+
   it('does not warn of a peer that cancels its attempt before it has proved its secret', async () => {
     const hub = new PipeHub()
     const warn = vi.fn<(line: string) => void>()

@@ -6,7 +6,10 @@ export interface Address {
   readonly port: number
 }
 
-/** The parts of a message. They are sent one after the other, so that the caller need not join them. */
+/**
+ * The parts of a message. They are sent one after the other, so that the caller need not join them. Copycat's transports reject
+ * anything but an array of bytes: `send` and `request` fail with a `ConfigurationError`, and such a response fails its request.
+ */
 export type Parts = readonly Uint8Array[]
 
 /** Why a connection ended. `error` is absent when one side closed it on purpose. */
@@ -50,7 +53,8 @@ export type Respond = (parts: Parts) => void
 /**
  * Handles a received message. Nothing else writes to `bytes`. To keep a part of them, use `retainBytes`, because a small view can
  * hold a large buffer in memory. `respond` is undefined for one-way messages. If the handler throws, the request fails at the
- * sender; the connection stays open.
+ * sender; the connection stays open. Copycat's transports treat an `async` handler that rejects in the same way, but they don't
+ * wait for it before they deliver the next message.
  */
 export type MessageHandler = (bytes: Uint8Array, respond: Respond | undefined) => void
 

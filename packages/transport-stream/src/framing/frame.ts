@@ -1,5 +1,5 @@
 import type { Parts } from '@copycat/transport'
-import { assert } from '@copycat/utils'
+import { assert, ConfigurationError } from '@copycat/utils'
 
 /**
  * The header of a batch: the frames that were sent within one turn of the event loop. Little-endian:
@@ -54,7 +54,7 @@ export type FailureReason = (typeof FailureReason)[keyof typeof FailureReason]
 export type Checksum = (bytes: Uint8Array, seed?: number) => number
 
 /**
- * Checks the type of a message.
+ * Checks the type and the parts of a message.
  * @returns the length of its body.
  */
 export function messageLength(type: number, parts: Parts): number {
@@ -63,7 +63,31 @@ export function messageLength(type: number, parts: Parts): number {
     () => `a message type must be an integer from 0 to 65535, not ${type}`,
   )
 
+  return partsLength(parts)
+}
+
+/**
+ * Returns the length of all parts together.
+ * @throws {ConfigurationError} if they are not bytes. Copying a string, for example, would silently turn it into zeros.
+ */
+export function partsLength(parts: Parts): number {
+  if (!Array.isArray(parts)) throw notBytesError(parts)
+
   let bytes = 0
-  for (const part of parts) bytes += part.length
+  for (const part of parts as Parts) {
+    if (!isBytes(part)) throw notBytesError(parts)
+    bytes += part.length
+  }
+
   return bytes
+}
+
+/** Unlike `instanceof`, this accepts the bytes of another realm, such as a `Buffer` under Jest. */
+function isBytes(part: Uint8Array): boolean {
+  return ArrayBuffer.isView(part) && part.BYTES_PER_ELEMENT === 1
+}
+
+function notBytesError(parts: unknown): ConfigurationError {
+  const rule = 'must be an array of Uint8Arrays'
+  return new ConfigurationError('parts', parts, rule, `a message ${rule}: to send text, pass [new TextEncoder().encode(text)]`)
 }
