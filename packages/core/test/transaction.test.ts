@@ -179,6 +179,17 @@ describe('a transaction', () => {
     expect(await client.waiting()).toEqual([])
   })
 
+  it('says that its function may be the other writer, if it times out after a conflict', async () => {
+    const { client, shelf } = await openShelf()
+    const result = watch(client.resources.transaction(increment(shelf), { timeout: 100 }))
+
+    await client.answer('count')
+    await client.answer('transaction', firstUnmet)
+    await client.advance(100)
+
+    expect(result.error).toMatchObject({ message: expect.stringContaining('directly or in a nested transaction') })
+  })
+
   it.each<[string, (t: Transaction, shelf: Shelf, foreign: Shelf) => void]>([
     ['missing an await', (t, shelf) => void t.on(shelf).read(new Count('jam'))],
     ['must be a resource', (t) => void t.on({} as Shelf)],
