@@ -97,7 +97,7 @@ export interface CommandContext<State, Code extends string = never, Events = obj
 > {
   readonly state: { -readonly [K in keyof State]: State[K] }
   readonly timers: { readonly [Name in Timer]: NamedTimers }
-  /** Sends a copy of the value to all listeners for this event. */
+  /** Sends a copy of the value to those who are listening for this event now. It is not kept for later listeners. */
   emit<Name extends keyof Events>(
     name: Name,
     ...value: undefined extends Events[Name] ? [value?: Frozen<Events[Name]>] : [value: Frozen<Events[Name]>]
