@@ -7,7 +7,22 @@ name=${1:-copycat}
 field() { kubectl get statefulset "$name" --output "jsonpath={$1}"; }
 
 pods='{range .items[*]}{.metadata.name}={.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}'
+
+report_progress() {
+  unready=$(kubectl get pods --selector "app=$name" --output "jsonpath=$pods" | awk -F = '$2 != "True" { printf " %s", $1 }')
+  progress="${available:-0} of $replicas pods are available."
+
+  if [ -n "$unready" ]; then
+    echo "$progress Waiting for these to be ready:$unready"
+  elif [ "$available" != "$replicas" ]; then
+    echo "$progress Waiting until all have been ready for $(field .spec.minReadySeconds) seconds"
+  else
+    echo "$progress"
+  fi
+}
+
 namespace=$(field .metadata.namespace)
+echo "Waiting for Kubernetes to pick up the template of $name"
 kubectl wait statefulset "$name" --for "jsonpath={.status.observedGeneration}=$(field .metadata.generation)"
 while :; do
   revision=$(field .status.updateRevision)
@@ -15,7 +30,7 @@ while :; do
   replicas=$(field .spec.replicas)
   if [ -z "$old" ] && [ "$(field '.status.updatedReplicas}/{.status.availableReplicas')" = "$replicas/$replicas" ]; then break; fi
   available=$(field .status.availableReplicas)
-  echo "${available:-0} of $replicas pods are available"
+  report_progress
   for entry in $old; do
     pod=${entry%=*}
     # The budget ignores minReadySeconds, but the number of available pods does not.

@@ -4,59 +4,236 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 
-const script = path.resolve(import.meta.dirname, '../restore.sh')
-
-/** Stands in for a cluster with three pods. It records the steps that matter, and fails the one that is named in FAILING. */
+/** Stands in for a cluster with three pods, for somebody who may not read nodes. It records the steps that matter. */
 const kubectl = `#!/bin/sh
-case "$*" in
-  *eplicas}) echo 3; exit ;;
-  *'copycat log'*) echo new-id; exit ;;
-  *'copycat restore'*) step="verify $3" ;;
-  *'mv -v'*) step="move $2" ;;
-  'set env'*) shift 4; step="set $*" ;;
-  'delete pod'*) step='replace pods' ;;
-  *) exit ;;
-esac
+read -r now < clock
+step() {
+  echo "$1" >> steps
+  if [ "$1" = "$INTERRUPTED" ]; then kill -INT $PPID; fi
+  test "$1" != "$FAILING"
+}
+refuse() { echo "$1" >&2; exit 1; }
+is_dead() { [ "$1" = "$DEAD" ] && { [ -z "$DIES_AFTER" ] || grep -q "$DIES_AFTER" steps; }; }
+is_unscheduled() { [ "$1" = "$UNSCHEDULABLE" ] || [ "$now" -lt "\${SCHEDULED_AT:-0}" ]; }
 
-echo "$step" >> steps
-test "$step" != "$FAILING"
+case "$*" in
+  auth*) test -z "$NO_LOGS" ;;
+  'get node'*) test -n "$CORDONED" && echo true ;;
+  'get pods'*'hash!='*) ;;
+  'get pods'*) echo shop-0=True; [ "$now" -gt 0 ] || echo shop-1=False ;;
+  *updatedReplicas*) [ "$now" -lt 10 ] || echo 3/3 ;;
+  *availableReplicas}) echo 2 ;;
+  *minReadySeconds}) echo 30 ;;
+  *replicas}) echo 3 ;;
+  'get statefulset'*COPYCAT_RESTORE*) if [ -e restoring ]; then echo /data/restore.backup; fi ;;
+  'get statefulset'*initContainers*) if [ -e stopped-template ]; then echo restore; fi ;;
+  'get pod'*initContainers*) if [ -e "stopped-$3" ]; then echo restore; fi ;;
+  *nodeName}) is_unscheduled "$3" || echo "node-of-$3" ;;
+  *Unschedulable*) if [ "$3" = "$UNSCHEDULABLE" ]; then echo '0/3 nodes are available'; fi ;;
+  *PodScheduled*) if [ "$now" -lt "\${TERMINATED_AT:-0}" ]; then echo time/True; else is_unscheduled "$3" || echo /True; fi ;;
+  *'"Ready"'*) [ -e "stopped-$3" ] || echo True ;;
+  *claimName}) echo "data-$3 backups-$3" ;;
+  *--no-headers) echo "$3 0/1 Pending" ;;
+  logs*)
+    if is_dead "$2"; then refuse 'Error from server: no route to host'; fi
+    if [ "$2" = "$ORPHANED" ]; then refuse "Error from server (NotFound): pods \\"node-of-$2\\" not found"; fi
+    if [ "$now" -lt "\${TERMINATED_AT:-0}" ]; then refuse "Error from server (NotFound): pods \\"$2\\" not found"; fi
+    if [ -n "$CRASHING" ] || [ -e "stopped-$2" ]; then refuse 'Error from server (BadRequest): waiting to start'; fi ;;
+  *verify.backup*)
+    if [ -n "$CRASHING" ] || [ -e "stopped-$3" ]; then refuse 'container not found'; fi
+    step "verify in running $3"
+    sh -c "$(echo "$9" | sed s,/tmp/,,g)" "\${10}" "\${11}" ;;
+  *'copycat restore'*) step "verify $3" ;;
+  *'copycat log'*) echo new-id ;;
+  *'mv -v'*) step "move $2" ;;
+  'set env'*RESTORE=*) touch restoring; shift 4; step "set $*" ;;
+  'set env'*) rm restoring; shift 4; step "set $*" ;;
+  patch*'"delete"'*) rm stopped-template; step 'release template' ;;
+  patch*) touch stopped-template ;;
+  'delete pod --selector'*) touch stopped-shop-0 stopped-shop-1 stopped-shop-2; step 'stop pods' ;;
+  'delete pod'*) rm "stopped-$3"; step "start $3" ;;
+esac
 `
 
-function runScript(argument: string, failing = ''): { status: number | null; steps: string[] } {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'copycat-restore-'))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
-  writeFileSync(path.join(cwd, 'kubectl'), kubectl, { mode: 0o755 })
-  writeFileSync(path.join(cwd, 'monday.backup'), '')
-  writeFileSync(path.join(cwd, 'steps'), '')
-
-  const env = { PATH: `${cwd}:${process.env['PATH']}`, FAILING: failing }
-  const { status } = spawnSync(script, ['shop', argument], { cwd, env, timeout: 20_000 })
-
-  const steps = readFileSync(path.join(cwd, 'steps'), 'utf8').split('\n').filter(Boolean)
-  return { status, steps }
+/** The scripts run on a clock that only `sleep` advances. A script that would wait for ever exits with 99. */
+const programs = {
+  kubectl,
+  copycat: '#!/bin/sh\nexit "${VERIFY_EXIT:-0}"',
+  date: '#!/bin/sh\ncat clock',
+  sleep: '#!/bin/sh\nread -r now < clock; echo $((now + $1)) > clock; [ "$now" -lt 120 ] || exit 99',
 }
 
-describe.skipIf(process.platform === 'win32')('restore.sh', () => {
-  const steps = [
-    'replace pods',
-    ...['verify shop-0', 'verify shop-1', 'verify shop-2'],
-    'set COPYCAT_RESTORE=/data/restore.backup COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-',
-    ...['move shop-0', 'move shop-1', 'move shop-2'],
-    'replace pods',
-    'set COPYCAT_RESTORE- COPYCAT_CLUSTER_ID=new-id',
-  ]
+/** What is wrong during one run, as variables for the stand-ins. */
+type Faults = Readonly<Record<string, string>>
 
+interface Run {
+  readonly status: number | null
+  readonly steps: readonly string[]
+  readonly output: string
+  readonly seconds: number
+}
+
+/** @returns a function that runs the script. The cluster keeps its state from one run to the next. */
+function createCluster(script = 'restore.sh'): (argument: string, faults?: Faults) => Run {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'copycat-restore-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  for (const [name, text] of Object.entries(programs)) writeFileSync(path.join(cwd, name), text, { mode: 0o755 })
+  writeFileSync(path.join(cwd, 'monday.backup'), '')
+
+  return (argument, faults = {}) => {
+    writeFileSync(path.join(cwd, 'steps'), '')
+    writeFileSync(path.join(cwd, 'clock'), '0\n')
+
+    const env = { PATH: `${cwd}:${process.env['PATH']}`, ...faults }
+    const file = path.resolve(import.meta.dirname, '..', script)
+    const { status, stdout, stderr } = spawnSync(file, ['shop', argument], { cwd, env, encoding: 'utf8', timeout: 50_000 })
+
+    const steps = readFileSync(path.join(cwd, 'steps'), 'utf8').split('\n').filter(Boolean)
+    const seconds = Number(readFileSync(path.join(cwd, 'clock'), 'utf8'))
+    return { status, steps, output: stdout + stderr, seconds }
+  }
+}
+
+const restore = (faults: Faults = {}): Run => createCluster()('monday.backup', faults)
+
+const options = { tags: ['posix'], timeout: 60_000 }
+const startSteps = ['release template', 'start shop-0', 'start shop-1', 'start shop-2']
+const steps = [
+  'verify in running shop-0',
+  'stop pods',
+  ...['verify shop-0', 'verify shop-1', 'verify shop-2'],
+  'set COPYCAT_RESTORE=/data/restore.backup COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-',
+  ...['move shop-0', 'move shop-1', 'move shop-2'],
+  ...startSteps,
+  'set COPYCAT_RESTORE- COPYCAT_CLUSTER_ID=new-id',
+]
+
+describe('restore.sh', options, () => {
   it('verifies every copy before it moves any data, and ends by setting the new cluster id', () => {
-    expect(runScript('monday.backup')).toEqual({ status: 0, steps })
+    expect(restore()).toMatchObject({ status: 0, steps })
   })
 
   it.each(['verify shop-0', 'verify shop-2', 'move shop-1'])('goes no further if the step "%s" fails', (step) => {
     const untilFailure = steps.slice(0, steps.indexOf(step) + 1)
 
-    expect(runScript('monday.backup', step)).toEqual({ status: 1, steps: untilFailure })
+    expect(restore({ FAILING: step })).toMatchObject({ status: 1, steps: untilFailure })
   })
 
-  it.each(['missing.backup', '--start'])('leaves running members alone when it is given %s', (argument) => {
-    expect(runScript(argument)).toEqual({ status: 1, steps: [] })
+  it('leaves the members running if the file is missing', () => {
+    expect(createCluster()('missing.backup')).toMatchObject({ status: 1, steps: [] })
+  })
+
+  it('leaves the members running if one of them rejects the file', () => {
+    expect(restore({ VERIFY_EXIT: '1' })).toMatchObject({ status: 1, steps: ['verify in running shop-0'] })
+  })
+
+  it('does not take a verification that was killed for a damaged file', () => {
+    const run = restore({ VERIFY_EXIT: '137' })
+
+    expect(run.status).toBe(0)
+    expect(run.steps).toContain('verify shop-2')
+  })
+
+  it('restores into members that all crash', () => {
+    expect(restore({ CRASHING: 'yes' })).toMatchObject({ status: 0, steps: steps.slice(1) })
+  })
+
+  it('warns after Ctrl+C that another run would restore again', () => {
+    const run = restore({ INTERRUPTED: 'start shop-2' })
+
+    expect(run).toMatchObject({ status: 130, steps: steps.slice(0, -1) })
+    expect(run.output).toContain('This restores the file again')
+  })
+})
+
+describe("restore.sh's check of the nodes", options, () => {
+  it.each([
+    ['monday.backup', 'DEAD'],
+    ['monday.backup', 'ORPHANED'],
+    ['monday.backup', 'UNSCHEDULABLE'],
+    ['--stop', 'DEAD'],
+  ])('rejects %s within a minute, and stops nothing, if a pod is %s', (argument, fault) => {
+    const run = createCluster()(argument, { [fault]: 'shop-1' })
+
+    expect(run).toMatchObject({ status: 1, steps: [] })
+    expect(run.seconds).toBeLessThan(60)
+    expect(run.output).toContain('kubectl delete pvc data-shop-1 backups-shop-1')
+    expect(run.output).not.toMatch(/shop-[02]/)
+  })
+
+  it('stops nothing if a node dies while the file is being verified', () => {
+    expect(restore({ DEAD: 'shop-1', DIES_AFTER: 'verify in running' })).toMatchObject({ status: 1, steps: steps.slice(0, 1) })
+  })
+
+  it.each([
+    ['CORDONED', 'kubectl uncordon node-of-shop-0'],
+    ['NO_LOGS', 'the right to read the logs'],
+  ])('stops nothing in the case %s, and says what to do', (fault, advice) => {
+    const run = restore({ [fault]: 'yes' })
+
+    expect(run).toMatchObject({ status: 1, steps: [] })
+    expect(run.output).toContain(advice)
+  })
+
+  it.each(['SCHEDULED_AT', 'TERMINATED_AT'])('waits for pods that are %s 45 seconds, and says so', (event) => {
+    const run = restore({ [event]: '45' })
+
+    expect(run).toMatchObject({ status: 0, steps, seconds: 45 })
+    expect(run.output).toContain('Waiting for shop-2 to have a working node: its status is Pending')
+  })
+
+  it('gives up if a node dies after the check, and --start then starts the other members', () => {
+    const run = createCluster()
+
+    const restoring = run('monday.backup', { DEAD: 'shop-1', DIES_AFTER: 'stop pods' })
+    expect(restoring).toMatchObject({ status: 1, steps: steps.slice(0, 2) })
+    expect(restoring.output).toContain('shop --start')
+
+    expect(run('--start', { DEAD: 'shop-1' })).toMatchObject({ status: 1, steps: startSteps })
+  })
+})
+
+describe('restore.sh --start', options, () => {
+  it('leaves running members alone', () => {
+    expect(createCluster()('--start')).toMatchObject({ status: 0, steps: [] })
+  })
+
+  it.each(['release template', 'start shop-1'])('continues where it was interrupted, after the step "%s"', (step) => {
+    const run = createCluster()
+    run('--stop')
+    run('--start', { INTERRUPTED: step })
+
+    expect(run('--start')).toMatchObject({ status: 0, steps: startSteps.slice(startSteps.indexOf(step) + 1) })
+  })
+
+  it('is rejected until an interrupted restore has been finished', () => {
+    const run = createCluster()
+    run('monday.backup', { INTERRUPTED: 'move shop-0' })
+
+    const starting = run('--start')
+    expect(starting).toMatchObject({ status: 1, steps: [] })
+    expect(starting.output).toMatch(/finish it with.*To go back/s)
+
+    expect(run('monday.backup')).toMatchObject({ status: 0, steps: steps.slice(1) })
+  })
+
+  it('is not recommended while it would be rejected', () => {
+    const run = createCluster()
+    run('monday.backup', { INTERRUPTED: 'move shop-0' })
+
+    const { output } = run('monday.backup', { FAILING: 'verify shop-0' })
+
+    expect(output).toContain('is unfinished')
+    expect(output).not.toContain('--start')
+  })
+})
+
+describe('rollout.sh', options, () => {
+  it('says what it is waiting for', () => {
+    const { status, output } = createCluster('rollout.sh')('')
+
+    expect(status).toBe(0)
+    expect(output).toContain('Waiting for these to be ready: shop-1\n')
+    expect(output).toContain('Waiting until all have been ready for 30 seconds')
   })
 })
