@@ -30,9 +30,10 @@ class Project {
   readonly folder = path.join(this.scratch, this.name)
 
   /** Runs `docker` in the project. @returns its standard output. */
-  async docker(command: string, variables: Readonly<Record<string, string>> = {}): Promise<string> {
-    const options = { cwd: this.folder, env: { ...process.env, ...variables }, maxBuffer: 64 << 20 }
-    return (await promisify(execFile)('docker', command.split(' '), options)).stdout
+  async docker(command: string): Promise<string> {
+    const running = promisify(execFile)('docker', command.split(' '), { cwd: this.folder, maxBuffer: 64 << 20 })
+    running.child.stdin!.end()
+    return (await running).stdout
   }
 
   editService(before: string, after: string): void {
@@ -163,6 +164,12 @@ it.skipIf(!hasDocker)(
     for (const id of ids) await expectAnswer(id, 'GET /', `200 Saved from member ${id}`)
     for (const id of ids) expect(await project.docker(`compose exec -T shop-${id} ls /data`)).toContain('copycat.old-')
 
+    // Until the new id is in `.env`, the console's container finds the cluster, and `up` leaves the instances alone.
+    const containers = await project.docker('compose ps --quiet')
+    expect(await project.docker('compose run --rm -T console copycat status --timeout 20000')).toContain(replaced.clusterId)
+    await project.docker('compose up --wait')
+    expect(await project.docker('compose ps --quiet')).toBe(containers)
+
     // Lose everything but the file.
     await project.docker('compose down --volumes')
     await project.restore(backup)
@@ -173,7 +180,7 @@ it.skipIf(!hasDocker)(
     await expect.poll(() => project.docker('compose logs'), patiently).toContain('sending a mail to grace')
 
     // The console can be reached from outside its container.
-    await project.docker('compose run --rm --detach --service-ports console', { COPYCAT_CLUSTER_ID: restored.clusterId })
+    await project.docker('compose run --rm --detach --service-ports console')
     await expectAnswer(4, 'GET /', 'Copycat console')
   },
 )
