@@ -72,7 +72,7 @@ it(
   },
 )
 
-it('the probes listen only where the member does', async () => {
+it('the probes listen only where the member does', { tags: 'linux' }, async () => {
   // Probes that listened on all addresses would find their port in use.
   const other = createServer()
 
@@ -86,7 +86,7 @@ it('the probes listen only where the member does', async () => {
   expect((await fetch(`http://127.0.0.1:${port}/live`)).status).toBe(200)
 })
 
-it('metrics have a port of their own, and an idle connection to it does not outlive the server', async () => {
+it('metrics have a port of their own, and an idle connection to it does not outlive the server', { tags: 'linux' }, async () => {
   const taken = [createServer(), createServer()].map((other) => other.listen(0, '127.0.0.2'))
   onTestFinished(() => taken.forEach((other) => other.close()))
 

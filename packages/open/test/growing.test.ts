@@ -290,7 +290,8 @@ describe('a member with an address', () => {
     const joined = await second.open({ join: await founder.joinToken() })
     await joined.close()
 
-    await expect(second.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
+    // The error can only name the secret if the directory has opened by then, which takes a while on the disk of a Mac.
+    await expect(second.open({ secret: 'a mistyped secret of the members', openTimeout: 3_000 })).rejects.toThrow(/secret/)
     expect(second.file.secrets).toEqual([oldSecret, newSecret])
 
     const rotated = await second.open({ secrets: { members: [newSecret, oldSecret] } })

@@ -103,7 +103,7 @@ describe('on a laptop', { timeout }, () => {
     expect(existsSync(join(project.folder, '.copycat'))).toBe(true)
   })
 
-  it('a second container on the same folder fails instead of waiting', async () => {
+  it('a second container on the same folder fails instead of waiting', { tags: 'linux' }, async () => {
     const project = newProject()
     const server = await project.open()
 
