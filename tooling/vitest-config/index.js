@@ -21,16 +21,19 @@ const hasCompilerRace = measuresCoverage && process.versions.node.startsWith('20
 /** Only a process accepts flags of V8, so this doesn't work with threads. */
 const foregroundCompiler = { pool: 'forks', execArgv: ['--no-concurrent-recompilation'] }
 
+/** A tag with `skip: false` would override another tag of the same test. */
+const skipIf = (condition) => (condition ? { skip: true } : {})
+
 /** A description completes the sentence with which `npm test` explains why it skipped tests. */
 export const tagsOf = (mode) => [
   {
     name: 'heavy',
     description: 'run with TEST_RUNS=full, as in CI',
-    skip: mode === 'fast' && process.env.TEST_RUNS !== 'full',
+    ...skipIf(mode === 'fast' && process.env.TEST_RUNS !== 'full'),
     timeout: 120_000,
   },
-  { name: 'linux', description: 'need Linux', skip: process.platform !== 'linux' },
-  { name: 'posix', description: 'need Linux or macOS', skip: process.platform === 'win32' },
+  { name: 'linux', description: 'need Linux', ...skipIf(process.platform !== 'linux') },
+  { name: 'posix', description: 'need Linux or macOS', ...skipIf(process.platform === 'win32') },
 ]
 
 /**

@@ -29,7 +29,10 @@ function typeOf(warning: string | Error, options?: WarningOptions): unknown {
   return typeof options === 'object' ? options.type : options
 }
 
-/** Whether the nearest caller of `process.emitWarning`, apart from Node.js itself, is in `node_modules`. */
+/**
+ * Whether the nearest caller of `process.emitWarning`, apart from Node.js itself, is in `node_modules`. A static import of a
+ * built-in module has no caller, so its warning counts as ours.
+ */
 function isEmittedByDependency(): boolean {
   const { stackTraceLimit } = Error
   const trace = { stack: '' }
