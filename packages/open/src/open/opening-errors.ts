@@ -17,7 +17,9 @@ export function explainOpeningError(error: unknown, { placement, settings }: Req
 
   if (placement.kind === 'local' && isOutdatedCode(error)) {
     const rule = `must include the code that wrote the data in ${placement.dataDir}`
-    const advice = `Restore that code, or delete ${placement.dataDir} to start over without its data`
+    const advice =
+      'If other applications share that directory, give them all the same resources. '
+      + `Otherwise, restore that code, or delete ${placement.dataDir} to start over without its data`
     return new ConfigurationError('resources', undefined, rule, `option resources ${rule}. ${advice}. Cause: ${error.message}`)
   }
 
