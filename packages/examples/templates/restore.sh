@@ -63,7 +63,8 @@ explain_lost_node() {
 
   cat << END
 
-$pod has no working node. If a node is only restarting or being added, wait for it. If it is gone for good:
+$pod has no working node. If a node is only restarting or being added, wait for it. If it is cordoned or tainted, undo that.
+If it is gone for good:
   1. Delete the node and add another one, or ask an administrator to do so:
        kubectl delete node ${node:-NODE}
   2. If the pod's volumes were lost with the node, give it empty ones:
@@ -124,9 +125,34 @@ check_nodes() {
   done
 }
 
+# Unlike `copycat status`, this needs no credentials.
+read_cluster_id() {
+  kubectl exec "$name-0" --container "$container" -- sh -c '
+    copycat log "$COPYCAT_DATA_DIR" --json | node --print "JSON.parse(fs.readFileSync(0)).identity.bootstrap.clusterId"'
+}
+
+# From now on, a pod that loses its volume must join the restored cluster, instead of looking for the backup.
+set_cluster_id() {
+  echo 'Reading the new cluster id'
+  id=$(read_cluster_id)
+  kubectl set env statefulset "$name" COPYCAT_RESTORE- "COPYCAT_CLUSTER_ID=$id"
+}
+
+# A restore can complete after its script was interrupted. Once its members were stopped, nobody could tell that any more,
+# and --start would leave them down.
+finish_earlier_restore() {
+  [ -n "$unfinished" ] || return 0
+  for pod in $pods; do is_ready || return 0; done
+
+  echo 'An earlier restore has completed, but COPYCAT_RESTORE is still set'
+  set_cluster_id
+  unfinished=
+}
+
 # A member doesn't start while an init container runs. Unlike scaling to zero, this leaves pods that can reach the volumes.
 stop_members() {
   check_nodes
+  finish_earlier_restore
 
   advice="This run has moved no data, but the members may be stopped. Run the script again, or start them: $0 $name --start"
   [ -z "$unfinished" ] || advice=$unfinished_advice
@@ -184,6 +210,9 @@ verify_in_running_member() {
     [ $code -ne 0 ] || return 0
     [ $code -ne $rejected ] || fail "$report" "$file was rejected. $rejection_hint"
     echo "$pod can't verify it now: $report"
+
+    # It was killed, probably for lack of memory. Trying the other members could get them killed too.
+    [ $code -lt 128 ] || return 0
   done
 }
 
@@ -208,12 +237,6 @@ move_data_aside() {
   done
 }
 
-# Unlike `copycat status`, this needs no credentials.
-read_cluster_id() {
-  kubectl exec "$name-0" --container "$container" -- sh -c '
-    copycat log "$COPYCAT_DATA_DIR" --json | node --print "JSON.parse(fs.readFileSync(0)).identity.bootstrap.clusterId"'
-}
-
 restore_backup() {
   [ -f "$file" ] && [ -r "$file" ] || fail "$file is not a readable file."
 
@@ -229,11 +252,7 @@ restore_backup() {
   move_data_aside
   release_members
   wait_until_ready
-
-  # From now on, a pod that loses its volume must join the restored cluster, instead of looking for the backup.
-  echo 'Reading the new cluster id'
-  id=$(read_cluster_id)
-  kubectl set env statefulset "$name" COPYCAT_RESTORE- "COPYCAT_CLUSTER_ID=$id"
+  set_cluster_id
 
   echo "Restored $file. The new cluster id is $id."
 }

@@ -127,11 +127,8 @@ describe('restore.sh', options, () => {
     expect(restore({ VERIFY_EXIT: '1' })).toMatchObject({ status: 1, steps: ['verify in running shop-0'] })
   })
 
-  it('does not take a verification that was killed for a damaged file', () => {
-    const run = restore({ VERIFY_EXIT: '137' })
-
-    expect(run.status).toBe(0)
-    expect(run.steps).toContain('verify shop-2')
+  it('does not take a verification that was killed for a damaged file, or repeat it in another running member', () => {
+    expect(restore({ VERIFY_EXIT: '137' })).toMatchObject({ status: 0, steps })
   })
 
   it('restores into members that all crash', () => {
@@ -215,6 +212,14 @@ describe('restore.sh --start', options, () => {
     expect(starting.output).toMatch(/finish it with.*To go back/s)
 
     expect(run('monday.backup')).toMatchObject({ status: 0, steps: steps.slice(1) })
+  })
+
+  it('starts the members of a restore that completed after it was interrupted', () => {
+    const run = createCluster()
+    run('monday.backup', { INTERRUPTED: 'start shop-2' })
+
+    expect(run('--stop')).toMatchObject({ status: 0, steps: [steps.at(-1), 'stop pods'] })
+    expect(run('--start')).toMatchObject({ status: 0, steps: startSteps })
   })
 
   it('is not recommended while it would be rejected', () => {
