@@ -281,7 +281,7 @@ kubectl auth can-i get pods --subresource log --quiet || fail "You need the righ
 
 rejection_hint='If it contains resource classes of your own, see "Custom resources" in "Backup and restore" in the manual.'
 unfinished_advice="The restore of $name is unfinished. See $manual.
-  - If the pods become ready and \`copycat status\` shows a new cluster id, continue with steps 3 and 4 there.
+  - If the script was already waiting for the pods to be ready, they will start without it. Continue with steps 3 and 4 there.
   - Otherwise, finish it with: $0 $name FILE
     This restores the file again, and sets aside any writes that the restored cluster has accepted.
   - To go back to the old data, follow \"Going back\" there."
