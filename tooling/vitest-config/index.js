@@ -57,7 +57,7 @@ export function vitestConfig(test = {}) {
         reporter: ['text'],
         thresholds: { lines: 80 },
       },
-      setupFiles: [path.join(import.meta.dirname, 'fail-on-warnings.ts')],
+      setupFiles: ['reset-stat.ts', 'fail-on-warnings.ts'].map((file) => path.join(import.meta.dirname, file)),
       // Measuring coverage slows down busy code several times.
       testTimeout: measuresCoverage ? 60_000 : 20_000,
       // A poll ends as soon as its condition holds. Its default limit, one second, is short for a busy machine.
