@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, realpathSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
@@ -13,7 +13,8 @@ import { expect, onTestFinished } from 'vitest'
  * @returns the folder. Projects inside it can import the package.
  */
 export async function install(): Promise<string> {
-  const root = mkdtempSync(join(tmpdir(), 'copycat-processes-'))
+  // A process reports its working directory without links, and the temporary folder of macOS is behind one.
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'copycat-processes-')))
   const outdir = join(root, 'node_modules/@copycat/all')
   await build({
     absWorkingDir: join(import.meta.dirname, '../..'),
