@@ -1,5 +1,5 @@
 import { drawOptions } from '../src/simulator/index.ts'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Outcome } from '../src/jobs/job.ts'
 import { WorkerPool } from '../src/jobs/worker-pool.ts'
 import { readRegressions } from '../src/regressions.ts'
@@ -29,6 +29,21 @@ describe('simulated clusters', () => {
     } finally {
       pool.close()
     }
+  })
+
+  it('are caught if a worker stays lost, although its client gets time after a pause', { timeout: 300_000 }, async () => {
+    const pool = new WorkerPool({ workers: 1 })
+    onTestFinished(() => pool.close())
+
+    // In most seeds, another invariant catches this mutant first.
+    const texts: string[] = []
+    const isCaught = (): boolean => texts.some((text) => text.includes('the queue does not know the worker'))
+    for (let seed = 9; seed < 50 && !isCaught(); seed++) {
+      const { failure } = await pool.run({ options: drawOptions(seed, 'jobs'), mutant: 'worker-not-claimed' })
+      texts.push(failure?.text ?? 'no violation')
+    }
+
+    expect(isCaught(), texts.join('\n')).toBe(true)
   })
 
   it('are restored from backups several times, and break no invariant', { timeout: 300_000 }, async () => {

@@ -57,6 +57,11 @@ export class EventLoopMonitor {
     return now - this.lastTick > 1.2 * interval || now - this.resumedAt < interval
   }
 
+  /** When the process was last blocked. */
+  get blockedUntil(): number {
+    return this.isBlocked ? this.world.now() : this.resumedAt
+  }
+
   async run(tick: () => void): Promise<void> {
     const { world } = this
     while (world.mayStart) {

@@ -40,9 +40,12 @@ export class Calls {
     return this.attempt('create', actor, () => actor.resources.create(path, type, { timeout: deadline }) as Promise<R>)
   }
 
-  /** Whether the cluster works normally again at this time. */
-  isCalm(millis: number): boolean {
-    return millis >= this.options.faultMillis + healingMillis
+  /**
+   * Whether the cluster works normally again at this time.
+   * @param pausedUntil when the last pause of the client in question ended, which may be long after the faults.
+   */
+  isCalm(millis: number, pausedUntil: number = 0): boolean {
+    return millis >= Math.max(this.options.faultMillis, pausedUntil) + healingMillis
   }
 
   /** Makes a call whose history is judged. @returns its output; undefined when it did not succeed. */
