@@ -1,11 +1,15 @@
-import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { DistributedMap } from '@copycat/resources-collections'
 import { CopycatError, silentLogger } from '@copycat/utils'
+import { createLinkedModule } from '@copycat-tooling/vitest-config/linked-module'
 import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { checkOwnDirectory } from '../src/environment/own-directory.ts'
 import { SharedDirectory } from '../src/environment/shared-directory.ts'
 import { CopycatClient } from '@copycat/core'
 import { TcpTransport } from '@copycat/transport-tcp'
@@ -113,6 +117,18 @@ describe('The local directory', { tags: 'posix' }, () => {
 
     await expect(open(dataDir)).rejects.toThrow(`${name} is a symbolic link`)
     expect(readdirSync(elsewhere)).toEqual([])
+  })
+
+  it("is checked without breaking the application's imports if it contains a socket", async () => {
+    const dataDir = newFolder()
+    const socket = createServer().listen(join(dataDir, 'lock.1'))
+    onTestFinished(() => void socket.close())
+    await once(socket, 'listening')
+    const resolvesLinks = createLinkedModule(join(realpathSync(newFolder()), 'modules'))
+
+    checkOwnDirectory(dataDir)
+
+    expect(resolvesLinks()).toBe(true)
   })
 
   it('does not write through a link that appears later', () => {

@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync, type Stats, statSync } from 'node:fs'
+import { type BigIntStats, lstatSync, readdirSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ConfigurationError } from '@copycat/utils'
 
@@ -25,7 +25,10 @@ function checkEntries(directory: string, folder: string): string[] {
   const names = (attempt(() => readdirSync(folder)) ?? []).filter((name) => name !== 'lost+found')
   return names.flatMap((name) => {
     const path = join(folder, name)
-    const stats = attempt(() => lstatSync(path))
+
+    // Some versions of Node.js stop resolving links in the paths of modules after a plain stat of a socket, such as the lock's,
+    // which breaks imports under pnpm. They keep the result of a `bigint` stat elsewhere.
+    const stats = attempt(() => lstatSync(path, { bigint: true }))
     if (stats?.isSymbolicLink() === true)
       refuse(directory, `${path} is a symbolic link, and Copycat does not write through links in ${directory}. Remove the link`)
     checkOwner(directory, path, stats)
@@ -33,10 +36,10 @@ function checkEntries(directory: string, folder: string): string[] {
   })
 }
 
-function checkOwner(directory: string, path: string, stats: Pick<Stats, 'uid'> | undefined): void {
+function checkOwner(directory: string, path: string, stats: Stats | BigIntStats | undefined): void {
   // Windows has no user ids.
   const user = process.geteuid?.()
-  if (stats === undefined || user === undefined || stats.uid === user) return
+  if (stats === undefined || user === undefined || Number(stats.uid) === user) return
 
   refuse(
     directory,

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { closeSync, openSync, rmSync } from 'node:fs'
+import { closeSync, openSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server } from 'node:net'
 import { basename, dirname } from 'node:path'
-import { isOutOfSpace } from '../errors.ts'
+import { codeOf, isOutOfSpace } from '../errors.ts'
 
 /** The longest address of a Unix socket on macOS. Node.js 20 and 22 silently cut off a longer one, and use another file. */
 const maxAddressBytes = 103
@@ -90,7 +90,14 @@ export async function knock(path: string, name: string): Promise<SocketAnswer> {
 
 /** Removes the socket of a dead owner. */
 export function removeSocket(path: string, name: string): void {
-  if (process.platform !== 'win32') rmSync(`${path}.${name}`, { force: true })
+  if (process.platform === 'win32') return
+
+  try {
+    // `rmSync` would stat the socket, after which some versions of Node.js stop resolving links in the paths of modules.
+    unlinkSync(`${path}.${name}`)
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error
+  }
 }
 
 /** The address of a socket. `leave` closes the file descriptor that the address may use. */

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { rm } from 'node:fs/promises'
+import { unlink } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import type { Address } from '@copycat/transport'
@@ -25,7 +25,7 @@ export default class UnixTransport extends StreamTransport {
     // Remove the socket file if it was left behind by a process that crashed.
     await this.dial(address).then(
       (stream) => stream.destroy(),
-      (error: NodeJS.ErrnoException) => (error.code === 'ECONNREFUSED' ? rm(pathOf(address)) : undefined),
+      (error: NodeJS.ErrnoException) => (error.code === 'ECONNREFUSED' ? unlink(pathOf(address)) : undefined),
     )
 
     const server = createServer((socket) => accept(new DuplexByteStream(socket, 'a local process')))
