@@ -24,10 +24,10 @@ field() { kubectl get statefulset "$name" --output "jsonpath={$1}"; }
 
 pod_field() { kubectl get pod "$pod" --ignore-not-found --output "jsonpath={$1}"; }
 
-# Prints a list or an object from the members' container as JSON.
+# Prints a list or an object from the members' container as JSON. Some shells' `echo` would interpret its backslashes.
 setting() {
   value=$(field ".spec.template.spec.containers[0].$1")
-  echo "${value:-null}"
+  printf '%s\n' "${value:-null}"
 }
 
 patch_pod() { kubectl patch statefulset "$name" --patch "{ \"spec\": { \"template\": { \"spec\": $1 } } }"; }
@@ -272,7 +272,7 @@ file=$2
 
 replicas=$(field .spec.replicas)
 [ "$replicas" -gt 0 ] || fail "$name has no pods. Scale it back to the number of members first."
-pods=$(seq -f "$name-%g" 0 $((replicas - 1)))
+pods=$(seq 0 $((replicas - 1)) | sed "s/^/$name-/")
 container=$(field '.spec.template.spec.containers[0].name')
 unfinished=$(field '.spec.template.spec.containers[0].env[?(@.name=="COPYCAT_RESTORE")].value')
 

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -25,6 +25,7 @@ case "$*" in
   *availableReplicas}) echo 2 ;;
   *minReadySeconds}) echo 30 ;;
   *replicas}) echo 3 ;;
+  *.env}) printf %s "$VARIABLES" ;;
   'get statefulset'*COPYCAT_RESTORE*) if [ -e restoring ]; then echo /data/restore.backup; fi ;;
   'get statefulset'*initContainers*) if [ -e stopped-template ]; then echo restore; fi ;;
   'get pod'*initContainers*) if [ -e "stopped-$3" ]; then echo restore; fi ;;
@@ -49,7 +50,7 @@ case "$*" in
   'set env'*RESTORE=*) touch restoring; shift 4; step "set $*" ;;
   'set env'*) rm restoring; shift 4; step "set $*" ;;
   patch*'"delete"'*) rm stopped-template; step 'release template' ;;
-  patch*) touch stopped-template ;;
+  patch*) printf %s "$5" > stopped-template ;;
   'delete pod --selector'*) touch stopped-shop-0 stopped-shop-1 stopped-shop-2; step 'stop pods' ;;
   'delete pod'*) rm "stopped-$3"; step "start $3" ;;
 esac
@@ -59,6 +60,8 @@ esac
 const programs = {
   kubectl,
   copycat: '#!/bin/sh\nexit "${VERIFY_EXIT:-0}"',
+  // Like that of Busybox, it has no option -f.
+  seq: '#!/bin/sh\n[ "$*" = "0 2" ] && printf "0\\n1\\n2\\n"',
   date: '#!/bin/sh\ncat clock',
   sleep: '#!/bin/sh\nread -r now < clock; echo $((now + $1)) > clock; [ "$now" -lt 120 ] || exit 99',
 }
@@ -71,6 +74,8 @@ interface Run {
   readonly steps: readonly string[]
   readonly output: string
   readonly seconds: number
+  /** The patch that has stopped the members, while it is in effect. */
+  readonly patch: string | undefined
 }
 
 /** @returns a function that runs the script. The cluster keeps its state from one run to the next. */
@@ -90,7 +95,9 @@ function createCluster(script = 'restore.sh'): (argument: string, faults?: Fault
 
     const steps = readFileSync(path.join(cwd, 'steps'), 'utf8').split('\n').filter(Boolean)
     const seconds = Number(readFileSync(path.join(cwd, 'clock'), 'utf8'))
-    return { status, steps, output: stdout + stderr, seconds }
+    const patchFile = path.join(cwd, 'stopped-template')
+    const patch = existsSync(patchFile) ? readFileSync(patchFile, 'utf8') : undefined
+    return { status, steps, output: stdout + stderr, seconds, patch }
   }
 }
 
@@ -133,6 +140,15 @@ describe('restore.sh', options, () => {
 
   it('restores into members that all crash', () => {
     expect(restore({ CRASHING: 'yes' })).toMatchObject({ status: 0, steps: steps.slice(1) })
+  })
+
+  it('copies a variable with a newline and a backslash into its own container', () => {
+    const env = [{ name: 'BANNER', value: 'one\ntwo \\ three \\c' }]
+
+    const { status, patch } = createCluster()('--stop', { VARIABLES: JSON.stringify(env) })
+
+    expect(status).toBe(0)
+    expect(JSON.parse(patch!)).toMatchObject({ spec: { template: { spec: { initContainers: [{ env }] } } } })
   })
 
   it('warns after Ctrl+C that another run would restore again', () => {
