@@ -62,6 +62,7 @@ describe('a process', () => {
     { NODE_ENV: 'development', KUBERNETES_SERVICE_HOST: '10.0.0.1' },
     { NODE_ENV: 'test', DYNO: 'web.1' },
     { COPYCAT_MEMBERS: '', COPYCAT_CLUSTER_ID: '' },
+    { npm_lifecycle_event: 'start' },
   ])('runs the local cluster with %j', (env) => {
     expect(place(env)).toEqual({ kind: 'local', dataDir: findLocalDirectory() })
   })
@@ -132,6 +133,10 @@ describe('a process', () => {
     expect(() => place({ NODE_ENV: 'production' })).toThrow('If this is a build, set nothing')
   })
 
+  it('hears nothing of Turborepo if it does not run under it', () => {
+    expect(() => place({ NODE_ENV: 'production' })).toThrow(/^variable COPYCAT_MEMBERS must/)
+  })
+
   it('listens at all addresses if its entry is a name, and otherwise at that entry', () => {
     expect(place(shop, 'shop-0')).toMatchObject({ listen: { host: expect.stringMatching(/^(::|0\.0\.0\.0)$/) as string } })
     expect(place({ ...shop, COPYCAT_MEMBERS: '10.0.0.1', COPYCAT_ID: '1' })).toHaveProperty('listen', {})
@@ -163,6 +168,46 @@ describe('a process', () => {
   })
 })
 
+describe('under Turborepo, a process', () => {
+  const turborepo = { TURBO_HASH: '5c1f0b2a9d3e4f67' }
+  const advice = /^Turborepo hides .* COPYCAT_\* and NODE_ENV .* passThroughEnv\./
+
+  it.each([
+    { npm_lifecycle_event: 'start' },
+    { npm_lifecycle_event: 'start:prod' },
+    { npm_lifecycle_event: 'start:production' },
+    { npm_lifecycle_event: 'start', NODE_ENV: 'staging' },
+  ])('refuses to run alone with %j', (env) => {
+    expect(() => place({ ...turborepo, ...env })).toThrow(`because Turborepo runs the script '${env.npm_lifecycle_event}'`)
+  })
+
+  it.each([
+    {},
+    { npm_lifecycle_event: 'dev' },
+    { npm_lifecycle_event: 'start:dev' },
+    { npm_lifecycle_event: 'seed' },
+    { npm_lifecycle_event: 'start', NODE_ENV: 'development' },
+    { npm_lifecycle_event: 'start', NODE_ENV: 'test' },
+  ])('runs the local cluster with %j', (env) => {
+    expect(place({ ...turborepo, ...env }).kind).toBe('local')
+  })
+
+  it('is a member if its variables arrive', () => {
+    expect(place({ ...turborepo, ...shop, npm_lifecycle_event: 'start' }, 'shop-0').kind).toBe('member')
+  })
+
+  it.each([{ npm_lifecycle_event: 'start' }, { NODE_ENV: 'production' }, { COPYCAT_ID: '1' }])(
+    'is first told about passThroughEnv, with %j',
+    (env) => expect(() => place({ ...turborepo, ...env })).toThrow(advice),
+  )
+
+  it('is first told about passThroughEnv as a client with a data directory, too', () => {
+    const env = { ...turborepo, NODE_ENV: 'production' }
+
+    expect(() => placementOf(readSettings({ dataDir: '/nowhere' }, env), { env, role: 'client' })).toThrow(advice)
+  })
+})
+
 describe('the local cluster', () => {
   it('draws its secret once, also for callers at the same time, and hides it from git', async () => {
     const directory = join(newFolder(), '.copycat')
@@ -173,6 +218,23 @@ describe('the local cluster', () => {
     expect(others).toEqual([first, first, first])
     expect(later).toEqual(first)
     expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
+  })
+
+  it('also hides from git in a folder that the user has committed', async () => {
+    const directory = newFolder()
+    writeFileSync(join(directory, '.keep'), '')
+
+    await ensureLocalCluster(directory)
+
+    expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
+  })
+
+  it('writes its secret as Prettier would', async () => {
+    const directory = newFolder()
+
+    const { secret } = await ensureLocalCluster(directory)
+
+    expect(readFileSync(join(directory, 'local.json'), 'utf8')).toBe(`{ "secret": "${secret}" }\n`)
   })
 
   it('hides its secret from other users', { tags: 'posix' }, async () => {

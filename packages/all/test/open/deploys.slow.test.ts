@@ -1,5 +1,5 @@
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Program } from './processes.ts'
 import { deployed, useProjects } from './project.ts'
 
@@ -117,3 +117,37 @@ it(
     expect(await member(1).ask('total')).toEqual({ cents, hasCents: true })
   },
 )
+
+describe('a single instance that starts while its old container runs', { tags: 'linux', timeout: 120_000 }, () => {
+  async function startOldContainer() {
+    const project = newProject()
+    const env = deployed(await freePorts(1), 1)
+    const old = await project.open(env)
+    await old.ask('put', 'who', 'old')
+    project.moveToOtherContainer(old, 'data-1')
+
+    return { project, env, old }
+  }
+
+  it('says that the old one must stop first, and then takes over', async () => {
+    const { project, env, old } = await startOldContainer()
+
+    const next = project.start(env)
+    await next.prints(/another container or machine .* holds .*data-1\. .* stop the old container first/)
+    expect(next.stderr).not.toContain('no cluster was found')
+
+    await old.kill('SIGKILL')
+    await next.prints(/^ready$/m)
+    expect(await next.ask('get', 'who')).toBe('old')
+  })
+
+  it('does not blame the majority or the secret when it gives up', async () => {
+    const { project, env } = await startOldContainer()
+
+    const next = project.start(env, { openTimeout: 500 })
+
+    expect(await next.ended).toBe(1)
+    expect(next.stderr).toMatch(/no cluster was found: .* stop the old container first/)
+    expect(next.stderr).not.toMatch(/majority|COPYCAT_SECRET/)
+  })
+})

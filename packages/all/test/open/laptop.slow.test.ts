@@ -1,10 +1,9 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { crc32 } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Program } from './processes.ts'
 import { useProjects } from './project.ts'
@@ -106,20 +105,20 @@ describe('on a laptop', { timeout }, () => {
   it('a second container on the same folder fails instead of waiting', { tags: 'linux' }, async () => {
     const project = newProject()
     const server = await project.open()
-
-    // Stop the owner, so that it does not notice that its lock now places it in another network.
-    server.child.kill('SIGSTOP')
-
-    const lock = join(project.folder, '.copycat/lock')
-    const withoutChecksum = readFileSync(lock, 'utf8').slice(0, -' 00000000'.length)
-    const owner = JSON.stringify({ ...(JSON.parse(withoutChecksum) as object), networkNamespace: 'other' })
-    writeFileSync(lock, `${owner} ${crc32(owner).toString(16).padStart(8, '0')}`)
+    project.moveToOtherContainer(server, '.copycat')
 
     const second = project.start()
 
     expect(await second.ended).toBe(1)
     expect(second.stderr).toContain(`process ${server.child.pid} is running the local cluster in ${project.folder}`)
     expect(second.stderr).toContain('from another container or machine')
+    expect(second.stderr).toContain('create a .copycat folder in its package')
+  })
+
+  it('a process warns if it gets its variables after it has opened', async () => {
+    const program = newProject().run('late-variables.mjs')
+
+    await program.prints(/CopycatWarning: .*set after it opened \(COPYCAT_MEMBERS is set\)/)
   })
 })
 

@@ -1,5 +1,6 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { afterAll, beforeAll } from 'vitest'
 import { install, Program } from './processes.ts'
@@ -29,6 +30,16 @@ export class Project {
     const program = this.start(env, options)
     await program.prints(/^ready$/m)
     return program
+  }
+
+  /** Makes the lock in `dataDir` say that its owner runs in another network. The owner is paused, so that it does not notice. */
+  moveToOtherContainer(owner: Program, dataDir: string): void {
+    owner.child.kill('SIGSTOP')
+
+    const lock = join(this.folder, dataDir, 'lock')
+    const withoutChecksum = readFileSync(lock, 'utf8').slice(0, -' 00000000'.length)
+    const record = JSON.stringify({ ...(JSON.parse(withoutChecksum) as object), networkNamespace: 'other' })
+    writeFileSync(lock, `${record} ${crc32(record).toString(16).padStart(8, '0')}`)
   }
 
   loseDisk(id: number): void {

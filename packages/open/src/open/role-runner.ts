@@ -12,6 +12,7 @@ import { checkDirectoryMember } from '../environment/directory-member.ts'
 import { issueJoinToken, noTokenWithoutAddress } from '../environment/issue-token.ts'
 import { localMember, unreachableReason } from '../environment/local-cluster.ts'
 import { MemberFileUpdater } from '../environment/member-file.ts'
+import { isLoopback } from '../environment/member-list.ts'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { adviceForClient, explainOpeningError } from './opening-errors.ts'
@@ -98,7 +99,8 @@ export class RoleRunner {
       if (member.kind === 'locked') await checkDirectoryMember(this.#request, member.pid)
       if (member.kind !== 'opened') {
         const owner = await this.describeOwner(member)
-        await this.openClient(owner)
+        const advice = await this.checkOtherContainer()
+        await this.openClient(owner, advice)
       }
     } catch (error) {
       throw explainOpeningError(this.openingFailure ?? error, this.#request)
@@ -232,7 +234,29 @@ export class RoleRunner {
     return listening?.lock === id ? `process ${pid} (${listening.program})` : `process ${pid}`
   }
 
-  private async openClient(owner: string | undefined): Promise<void> {
+  /**
+   * Warns if another container runs the only member at an address that this process can't reach. A platform that stops the old
+   * container once the new one is ready would wait for ever.
+   * @returns the advice in case the member doesn't answer. Undefined unless another container runs the only member.
+   */
+  private async checkOtherContainer(): Promise<string | undefined> {
+    const { placement } = this.#request
+    if (placement.kind !== 'member' || placement.members.length > 1) return undefined
+
+    const owner = await this.#plan.directory?.owner()
+    if (owner === undefined || owner.sharesLoopback) return undefined
+
+    const { host } = placement.members[0]!
+    const advice =
+      `This process cannot reach the only member at ${host}, because another container or machine (${owner.host}) holds `
+      + `${placement.dataDir}. It will take over when that one stops, so in a deploy, stop the old container first`
+
+    // At any other address, the member may well answer, as it does for a worker that shares a web server's volume.
+    if (isLoopback(host)) this.logger.warn(advice)
+    return advice
+  }
+
+  private async openClient(owner: string | undefined, advice: string | undefined): Promise<void> {
     const { logger } = this
     const request = this.#request
     const plan = this.#plan
@@ -251,7 +275,7 @@ export class RoleRunner {
       } catch (error) {
         if (!CopycatError.is(error, 'COPYCAT_TIMEOUT')) throw error
 
-        const message = `no cluster was found: ${error.message}. ${adviceForClient(request)}`
+        const message = `no cluster was found: ${error.message}. ${advice ?? adviceForClient(request)}`
         if (left <= clientOpenTimeout) throw new TimeoutError(message, { outcome: 'not-applied', cause: error })
         logger.warn(message)
       }

@@ -1,0 +1,52 @@
+import { resolve } from 'node:path'
+import { messageOf } from '@copycat/storage/internal'
+import type { Logger } from '@copycat/utils'
+import { signOfDeployment, testRunnerOf } from './placement.ts'
+import { type Environment, readSettings, type Settings } from './settings.ts'
+
+/** Milliseconds between two checks of the environment. */
+const checkInterval = 1_000
+
+const maxChecks = 60
+
+/**
+ * Warns once if, within a minute, a variable appears that would have prevented the local cluster. That happens when a module opens
+ * Copycat while it is imported, which is before the main module calls `dotenv.config()`.
+ * @param given the settings with which the local cluster in `directory` was chosen.
+ * @returns a function that stops watching. It checks once more, because a script may be done in less than a second.
+ */
+export function watchLateVariables(given: Settings, directory: string, env: Environment, logger: Logger): () => void {
+  // Tests change variables on purpose.
+  let checksLeft = testRunnerOf(env) === undefined ? maxChecks : 0
+
+  const check = (): void => {
+    if (checksLeft === 0) return clearInterval(timer)
+    checksLeft -= 1
+
+    const sign = findLateSign(given, directory, env)
+    if (sign === undefined) return
+
+    checksLeft = 0
+    logger.warn(
+      `is using a development cluster, because its variables were set after it opened (${sign}). Other machines do not share `
+        + `the locks and data in ${directory}. Load the variables first, with \`node --env-file=.env\` or with `
+        + "`import 'dotenv/config'` as the first import, and restart",
+    )
+  }
+
+  const timer = setInterval(check, checkInterval).unref()
+  return () => {
+    check()
+    clearInterval(timer)
+  }
+}
+
+function findLateSign({ dataDir, restore }: Settings, directory: string, env: Environment): string | undefined {
+  try {
+    // These two were accepted when Copycat opened. As options, they stay harmless even if the working directory changes.
+    const settings = readSettings({ dataDir, restore }, env)
+    return signOfDeployment(settings, env, resolve(settings.dataDir ?? directory))
+  } catch (error) {
+    return messageOf(error)
+  }
+}
