@@ -79,7 +79,7 @@ export function hasExample(readme: string): boolean {
 export function readmeInstall(folder: string, readme: string): SelectiveInstall {
   const head = readme.slice(0, readme.indexOf(exampleOf(readme).code))
   const namesAfter = (command: string): string[] =>
-    [...head.matchAll(new RegExp(`^${command} ([^#\\n]+)`, 'gm'))].flatMap((match) => match[1]!.trim().split(' '))
+    [...head.matchAll(new RegExp(`^${command} (.+)`, 'gm'))].flatMap((match) => match[1]!.trim().split(' '))
 
   const fromClone = namesAfter('npm run install-into \\S+')
   const fromNpm = namesAfter('npm install')

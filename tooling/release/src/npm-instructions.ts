@@ -17,6 +17,7 @@ const passages: Readonly<Record<string, readonly Passage[]>> = {
     [/npm run install-into .*/, install('all', 'cli')],
   ],
   'packages/cli/README.md': [[/cd \.\.\/shop\n/, '']],
+  'packages/metrics/README.md': [[/Then, in your project, install/, 'Then install']],
   'packages/examples/starters/README.md': [[/Copycat isn't on npm yet.*?field\. /s, '']],
   'packages/examples/templates/service/Dockerfile': [[/Installs Copycat from the folder `vendor`\. /, '']],
   [`${manual}/introduction/index.md`]: [
@@ -59,7 +60,10 @@ export function withNpmInstructions(file: string, original: string): string {
   }
 
   if (!file.endsWith('.md')) return text
-  return text.replace(/```sh\n[^]*?```|`npm run install-into [^`]+`/g, rewriteCommands)
+  return text
+    .replaceAll('Run this in a clone of the repository:\n\n', '')
+    .replaceAll('```\n\nThen, in your project:\n\n```sh\n', '')
+    .replace(/```sh\n[^]*?```|`npm run install-into [^`]+`/g, rewriteCommands)
 }
 
 function rewriteCommands(block: string): string {
@@ -75,10 +79,7 @@ function rewriteCommands(block: string): string {
     return isInClone ? `npm install --prefix ${project} ${scoped(folders)}` : install(...folders)
   }
 
-  return block
-    .replace(/npm run install-into ([\w./-]+)((?: [\w.-]+)*)(?: +# in a clone.*)?/g, rewrite)
-    .replace(/ +# in your project$/gm, '')
-    .replaceAll('# in your project, ', '# ')
+  return block.replace(/npm run install-into ([\w./-]+)((?: [\w.-]+)*)/g, rewrite)
 }
 
 /** The files to rewrite, by their paths from `root`. */

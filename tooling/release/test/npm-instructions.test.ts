@@ -12,10 +12,17 @@ const shell = (commands: string): string => `\`\`\`sh\n${commands}\n\`\`\``
 
 it.each([
   ['npm run install-into ../shop', `npm install ${scope}/all ${scope}/cli`],
-  ['npm run install-into ../shop raft client    # in a clone of the repository', `npm install ${scope}/raft ${scope}/client`],
+  ['npm run install-into ../shop raft client', `npm install ${scope}/raft ${scope}/client`],
   ['npm run install-into ../image cli\ncp a ../image', `npm install --prefix ../image ${scope}/cli\ncp a ../image`],
 ])('rewrites %j', (before, after) => {
   expect(withNpmInstructions('page.md', shell(before))).toBe(shell(after))
+})
+
+it('drops the sentences that say where to run each install command', () => {
+  const inClone = `Run this in a clone of the repository:\n\n${shell('npm run install-into ../shop keyv')}`
+  const inProject = `Then, in your project:\n\n${shell('npm install keyv')}`
+
+  expect(withNpmInstructions('page.md', `${inClone}\n\n${inProject}`)).toBe(shell(`npm install ${scope}/keyv\nnpm install keyv`))
 })
 
 it('leaves no page that installs Copycat from a clone', () => {

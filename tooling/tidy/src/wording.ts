@@ -13,9 +13,32 @@ const banned: readonly { readonly pattern: RegExp; readonly message: string }[] 
   },
 ]
 
+const shellLanguages: readonly string[] = ['sh', 'bash', 'zsh', 'shell', 'shellscript', 'console']
+
 /** Finds markers of unfinished work, paths of one machine, hosts of registries, and install commands that cannot work. */
 export function checkWording(workspace: Workspace): Finding[] {
   return workspace.files.flatMap(fileFindings)
+}
+
+/** Finds comments in the shell blocks of pages. By default, an interactive zsh takes them for arguments or commands. */
+export function checkShellComments(workspace: Workspace): Finding[] {
+  return workspace.files.filter(({ path }) => path.endsWith('.md')).flatMap(findShellComments)
+}
+
+function findShellComments({ path, text }: TextFile): Finding[] {
+  const findings: Finding[] = []
+  let isInShellBlock = false
+
+  for (const [at, line] of text.split('\n').entries()) {
+    const language = /^\s*```+\s*(\w*)/.exec(line)?.[1]
+    if (language !== undefined) isInShellBlock = shellLanguages.includes(language)
+
+    const withoutStrings = line.replace(/'[^']*'|"[^"]*"/g, 'text')
+    if (isInShellBlock && /(^|[\s;])#/.test(withoutStrings))
+      findings.push(fault(`${path}:${at + 1}`, 'has a comment, so it cannot be pasted into zsh: move the comment into the text'))
+  }
+
+  return findings
 }
 
 /** Checks that file names are in kebab-case, and finds names that say nothing. */

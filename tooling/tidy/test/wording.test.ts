@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checkFileNames, checkWording } from '../src/wording.ts'
+import { checkFileNames, checkShellComments, checkWording } from '../src/wording.ts'
 import { plantedWorkspace } from './planted.ts'
 
 const findings = (text: string): number => checkWording(plantedWorkspace([], [{ path: 'a.md', text }])).length
@@ -21,6 +21,28 @@ describe('checkWording', () => {
 
   it.each(['todo', 'a/home/run', 'TODOS', 'the registry', 'npx copycat status', 'npm install bullmq'])('accepts %s', (text) => {
     expect(findings(text)).toBe(0)
+  })
+})
+
+describe('checkShellComments', () => {
+  const places = (text: string): string[] =>
+    checkShellComments(plantedWorkspace([], [{ path: 'a.md', text }])).map(({ place }) => place)
+
+  it.each([
+    '```sh\nnpm test    # once\n```',
+    '```sh\n# Docker Compose\n```',
+    "```bash\necho 'a' # it's 'b'\n```",
+    '   ```sh\n   npm test #once\n   ```',
+  ])('finds the comment in %j', (text) => {
+    expect(places(text)).toEqual(['a.md:2'])
+  })
+
+  it.each([
+    '```sh\nnpm test\n```\n\n# A heading',
+    '```sh\necho "a # b" \'c # d\' $# page#part\n```',
+    '```dotenv\n# On a volume\n```',
+  ])('accepts %j', (text) => {
+    expect(places(text)).toEqual([])
   })
 })
 
