@@ -2,15 +2,15 @@ import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { silentLogger } from '@copycat/utils'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { watchLateVariables } from '../src/environment/late-variables.ts'
-import { type Environment, readSettings } from '../src/environment/settings.ts'
+import { type Environment, type GivenSettings, readSettings } from '../src/environment/settings.ts'
 
 const newPath = temporaryFiles()
 
 /** Watches the environment of a process that has just opened its local cluster. `load` adds variables, as dotenv does. */
-function watch(initial: Environment = {}) {
+function watch(initial: Environment = {}, options: GivenSettings = {}) {
   const env = { ...initial }
   const warn = vi.fn()
-  const stop = watchLateVariables(readSettings({}, env), newPath(), env, { ...silentLogger, warn })
+  const stop = watchLateVariables(readSettings(options, env), newPath(), env, { ...silentLogger, warn })
 
   return { warn, stop, load: (late: Environment) => Object.assign(env, late) }
 }
@@ -51,6 +51,14 @@ describe('a process with a local cluster', () => {
 
     load(late)
     vi.advanceTimersByTime(5_000)
+    stop()
+
+    expect(warn).not.toHaveBeenCalled()
+  })
+
+  it('says nothing about a variable that an option has overridden from the start', () => {
+    const { warn, stop } = watch({ COPYCAT_ELECTION_TIMEOUT: '1s' }, { electionTimeout: 1_000 })
+
     stop()
 
     expect(warn).not.toHaveBeenCalled()

@@ -10,8 +10,8 @@ const checkInterval = 1_000
 const maxChecks = 60
 
 /**
- * Warns once if, within a minute, a variable appears that would have prevented the local cluster. That happens when a module opens
- * Copycat while it is imported, which is before the main module calls `dotenv.config()`.
+ * Warns once if, within a minute, a variable appears that would have prevented the local cluster. That happens when a module
+ * opens Copycat while it is imported, which is before the main module calls `dotenv.config()`.
  * @param given the settings with which the local cluster in `directory` was chosen.
  * @returns a function that stops watching. It checks once more, because a script may be done in less than a second.
  */
@@ -41,10 +41,12 @@ export function watchLateVariables(given: Settings, directory: string, env: Envi
   }
 }
 
-function findLateSign({ dataDir, restore }: Settings, directory: string, env: Environment): string | undefined {
+function findLateSign(given: Settings, directory: string, env: Environment): string | undefined {
+  // A local cluster has no other settings. As options, they stay harmless even if the working directory changes.
+  const { dataDir, restore, electionTimeout, ignoreHashesBefore } = given
+
   try {
-    // These two were accepted when Copycat opened. As options, they stay harmless even if the working directory changes.
-    const settings = readSettings({ dataDir, restore }, env)
+    const settings = readSettings({ dataDir, restore, electionTimeout, ignoreHashesBefore }, env)
     return signOfDeployment(settings, env, resolve(settings.dataDir ?? directory))
   } catch (error) {
     return messageOf(error)

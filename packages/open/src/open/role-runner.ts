@@ -249,7 +249,7 @@ export class RoleRunner {
     const { host } = placement.members[0]!
     const advice =
       `This process cannot reach the only member at ${host}, because another container or machine (${owner.host}) holds `
-      + `${placement.dataDir}. It will take over when that one stops, so in a deploy, stop the old container first`
+      + `${placement.dataDir}. When you deploy a single instance, stop the old container first`
 
     // At any other address, the member may well answer, as it does for a worker that shares a web server's volume.
     if (isLoopback(host)) this.logger.warn(advice)
