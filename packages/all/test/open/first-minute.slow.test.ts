@@ -27,7 +27,9 @@ describe('a file of six lines', { timeout }, () => {
       await program.prints(/sending/)
       expect(await program.kill('SIGINT')).toBe('SIGINT')
       expect(program.stdout).toBe('sending a mail to ada@example.org\n')
-      expect(program.stderr).toMatch(/^Copycat is running alone, with its data in \S+\.copycat; to add instances, .*\n$/)
+      expect(program.stderr).toMatch(
+        /^Copycat is running alone, with its data in \S+\.copycat; this cluster is only for dev.*\n$/,
+      )
     }
   })
 
