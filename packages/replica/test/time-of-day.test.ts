@@ -106,6 +106,28 @@ describe('the time of day', () => {
     expect(await clock.read()).toMatchObject({ timeOfDay: expect.closeTo(machines.time.context.wall(), -3) as number, rung: [] })
   })
 
+  it('does not step back to a slow clock while a member with a right clock is away', async () => {
+    await using machines = new Machines([AlarmClock])
+    const read = async (): Promise<Reading> => {
+      const clock = await machines.replica(2).create('/a', AlarmClock)
+      return clock.read()
+    }
+    const members = [1, 2, 3].map((id) => memberAt(id))
+    await machines.openThree()
+    machines.skews.set(3, -150_000)
+    const before = await read()
+
+    // After this outage, the time of the last entry is nearer to the slow clock than to the right one.
+    for (const { id } of members) await machines.kill(id)
+    await machines.time.sleep(100_000)
+    await machines.until(Promise.all([machines.start(2, members), machines.start(3, members)]))
+    expect((await read()).timeOfDay).toBeGreaterThanOrEqual(before.timeOfDay)
+
+    await machines.until(machines.start(1, members))
+    await machines.time.sleep(3_000)
+    expect((await read()).timeOfDay).toBeCloseTo(machines.time.context.wall(), -3)
+  })
+
   it('steps back with a majority of the clocks, while logged time goes on and alarms wait for their date', async () => {
     await using machines = new Machines([AlarmClock])
     const [replica] = await machines.openThree()

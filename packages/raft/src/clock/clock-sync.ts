@@ -124,7 +124,7 @@ export class ClockSync {
 
 /**
  * The median of the voters' clocks. There can be several candidates: both middle values of an even number, and more if some
- * clocks are unknown. The one nearest to the current time of day wins.
+ * clocks are unknown. The one nearest to the current time of day wins, but a step back takes a majority of the clocks.
  * @param clocks one for each voter, or undefined where it is unknown.
  * @returns `present` unless a majority of the clocks is known.
  */
@@ -133,7 +133,10 @@ export function medianClock(clocks: readonly (number | undefined)[], present: nu
   const outliers = known.length - (Math.floor(clocks.length / 2) + 1)
   if (outliers < 0) return present
 
-  return known
-    .slice(outliers, known.length - outliers)
-    .reduce((nearest, clock) => (Math.abs(clock - present) < Math.abs(nearest - present) ? clock : nearest))
+  const candidates = known.slice(outliers, known.length - outliers)
+  const nearest = candidates.reduce((best, clock) => (Math.abs(clock - present) < Math.abs(best - present) ? clock : best))
+
+  // A new leader's time lags, so a slow clock can be the nearest. Stepping back to it would make schedules fire again.
+  const isMajorityBehind = candidates.every((clock) => clock < present)
+  return isMajorityBehind ? nearest : Math.max(nearest, present)
 }

@@ -13,6 +13,11 @@ describe('medianClock', () => {
     [[900, 5, undefined], 0, 5],
     [[900, 901, 5, undefined, undefined], 0, 5],
     [[900, undefined, undefined], 3, 3],
+    [[5, 900, undefined], 100, 100],
+    [[5, 900, undefined], 800, 900],
+    [[5, 900, undefined], 1_000, 900],
+    [[5, 900], 100, 100],
+    [[1, 5, 900, 1_000], 100, 100],
   ])('of %j at %i is %i', (clocks, present, median) => {
     expect(medianClock(clocks, present)).toBe(median)
   })
@@ -25,6 +30,30 @@ describe('medianClock', () => {
         const known = clocks.map((clock, at) => (unknown.includes(at) ? undefined : clock))
 
         expect(medianClock(known, 42)).toBe(42)
+      }),
+    )
+  })
+
+  it('never steps back from a time that lags, whichever clocks are known', () => {
+    fc.assert(
+      fc.property(fc.array(fc.integer(), { maxLength: 4 }), fc.array(fc.nat(8)), fc.nat(), (wrong, unknown, lag) => {
+        const clocks = [42, ...wrong.flatMap((clock) => [clock, 42])]
+        const known = clocks.map((clock, at) => (unknown.includes(at) ? undefined : clock))
+        const present = 42 - lag
+
+        expect(medianClock(known, present)).toBeGreaterThanOrEqual(present)
+      }),
+      { numRuns: 1_000 },
+    )
+  })
+
+  it('follows a majority that is set back, whatever the other clocks say', () => {
+    const otherClocks = fc.array(fc.option(fc.integer(), { nil: undefined }), { maxLength: 4 })
+    fc.assert(
+      fc.property(otherClocks, fc.nat(), (others, step) => {
+        const clocks = [42, ...others.flatMap((clock) => [clock, 42])]
+
+        expect(medianClock(clocks, 42 + step)).toBe(42)
       }),
     )
   })
