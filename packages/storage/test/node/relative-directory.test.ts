@@ -30,12 +30,34 @@ describe('a relative directory', () => {
     expect(existsSync(join(folder, 'data/identity'))).toBe(true)
   })
 
-  it('follows a link before it goes up, as the system does', { tags: 'posix' }, async () => {
+  it.each([
+    ['../../shared/data', 'shared/data'],
+    ['./.././/../shared/data/', 'shared/data'],
+    ['..', 'releases'],
+  ])('such as %s does not need the working directory, which a deploy may delete', async (directory, expected) => {
+    const folder = newPath()
+    const deleted = join(folder, 'releases/1')
+
+    await createAndOpen(deleted, { directory })
+
+    expect(existsSync(join(folder, expected, 'identity'))).toBe(true)
+    expect(existsSync(deleted)).toBe(false)
+  })
+
+  it.each(['.', '.data', '..data'])('such as %s stays inside the working directory', async (directory) => {
+    const folder = newPath()
+
+    await createAndOpen(folder, { directory })
+
+    expect(existsSync(join(folder, directory, 'identity'))).toBe(true)
+  })
+
+  it.each(['link/../data', './link/../data'])('such as %s follows the link first', { tags: 'posix' }, async (directory) => {
     const folder = newPath()
     mkdirSync(join(folder, 'volume/release'), { recursive: true })
     symlinkSync('volume/release', join(folder, 'link'))
 
-    await createAndOpen(folder, { directory: 'link/../data' })
+    await createAndOpen(folder, { directory })
 
     expect(existsSync(join(folder, 'volume/data/identity'))).toBe(true)
   })
