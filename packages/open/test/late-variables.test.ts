@@ -1,6 +1,8 @@
+import { syncBuiltinESMExports } from 'node:module'
+import timers from 'node:timers'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { silentLogger } from '@copycat/utils'
-import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { watchLateVariables } from '../src/environment/late-variables.ts'
 import { type Environment, type GivenSettings, readSettings } from '../src/environment/settings.ts'
 
@@ -17,8 +19,18 @@ function watch(initial: Environment = {}, options: GivenSettings = {}) {
 
 describe('a process with a local cluster', () => {
   beforeEach(() => {
+    // Vitest fakes only the global timers.
     vi.useFakeTimers()
-    return () => vi.useRealTimers()
+    const setting = vi.spyOn(timers, 'setInterval').mockImplementation(setInterval)
+    const clearing = vi.spyOn(timers, 'clearInterval').mockImplementation(clearInterval)
+    syncBuiltinESMExports()
+
+    return () => {
+      setting.mockRestore()
+      clearing.mockRestore()
+      syncBuiltinESMExports()
+      vi.useRealTimers()
+    }
   })
 
   it.each([
@@ -54,6 +66,12 @@ describe('a process with a local cluster', () => {
     stop()
 
     expect(warn).not.toHaveBeenCalled()
+  })
+
+  it.each(['VITEST', 'JEST_WORKER_ID', 'NODE_TEST_CONTEXT'])('makes no timer under the test runner that sets %s', (variable) => {
+    watch({ [variable]: '1' })
+
+    expect(vi.getTimerCount()).toBe(0)
   })
 
   it('says nothing about a variable that an option has overridden from the start', () => {
@@ -96,4 +114,15 @@ it('watching for late variables does not keep the process alive', () => {
   stop()
 
   expect(during).toBe(before)
+})
+
+it("watching for late variables works if the global timers are a browser's, as with jsdom", () => {
+  vi.stubGlobal('setInterval', () => 1)
+  onTestFinished(() => void vi.unstubAllGlobals())
+  const { warn, stop, load } = watch()
+
+  load({ COPYCAT_MEMBERS: 'a,b,c' })
+  stop()
+
+  expect(warn).toHaveBeenCalledOnce()
 })

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { clearInterval, setInterval } from 'node:timers'
 import { messageOf } from '@copycat/storage/internal'
 import type { Logger } from '@copycat/utils'
 import { signOfDeployment, testRunnerOf } from './placement.ts'
@@ -17,8 +18,9 @@ const maxChecks = 60
  */
 export function watchLateVariables(given: Settings, directory: string, env: Environment, logger: Logger): () => void {
   // Tests change variables on purpose.
-  let checksLeft = testRunnerOf(env) === undefined ? maxChecks : 0
+  if (testRunnerOf(env) !== undefined) return () => {}
 
+  let checksLeft = maxChecks
   const check = (): void => {
     if (checksLeft === 0) return clearInterval(timer)
     checksLeft -= 1
@@ -34,6 +36,7 @@ export function watchLateVariables(given: Settings, directory: string, env: Envi
     )
   }
 
+  // This is not the global function, which an application may have replaced by a browser's, without `unref`.
   const timer = setInterval(check, checkInterval).unref()
   return () => {
     check()
