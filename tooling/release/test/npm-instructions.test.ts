@@ -25,6 +25,14 @@ it('drops the sentences that say where to run each install command', () => {
   expect(withNpmInstructions('page.md', `${inClone}\n\n${inProject}`)).toBe(shell(`npm install ${scope}/keyv\nnpm install keyv`))
 })
 
+it.each(['atomic', 'collections', 'coordination', 'jobs'])('keeps the way to install resources-%s without the rest', (name) => {
+  const file = `packages/resources-${name}/README.md`
+
+  const text = withNpmInstructions(file, readFileSync(path.join(root, file), 'utf8'))
+
+  expect(text).toContain(`\`npm install ${scope}/open ${scope}/resources-${name}\``)
+})
+
 it('leaves no page that installs Copycat from a clone', () => {
   const outdated = listInstructions(root).filter((file) => {
     const text = withNpmInstructions(file, readFileSync(path.join(root, file), 'utf8'))
