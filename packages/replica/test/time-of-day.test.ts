@@ -128,6 +128,27 @@ describe('the time of day', () => {
     expect((await read()).timeOfDay).toBeCloseTo(machines.time.context.wall(), -3)
   })
 
+  it('does not drift with a leader whose clock runs fast while a member is away', async () => {
+    await using machines = new Machines([AlarmClock])
+    const replicas = await machines.openThree()
+    const leader = replicas.find(({ server }) => server.state === 'leader')!
+    const [follower, absent] = replicas.filter((replica) => replica !== leader).map(({ server }) => server.memberId)
+    const clock = await leader.create('/a', AlarmClock)
+    machines.skews.set(leader.server.memberId, minute)
+    await machines.kill(absent!)
+
+    // All machines share one monotonic clock here, so it is the follower that falls behind.
+    const drift = 10_000
+    for (let behind = 100; behind <= drift; behind += 100) {
+      machines.skews.set(follower!, -behind)
+      await machines.time.sleep(1_000)
+    }
+
+    const { timeOfDay } = await clock.read()
+    const followerTime = machines.time.context.wall() - drift
+    expect(Math.abs(timeOfDay - followerTime)).toBeLessThan(1_500)
+  })
+
   it('steps back with a majority of the clocks, while logged time goes on and alarms wait for their date', async () => {
     await using machines = new Machines([AlarmClock])
     const [replica] = await machines.openThree()

@@ -7,7 +7,7 @@ export const restores: readonly Mutant[] = [
     bug: 'A leader takes the time of day from its own clock.',
     caughtBy: ['median-time-of-day'],
     profile: ['restores'],
-    edits: [{ file: 'raft/src/clock/clock-sync.ts', replace: 'to: medianClock(clocks, this.offset)', by: 'to: own' }],
+    edits: [{ file: 'raft/src/clock/clock-sync.ts', replace: 'to: medianClock(clocks, this.offset, driftLimit)', by: 'to: own' }],
   },
   {
     name: 'date-timer-as-delay',

@@ -16,6 +16,12 @@ const tolerance = 1_000
 /** The smaller tolerance, in milliseconds, of a new leader's first clock check. A difference below it may be network latency. */
 const precision = 100
 
+/**
+ * Milliseconds by which a single clock may set the time of day back. This corrects a leader whose clock runs fast, and is too
+ * little for a schedule to fire again.
+ */
+const driftLimit = 2 * tolerance
+
 /** Milliseconds from which a step is reported. A new leader also makes up for idle time and downtime, which is normal. */
 const largeStep = 60_000
 const largeFirstStep = 30 * 86_400_000
@@ -100,7 +106,7 @@ export class ClockSync {
     const voters = core.configuration.servers.filter(({ role }) => role === 'voter')
     const clocks = voters.map(({ incarnation }) => (incarnation === core.incarnation ? own : this.readings.get(incarnation)))
 
-    const change = { from: this.offset, to: medianClock(clocks, this.offset) }
+    const change = { from: this.offset, to: medianClock(clocks, this.offset, driftLimit) }
     if (Math.abs(change.to - change.from) <= margin) return
 
     this.reportStep(change.to - change.from)
@@ -124,11 +130,12 @@ export class ClockSync {
 
 /**
  * The median of the voters' clocks. There can be several candidates: both middle values of an even number, and more if some
- * clocks are unknown. The one nearest to the current time of day wins, but a step back takes a majority of the clocks.
+ * clocks are unknown. The one nearest to the current time of day wins.
  * @param clocks one for each voter, or undefined where it is unknown.
+ * @param maxDrift a step back by more than this takes a majority of the clocks.
  * @returns `present` unless a majority of the clocks is known.
  */
-export function medianClock(clocks: readonly (number | undefined)[], present: number): number {
+export function medianClock(clocks: readonly (number | undefined)[], present: number, maxDrift: number): number {
   const known = clocks.filter((clock) => clock !== undefined).sort((a, b) => a - b)
   const outliers = known.length - (Math.floor(clocks.length / 2) + 1)
   if (outliers < 0) return present
@@ -137,6 +144,7 @@ export function medianClock(clocks: readonly (number | undefined)[], present: nu
   const nearest = candidates.reduce((best, clock) => (Math.abs(clock - present) < Math.abs(best - present) ? clock : best))
 
   // A new leader's time lags, so a slow clock can be the nearest. Stepping back to it would make schedules fire again.
+  const isFarBehind = present - nearest > maxDrift
   const isMajorityBehind = candidates.every((clock) => clock < present)
-  return isMajorityBehind ? nearest : Math.max(nearest, present)
+  return isFarBehind && !isMajorityBehind ? present : nearest
 }
