@@ -13,9 +13,10 @@ import {
 import { UnknownOperationError } from '@copycat/protocol'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
+import { findDroppedField } from './dropped-field.ts'
 import { failureOf } from './errors.ts'
 import { HandlerContext } from './handler-context.ts'
-import { receivedInput } from './input.ts'
+import { isFinal, receivedInput } from './input.ts'
 import { type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
 
 /** A definition as replicas use it: it validates what clients send, and starts the drafts in which handlers run. */
@@ -60,6 +61,23 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
       return { ...this.checked(name, input, true), isRepeated: isRepeated === true, ...(commands && { after: commands }) }
     } catch (error) {
       throw failureOf(error)
+    }
+  }
+
+  findDroppedField({ name, input: output }: Call, fields: unknown): { name: string; isExpected: boolean } | undefined {
+    const schema = this.definition.operations.get(name)?.schema
+    if (schema === undefined) return undefined
+
+    try {
+      const { input } = Object(fields) as Partial<DefinedQuery>
+      const field = findDroppedField(input, output)
+      if (field === undefined) return undefined
+
+      // A caller with this schema sends a final output in place of its input, so it would not have sent the field.
+      return { name: field, isExpected: !isFinal(name, schema, output) }
+    } catch {
+      // A transform may return an object whose getters throw, and the call must not fail because of a warning.
+      return undefined
     }
   }
 

@@ -69,5 +69,11 @@ export interface DefinitionCode {
    * @throws {CopycatError}
    */
   callOf(operation: string, fields: unknown, isQuery: boolean): Call
+  /**
+   * Finds a field of the input that the schema has dropped. Never throws.
+   * @param call what {@link callOf} has returned for these `fields`.
+   * @returns `isExpected` says that the schema transforms its input, so that a caller with the same schema sends the field too.
+   */
+  findDroppedField?(call: Call, fields: unknown): { readonly name: string; readonly isExpected: boolean } | undefined
   draft(origin: DraftOrigin): Draft
 }
