@@ -1,8 +1,9 @@
 import { encodeClockChange, type ReplicatedState } from '@copycat/replicated-state'
-import type { Context, Timer } from '@copycat/utils'
+import type { Context, MemberId, Timer } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'
 import { isUnsetClock } from '../base/unset-clock.ts'
 import type { Driver } from '../replication/driver.ts'
+import type { ClockSpread } from './clock-spread.ts'
 
 /** Milliseconds for which the leader collects the voters' clock readings before it compares them with the time of day. */
 const roundMillis = 1_000
@@ -35,6 +36,7 @@ export class ClockSync {
   private readonly context: Context
   private readonly driver: Driver
   private readonly state: ReplicatedState
+  private readonly spread: ClockSpread
   private readonly warn: (message: string) => void
   /**
    * For each follower, the milliseconds by which its wall clock is ahead of logged time, measured in this round. Network delay
@@ -46,11 +48,12 @@ export class ClockSync {
   private isFirstRound = false
   private timer: Timer | undefined
 
-  constructor(context: Context, driver: Driver, state: ReplicatedState, warn: (message: string) => void) {
+  constructor(context: Context, driver: Driver, state: ReplicatedState, spread: ClockSpread, warn: (message: string) => void) {
     this.warn = warn
     this.context = context
     this.driver = driver
     this.state = state
+    this.spread = spread
   }
 
   /** On the leader, the time of day that an entry would get now. It includes a correction that is logged but not applied yet. */
@@ -74,6 +77,7 @@ export class ClockSync {
     this.timer?.cancel()
     this.isFirstRound = false
     this.readings = new Map()
+    this.spread.reset()
   }
 
   /** Records the wall clock reading `wall` that came with a follower's AppendEntries response. */
@@ -92,20 +96,27 @@ export class ClockSync {
     this.timer = this.context.timer(this.context.monotonic() + roundMillis, () => {
       this.arm()
       this.adjust(tolerance)
+      this.spread.check(this.readClocks(), this.driver.clock.now())
       this.isFirstRound = false
       this.readings = new Map()
     })
   }
 
-  /** Logs a clock correction if the voters' median clock is more than `margin` milliseconds from the cluster's time of day. */
-  private adjust(margin: number): void {
-    const { core, clock, openBlock } = this.driver
+  /** The milliseconds by which each voter's clock is ahead of logged time, or undefined if this round has no reading. */
+  private readClocks(): Map<MemberId, number | undefined> {
+    const { core, clock } = this.driver
     const wall = Math.floor(this.context.wall())
     const own = isUnsetClock(wall) ? undefined : wall - clock.now()
 
     const voters = core.configuration.servers.filter(({ role }) => role === 'voter')
-    const clocks = voters.map(({ incarnation }) => (incarnation === core.incarnation ? own : this.readings.get(incarnation)))
+    const clockOf = (incarnation: Incarnation): number | undefined =>
+      incarnation === core.incarnation ? own : this.readings.get(incarnation)
+    return new Map(voters.map(({ id, incarnation }) => [id, clockOf(incarnation)]))
+  }
 
+  /** Logs a clock correction if the voters' median clock is more than `margin` milliseconds from the cluster's time of day. */
+  private adjust(margin: number): void {
+    const clocks = [...this.readClocks().values()]
     const change = { from: this.offset, to: medianClock(clocks, this.offset, driftLimit) }
     if (Math.abs(change.to - change.from) <= margin) return
 
@@ -113,7 +124,7 @@ export class ClockSync {
     this.offset = change.to
 
     // No retry is needed: the entry is lost only if leadership is, and the next leader compares the clocks again.
-    openBlock.add('tick', encodeClockChange(change), 1, () => undefined)
+    this.driver.openBlock.add('tick', encodeClockChange(change), 1, () => undefined)
   }
 
   private reportStep(millis: number): void {

@@ -1,6 +1,7 @@
 import type { Feature } from '../base/feature.ts'
 import { describeUnsetClock, isUnsetClock } from '../base/unset-clock.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'
+import { ClockSpread } from './clock-spread.ts'
 import { ClockSync } from './clock-sync.ts'
 import { IdleTicks } from './idle-ticks.ts'
 
@@ -18,7 +19,8 @@ export function createClock({ driver, state, options }: FeatureDependencies, may
   const { context, logger } = options
   // A developer's clock jumps whenever the laptop wakes up.
   const jumpLevel = options.bootstrap === 'local' ? 'info' : 'warn'
-  const clockSync = new ClockSync(context, driver, state, (message) => logger[jumpLevel](message))
+  const spread = new ClockSpread(options.heartbeatInterval, (message) => logger.warn(message))
+  const clockSync = new ClockSync(context, driver, state, spread, (message) => logger[jumpLevel](message))
 
   const problems: NonNullable<Feature['problems']> = () => {
     const wall = context.wall()
