@@ -137,6 +137,18 @@ describe('a member with an address', () => {
     await expect(box.open()).rejects.toThrow(/^\S+member\.json is missing/)
   })
 
+  it("takes over a development cluster's directory with the member list from its error", async () => {
+    const [box] = await boxes(1)
+    const development = await box.open({ address: undefined })
+    await write(development, 'from development')
+    await development.close()
+
+    await expect(box.open()).rejects.toThrow(new RegExp(`development cluster.* also set COPYCAT_MEMBERS to ${box.address}\\.`))
+
+    const member = await box.open({ members: box.address })
+    expect(await read(member)).toBe('from development')
+  })
+
   it('does not quote a damaged file', async () => {
     const [box] = await boxes(1)
     writeFileSync(join(box.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)
