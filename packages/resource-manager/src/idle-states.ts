@@ -1,9 +1,8 @@
 import type { ResourceType } from '@copycat/core'
-import { forEachInSlices, type SnapshotInstallation } from '@copycat/state-machine'
+import { forEachInSlices, mixHash, type SnapshotInstallation } from '@copycat/state-machine'
 import type { KnownTypes } from './known-types.ts'
 import type { ManagedResource } from './table/managed-resource.ts'
 import type { ResourceTable } from './table/resource-table.ts'
-import type { SmallState } from './table/small-state.ts'
 
 /** The most states of one group that are read. A small one takes about 15 µs. */
 const maxChecked = 10_000
@@ -11,8 +10,8 @@ const maxChecked = 10_000
 /** The most paths in a warning. */
 const maxPaths = 10
 
-/** One resource for each different state. Resources that were never written all have the same one. */
-type Group = Map<SmallState, ManagedResource>
+/** One resource for each different state, by its fingerprint. Resources that were never written all have the same one. */
+type Group = Map<number, ManagedResource>
 
 /** The idle resources of a class: those at the active revision or a later one, and those that are behind it. */
 interface Groups {
@@ -62,20 +61,21 @@ export class IdleStates {
       if (groups === undefined || passivated === undefined) return
 
       const group = this.types.isBehind(type, oldestRevision) ? groups.behind : groups.current
-      if (!group.has(passivated)) group.set(passivated, resource)
+      const fingerprint = fingerprintOf(resource)
+      if (!group.has(fingerprint)) group.set(fingerprint, resource)
     })
     return groupsByType
   }
 
   /** An abandoned resource can outlive the code that reads its revision, which must not keep a member from starting. */
   private *reportAbandoned(type: ResourceType, behind: Group): SnapshotInstallation {
-    const unreadable = new Set<SmallState | undefined>()
+    const unreadable = new Set<number>()
     let firstError: Error | undefined
     for (const resource of sampleOf(behind)) {
       try {
         this.resources.checkReadable(resource)
       } catch (error) {
-        unreadable.add(resource.passivated)
+        unreadable.add(fingerprintOf(resource))
         firstError ??= error as Error
       }
       yield
@@ -84,13 +84,22 @@ export class IdleStates {
 
     const paths: string[] = []
     yield* forEachInSlices(this.resources.values(), (resource) => {
-      if (resource.type === type && unreadable.has(resource.passivated)) paths.push(resource.path)
+      const isIdleOfType = resource.type === type && resource.passivated !== undefined
+      if (isIdleOfType && unreadable.has(fingerprintOf(resource))) paths.push(resource.path)
     })
 
     const warning = describeAbandoned(type, paths, firstError)
     if (this.warnings.get(type) !== warning) this.warn(warning)
     this.warnings.set(type, warning)
   }
+}
+
+/**
+ * Tells the states of idle resources apart without reading their bytes. The hash ignores properties that have their initial
+ * values, so the length is needed too.
+ */
+function fingerprintOf({ hash, passivated }: ManagedResource): number {
+  return mixHash(hash!, passivated!.length)
 }
 
 /** A sample is spread from the oldest resource to the newest, because different releases may have written them. */

@@ -1,6 +1,6 @@
 import { Resource, ResourceClient, type ResourceType } from '@copycat/core'
 import { Command } from '@copycat/protocol'
-import { type Executor, StateMachine } from '@copycat/state-machine'
+import { type Executor, StateMachine, VersionedMap } from '@copycat/state-machine'
 import { capabilitiesAt, HaltError, OutdatedCodeError } from '@copycat/state-machine/runtime'
 import { describe, expect, it } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
@@ -29,6 +29,8 @@ class Shop extends Resource {
 interface Release {
   /** The names in `state`. */
   readonly properties?: readonly string[]
+  /** The names in `state` that hold a `VersionedMap`. */
+  readonly maps?: readonly string[]
   readonly revision?: number
   /** The revision that the cluster has switched to. */
   readonly active?: number
@@ -37,11 +39,12 @@ interface Release {
 }
 
 /** A member's runtime with a release of the shop, which counts the state machines that it creates. */
-function createRelease({ properties = ['orders', 'tips'], revision = 1, active = revision, methods, statics }: Release = {}) {
+function createRelease(release: Release = {}) {
+  const { properties = ['orders', 'tips'], maps = [], revision = 1, active = revision, methods, statics } = release
   const created = { count: 0 }
 
   class ShopMachine extends StateMachine {
-    readonly state = Object.fromEntries(properties.map((name) => [name, 0]))
+    readonly state = Object.fromEntries(properties.map((name) => [name, maps.includes(name) ? new VersionedMap() : 0]))
 
     configure(executor: Executor): void {
       created.count += 1
@@ -100,6 +103,15 @@ describe('a release that cannot read an idle resource', () => {
 
     expect(start).toThrow(OutdatedCodeError)
     expect(start).toThrow(/'\/shop'.* needs 'tips' in the state of ShopMachine/)
+  })
+
+  it('does not start if only the release that wrote the resource sets it apart from a readable one', async () => {
+    const { addShop, restart } = openCluster(withoutTips)
+    await addShop('/older', 'orders')
+    restart({})
+    await addShop('/newer', 'orders')
+
+    expect(() => restart({ maps: ['tips'] })).toThrow('/newer')
   })
 
   it('says what its own install() has thrown', async () => {
