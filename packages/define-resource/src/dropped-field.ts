@@ -1,5 +1,3 @@
-import { isPlainObject } from './plain-value.ts'
-
 /**
  * The name of the first field, at any depth, that has a value in a schema's input but none in its output. The way to the field is
  * left out, because it may contain the keys of a record, which are data.
@@ -9,7 +7,7 @@ export function findDroppedField(input: unknown, output: unknown): string | unde
   if (input === output || !isObject(input) || !isObject(output)) return undefined
 
   if (Array.isArray(input)) return Array.isArray(output) ? findInItems(input, output) : undefined
-  return isPlainObject(input) ? findInFields(input, output) : undefined
+  return ArrayBuffer.isView(input) ? undefined : findInFields(input, output)
 }
 
 function findInItems(input: readonly unknown[], output: readonly unknown[]): string | undefined {

@@ -125,7 +125,7 @@ function isDate(value: object): value is Date {
   return Object.getPrototypeOf(value) !== Object.prototype && tagOf(value) === '[object Date]'
 }
 
-export function isPlainObject(value: object): boolean {
+function isPlainObject(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }
