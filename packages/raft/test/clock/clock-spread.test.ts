@@ -80,17 +80,17 @@ describe('the leader', { tags: 'heavy' }, () => {
     expect(clockWarnings()).toEqual([expect.stringMatching(expected)])
   })
 
-  it('starts over in each term, because it has not seen the clocks in between', async () => {
+  it('warns again in a later term, because it has not seen the clocks in between', async () => {
     const { cluster, clockWarnings } = await openCluster(150)
     const first = await cluster.leader()
     const second = cluster.allServers.find((server) => server !== first)!
-    await cluster.time.sleep(40_000)
+    await cluster.time.sleep(70_000)
 
     await first.cluster.transferLeadership(second.memberId)
-    await cluster.time.sleep(40_000)
+    await cluster.time.sleep(5_000)
     await second.cluster.transferLeadership(first.memberId)
-    await cluster.time.sleep(40_000)
+    await cluster.time.sleep(70_000)
 
-    expect(clockWarnings()).toEqual([])
+    expect(clockWarnings()).toHaveLength(2)
   })
 })
