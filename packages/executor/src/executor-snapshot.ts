@@ -110,8 +110,16 @@ export function* readSnapshot(
 
 /** Extracts the state machine's own chunks from the output of {@link snapshotChunks}, dropping the header and the timers. */
 export function machineChunks(chunks: Iterable<Uint8Array>, serializer: Serializer): Uint8Array[] {
-  const reading = readSnapshot(chunks, serializer, (bytes) => new UnmatchedOperation('', bytes))
-  return [...runToEnd(reading).machineChunks]
+  return [...readWithoutCode(chunks, serializer).machineChunks]
+}
+
+/** The code revision that a state machine had reached when this snapshot of it was taken. */
+export function snapshotRevision(chunks: Iterable<Uint8Array>, serializer: Serializer): number {
+  return readWithoutCode(chunks, serializer).revision
+}
+
+function readWithoutCode(chunks: Iterable<Uint8Array>, serializer: Serializer): ExecutorSnapshot {
+  return runToEnd(readSnapshot(chunks, serializer, (bytes) => new UnmatchedOperation('', bytes)))
 }
 
 type TimerFields = [due: number, interval: number, order: number, operation: Uint8Array]

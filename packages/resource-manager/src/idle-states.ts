@@ -13,7 +13,7 @@ const maxPaths = 10
 /** One resource for each different state, by its fingerprint. Resources that were never written all have the same one. */
 type Group = Map<number, ManagedResource>
 
-/** The idle resources of a class: those at the active revision or a later one, and those that are behind it. */
+/** The idle resources of a class: those that need only the active revision or a later one, and the others. */
 interface Groups {
   readonly current: Group
   readonly behind: Group
@@ -36,7 +36,7 @@ export class IdleStates {
     this.warn = warn
   }
 
-  /** @throws {HaltError} if a resource can't be read, unless it is behind the active revision. */
+  /** @throws {HaltError} if a resource can't be read, unless it has missed the upgrade to the active revision. */
   *check(): SnapshotInstallation {
     const groupsByType = yield* this.groupResources()
 
@@ -52,7 +52,7 @@ export class IdleStates {
 
   private *groupResources(): SnapshotInstallation<Map<ResourceType, Groups>> {
     const groupsByType = new Map<ResourceType, Groups>()
-    for (const type of this.types.customClasses) groupsByType.set(type, { current: new Map(), behind: new Map() })
+    for (const type of this.types.checkedClasses) groupsByType.set(type, { current: new Map(), behind: new Map() })
     if (groupsByType.size === 0) return groupsByType
 
     yield* forEachInSlices(this.resources.values(), (resource) => {
@@ -75,6 +75,8 @@ export class IdleStates {
       try {
         this.resources.checkReadable(resource)
       } catch (error) {
+        if (!this.types.hasMissedUpgrade(type, resource.passivated!)) throw error
+
         unreadable.add(fingerprintOf(resource))
         firstError ??= error as Error
       }

@@ -31,6 +31,8 @@ interface Release {
   readonly properties?: readonly string[]
   /** The names in `state` that hold a `VersionedMap`. */
   readonly maps?: readonly string[]
+  /** An object that all machines use as their `state`. */
+  readonly shared?: Record<string, number>
   readonly revision?: number
   /** The revision that the cluster has switched to. */
   readonly active?: number
@@ -44,7 +46,8 @@ function createRelease(release: Release = {}) {
   const created = { count: 0 }
 
   class ShopMachine extends StateMachine {
-    readonly state = Object.fromEntries(properties.map((name) => [name, maps.includes(name) ? new VersionedMap() : 0]))
+    readonly state =
+      release.shared ?? Object.fromEntries(properties.map((name) => [name, maps.includes(name) ? new VersionedMap() : 0]))
 
     configure(executor: Executor): void {
       created.count += 1
@@ -67,9 +70,10 @@ function openCluster(first?: Release) {
   const cluster = new StateMachineCluster(manager)
   const copycat = new ResourceClient(new StateMachineClient(cluster))
 
-  const addShop = async (path: string, property?: string, value = 1): Promise<void> => {
+  const addShop = async (path: string, property?: string, value = 1): Promise<Shop> => {
     const shop = await copycat.create(path, type)
     if (property !== undefined) await shop.write(property, value)
+    return shop
   }
   const restart = (release: Release): void => cluster.restart(createRelease(release).manager)
 
@@ -135,6 +139,39 @@ it('a release starts in silence without a property that no resource has written'
 
   expect(warningsOf(withoutTips)).toEqual([])
   expect(warningsOf({ ...withoutTips, revision: 2 })).toEqual([])
+})
+
+it('a class whose machines share their state is not tried out, because that would change its initial state', async () => {
+  const { cluster, addShop, restart } = openCluster({ shared: { orders: 0 } })
+  const shop = await addShop('/shop', 'orders')
+  const expected = cluster.runtime.stateHash()
+
+  restart({ shared: { orders: 0 } })
+  await shop.write('orders', 1)
+
+  expect(cluster.runtime.stateHash()).toBe(expected)
+})
+
+describe('a resource that keeps entries of a removed command from an earlier revision', () => {
+  const byEntries = { methods: { compaction: 'entries' } }
+  const configure = (): void => {}
+  const withoutCommand = { revision: 2, methods: { compaction: 'entries', configure } }
+
+  it('causes a warning if it has missed the upgrade', async () => {
+    const { addShop, warningsOf } = openCluster(byEntries)
+    await addShop('/shop', 'orders')
+
+    expect(warningsOf(withoutCommand)).toEqual([expect.stringContaining("operation 'write'")])
+  })
+
+  it('prevents the start if it has been used since', async () => {
+    const { addShop, restart } = openCluster(byEntries)
+    const shop = await addShop('/shop', 'orders')
+    restart({ ...byEntries, revision: 2 })
+    await shop.write('orders', 2)
+
+    expect(() => restart(withoutCommand)).toThrow("operation 'write'")
+  })
 })
 
 describe('an unreadable resource that is behind the active revision', () => {
