@@ -41,6 +41,8 @@ export class IdleStates {
     const groupsByType = yield* this.groupResources()
 
     for (const [type, { current, behind }] of groupsByType) {
+      if (current.size + behind.size === 0 || this.types.hasSharedState(type)) continue
+
       for (const resource of sampleOf(current)) {
         this.resources.checkReadable(resource)
         yield
@@ -52,7 +54,7 @@ export class IdleStates {
 
   private *groupResources(): SnapshotInstallation<Map<ResourceType, Groups>> {
     const groupsByType = new Map<ResourceType, Groups>()
-    for (const type of this.types.checkedClasses) groupsByType.set(type, { current: new Map(), behind: new Map() })
+    for (const type of this.types.customClasses) groupsByType.set(type, { current: new Map(), behind: new Map() })
     if (groupsByType.size === 0) return groupsByType
 
     yield* forEachInSlices(this.resources.values(), (resource) => {

@@ -152,6 +152,32 @@ it('a class whose machines share their state is not tried out, because that woul
   expect(cluster.runtime.stateHash()).toBe(expected)
 })
 
+it('a member starts with an idle resource whose state is a huge typed array behind a getter', async () => {
+  class BitmapMachine extends StateMachine {
+    private parts!: { readonly bits: Uint8Array }
+
+    get state(): Uint8Array {
+      return this.parts.bits
+    }
+
+    configure(): void {
+      this.parts = { bits: new Uint8Array(128 * 1024 * 1024) }
+    }
+
+    snapshot(): Uint8Array[] {
+      return []
+    }
+
+    install(): void {}
+  }
+
+  const Bitmap = Object.assign(class extends Shop {}, { stateMachine: () => new BitmapMachine() })
+  const cluster = new StateMachineCluster(new ResourceManager([Bitmap]))
+  await new ResourceClient(new StateMachineClient(cluster)).create('/bitmap', Bitmap)
+
+  expect(() => cluster.restart(new ResourceManager([Bitmap]))).not.toThrow()
+})
+
 describe('a resource that keeps entries of a removed command from an earlier revision', () => {
   const byEntries = { methods: { compaction: 'entries' } }
   const configure = (): void => {}
@@ -209,6 +235,9 @@ describe('an unreadable resource that is behind the active revision', () => {
 })
 
 describe('the work at a start', () => {
+  /** The machines that show whether a class shares its state. */
+  const probes = 2
+
   it('reads equal states once', async () => {
     const { cluster, addShop } = openCluster()
     for (let index = 0; index < 50; index++) await addShop(`/${index}`, 'orders', index % 2)
@@ -216,7 +245,7 @@ describe('the work at a start', () => {
     const { manager, created } = createRelease()
     cluster.restart(manager)
 
-    expect(created.count).toBe(2)
+    expect(created.count).toBe(probes + 2)
   })
 
   it('reads no resource of a built-in type', async () => {
@@ -238,7 +267,7 @@ describe('the work at a start', () => {
     const { manager, created } = createRelease()
     const countsAtPauses = Array.from(manager.installInSlices(cluster.runtime.snapshot()), () => created.count)
 
-    expect(created.count).toBe(10_000)
+    expect(created.count).toBe(probes + 10_000)
     expect(new Set(countsAtPauses).size).toBe(10_001)
     expect(() => restart(withoutTips)).toThrow('/newest')
   })
