@@ -41,7 +41,7 @@ export class IdleStates {
     const groupsByType = yield* this.groupResources()
 
     for (const [type, { current, behind }] of groupsByType) {
-      if (current.size + behind.size === 0 || this.types.hasSharedState(type)) continue
+      if (current.size + behind.size === 0 || this.types.mayShareState(type)) continue
 
       for (const resource of sampleOf(current)) {
         this.resources.checkReadable(resource)

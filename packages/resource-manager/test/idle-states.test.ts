@@ -2,7 +2,7 @@ import { Resource, ResourceClient, type ResourceType } from '@copycat/core'
 import { Command } from '@copycat/protocol'
 import { type Executor, StateMachine, VersionedMap } from '@copycat/state-machine'
 import { capabilitiesAt, HaltError, OutdatedCodeError } from '@copycat/state-machine/runtime'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
 import { StateMachineClient, StateMachineCluster } from '../src/testing/index.ts'
 
@@ -152,17 +152,9 @@ it('a class whose machines share their state is not tried out, because that woul
   expect(cluster.runtime.stateHash()).toBe(expected)
 })
 
-it('a member starts with an idle resource whose state is a huge typed array behind a getter', async () => {
-  class BitmapMachine extends StateMachine {
-    private parts!: { readonly bits: Uint8Array }
-
-    get state(): Uint8Array {
-      return this.parts.bits
-    }
-
-    configure(): void {
-      this.parts = { bits: new Uint8Array(128 * 1024 * 1024) }
-    }
+describe('an unusual class with an idle resource', () => {
+  class CustomMachine extends StateMachine {
+    configure(): void {}
 
     snapshot(): Uint8Array[] {
       return []
@@ -171,11 +163,47 @@ it('a member starts with an idle resource whose state is a huge typed array behi
     install(): void {}
   }
 
-  const Bitmap = Object.assign(class extends Shop {}, { stateMachine: () => new BitmapMachine() })
-  const cluster = new StateMachineCluster(new ResourceManager([Bitmap]))
-  await new ResourceClient(new StateMachineClient(cluster)).create('/bitmap', Bitmap)
+  async function restartWith(before: () => StateMachine, after = before): Promise<void> {
+    const typeOf = (stateMachine: () => StateMachine) => Object.assign(class extends Shop {}, { stateMachine })
+    const cluster = new StateMachineCluster(new ResourceManager([typeOf(before)]))
+    await new ResourceClient(new StateMachineClient(cluster)).create('/shop', typeOf(before))
 
-  expect(() => cluster.restart(new ResourceManager([Bitmap]))).not.toThrow()
+    cluster.restart(new ResourceManager([typeOf(after)]))
+  }
+
+  it('is checked if its state is a huge typed array', async () => {
+    class BitmapMachine extends CustomMachine {
+      readonly state = new Uint8Array(128 * 1024 * 1024)
+
+      override install(): never {
+        throw new TypeError('unknown format')
+      }
+    }
+
+    await expect(restartWith(() => new BitmapMachine())).rejects.toThrow('unknown format')
+  })
+
+  it('starts although a getter throws while its state machine is empty', async () => {
+    class AuctionMachine extends CustomMachine {
+      get state(): never {
+        throw new TypeError('there is no bid yet')
+      }
+    }
+
+    await expect(restartWith(() => new AuctionMachine())).resolves.toBeUndefined()
+  })
+
+  it('is not configured again if it has only one state machine', async () => {
+    const machine = new CustomMachine()
+    const configure = vi.spyOn(machine, 'configure')
+
+    await restartWith(
+      () => new CustomMachine(),
+      () => machine,
+    )
+
+    expect(configure).toHaveBeenCalledOnce()
+  })
 })
 
 describe('a resource that keeps entries of a removed command from an earlier revision', () => {
