@@ -167,6 +167,43 @@ describe('removing a command', () => {
   })
 })
 
+describe("removing a command with compaction: 'entries'", () => {
+  class KeepingMachine extends FirstMachine {
+    override readonly compaction = 'entries'
+  }
+
+  /** A cluster whose snapshots were taken after a call of the command. */
+  async function openWithEntry({ isCleaned }: { isCleaned: boolean }) {
+    class OldMachine extends KeepingMachine {
+      override configure(executor: Executor): void {
+        super.configure(executor)
+        executor.register(SetReminder, (commit) => {
+          if (isCleaned) commit.clean()
+        })
+      }
+    }
+
+    const { cluster, shop } = await openShop(OldMachine)
+    await cluster.until(shop.setReminder())
+    await takeSnapshots(cluster)
+    return { cluster, shop }
+  }
+
+  it('stops the first member while an entry of it is live', async () => {
+    const { cluster } = await openWithEntry({ isCleaned: false })
+
+    await expect(deploy(cluster, shopWith(KeepingMachine))).rejects.toThrow("operation 'setReminder'")
+  })
+
+  it('works once its entries are cleaned', async () => {
+    const { cluster, shop } = await openWithEntry({ isCleaned: true })
+
+    await deploy(cluster, shopWith(KeepingMachine))
+
+    expect(await cluster.until(shop.place())).toBe(2)
+  })
+})
+
 describe('removing a class', () => {
   it('stops a member whose log has a resource of it, even a deleted one', async () => {
     const { cluster, client } = await openShop(FirstMachine)

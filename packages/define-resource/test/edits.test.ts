@@ -18,7 +18,7 @@ async function deploy(cluster: TestCluster, type: ResourceType, use: () => Promi
   }
 }
 
-describe('adding an input field', () => {
+describe('changing an input', () => {
   const shopWith = (schema: InputSchema) =>
     defineResource({
       name: 'shop',
@@ -45,6 +45,20 @@ describe('adding an input field', () => {
     const plain = { id: 1 }
     const addressed = { id: 2, address: 'Elm Street' }
     expect(await cluster.until(sending.orders())).toEqual([plain, plain, plain, addressed, addressed, addressed])
+  })
+
+  it('rejects no old caller if a removed field stays optional for one release', async () => {
+    const { cluster } = await openCluster(Sending)
+    const client = await cluster.client()
+    const sending = await client.create('/shop', Sending)
+    const otherClient = await cluster.client()
+    const accepting = await otherClient.create('/shop', Accepting)
+
+    await deploy(cluster, Accepting, () => Promise.all([sending.place({ id: 1 }), accepting.place({ id: 2 })]))
+    await deploy(cluster, First, () => accepting.place({ id: 3 }))
+
+    expect(await cluster.until(accepting.orders())).toHaveLength(9)
+    await expect(cluster.until(sending.place({ id: 4 }))).rejects.toMatchObject({ code: 'COPYCAT_INVALID_INPUT' })
   })
 
   it('is rejected by an old leader with a strict schema, even if the field is only a default', async () => {
