@@ -64,7 +64,7 @@ spec:
       containers:
         - name: copycat
           # Built with the Dockerfile of the service template.
-          image: copycat:0.11.2
+          image: copycat:0.11.3
           command: [copycat]
           args: [server, --config, /etc/copycat/copycat.json, --probe-port, '8080', --metrics-port, '9464']
           env:
