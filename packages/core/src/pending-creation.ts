@@ -79,8 +79,9 @@ export class PendingCreation {
   }
 
   /** Resolves when the resource was created. Rejects as `waitUntilCreated` of `Resource` does. */
-  async wait({ signal, timeout = Infinity }: CallOptions): Promise<void> {
-    checkDuration('timeout', timeout, { allowInfinity: true })
+  async wait(options: CallOptions): Promise<void> {
+    const { signal } = options
+    const timeout = checkDuration('timeout', options.timeout ?? Infinity, { allowInfinity: true })
 
     let stop = (): void => {}
     const settled = new Promise<void>((resolve, reject) => {

@@ -1,3 +1,4 @@
+import type { Duration } from '@copycat/utils'
 import type { CallOptions } from './operation-client.ts'
 
 /** Whether a stored value outlives the client session that stored it. */
@@ -20,7 +21,7 @@ export interface WriteOptions extends CallOptions {
    * and restarts, and stands still while there is no leader.
    * @default `Infinity`: the value does not expire
    */
-  readonly ttl?: number | undefined
+  readonly ttl?: Duration | undefined
   /** @default PERSISTENT */
   readonly persistence?: PersistenceMode | undefined
 }

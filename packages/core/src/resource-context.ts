@@ -11,6 +11,7 @@ import {
   shareClass,
   TimeoutError,
   type Timer,
+  toMilliseconds,
   withoutAsyncContext,
 } from '@copycat/utils'
 import { errorForCaller } from '@copycat/client/internal'
@@ -184,7 +185,8 @@ export class ResourceContext {
     // The resource was never created, so no request was sent and there is nothing to release.
     if (this.uncreated !== undefined) return
 
-    const { signal, timeout = this.callTimeout } = options
+    const { signal } = options
+    const timeout = toMilliseconds('timeout', options.timeout ?? this.callTimeout)
     // Retries may continue long after the call has returned, so they must not keep its async context.
     const released = withoutAsyncContext(
       () =>

@@ -1,5 +1,5 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { ClosedError, CopycatError, withoutAsyncContext } from '@copycat/utils'
+import { ClosedError, CopycatError, toMilliseconds, withoutAsyncContext } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { ResourceDeletedError, ResourceTypeError } from './errors.ts'
 import type { ResourceEvents } from './events/resource-events.ts'
@@ -61,7 +61,7 @@ export class ResourceCreator {
   async create(path: string, type: ResourceType, options: CallOptions): Promise<ResourceId | PendingCreation> {
     const { client } = this
     const key = type.type
-    const deadline = client.monotonic() + (options.timeout ?? client.callTimeout)
+    const deadline = client.monotonic() + toMilliseconds('timeout', options.timeout ?? client.callTimeout)
     const inTimeLeft = (): CallOptions => ({ ...options, timeout: Math.max(1, deadline - client.monotonic()) })
 
     let result = await this.attempt(path, type, options)

@@ -20,6 +20,7 @@ import {
   shareClass,
   TimeoutError,
   type Timer,
+  toMilliseconds,
 } from '@copycat/utils'
 import { errorForCaller } from '@copycat/client/internal'
 import { type AwaitWithinLimit, withinLimit } from './waiting/call-limit.ts'
@@ -252,7 +253,7 @@ export abstract class Resource {
     if (request.isForWork !== true || !context.isCreationPending) return new EventWait(context, request, limits).run()
 
     // A call that waits for work, such as `take`, also waits for the resource to be created.
-    const deadline = context.client.monotonic() + (limits.timeout ?? Infinity)
+    const deadline = context.client.monotonic() + toMilliseconds('timeout', limits.timeout ?? Infinity)
     return context.waitUntilCreated(definedOptions(limits) as CallOptions).then(() => {
       const timeout = limits.timeout === undefined ? undefined : Math.max(1, deadline - context.client.monotonic())
       return new EventWait(context, request, { ...limits, timeout }).run()

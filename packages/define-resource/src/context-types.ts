@@ -1,4 +1,4 @@
-import type { SessionId } from '@copycat/utils'
+import type { Duration, PointInTime, SessionId } from '@copycat/utils'
 
 /** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
 export type Frozen<T> = T extends Date | Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T
@@ -47,10 +47,13 @@ export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
 }
 
 /**
- * When a timer fires: `after` this many milliseconds, or `at` a date in milliseconds since 1970.
+ * When a timer fires: `after` a duration, or `at` a date. A number for `at` means milliseconds since 1970.
  * @inline
  */
-export type TimerOptions = ({ readonly after: number; readonly at?: never } | { readonly at: number; readonly after?: never }) & {
+export type TimerOptions = (
+  | { readonly after: Duration; readonly at?: never }
+  | { readonly at: number | PointInTime; readonly after?: never }
+) & {
   /**
    * Whether it fires earlier if the caller's session ends. Only commands may set this.
    * @default false

@@ -1,6 +1,6 @@
 import { callbackify } from 'node:util'
 import type { DistributedMap } from '@copycat/resources-collections'
-import { checkDuration, checkOptions, SystemContext } from '@copycat/utils'
+import { checkDuration, checkOptions, type Duration, SystemContext } from '@copycat/utils'
 import { type SessionData, Store } from 'express-session'
 
 /**
@@ -12,7 +12,7 @@ export interface CopycatStoreOptions {
    * How long an unused session lasts if its cookie has no `maxAge`, in milliseconds.
    * @default 86_400_000, a day
    */
-  readonly ttl?: number
+  readonly ttl?: Duration
 }
 
 type Callback<T = void> = (error: unknown, result?: T) => void
@@ -35,7 +35,7 @@ export class CopycatStore extends Store {
     super()
     checkOptions(options, { ttl: checkDuration }, 'new CopycatStore(options)')
     this.map = map as DistributedMap<string, string>
-    this.ttl = options.ttl ?? 86_400_000
+    this.ttl = checkDuration('ttl', options.ttl ?? 86_400_000)
   }
 
   override get(sid: string, callback: Callback<SessionData | undefined>): void {

@@ -1,5 +1,5 @@
 import type { ClusterLimits } from '@copycat/raft-types'
-import type { ClientUsage, LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
+import type { ClientUsage, Duration, LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
 import type { SessionOrigin } from './client-origin.ts'
 import { ProtocolError } from './errors.ts'
 import type { Health } from './health.ts'
@@ -150,7 +150,7 @@ export interface MembershipOptions {
    * Milliseconds after which the call rejects. The membership change may still complete afterwards.
    * @default 30_000
    */
-  readonly timeout?: number | undefined
+  readonly timeout?: Duration | undefined
 }
 
 /**

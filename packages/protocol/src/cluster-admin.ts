@@ -1,4 +1,4 @@
-import type { ClientLimits, MemberId, SessionId } from '@copycat/utils'
+import { type ClientLimits, type MemberId, type SessionId, withoutTemporal } from '@copycat/utils'
 import type { ClusterLimits } from '@copycat/raft-types'
 import type { Member } from './member.ts'
 import type {
@@ -104,7 +104,7 @@ export abstract class ClusterAdmin {
    * not answer, or another change; {ClosedError}.
    */
   join(member: Member, options?: NewMemberOptions): Promise<void> {
-    return this.call('join', [member, options], options)
+    return this.change('join', [member], options)
   }
 
   /**
@@ -112,7 +112,7 @@ export abstract class ClusterAdmin {
    * @throws as {@link join}.
    */
   promote(id: MemberId, options?: MembershipOptions): Promise<void> {
-    return this.call('promote', [id, options], options)
+    return this.change('promote', [id], options)
   }
 
   /**
@@ -120,7 +120,7 @@ export abstract class ClusterAdmin {
    * @throws as {@link join}.
    */
   demote(id: MemberId, options?: MembershipOptions): Promise<void> {
-    return this.call('demote', [id, options], options)
+    return this.change('demote', [id], options)
   }
 
   /**
@@ -141,7 +141,7 @@ export abstract class ClusterAdmin {
    * has lost entries that it acknowledged, and while the member to remove is connected.
    */
   remove(id: MemberId, options?: RemovalOptions): Promise<void> {
-    return this.call('remove', [id, options], options)
+    return this.change('remove', [id], options)
   }
 
   /**
@@ -150,7 +150,7 @@ export abstract class ClusterAdmin {
    * @throws as {@link join}.
    */
   replace(id: MemberId, by: Member, options?: MembershipOptions): Promise<void> {
-    return this.call('replace', [id, by, options], options)
+    return this.change('replace', [id, by], options)
   }
 
   /**
@@ -162,6 +162,16 @@ export abstract class ClusterAdmin {
     args: readonly unknown[],
     options?: MembershipOptions,
   ): Promise<Result>
+
+  /** Calls a method that changes the members. Its options travel as JSON, which has no durations. */
+  private async change(
+    method: keyof ClusterAdmin,
+    args: readonly unknown[],
+    given: MembershipOptions | undefined,
+  ): Promise<void> {
+    const options = typeof given?.timeout === 'object' ? withoutTemporal(given) : given
+    return this.call(method, [...args, options], options)
+  }
 }
 
 /**

@@ -2,7 +2,7 @@ import type { ResourceType } from '@copycat/core'
 import type { Member } from '@copycat/protocol'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
-import { type Context, type InstanceTest, type LoggerTarget, type MemberId, shareClass } from '@copycat/utils'
+import { type Context, type Duration, type InstanceTest, type LoggerTarget, type MemberId, shareClass } from '@copycat/utils'
 import type { AnyReplicaOptions, CopycatReplicaOptions, WorkerReplicaOptions } from './options.ts'
 import type { ModuleReference } from './thread/module-reference.ts'
 
@@ -71,22 +71,22 @@ export class CopycatReplicaBuilder<Replica> {
   }
 
   /** Sets for how many milliseconds a follower waits for its leader, at least, before it starts an election. */
-  withElectionTimeout(electionTimeout: number): CopycatReplicaBuilder<Replica> {
+  withElectionTimeout(electionTimeout: Duration): CopycatReplicaBuilder<Replica> {
     return this.with({ electionTimeout })
   }
 
   /** Sets the milliseconds between the leader's heartbeats. */
-  withHeartbeatInterval(heartbeatInterval: number): CopycatReplicaBuilder<Replica> {
+  withHeartbeatInterval(heartbeatInterval: Duration): CopycatReplicaBuilder<Replica> {
     return this.with({ heartbeatInterval })
   }
 
   /** Sets after how many milliseconds of silence a session expires and loses its locks. */
-  withSessionTimeout(sessionTimeout: number): CopycatReplicaBuilder<Replica> {
+  withSessionTimeout(sessionTimeout: Duration): CopycatReplicaBuilder<Replica> {
     return this.with({ sessionTimeout })
   }
 
   /** Sets for how many milliseconds opening waits for the cluster. */
-  withOpenTimeout(openTimeout: number): CopycatReplicaBuilder<Replica> {
+  withOpenTimeout(openTimeout: Duration): CopycatReplicaBuilder<Replica> {
     return this.with({ openTimeout })
   }
 

@@ -29,6 +29,7 @@ import {
   shareClass,
   SystemContext,
   warningLogger,
+  withoutTemporal,
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import { CopycatReplicaBuilder } from './copycat-replica-builder.ts'
@@ -108,7 +109,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    */
   constructor(options: AnyReplicaOptions) {
     super()
-    const defined = definedOptions(options)
+    const defined = withoutTemporal(definedOptions(options))
     checkReplicaOptions(defined)
 
     this.context = defined.context ?? new SystemContext()
@@ -256,8 +257,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * about a second longer than `timeout`, even without a majority.
    * @throws (rejects) {ConfigurationError}
    */
-  async drain({ timeout = this.#options.drainTimeout ?? 10_000 }: ClientDrainOptions = {}): Promise<void> {
-    checkDuration('timeout', timeout, { allowZero: true })
+  async drain(options: ClientDrainOptions = {}): Promise<void> {
+    const timeout = checkDuration('timeout', options.timeout ?? this.#options.drainTimeout ?? 10_000, { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
     const leave = (client: CopycatClient): Promise<void> => client.drain({ timeout: timeout - transfer })
 

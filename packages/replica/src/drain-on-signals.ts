@@ -7,6 +7,7 @@ import {
   checkDuration,
   checkOptions,
   CopycatError,
+  type Duration,
   type Listener,
   type Logger,
   loggerOf,
@@ -15,6 +16,7 @@ import {
   SystemContext,
   type Timer,
   withoutAsyncContext,
+  withoutTemporal,
 } from '@copycat/utils'
 import { shareState } from '@copycat/utils/internal'
 import { IdleConnections } from './idle-connections.ts'
@@ -31,7 +33,7 @@ export interface SignalDrainOptions extends ClientDrainOptions {
    * Milliseconds after which draining begins even if `before` has not finished.
    * @default half of `timeout`: 5000
    */
-  readonly beforeTimeout?: number | undefined
+  readonly beforeTimeout?: Duration | undefined
   /**
    * Whether the process exits a second after the drain if something still keeps it alive, and whether a failure of the replica or
    * client ends it. With false, both are up to the application.
@@ -166,7 +168,7 @@ class Shutdown {
   }
 
   private async runBefore(): Promise<void> {
-    const { before, timeout = 10_000, beforeTimeout = timeout / 2 } = this.options
+    const { before, timeout = 10_000, beforeTimeout = timeout / 2 } = withoutTemporal(this.options)
     let timer: Timer | undefined
     const late = new Promise<void>((resolve) => {
       timer = this.context.timer(this.context.monotonic() + beforeTimeout, () => {

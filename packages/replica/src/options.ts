@@ -8,7 +8,7 @@ import { serverOptionRules } from '@copycat/raft/internal'
 import type { ResourceManagerOptions } from '@copycat/resource-manager'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
-import { checkDuration, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { checkDuration, checkOptions, ConfigurationError, type Duration, type OptionRules } from '@copycat/utils'
 import { type ModuleReference, plainData, plainReference } from './thread/module-reference.ts'
 import type { ThreadOptions } from './thread/server-thread.ts'
 import type { ThreadResource, ThreadStart } from './thread/thread-messages.ts'
@@ -25,17 +25,17 @@ interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'serial
    * Milliseconds after which a call through this replica rejects, like the `callTimeout` option of `CopycatClient.open`.
    * @default 30_000
    */
-  readonly callTimeout?: number | undefined
+  readonly callTimeout?: Duration | undefined
   /**
    * Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`.
    * @default 10_000
    */
-  readonly drainTimeout?: number
+  readonly drainTimeout?: Duration
   /**
    * Shortest stall of the event loop that the replica's own client reports, in milliseconds.
    * @default 1000
    */
-  readonly stallThreshold?: number
+  readonly stallThreshold?: Duration
   /**
    * The name that operators see for the replica's own client, like the `name` option of `CopycatClient.open`.
    * @default host and process id

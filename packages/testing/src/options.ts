@@ -1,6 +1,13 @@
 import type { RaftClientOptions } from '@copycat/client'
 import type { CopycatReplicaOptions } from '@copycat/replica'
-import { checkInteger, ConfigurationError, definedOptions } from '@copycat/utils'
+import {
+  checkInteger,
+  ConfigurationError,
+  definedOptions,
+  type Duration,
+  withoutTemporal,
+  type WithoutTemporal,
+} from '@copycat/utils'
 
 /** Options that a test cluster passes on to each `CopycatReplica`. */
 type ReplicaSettings = Pick<
@@ -34,7 +41,7 @@ export interface TestClusterOptions extends ReplicaSettings {
    * I/O, such as a database. After that, the handler is assumed to be waiting for the cluster, and time moves on.
    * @default 2000
    */
-  readonly ioTimeout?: number
+  readonly ioTimeout?: Duration
   /**
    * Seed of all randomness. On virtual time, a test with the same seed runs the same way each time.
    * @default 1
@@ -54,11 +61,11 @@ export const testClusterDefaults: Readonly<{ size: number; time: 'virtual' | 're
     seed: 1,
   })
 
-export type ResolvedTestClusterOptions = TestClusterOptions & typeof testClusterDefaults
+export type ResolvedTestClusterOptions = WithoutTemporal<TestClusterOptions> & typeof testClusterDefaults
 
 /** @throws {ConfigurationError} naming option, value and rule. */
 export function resolveTestClusterOptions(options: TestClusterOptions): ResolvedTestClusterOptions {
-  const resolved = { ...testClusterDefaults, ...definedOptions(options) }
+  const resolved = { ...testClusterDefaults, ...withoutTemporal(definedOptions(options)) }
   checkInteger('size', resolved.size, 1, 9)
   checkInteger('ioTimeout', resolved.ioTimeout, 0)
   checkInteger('seed', resolved.seed, 0, 0xffffffff)

@@ -7,10 +7,12 @@ import {
   checkDuration,
   checkInteger,
   ConfigurationError,
+  type Duration,
   type LoggerTarget,
   type MemberId,
   silentLogger,
   TimeoutError,
+  toMilliseconds,
 } from '@copycat/utils'
 import {
   type ResolvedTestClusterOptions,
@@ -125,7 +127,7 @@ export class TestCluster implements AsyncDisposable {
    * @throws (rejects) as `CopycatClient.open` does.
    */
   async client(options: TestClientOptions = {}): Promise<CopycatClient> {
-    this.settlingTime = Math.max(this.settlingTime, 2 * (options.sessionTimeout ?? 0))
+    this.settlingTime = Math.max(this.settlingTime, 2 * toMilliseconds('sessionTimeout', options.sessionTimeout ?? 0))
 
     this.starts += 1
     const life = this.begin(`client-${this.starts}`)
@@ -147,26 +149,27 @@ export class TestCluster implements AsyncDisposable {
    * Lets time pass until a majority of the members knows the leader. Resolves with the leader's id.
    * @throws (rejects) {TimeoutError}
    */
-  async leader(timeout: number = defaultTimeout): Promise<MemberId> {
-    checkDuration('timeout', timeout)
+  async leader(timeout: Duration = defaultTimeout): Promise<MemberId> {
+    const limit = checkDuration('timeout', timeout)
 
     const start = this.time.context.monotonic()
     for (;;) {
       const leader = this.knownLeader()
       if (leader !== undefined) return leader
 
-      const left = start + timeout - this.time.context.monotonic()
-      if (left <= 0) throw new TimeoutError(`a majority of the members still has no leader after ${timeout} ms`)
+      const left = start + limit - this.time.context.monotonic()
+      if (left <= 0) throw new TimeoutError(`a majority of the members still has no leader after ${limit} ms`)
       await this.time.advance(Math.min(left, 10))
     }
   }
 
   /**
-   * Lets this many milliseconds pass. On virtual time, everything that is due by then has happened when this resolves; with 0,
+   * Lets this much time pass. On virtual time, everything that is due by then has happened when this resolves; with 0,
    * everything that is already due. In spans of more than an hour, periods in which nothing is due are skipped.
    * @throws (rejects) {ConfigurationError}
    */
-  async advance(milliseconds: number): Promise<void> {
+  async advance(duration: Duration): Promise<void> {
+    const milliseconds = toMilliseconds('advance(duration)', duration)
     checkInteger('milliseconds', milliseconds, 0)
     await this.time.advance(milliseconds)
   }
@@ -176,8 +179,8 @@ export class TestCluster implements AsyncDisposable {
    * @param timeout longest time in milliseconds.
    * @throws (rejects) {TimeoutError} when the promise has not settled by then.
    */
-  until<T>(promise: PromiseLike<T>, timeout: number = defaultTimeout): Promise<T> {
-    return this.time.until(promise, timeout)
+  until<T>(promise: PromiseLike<T>, timeout: Duration = defaultTimeout): Promise<T> {
+    return this.time.until(promise, toMilliseconds('timeout', timeout))
   }
 
   /** Milliseconds since 1970 on the cluster's clock. */

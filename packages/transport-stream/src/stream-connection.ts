@@ -12,8 +12,15 @@ import { Handshake } from './handshake/handshake.ts'
 import { Heartbeat } from './heartbeat.ts'
 import { onRejection, textOf } from './callback-errors.ts'
 import { OutgoingFrames } from './framing/outgoing-frames.ts'
-import { closeTimeout, frameTimeoutDefault, queuedBytesHigh, maxQueuedBytesOf, resolveStreamLimits } from './stream-options.ts'
-import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
+import {
+  closeTimeout,
+  frameTimeoutDefault,
+  maxQueuedBytesOf,
+  queuedBytesHigh,
+  type ResolvedStreamLimits,
+  resolveStreamLimits,
+} from './stream-options.ts'
+import type { StreamConnectionOptions } from './stream-options.ts'
 
 /**
  * Most bytes that are given to the stream at once. A ping waits for at most this many bytes, and progress is measured in these
@@ -35,7 +42,7 @@ const noBytes = new Uint8Array()
  */
 export class StreamConnection extends BaseConnection {
   private readonly stream: ByteStream
-  readonly #limits: Required<StreamLimits>
+  readonly #limits: ResolvedStreamLimits
   readonly #frameTimeout: number
   readonly #checksum: Checksum
   readonly #load: ConnectionLoad | undefined

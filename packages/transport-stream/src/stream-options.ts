@@ -1,4 +1,4 @@
-import { checkDuration, checkInteger, definedOptions } from '@copycat/utils'
+import { checkDuration, checkInteger, definedOptions, type Duration, type WithoutTemporal } from '@copycat/utils'
 import type { Context, Logger, MemberId } from '@copycat/utils'
 import type { Authentication, ConnectionRole } from './handshake/authentication.ts'
 import type { ConnectionLoad } from './connection-load.ts'
@@ -17,13 +17,16 @@ export interface StreamLimits {
    * idle clients can use higher values. `Infinity` disables the heartbeat.
    * @default 1000
    */
-  readonly heartbeatInterval?: number
+  readonly heartbeatInterval?: Duration
   /**
    * Milliseconds until the handshake must be complete, including authentication and any wait for other clients' handshakes.
    * @default 5000
    */
-  readonly handshakeTimeout?: number
+  readonly handshakeTimeout?: Duration
 }
+
+/** {@link StreamLimits} with their defaults, in milliseconds. */
+export type ResolvedStreamLimits = WithoutTemporal<Required<StreamLimits>>
 
 /** Options of a `StreamConnection`. */
 export interface StreamConnectionOptions extends StreamLimits {
@@ -60,7 +63,7 @@ export interface StreamConnectionOptions extends StreamLimits {
 }
 
 /** The defaults of {@link StreamLimits}. */
-export const defaultStreamLimits: Required<StreamLimits> = Object.freeze({
+export const defaultStreamLimits: ResolvedStreamLimits = Object.freeze({
   maxFrameBytes: 16 * 1024 * 1024,
   heartbeatInterval: 1000,
   handshakeTimeout: 5000,
@@ -87,13 +90,15 @@ export function maxQueuedBytesOf({ maxFrameBytes }: { readonly maxFrameBytes: nu
  * Fills in the defaults.
  * @throws {ConfigurationError} for an invalid value.
  */
-export function resolveStreamLimits(limits: StreamLimits): Required<StreamLimits> {
+export function resolveStreamLimits(limits: StreamLimits): ResolvedStreamLimits {
   const { maxFrameBytes, heartbeatInterval, handshakeTimeout } = {
     ...defaultStreamLimits,
     ...definedOptions(limits),
   }
   checkInteger('maxFrameBytes', maxFrameBytes, lowestMaxFrameBytes, 0x7fffffff)
-  checkDuration('heartbeatInterval', heartbeatInterval, { allowInfinity: true })
-  checkDuration('handshakeTimeout', handshakeTimeout, { allowInfinity: true })
-  return Object.freeze({ maxFrameBytes, heartbeatInterval, handshakeTimeout })
+  return Object.freeze({
+    maxFrameBytes,
+    heartbeatInterval: checkDuration('heartbeatInterval', heartbeatInterval, { allowInfinity: true }),
+    handshakeTimeout: checkDuration('handshakeTimeout', handshakeTimeout, { allowInfinity: true }),
+  })
 }

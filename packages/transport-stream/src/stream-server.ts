@@ -8,12 +8,12 @@ import { onRejection } from './callback-errors.ts'
 import { OpenConnections } from './open-connections.ts'
 import { type BoundListener, PausingListener } from './pausing-listener.ts'
 import type { AcceptStream, OpenedStream, PendingStream, StreamListener } from './stream-listener.ts'
-import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
+import type { ResolvedStreamLimits, StreamConnectionOptions } from './stream-options.ts'
 import { TrackedConnection } from './tracked-connection.ts'
 
 /** What a {@link StreamServer} needs from its transport. */
 export interface ServerOwner {
-  readonly options: StreamConnectionOptions & Required<StreamLimits>
+  readonly options: StreamConnectionOptions & ResolvedStreamLimits
   readonly limits: Required<AdmissionLimits>
   readonly access: Access
   bind(address: Address, accept: AcceptStream): StreamListener | Promise<StreamListener>

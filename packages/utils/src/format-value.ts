@@ -1,3 +1,5 @@
+import { temporalTypeOf } from './temporal-type.ts'
+
 /** Marks the parts of a value that were left out. */
 const ellipsis = '…'
 
@@ -98,7 +100,7 @@ class Truncation {
   }
 
   private copyObject(value: object, isRepeat: boolean): unknown {
-    if (value instanceof Date) return value
+    if (value instanceof Date || temporalTypeOf(value) !== undefined) return value
     if (isBinary(value) || value instanceof RegExp || value instanceof URL) {
       // These values are not truncated. Charge their size only to the budget for repeated objects.
       this.chargeRepeats(isBinary(value) ? value.byteLength : String(value).length, isRepeat)

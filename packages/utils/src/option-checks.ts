@@ -1,4 +1,5 @@
 import { ConfigurationError, splitArgumentName } from './errors.ts'
+import { toMilliseconds } from './time-options.ts'
 
 /** Options after their defaults have been filled in. Unlike `Required`, it also removes an explicit `undefined`. */
 export type Filled<Options> = { [Option in keyof Options]-?: Exclude<Options[Option], undefined> }
@@ -22,16 +23,17 @@ export function checkInteger(
 }
 
 /**
- * @throws {ConfigurationError} unless `value` is a positive number of milliseconds. `Infinity` passes only with `allowInfinity`,
- * and 0 only with `allowZero`.
+ * Checks a {@link Duration}, and returns it in milliseconds.
+ * @throws {ConfigurationError} unless it is positive. `Infinity` passes only with `allowInfinity`, and 0 only with `allowZero`.
  */
 export function checkDuration(
   option: string,
   value: unknown,
   { allowInfinity = false, allowZero = false }: { allowInfinity?: boolean; allowZero?: boolean } = {},
-): asserts value is number {
-  if (allowZero && value === 0) return
-  if (typeof value === 'number' && value > 0 && (allowInfinity || Number.isFinite(value))) return
+): number {
+  const millis = toMilliseconds(option, value)
+  if (allowZero && millis === 0) return 0
+  if (typeof millis === 'number' && millis > 0 && (allowInfinity || Number.isFinite(millis))) return millis
   throw new ConfigurationError(option, value, `must be a positive number of milliseconds${allowZero ? ', or 0' : ''}`)
 }
 

@@ -1,5 +1,15 @@
 import { unreadableResult } from '@copycat/protocol/internal'
-import { AbortedError, checkDuration, type Context, CopycatError, type Listener, TimeoutError, type Timer } from '@copycat/utils'
+import {
+  AbortedError,
+  checkDuration,
+  type Context,
+  CopycatError,
+  type Duration,
+  type Listener,
+  TimeoutError,
+  type Timer,
+  toMilliseconds,
+} from '@copycat/utils'
 import type { AbortListeners } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { CallDeadlines, TimedCall } from './call-deadlines.ts'
@@ -14,7 +24,7 @@ export interface SubmitOptions {
    * Milliseconds after which the call is cancelled in the same way; `Infinity`: never.
    * @default the client's `callTimeout`
    */
-  readonly timeout?: number | undefined
+  readonly timeout?: Duration | undefined
   /**
    * Whether the call is accepted while the client drains. For calls that release or finish something.
    * @default false
@@ -93,7 +103,9 @@ export class PendingOperation {
    * Watches the caller's signal and timeout.
    * @returns false when the signal had fired already and the operation is settled.
    */
-  watch({ signal, timeout }: SubmitOptions, limits: CallLimits): boolean {
+  watch(options: SubmitOptions, limits: CallLimits): boolean {
+    const { signal } = options
+    const timeout = toMilliseconds('timeout', options.timeout)
     const { context, aborts, deadlines } = limits
     this.limits = limits
 

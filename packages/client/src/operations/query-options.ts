@@ -1,5 +1,5 @@
 import { Consistency, type Query } from '@copycat/protocol'
-import { checkBoolean, checkDuration, checkSignal, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { checkBoolean, checkDuration, checkSignal, ConfigurationError, type Duration, type OptionRules } from '@copycat/utils'
 import type { SubmitOptions } from './pending-operation.ts'
 
 /** Options for one query. */
@@ -14,7 +14,7 @@ export interface QueryOptions extends SubmitOptions {
    * accepts any server. The time that the messages themselves take is not counted.
    * @default the query's own bound, else the cluster's election timeout
    */
-  readonly maxStaleness?: number | undefined
+  readonly maxStaleness?: Duration | undefined
 }
 
 /** The rules of {@link QueryOptions}. */
@@ -30,11 +30,14 @@ export const queryOptionRules: OptionRules<QueryOptions> = Object.freeze({
   maxStaleness: true,
 })
 
-/** @throws {ConfigurationError} when `maxStaleness` has no meaning at this level, or is not a duration. */
-export function checkStaleness(consistency: Consistency, maxStaleness: number): void {
+/**
+ * Returns `maxStaleness` in milliseconds.
+ * @throws {ConfigurationError} when it has no meaning at this level, or is not a duration.
+ */
+export function checkStaleness(consistency: Consistency, maxStaleness: Duration): number {
   if (consistency !== Consistency.SERIALIZABLE)
     throw new ConfigurationError('maxStaleness', maxStaleness, `can only be used with consistency ${Consistency.SERIALIZABLE}`)
-  checkDuration('maxStaleness', maxStaleness, { allowInfinity: true })
+  return checkDuration('maxStaleness', maxStaleness, { allowInfinity: true })
 }
 
 /** The options of a call, with the query's own consistency requirements as defaults. */

@@ -1,4 +1,11 @@
-import { AbortedError, checkDuration, ContextFreeAbortController, CopycatError, TimeoutError } from '@copycat/utils'
+import {
+  AbortedError,
+  checkDuration,
+  ContextFreeAbortController,
+  CopycatError,
+  TimeoutError,
+  toMilliseconds,
+} from '@copycat/utils'
 import type { CallOptions, OperationClient } from '../operation-client.ts'
 import { unavailableReasonOf, type ResourceContext } from '../resource-context.ts'
 import type { ResourceEvents } from '../events/resource-events.ts'
@@ -21,7 +28,8 @@ export async function withinLimit<O extends CallOptions, R>(
   run: (options: O, meanwhile: AwaitWithinLimit) => Promise<R>,
   describeDelay?: () => string | undefined,
 ): Promise<R> {
-  const { timeout, signal } = options
+  const { signal } = options
+  const timeout = toMilliseconds('timeout', options.timeout)
   if ((timeout ?? Infinity) === Infinity && signal === undefined) return run(options, async (work) => work)
   if (timeout !== undefined && timeout !== Infinity) checkDuration('timeout', timeout)
 

@@ -6,9 +6,11 @@ import {
   ClosedError,
   CopycatError,
   copyError,
+  type Duration,
   type Listener,
   TimeoutError,
   type Timer,
+  toMilliseconds,
 } from '@copycat/utils'
 import { deletion } from '../events/deletion.ts'
 import { ResourceDeletedError } from '../errors.ts'
@@ -82,7 +84,7 @@ export interface WaitOptions {
    * cluster cannot be reached.
    * @default none while the cluster can be reached; a default timeout of other calls does not apply
    */
-  readonly timeout?: number | undefined
+  readonly timeout?: Duration | undefined
 }
 
 /** Waits for the answer to a request until the session ends or the caller cancels. */
@@ -112,7 +114,7 @@ export class EventWait<E extends { readonly request: number }, T> {
   constructor(context: ResourceContext, request: EventRequest<E, T>, { signal, timeout }: WaitOptions) {
     this.context = context
     this.request = request
-    this.limits = { signal, timeout: timeout ?? Infinity }
+    this.limits = { signal, timeout: toMilliseconds('timeout', timeout ?? Infinity) }
     this.responseTimeout = timeout === Infinity ? Infinity : context.callTimeout
   }
 

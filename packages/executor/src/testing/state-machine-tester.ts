@@ -10,7 +10,15 @@ import {
 import { Serializer } from '@copycat/serializer'
 import type { Scheduled, StateMachine } from '@copycat/state-machine'
 import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/runtime'
-import { checkOptions, CopycatError, type LogIndex, type OptionRules, type SessionId } from '@copycat/utils'
+import {
+  checkOptions,
+  CopycatError,
+  type Duration,
+  type LogIndex,
+  type OptionRules,
+  type SessionId,
+  toMilliseconds,
+} from '@copycat/utils'
 import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'
 import { StateMachineExecutor } from '../state-machine-executor.ts'
@@ -160,8 +168,8 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
    * Moves logged time forward. Timers that become due fire.
    * @throws the first error of a timer, after all due timers have fired.
    */
-  advance(milliseconds: number): void {
-    this.time += milliseconds
+  advance(duration: Duration): void {
+    this.time += toMilliseconds('advance(duration)', duration)
     this.applyEntry(() => this.executor.advance(this.time, this.index))
   }
 

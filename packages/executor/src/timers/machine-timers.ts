@@ -10,7 +10,7 @@ import {
   type Scheduled,
 } from '@copycat/state-machine'
 import type { ClockOffset } from '@copycat/state-machine/runtime'
-import type { LogIndex } from '@copycat/utils'
+import { type LogIndex, toMilliseconds } from '@copycat/utils'
 import { ChunkedSet } from './chunked-set.ts'
 import { isBefore } from './timer-order.ts'
 import { type QueuedTimer, TimerLane, TimerQueue, type TimerRules } from './timer-queue.ts'
@@ -107,9 +107,10 @@ export class MachineTimers {
   }
 
   /** @throws {TypeError} on a delay that is not finite. */
-  add(delay: Delay, operation: Operation<unknown>, now: number): Scheduled {
-    const due = dueAfter(typeof delay === 'number' ? delay : delay.delay, now)
-    const interval = typeof delay === 'number' ? 0 : Math.ceil(delay.interval)
+  add(given: Delay, operation: Operation<unknown>, now: number): Scheduled {
+    const delay = toMilliseconds('delay', given)
+    const due = dueAfter(typeof delay === 'number' ? delay : toMilliseconds('delay', delay.delay), now)
+    const interval = typeof delay === 'number' ? 0 : Math.ceil(toMilliseconds('interval', delay.interval))
     if (!Number.isSafeInteger(interval) || interval < 0) throw new TypeError(invalidDelay)
 
     const timer = this.createTimer(operation)

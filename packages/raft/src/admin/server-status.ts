@@ -1,5 +1,5 @@
 import type { Health, MemberReport, MemoryStatus, SlowCommand } from '@copycat/protocol'
-import type { ClientUsage, LogIndex, MemberId, Term } from '@copycat/utils'
+import type { ClientUsage, Duration, LogIndex, MemberId, Term } from '@copycat/utils'
 import type { Role } from '@copycat/consensus'
 import type { Cluster } from './cluster.ts'
 
@@ -43,7 +43,7 @@ export interface DrainOptions {
    * Milliseconds that a leader gives another member to take over.
    * @default 4000
    */
-  readonly timeout?: number
+  readonly timeout?: Duration
 }
 
 /** Builds the report that operators get about a server. */

@@ -14,6 +14,7 @@ import {
   type LoggerTarget,
   type MemberId,
   type OptionRules,
+  type PointInTime,
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
@@ -42,7 +43,7 @@ export interface RecoverOptions {
    * As the server option of this name: a mismatch with a hash logged before this date is only a warning.
    * @default none
    */
-  readonly ignoreHashesBefore?: Date
+  readonly ignoreHashesBefore?: PointInTime
   /** @default `new SystemContext()` */
   readonly context?: Context
   /** @default a logger on `process.emitWarning` */
@@ -77,8 +78,8 @@ const optionRules: OptionRules<RecoverOptions> = {
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
   checkOptions(options, optionRules, 'recoverBackup(options)')
-  const { directory, memberId, file, stateMachine, context = new SystemContext(), ignoreHashesBefore } = options
-  if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
+  const { directory, memberId, file, stateMachine, context = new SystemContext(), ignoreHashesBefore: date } = options
+  const ignoreHashesBefore = date === undefined ? undefined : checkDate('ignoreHashesBefore', date)
 
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
   const { fileSystem, repairs } = await salvageDirectory(directory, context)

@@ -16,6 +16,7 @@ import {
   type Logger,
   type MemberId,
   TimeoutError,
+  toMilliseconds,
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import { threadModule } from '@copycat/utils/thread'
@@ -234,7 +235,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     if (!this.isClosing && !this.hasEnded) {
       this.isClosing = true
       try {
-        await this.inTime(this.call('close', drain), closeTimeout + (drain?.timeout ?? 0))
+        await this.inTime(this.call('close', drain), closeTimeout + toMilliseconds('timeout', drain?.timeout ?? 0))
         await this.inTime(this.ended, closeTimeout)
       } catch (error) {
         this.logger.warn("the replica's thread did not exit in time and is being terminated", error)

@@ -32,7 +32,7 @@ export interface ResolvedNetworkOptions {
   readonly maxRetransmissionMicros: number
   readonly chaos: ChaosRates
   readonly streamFaults: StreamFaultRates
-  readonly limits: Required<StreamLimits>
+  readonly limits: ReturnType<typeof resolveStreamLimits>
   readonly frameTimeout: number | undefined
 }
 
