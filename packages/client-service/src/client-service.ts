@@ -3,14 +3,17 @@ import {
   decodeKeepAliveRequest,
   decodeRegisterResponse,
   decodeResponse,
+  encodeOk,
+  encodeRegisterResponse,
   isOk,
   MessageType,
+  type RegisterResponse,
   requestSession,
   resultsAppliedIndex,
 } from '@copycat/protocol/wire'
 import { withAddress } from './sessions/registration.ts'
 import { type Connection, retainBytes, type PeerIdentity, type Respond } from '@copycat/transport'
-import { type ClientUsage, joinBytes, type SessionId } from '@copycat/utils'
+import { type ClientUsage, joinBytes, type LogIndex, type SessionId } from '@copycat/utils'
 import { type CalledFrame, type Caller, type PermissionOptions, Permissions } from './auth/permissions.ts'
 import { ClientRequests, type RequestOptions, type ServedMember } from './client-requests.ts'
 import { ClientTraffic, type TrafficOptions } from './flow-control/client-traffic.ts'
@@ -119,6 +122,7 @@ export class ClientService {
     const closed = (): void => {
       traffic.close()
       this.attached?.delivery.closed(connection)
+      this.attached?.revisionNotices.closed(connection)
     }
     return { caller, address, closed }
   }
@@ -167,12 +171,17 @@ function bindingFor(
   bytes: Uint8Array,
   respond: Respond,
 ): Respond {
+  const bind = (session: SessionId, binding: number, eventIndex: LogIndex): void => {
+    requests.revisionNotices.add(connection)
+    requests.delivery.bind(session, binding, eventIndex, connection, filter)
+  }
+
   if (request === 'keepAlive') {
     const { session, binding, eventIndex } = decodeKeepAliveRequest(bytes)
     if (binding === 0) return respond
 
     return (parts) => {
-      if (isOk(parts)) requests.delivery.bind(session, binding, eventIndex, connection, filter)
+      if (isOk(parts)) bind(session, binding, eventIndex)
       respond(parts)
     }
   }
@@ -183,9 +192,12 @@ function bindingFor(
   }
 
   return (parts) => {
-    const session = registeredSession(parts)
-    if (session !== undefined) requests.delivery.bind(session, 1, 0, connection, filter)
-    respond(parts)
+    const registered = registrationIn(parts)
+    if (registered === undefined) return respond(parts)
+
+    requests.revisionNotices.learn(registered.revision ?? 1)
+    bind(registered.session, 1, 0)
+    respond(encodeOk(encodeRegisterResponse({ ...registered, revision: undefined })))
   }
 }
 
@@ -202,10 +214,10 @@ function checkIsBound({ delivery, member: { state } }: ClientRequests, session: 
   throw new ForbiddenError(`session ${session} is not attached to this connection`)
 }
 
-/** The session id in a response to a registration, or undefined if the registration failed. */
-function registeredSession(parts: readonly Uint8Array[]): SessionId | undefined {
+/** Decodes the response to a registration. Returns undefined if the registration failed. */
+function registrationIn(parts: readonly Uint8Array[]): RegisterResponse | undefined {
   try {
-    return decodeRegisterResponse(decodeResponse(joinBytes(parts))).session
+    return decodeRegisterResponse(decodeResponse(joinBytes(parts)))
   } catch {
     return undefined
   }

@@ -38,6 +38,7 @@ class Clock extends VirtualClock {
 export class ScriptedClient implements OperationClient {
   readonly callTimeout: number = 30_000
   readonly sessionTimeout: number = 5_000
+  readonly revision: number = 2
   readonly sessionId: number = 1
   readonly unavailableReason: string = 'no leader is known'
   readonly stopping: AbortSignal = new AbortController().signal

@@ -13,6 +13,7 @@ export const MessageType: Readonly<{
   cluster: 8
   admin: 9
   readSnapshot: 10
+  revision: 11
 }> = Object.freeze({
   /** From a client: registers a session. Answered with {@link RegisterResponse}. */
   register: 1,
@@ -37,4 +38,6 @@ export const MessageType: Readonly<{
   admin: 9,
   /** From an operator: asks for bytes of a snapshot, as `encodeSnapshotRead` writes it. */
   readSnapshot: 10,
+  /** From a server, without an answer: the revision of Copycat that the cluster has switched to, if it is above 1. */
+  revision: 11,
 })

@@ -31,11 +31,19 @@ export interface RegisterRequest {
   readonly name?: string
 }
 
-/** Answer to {@link RegisterRequest}. */
+/**
+ * Answer to {@link RegisterRequest}.
+ * @experimental
+ */
 export interface RegisterResponse extends ClusterView {
   readonly session: SessionId
   /** The session timeout that the cluster granted, in milliseconds. */
   readonly timeout: number
+  /**
+   * The active revision of Copycat, if it is above 1. Only members see it: the client's server, which may not have applied the
+   * switch yet, takes it out and sends it as `MessageType.revision`, which a client of revision 1 ignores.
+   */
+  readonly revision?: number | undefined
 }
 
 /**
@@ -116,6 +124,7 @@ export function encodeRegisterResponse(response: RegisterResponse): Uint8Array {
   const out = HeapBuffer.allocate(256, 1 << 20)
   out.writeSafeInteger(response.session).writeUint32(response.timeout)
   writeClusterView(out, response)
+  if (response.revision !== undefined) out.writeUint32(response.revision)
   return written(out)
 }
 
@@ -129,7 +138,25 @@ export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
     session: input.readSafeInteger(),
     timeout: input.readUint32(),
     ...readClusterView(input),
+    ...(input.remaining === 0 ? {} : { revision: input.readUint32() }),
   }))
+}
+
+/**
+ * Encodes the message that names the active revision of Copycat: u32 revision.
+ * @experimental
+ */
+export function encodeRevisionNotice(revision: number): Uint8Array {
+  return written(HeapBuffer.allocate(4, 4).writeUint32(revision))
+}
+
+/**
+ * Decodes the active revision of Copycat.
+ * @throws {ProtocolError}
+ * @experimental
+ */
+export function decodeRevisionNotice(bytes: Uint8Array): number {
+  return decodeWhole(bytes, 'a message', (input) => input.readUint32())
 }
 
 /**

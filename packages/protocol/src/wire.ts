@@ -33,17 +33,19 @@ export {
   decodeKeepAliveResponse,
   decodeRegisterRequest,
   decodeRegisterResponse,
+  decodeRevisionNotice,
   decodeUnregisterRequest,
   encodeClusterView,
   encodeKeepAliveRequest,
   encodeKeepAliveResponse,
   encodeRegisterRequest,
   encodeRegisterResponse,
+  encodeRevisionNotice,
   encodeUnregisterRequest,
   requestSession,
   sessionKeyBytes,
 } from './session-messages.ts'
-export type { ClusterView, KeepAliveRequest, KeepAliveResponse, RegisterRequest } from './session-messages.ts'
+export type { ClusterView, KeepAliveRequest, KeepAliveResponse, RegisterRequest, RegisterResponse } from './session-messages.ts'
 
 // Commands and queries. A frame is a header followed by one record for each operation.
 export { checkCommandFrame, commandFrameHeaderBytes, encodeCommandFrameHeader } from './command-frame.ts'

@@ -95,6 +95,12 @@ describeGolden(new URL('golden/formats.json', import.meta.url), {
     wire.encodeRegisterResponse,
     wire.decodeRegisterResponse,
   ),
+  'answer to register between members': sample(
+    { session: 300, timeout: 5_000, ...view, revision: 2 },
+    wire.encodeRegisterResponse,
+    wire.decodeRegisterResponse,
+  ),
+  revision: sample(2, wire.encodeRevisionNotice, wire.decodeRevisionNotice),
   'keep-alive': sample(
     { session: 300, acknowledgedSequence: 7, eventIndex: 2 ** 40, binding: 2, key: key(1) },
     wire.encodeKeepAliveRequest,
@@ -155,5 +161,6 @@ it('messages keep their type numbers', () => {
     cluster: 8,
     admin: 9,
     readSnapshot: 10,
+    revision: 11,
   })
 })

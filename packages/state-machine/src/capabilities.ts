@@ -22,3 +22,17 @@ export type UnavailableReasons = ReadonlyMap<string, { readonly message: string;
 export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCapabilities {
   return { revision, operations: new Map([...code.operations].filter(([, since]) => since <= revision)) }
 }
+
+/**
+ * The code revision of what all resources share: sessions, and the types of values. Each built-in type has a revision of its own.
+ * @experimental
+ */
+export const copycatCode: { readonly type: string; readonly revision: number } = { type: 'copycat', revision: 2 }
+
+/**
+ * The revision of {@link copycatCode} among the active ones.
+ * @experimental
+ */
+export function copycatRevisionOf(active: Capabilities): number {
+  return active.get(copycatCode.type)?.revision ?? 1
+}

@@ -21,7 +21,7 @@ export type {
 export { hashFormat } from './state-hash.ts'
 
 // Which revisions and operations a member supports.
-export { capabilitiesAt } from './capabilities.ts'
+export { capabilitiesAt, copycatCode, copycatRevisionOf } from './capabilities.ts'
 export type { Capabilities, TypeCapabilities, UnavailableReasons } from './capabilities.ts'
 
 // Memory and quotas.

@@ -1,5 +1,5 @@
 import { formatAddress, type MemberAddress, parseAddress } from '@copycat/protocol'
-import { type ClusterView, decodeClusterView, MessageType } from '@copycat/protocol/wire'
+import { type ClusterView, decodeClusterView, decodeRevisionNotice, MessageType } from '@copycat/protocol/wire'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
@@ -61,6 +61,8 @@ export interface ClusterConnectionEvents {
  * one when one fails, and waits, with jitter, when all have failed. With {@link leaderFirst} it also moves to the leader.
  */
 export class ClusterConnection {
+  /** The highest revision of Copycat that a server has named. */
+  revision = 1
   private readonly options: ClusterConnectionOptions
   private readonly events: ClusterConnectionEvents
   private readonly configured: readonly Address[]
@@ -301,6 +303,7 @@ export class ClusterConnection {
     this.connection = connection
     this.address = address
     connection.handle(MessageType.cluster, (bytes) => this.handleClusterView(connection, bytes))
+    connection.handle(MessageType.revision, (bytes) => this.handleRevision(connection, bytes))
     connection.onClose(({ error }) => this.handleClose(connection, error))
     this.handshake(connection)
   }
@@ -357,6 +360,14 @@ export class ClusterConnection {
   private handleClusterView(connection: Connection, bytes: Uint8Array): void {
     try {
       this.learn(decodeClusterView(bytes))
+    } catch (error) {
+      this.giveUp(connection, error)
+    }
+  }
+
+  private handleRevision(connection: Connection, bytes: Uint8Array): void {
+    try {
+      this.revision = Math.max(this.revision, decodeRevisionNotice(bytes))
     } catch (error) {
       this.giveUp(connection, error)
     }

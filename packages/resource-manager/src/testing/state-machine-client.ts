@@ -56,6 +56,10 @@ export class StateMachineClient implements OperationClient {
     this.sessionId = this.register()
   }
 
+  get revision(): number {
+    return this.cluster.revision
+  }
+
   /** Id of the current session. */
   get session(): SessionId {
     return this.sessionId

@@ -14,7 +14,6 @@ import {
 } from '@copycat/protocol'
 import type { BlockKind } from '@copycat/raft-types'
 import {
-  capabilitiesOf,
   defaultLimits,
   encodeClockChange,
   encodeControlRecord,
@@ -24,7 +23,7 @@ import {
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
-import { capabilitiesAt, hashFormat, type SessionEnd, type StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { hashFormat, type SessionEnd, type StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { assert, CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { commandRecord, type StoredEntry } from './checked-in-log.ts'
@@ -150,12 +149,9 @@ export class Recorder extends StateMachineCluster {
     this.acknowledge(session)
   }
 
-  /** Switches the cluster to this revision of each type, or to the newest that the type has. */
-  activate(revision: number): void {
-    const active = new Map(capabilitiesOf(this.runtime))
-    for (const [type, code] of active) if (revision < code.revision) active.set(type, capabilitiesAt(revision, code))
-
-    this.append('control', encodeControlRecord({ kind: 'capabilities', active }))
+  override activate(revision: number): void {
+    this.active = this.capabilitiesAt(revision)
+    this.append('control', encodeControlRecord({ kind: 'capabilities', active: this.active }))
   }
 
   /** Logs a single tick, so timers may still be overdue afterwards. */

@@ -91,6 +91,10 @@ export class CountedClient implements OperationClient {
     return this.client.sessionId
   }
 
+  get revision(): number {
+    return this.client.revision
+  }
+
   get sessionTimeout(): number {
     return this.client.sessionTimeout
   }
