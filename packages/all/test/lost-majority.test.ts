@@ -115,7 +115,7 @@ describe('Without a majority', () => {
 
     const late = watch({ release: lost.release(), dispose: lost[Symbol.asyncDispose]() })
     await cluster.advance(0)
-    expect(late).toEqual({ release: 'ok', dispose: 'ok' })
+    expect(late).toEqual({ release: 'LOCK_LOST unknown', dispose: 'ok' })
 
     // The majority returns.
     await cluster.restart(leader, goes!)

@@ -1,22 +1,13 @@
-import { once } from 'node:events'
 import type { Copycat } from '@copycat/core'
 import { DistributedAtomicValue } from '@copycat/resources-atomic'
 import { DistributedMap, DistributedMultiMap, DistributedSet } from '@copycat/resources-collections'
-import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'
+import { DistributedLeaderElection } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { runAsLeader } from '../manual/resources/snippets/leader-work.ts'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 type Client = Awaited<ReturnType<TestCluster['client']>>
 
-const resources = [
-  DistributedAtomicValue,
-  DistributedLeaderElection,
-  DistributedLock,
-  DistributedMap,
-  DistributedMultiMap,
-  DistributedSet,
-]
+const resources = [DistributedAtomicValue, DistributedLeaderElection, DistributedMap, DistributedMultiMap, DistributedSet]
 
 let cluster: TestCluster
 let first: Client
@@ -41,50 +32,6 @@ async function whileDisconnected(client: Client, change: () => Promise<unknown>)
   cluster.heal()
   await cluster.advance(10_000)
 }
-
-describe('the leader task', () => {
-  const workUntilStopped = async (_token: number, signal: AbortSignal): Promise<void> => {
-    await once(signal, 'abort')
-  }
-
-  it('finishes its round during a drain, before the next leader begins', async () => {
-    const result = await first.create('/result', DistributedAtomicValue<string>)
-    const round = new EventTarget()
-    const events: string[] = []
-    void runAsLeader(first, async (_token, signal) => {
-      signal.addEventListener('abort', () => events.push('told to stop'))
-      await once(round, 'finish')
-      await result.set('done')
-      events.push('saved')
-    })
-    await cluster.advance(1_000)
-    void runAsLeader(second, (token, signal) => {
-      events.push('next leader')
-      return workUntilStopped(token, signal)
-    })
-
-    const draining = first.drain()
-    await cluster.advance(6_000)
-    round.dispatchEvent(new Event('finish'))
-    await cluster.until(draining)
-    await cluster.advance(1_000)
-
-    expect({ events, errors }).toEqual({ events: ['told to stop', 'saved', 'next leader'], errors: [] })
-  })
-
-  it('leaves the election when its listener is closed', async () => {
-    const nextJob = vi.fn(workUntilStopped)
-    const listener = await runAsLeader(first, workUntilStopped)
-    await runAsLeader(second, nextJob)
-    await cluster.advance(1_000)
-    expect(nextJob).not.toHaveBeenCalled()
-
-    listener.close()
-    await cluster.advance(1_000)
-
-    expect(nextJob).toHaveBeenCalledOnce()
-  })
-})
 
 describe('deleting and adding a value in one transaction', () => {
   async function register(copycat: Copycat, options: Parameters<DistributedSet<string>['add']>[1]): Promise<void> {

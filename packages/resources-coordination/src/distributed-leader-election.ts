@@ -90,7 +90,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
 
   /**
    * Adds a permanent candidate, and calls `listener` each time it is elected, with the epoch and with a signal that fires when
-   * the leadership is over. Resolves when the cluster has registered the candidate.
+   * the leadership is over or must be handed over. Resolves when the cluster has registered the candidate.
    *
    * If the listener returns a promise, it is called again only after this promise has settled, and the candidate does not
    * campaign before that. This way, the leader's work never runs twice in this process, and no other process waits for a leader
@@ -100,8 +100,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * candidate campaigns again after a second. An `AbortError` is not a failure after the signal has fired.
    *
    * After {@link resign} it campaigns again from the end of the queue, as it does with a new session after the old one has ended.
-   * Closing the listener ends the candidacy and the leadership, and so does draining or closing the client. Draining waits until
-   * the listener's promise has settled. If the election is deleted, the candidacy ends, and the `onDelete` option is called.
+   * Closing the listener ends the candidacy, and so does draining the client. Both fire the signal, and pass the leadership on
+   * when the listener's promise has settled, or when the client closes. If the election is deleted, the candidacy ends, and the
+   * `onDelete` option is called.
    */
   async onElection(listener: ElectionListener, options: CandidacyOptions<T> = {}): Promise<Listener> {
     checkCallback('onElection(listener)', listener)
@@ -163,8 +164,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   }
 
   /**
-   * Ends the leadership won through {@link onElection} on this instance. The candidate campaigns again, at the end of the queue,
-   * as soon as its listener has finished.
+   * Ends the leadership won through {@link onElection} on this instance. If the listener is still running, this fires its signal
+   * and resolves at once, and the leadership passes on when the listener has finished. The candidate then campaigns again, at the
+   * end of the queue.
    * @throws {NotHeldError} if no such candidate is the leader.
    */
   async resign(options?: CallOptions): Promise<void> {
@@ -228,7 +230,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     const resign = async (options?: CallOptions): Promise<void> => {
       checkOptions(options, callRules, 'resign(options)')
       isResigned = true
-      await handle.release(options)
+      await handle.releaseQuietly(options)
     }
     return {
       get epoch() {

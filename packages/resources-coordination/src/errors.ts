@@ -1,6 +1,6 @@
 import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass } from '@copycat/utils'
 
-/** This instance holds no lock to release, or it cannot tell which of several tasks the caller is. */
+/** This instance of an election has no leadership to resign. */
 export class NotHeldError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'NotHeldError')
 

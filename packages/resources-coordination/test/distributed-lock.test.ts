@@ -2,10 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
 import { drain, settled, twoClients } from '@copycat/resource-manager/test/worlds'
 
-const notHeld = { code: 'COPYCAT_NOT_HELD', message: expect.stringContaining('release() on the handle') as string }
-
 describe('DistributedLock', () => {
-  it('can be unlocked by several tasks that share an instance', async () => {
+  it('can be used by several tasks that share an instance', async () => {
     const { one, other } = await twoClients(DistributedLock)
     const order: string[] = []
 
@@ -19,7 +17,7 @@ describe('DistributedLock', () => {
         order.push(task)
         await settled()
         order.push(task)
-        await one.resource.unlock()
+        await handle.release()
       }),
     )
 
@@ -27,33 +25,13 @@ describe('DistributedLock', () => {
     expect(await other.resource.isLocked()).toBe(false)
   })
 
-  it.each(['before', 'after'])(
-    'refuses unlock() of a task that has lost it, when another task began to wait %s the grant and has it now',
-    async (when) => {
-      const { one, other } = await twoClients(DistributedLock)
-      const first = one.resource.lock()
-      if (when === 'after') await first
-      const waiting = one.resource.lock()
-      await settled()
-
-      one.client.suspend()
-
-      const next = await waiting
-      await expect(one.resource.unlock()).rejects.toMatchObject(notHeld)
-      expect(next.signal.aborted).toBe(false)
-
-      await one.resource.unlock()
-      expect(await other.resource.isLocked()).toBe(false)
-    },
-  )
-
   it('accepts a computed timeout in tryLock', async () => {
     const { one, other } = await twoClients(DistributedLock)
-    await one.resource.lock()
+    const handle = await one.resource.lock()
 
     const trying = other.resource.tryLock({ timeout: 1.1 * 3_600_000 })
     await settled()
-    await one.resource.unlock()
+    await handle.release()
 
     expect(await trying).toBeDefined()
   })
@@ -76,13 +54,13 @@ describe('DistributedLock', () => {
     expect(await one.resource.waiting()).toBe(0)
   })
 
-  it('can be locked and unlocked repeatedly, also after a failed call', async () => {
+  it('can be locked and released repeatedly, also after a failed call', async () => {
     const { one, other } = await twoClients(DistributedLock)
 
     for (let turn = 0; turn < 2; turn++) {
       await expect(one.resource.lock({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
-      await one.resource.lock()
-      await one.resource.unlock()
+      const handle = await one.resource.lock()
+      await handle.release()
     }
 
     expect(await other.resource.isLocked()).toBe(false)

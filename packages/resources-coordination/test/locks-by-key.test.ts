@@ -80,8 +80,8 @@ describe('the lock of a key', () => {
     expect(await b.holders()).toEqual([])
 
     await holdOfA.release()
-    await next
-    await a.unlock()
+    const nextHold = await next
+    await nextHold.release()
     expect(await a.isLocked()).toBe(false)
   })
 

@@ -107,11 +107,12 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
   ),
   'DistributedLock.withLock(fn)': on(DistributedLock, (lock, t) => lock.withLock(t.callback)),
   'LockHandle.signal': [
-    on(
-      DistributedLock,
-      async (lock, t) => onAbort((await lock.lock()).signal, t),
-      (lock) => lock.unlock(),
-    ),
+    async (t) => {
+      const lock = await t.create(DistributedLock)
+      const handle = await lock.lock()
+      t.asOwner(() => onAbort(handle.signal, t))
+      await handle.release()
+    },
     on(DistributedLock, async (lock, t) => onAbort((await lock.lock()).signal, t), endSession),
   ],
   'Leadership.signal': async (t) => {

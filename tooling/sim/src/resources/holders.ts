@@ -221,7 +221,8 @@ export class Holders {
       this.holds.write(request, token)
     }
 
-    await this.calls.attempt('release', actor, () => request.release(() => hold.release()))
+    const isLost = hold.signal.aborted
+    await this.calls.attempt('release', actor, () => request.release(() => hold.release()), undefined, isLost)
   }
 
   /** Called at the end, when all other clients have closed: nothing may be held any more. */
