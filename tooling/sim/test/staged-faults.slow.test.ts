@@ -11,6 +11,7 @@ const groups: readonly (readonly StagedFaultClass[])[] = [
   ['mutedLeader', 'backup', 'slowHandover'],
   // With this seed, the update turns a voter into a learner. Other classes need three voters.
   ['release'],
+  ['libraryUpdate'],
 ]
 
 function runWith(faults: readonly StagedFaultClass[]): Promise<RunResult> {
@@ -29,6 +30,7 @@ function runWith(faults: readonly StagedFaultClass[]): Promise<RunResult> {
     faultMillis: 20_000,
     healedMillis: 18_000,
     healing: 'all',
+    library: faults.includes('libraryUpdate') ? 1 : 2,
     faults,
     rates: Object.fromEntries(faults.map((fault) => [fault, 20])),
     always: ['snapshotter.small-log'],

@@ -98,6 +98,7 @@ export class Run {
     this.atlas = new FaultAtlas(options.servers)
     this.supervisor = new Supervisor(this.scheduler, this.random, this.atlas, {
       mayStart: () => this.mayStart,
+      hasNewLibrary: () => this.servers.some(({ hadNewLibrary }) => hadNewLibrary),
       isOver: () => this.violation !== undefined,
       fail: (invariant, text) => this.fail(invariant, text),
       note: (line) => this.lines.add(this.scheduler.now / 1_000, line),
@@ -113,12 +114,14 @@ export class Run {
       missed: (startedAt, what) => this.reportFailedOperation(startedAt, what),
       worked: (id, micros) => this.servers.find((server) => server.id === id)?.process.work(micros),
       clocks: () => this.servers.map(({ process }) => process.clock),
+      revision: () => (options.library === 2 ? 2 : this.checks.revisions.builtIn),
       outages: () => this.checks.time.outages,
       wasEndedByOperator: (session) => this.checks.wasEndedByOperator(session),
     })
 
     const memberIds = Array.from({ length: options.servers }, (_, at) => at + 1)
     this.servers = memberIds.map((id) => this.makeServer(id, memberIds))
+    for (const server of this.servers) server.library = options.library
     if (origin !== undefined) handOut(origin, this.servers)
 
     this.clients = Array.from({ length: options.clients }, (_, at) => this.makeClient(at + 1, memberIds))

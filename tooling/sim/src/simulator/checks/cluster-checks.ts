@@ -15,7 +15,7 @@ import { LoggedTimeChecks } from './logged-time.ts'
 import { ReadChecks } from './reads.ts'
 import { RecoveryChecks } from './recovery.ts'
 import { ReplicationChecks } from './replication.ts'
-import { earlyUpgrade } from './revisions.ts'
+import { ActiveRevisions, earlyUpgrade } from './revisions.ts'
 import { ServerView } from './server-view.ts'
 import { SessionChecks } from './sessions.ts'
 
@@ -33,6 +33,7 @@ export class ClusterChecks {
   readonly elections: ElectionChecks
   readonly application: ApplicationChecks
   readonly time: LoggedTimeChecks
+  readonly revisions: ActiveRevisions = new ActiveRevisions()
   private readonly views = new Map<MemberId, ServerView>()
   private readonly byProcess = new Map<ScheduledProcess, ServerView>()
   private readonly replication: ReplicationChecks
@@ -137,6 +138,7 @@ export class ClusterChecks {
       }
       case 'applied':
         this.checkCommitBeforeApply(view)
+        this.revisions.applied(event.block)
         this.application.applied(view, event.block, event.through)
         this.sessions.applied(view, event.block, event.through)
         break

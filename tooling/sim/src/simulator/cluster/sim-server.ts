@@ -6,6 +6,7 @@ import type { StateMachine } from '@copycat/state-machine'
 import { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
 import { CopycatError, type Logger, type MemberId } from '@copycat/utils'
+import { withOldLibrary } from './old-library.ts'
 
 /** The server's data folder on its disk. */
 export const dataDirectory = 'data'
@@ -68,6 +69,10 @@ export class SimServer {
   release: 1 | 2 = 1
   /** Whether the server was ever started with code release 2. */
   wasUpdated = false
+  /** The highest revision of Copycat's own types that the server starts with. The fault `libraryUpdate` changes it. */
+  library: 1 | 2 = 2
+  /** Whether the server was ever started with revision 2 of them. */
+  hadNewLibrary = false
   /** Path of the backup on the server's disk from which the cluster is restored, if any. */
   restore: string | undefined
   private readonly settings: SimServerSettings
@@ -91,6 +96,7 @@ export class SimServer {
     this.server = undefined
     this.killedInside = undefined
     this.wasUpdated ||= this.release === 2
+    this.hadNewLibrary ||= this.library === 2
     this.machine = this.events.machine(this)
 
     const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes: _cache, ...rest } = settings
@@ -107,7 +113,7 @@ export class SimServer {
       context,
       logger,
       transport: this.events.transport(context),
-      stateMachine: this.machine,
+      stateMachine: this.library === 1 ? withOldLibrary(this.machine, logger) : this.machine,
       storage: new Storage({
         directory: dataDirectory,
         fileSystem: disk.fileSystem(process, life),
@@ -132,7 +138,10 @@ export class SimServer {
   /** A server on another machine, with a copy of this one's disk. The run is not told when it stops. */
   clone(process: SimProcess, disk: SimDisk, machine: SimServerEvents['machine']): SimServer {
     disk.restore(this.disk.snapshot())
-    return new SimServer(this.id, process, disk, this.settings, { ...this.events, machine, stopped() {} })
+
+    const clone = new SimServer(this.id, process, disk, this.settings, { ...this.events, machine, stopped() {} })
+    clone.library = this.library
+    return clone
   }
 
   /** Kills the process, like SIGKILL. Unsynced writes survive in the cache of the system. */

@@ -13,6 +13,8 @@ export interface SupervisorPorts {
   mayStart(): boolean
   /** Whether the run is over. */
   isOver(): boolean
+  /** Whether any server has run with revision 2 of Copycat's own types. */
+  hasNewLibrary(): boolean
   fail(invariant: Invariant, text: string): void
   /** Adds a line to the log of the run. */
   note(line: string): void
@@ -86,6 +88,18 @@ export class Supervisor {
     this.lastToEnd = { server, role }
   }
 
+  /**
+   * The cluster has already enabled a new revision, so a rollback has failed. Like an operator, gives the server the code for it.
+   * @returns false if the server has the newest code that the cluster can have used.
+   */
+  private update(server: SimServer): boolean {
+    if (server.library === 1 && this.ports.hasNewLibrary()) server.library = 2
+    else if (server.release === 1) server.release = 2
+    else return false
+
+    return true
+  }
+
   /** Called when a server has stopped by itself. Starts it again if a fault explains the error, and fails the run otherwise. */
   gaveUp(server: SimServer, error: unknown): void {
     this.ports.note(`${server.process.name} stopped: ${errorText(error)}`)
@@ -95,9 +109,7 @@ export class Supervisor {
       return
     }
 
-    if (error instanceof OutdatedCodeError && server.release === 1) {
-      // The cluster has already enabled the new code revision, so the rollback fails. Like an operator, restart with release 2.
-      server.release = 2
+    if (error instanceof OutdatedCodeError && this.update(server)) {
       this.start(server, 200 + this.random.integer(1_000))
       return
     }

@@ -8,6 +8,7 @@ import type { RunOptions } from './run-options.ts'
 const longest: Readonly<Partial<Record<FaultClass, number>>> = {
   stall: 300,
   release: 600,
+  libraryUpdate: 600,
   killAll: 1_500,
   powerCutAll: 1_500,
   flapping: 3_000,

@@ -29,6 +29,11 @@ export class Operator {
     this.runAtLeader('transfer', (cluster) => cluster.transferLeadership(to))
   }
 
+  /** Switches to the revisions that all members have, as `copycat upgrade` does. */
+  upgrade(): void {
+    this.runAtLeader('libraryUpdate', (cluster) => cluster.upgrade())
+  }
+
   setLeaseReads(isOn: boolean): void {
     this.runAtLeader('leaseSwitch', (cluster) => cluster.setLeaseReads(isOn))
   }

@@ -5,6 +5,7 @@ import type { FaultClass, PlannedFault, StagedFaultClass } from './fault-classes
 import type { FaultWindows } from './fault-windows.ts'
 import { FullDisks } from './full-disks.ts'
 import { LateReads } from './late-reads.ts'
+import { LibraryUpdate } from './library-update.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
 import { bothWays, type NetworkFaults } from './network-faults.ts'
 import { Operator } from './operator.ts'
@@ -30,6 +31,7 @@ export class StagedFaults {
   private readonly leader: () => SimServer | undefined
   private readonly random: SeededRandom
   private readonly operator: Operator
+  private readonly library: LibraryUpdate
   private readonly snapshots: SnapshotFaults
   private readonly lateReads: LateReads
   private readonly fullDisks: FullDisks
@@ -47,6 +49,7 @@ export class StagedFaults {
 
     this.operator = new Operator(world, windows, leader)
     this.update = new RollingUpdate(world, windows, this.operator)
+    this.library = new LibraryUpdate(world, windows, this.operator)
     this.deploy = new EditedDeploy(world, windows)
     this.snapshots = new SnapshotFaults(world, windows, network, leader)
     this.lateReads = new LateReads(world, windows, network, this.operator, leader)
@@ -98,6 +101,8 @@ export class StagedFaults {
         return this.operator.endSession(planned)
       case 'release':
         return this.update.step(planned)
+      case 'libraryUpdate':
+        return this.library.step(planned)
       case 'edit':
         return this.deploy.update(planned)
       case 'handover':

@@ -12,6 +12,7 @@ import { editsOptions } from './edits-profile.ts'
 import { jobsOptions, workerOptions } from './jobs-profile.ts'
 import { quietOptions } from './quiet-profile.ts'
 import { quotasOptions } from './quotas-profile.ts'
+import { withRevisions } from './revisions.ts'
 import { passivation } from '../marked-places.ts'
 import { definedOptions, transactionsOptions } from './transactions-profile.ts'
 import { upgradeOptions } from './upgrade-profile.ts'
@@ -49,7 +50,7 @@ const passivatingProfiles: ReadonlySet<ProfileName> = new Set(['resources', 'tra
  * the load. Source: swarm testing (Groce and others, 2012).
  */
 export function drawOptions(seed: number, profile: ProfileName): RunOptions {
-  const options = drawProfile(seed, profile)
+  const options = withRevisions(drawProfile(seed, profile))
 
   // Runs have too few resources for a member to passivate one by itself while it is in use.
   const passivates = passivatingProfiles.has(profile) && seed % 4 === 3
@@ -230,6 +231,7 @@ function drawAll(seed: number, profile: ProfileName): RunOptions {
     overload: undefined,
     maxPendingCommands: 65_536,
     always: [],
+    library: 2,
     ...(profile === 'overload' ? drawOverload(random) : {}),
     ...(profile === 'resources' ? longHealing : {}),
   }

@@ -5,13 +5,13 @@ import { earlyUpgrade } from '../../../src/simulator/checks/revisions.ts'
 import type { ServerView } from '../../../src/simulator/checks/server-view.ts'
 
 /** The verdict on an updated leader that logs these revisions, while member 2 has never been updated. */
-function verdictOn(revisions: Record<string, number>): string | undefined {
+function verdictOn(revisions: Record<string, number>, hadNewLibrary = true): string | undefined {
   const active = new Map(Object.entries(revisions).map(([type, revision]) => [type, { revision, operations: new Map() }]))
   const block = { kind: 'control', firstIndex: 7, body: encodeControlRecord({ kind: 'capabilities', active }) } as Block
 
   const core = { id: 1, role: 'leader', configuration: { servers: [{ id: 2, role: 'voter' }] } }
   const leader = { core, server: { release: 2, process: { clock: { monotonic: () => 0 } } } } as unknown as ServerView
-  const old = { server: { wasUpdated: false } } as ServerView
+  const old = { server: { wasUpdated: false, hadNewLibrary } } as ServerView
 
   return earlyUpgrade(leader, [block], () => old)
 }
@@ -21,7 +21,11 @@ describe('earlyUpgrade', () => {
     expect(verdictOn({ ledger: 2, map: 1 })).toMatch('voter 2 has never had it')
   })
 
-  it('accepts a built-in type above revision 1, which both releases have', () => {
+  it.each(['map', 'copycat'])('reports revision 2 of %s while a member has the old library', (type) => {
+    expect(verdictOn({ [type]: 2 }, false)).toMatch('voter 2 has never had it')
+  })
+
+  it('accepts a built-in type above revision 1 if all members have the new library', () => {
     expect(verdictOn({ ledger: 1, map: 2 })).toBeUndefined()
   })
 })

@@ -9,6 +9,7 @@ async function restartServer({ mayStart }: { mayStart: boolean }): Promise<strin
   const scheduler = new Scheduler()
   const supervisor = new Supervisor(scheduler, SeededRandom.of(1, 'supervisor'), new FaultAtlas(3), {
     mayStart: () => mayStart,
+    hasNewLibrary: () => true,
     isOver: () => false,
     fail: (_, text) => done.push(text),
     note: () => {},

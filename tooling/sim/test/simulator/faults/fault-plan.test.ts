@@ -98,13 +98,20 @@ describe('drawOptions', () => {
     }
   })
 
-  it('draws no staged faults but a few unreadable logs', () => {
+  it('draws no staged faults but updates of the library and a few unreadable logs', () => {
     const runs = runsOf('default')
 
     const drawn = stagedFaultClasses.filter((fault) => shareWith(fault, runs) > 0)
 
-    expect(drawn).toEqual(['unreadableLog'])
+    expect(drawn).toEqual(['unreadableLog', 'libraryUpdate'])
     expectNear('unreadableLog', shareWith('unreadableLog', runs), { about: 1 / 16, within: 0.04 })
+  })
+
+  it.each(['default', 'resources', 'jobs'] as const)('has runs of %s at each revision, and some that switch', (profile) => {
+    const kinds = runsOf(profile).map(({ library, faults }) => (faults.includes('libraryUpdate') ? 'switch' : library))
+
+    for (const kind of [1, 2, 'switch'])
+      expectNear(String(kind), kinds.filter((one) => one === kind).length / kinds.length, { about: 1 / 3, within: 0.17 })
   })
 
   it.each(['sessions', 'events'] as const)('lets an operator end sessions in most runs of %s', (profile) => {
