@@ -85,6 +85,7 @@ export class ScriptedClient implements OperationClient {
   nextRequest = (): number => ++this.lastRequest
   backoff = (): Promise<void> => Promise.resolve()
   monotonic = (): number => this.clock.monotonic()
+  wall = (): number => this.clock.monotonic()
   after = (milliseconds: number, callback: () => void): Timer => this.clock.timer(this.monotonic() + milliseconds, callback)
   beginWork = () => (): void => {}
   channel = (): Channel => ({ hasSubscribers: false, publish() {} })

@@ -131,6 +131,11 @@ export class StateMachineClient implements OperationClient {
     return this.cluster.time
   }
 
+  /** The cluster's time of day. */
+  wall(): number {
+    return this.cluster.timeOfDay
+  }
+
   /** Calls `callback` after this many milliseconds of the cluster's logged time. */
   after(milliseconds: number, callback: () => void): Timer {
     return this.cluster.after(milliseconds, bindAsyncContext(callback))

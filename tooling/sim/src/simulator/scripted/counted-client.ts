@@ -55,6 +55,10 @@ export class CountedClient implements OperationClient {
     return this.client.monotonic()
   }
 
+  wall(): number {
+    return this.client.wall()
+  }
+
   after(milliseconds: number, callback: () => void): Timer {
     return this.client.after(milliseconds, callback)
   }
