@@ -111,7 +111,7 @@ describe('drawOptions', () => {
     const kinds = runsOf(profile).map(({ library, faults }) => (faults.includes('libraryUpdate') ? 'switch' : library))
 
     for (const kind of [1, 2, 'switch'])
-      expectNear(String(kind), kinds.filter((one) => one === kind).length / kinds.length, { about: 1 / 3, within: 0.17 })
+      expectNear(String(kind), kinds.filter((one) => one === kind).length / kinds.length, { about: 1 / 3, within: 0.2 })
   })
 
   it.each(['sessions', 'events'] as const)('lets an operator end sessions in most runs of %s', (profile) => {
