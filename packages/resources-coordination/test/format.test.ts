@@ -28,7 +28,7 @@ import {
 import { ElectionStateMachine } from '../src/permits/election-state-machine.ts'
 import { LockStateMachine } from '../src/permits/lock-state-machine.ts'
 import { PermitStateMachine } from '../src/permits/permit-state-machine.ts'
-import { ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
+import { ExpireCounters, ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
 import { TokenStateMachine } from '../src/rate/token-state-machine.ts'
 
 const takeTokens = new TakeTokens({ name: 'n', key: 'ké', max: 5, duration: 1_000, life: 100, least: 3, needed: 4, wanted: 300 })
@@ -70,6 +70,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   takeTokens,
   returnTokens: new ReturnTokens({ name: 'n', key: 'k', tokens: 2, index: 300, backAt: 1_100 }),
   reset: new ResetKey({ name: 'n', key: 'k' }),
+  expireCounters: new ExpireCounters('n'),
   expireKeys: new ExpireKeys('k'),
 }
 

@@ -24,7 +24,7 @@ import {
   DistributedSemaphore,
   DistributedTopic,
 } from '../src/index.ts'
-import { ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
+import { ExpireCounters, ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
 
 const huge = Number.MAX_SAFE_INTEGER
 const forever = -1
@@ -105,6 +105,7 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
       'a window without end': new TakeTokens({ ...tokens, duration: huge }),
       'a block without end': new TakeTokens({ ...tokens, life: huge }),
       'a key that is too long': new TakeTokens({ ...tokens, key: 'k'.repeat(1_025) }),
+      'the timer of shared counters': new ExpireCounters('n'),
       'the timer of a limit': new ExpireKeys('k'),
       'a key that is cut short': rawOperation(new ResetKey({ name: 'n', key: 'k' }), 9, 1),
     },

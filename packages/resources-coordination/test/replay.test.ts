@@ -285,3 +285,29 @@ describeReplay(url, 'eviction-limits', [DistributedRateLimiter], (log) => {
   log.takeSnapshot()
   log.advance(3_000)
 })
+
+describeReplay(
+  url,
+  'shared-counters-limits',
+  [DistributedRateLimiter],
+  (log) => {
+    const limiter = log.create(DistributedRateLimiter)
+    const keyOf = (number: number): string => String(number).padEnd(1_000, 'k')
+    const take = (number: number) => takeTokens({ key: keyOf(number), max: 1_000, duration: 999, needed: 1 + (number % 7) * 53 })
+
+    for (const number of range(340)) {
+      if (number === 260) log.setOverQuota(true)
+      if (number === 270) log.activate(2)
+      log.time += 1
+      log.send(limiter, take(number))
+    }
+    log.takeSnapshot()
+
+    for (const number of range(60)) {
+      if (number % 5 === 0) log.send(limiter, new ResetKey({ name: 'n', key: keyOf(number) }))
+      log.send(limiter, number % 2 === 0 ? take(number) : takeTokens({ key: keyOf(number), max: 1 }))
+    }
+    for (let step = 0; step < 4; step++) log.advance(700)
+  },
+  1,
+)

@@ -7,6 +7,7 @@ const test = { file, title: 'lets no window see more than max' }
 const requests = 'resources-coordination/src/rate/token-requests.ts'
 const table = 'resources-coordination/src/rate/account-table.ts'
 const machineTest = 'resources-coordination/test/token-state-machine.test.ts'
+const floodTest = 'resources-coordination/test/floods-of-keys.test.ts'
 const clusterTest = 'all/test/rate-limit.test.ts'
 
 /** Bugs that let a rate limit allow too many calls, refuse honest ones, or fill the memory. */
@@ -52,7 +53,7 @@ export const rateLimits: readonly Mutant[] = [
     bug: 'The limiter keeps every key of a flood, until the cluster refuses to count calls.',
     caughtBy: [],
     test: { file: clusterTest, title: 'a flood of made-up keys' },
-    edits: [{ file: machine, replace: '    this.evict(commit.timeOfDay)\n', by: '' }],
+    edits: [{ file: machine, replace: '    this.evict(commit)\n    return response', by: '    return response' }],
   },
   {
     name: 'limiter-evicts-one-key',
@@ -67,6 +68,13 @@ export const rateLimits: readonly Mutant[] = [
     caughtBy: [],
     test: { file: machineTest, title: 'forgets a key only after' },
     edits: [{ file: machine, replace: ' && limitOf(known) !== limit && expiryOf(slots) > backAt', by: '' }],
+  },
+  {
+    name: 'limiter-forgets-evicted-keys',
+    bug: 'An evicted key gets all its tokens back, so a flood resets the limit of an account under attack.',
+    caughtBy: [],
+    test: { file: floodTest, title: 'gives no key its tokens back' },
+    edits: [{ file: machine, replace: 'if (this.hasCounters) this.moveToCounters(id, time)', by: '' }],
   },
   {
     name: 'small-limiter-loses-keys',

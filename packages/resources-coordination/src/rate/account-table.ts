@@ -13,7 +13,7 @@ export interface Account {
   readonly position: string
 }
 
-/** Keys are never evicted from a limit with at most this many keys. So flooding one limit cannot reset another, small one. */
+/** Keys are never evicted from a limit with at most this many keys. So a flood of one limit spares the small ones. */
 // Decides replicated state.
 export const minKeptKeys = 1_000
 
@@ -42,6 +42,12 @@ const wideCharacter = /[\u0100-\uffff]/
  */
 export function limitId(name: string, duration: number): string {
   return `${duration} ${name.length} ${name} `
+}
+
+/** The name and the window in a {@link limitId}. */
+export function parseLimitId(limit: string): { readonly name: string; readonly duration: number } {
+  const [duration, length] = limit.split(' ', 2).map(Number) as [number, number]
+  return { name: limit.slice(-1 - length, -1), duration }
 }
 
 /** The id of the limit that an account belongs to. */
@@ -79,6 +85,11 @@ export class AccountTable implements MemoryUser {
 
   get(id: string): Account | undefined {
     return this.accounts.get(id)
+  }
+
+  /** The number of keys of a limit, in which long keys count several times. */
+  keysOf(limit: string): number {
+    return this.limits.get(limit) ?? 0
   }
 
   hasLimit(limit: string): boolean {
@@ -130,9 +141,7 @@ export class AccountTable implements MemoryUser {
   }
 
   /**
-   * The id of the account to evict first: the least recently granted one in the limit with most keys. Evicting the key with the
-   * fewest used tokens would be unsafe: an attacker could fill the table with exhausted keys, and then each request would evict,
-   * and so reset, the key under attack.
+   * The id of the account to evict first: the least recently granted one in the limit with most keys.
    * @returns undefined if no limit has more than {@link minKeptKeys} keys.
    */
   nextToEvict(): string | undefined {

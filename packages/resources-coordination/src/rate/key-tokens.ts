@@ -36,6 +36,8 @@ export type TokenResponse = TimedGrant | Refusal | 'unreachable'
 
 /** What {@link KeyTokens} needs from the rate limit that it belongs to. */
 export interface TokenSource {
+  /** The usual lifetime of a block in milliseconds, which is also how old a reported `remaining` may be. */
+  readonly usualLife: number
   now(): number
   after(milliseconds: number, callback: () => void): Timer
   request(demand: Demand): Promise<TokenResponse>
@@ -53,7 +55,7 @@ export class KeyTokens {
   private readonly calls = new Set<WaitingCall>()
   private block: { readonly grant: TimedGrant; readonly begin: number; used: number } | undefined
   /** The cached refusal: before the time `until`, calls that cost at least `cost` are refused without asking the cluster. */
-  private refusal: { readonly cost: number; readonly remaining: number; readonly until: number } | undefined
+  private refusal: { readonly cost: number; readonly until: number; readonly retryAt: number } | undefined
   /** Tokens to request next: twice the number used from the last block. So a key with few calls takes no spare tokens. */
   private wanted = 0
   /** Monotonic time until which an idle key stays in memory, so that its next request can still use `wanted`. */
@@ -82,7 +84,7 @@ export class KeyTokens {
     }
 
     if (refusal === undefined || now >= refusal.until || cost < refusal.cost) return undefined
-    return refused({ remaining: refusal.remaining, retryAfter: Math.ceil(refusal.until - now) })
+    return refused({ remaining: 0, retryAfter: Math.ceil(refusal.retryAt - now) })
   }
 
   /** Settles the call when the cluster has responded. Calls that come meanwhile share the next request. */
@@ -131,12 +133,23 @@ export class KeyTokens {
     if (response === 'unreachable') this.settle((cost) => this.source.fallback(this.key, cost))
     else if ('tokens' in response) {
       this.block = { grant: response, begin, used: 0 }
+      this.refusal = undefined
       this.settle((cost) => this.decide(cost))
     } else {
-      // Count `retryAfter` from when the request was sent, because this process may have paused since the cluster responded.
-      if (!this.isDropped) this.refusal = { cost: least, remaining: response.remaining, until: begin + response.retryAfter }
+      if (!this.isDropped) this.cacheRefusal(response, least, begin)
       this.settle((cost) => (cost < least ? undefined : refused(response)))
     }
+  }
+
+  /** @param sentAt `retryAfter` counts from the request, because this process may have paused since the cluster responded. */
+  private cacheRefusal({ remaining, retryAfter }: Refusal, cost: number, sentAt: number): void {
+    // Any instance may take the remaining tokens unnoticed, so only a count of 0 can be cached.
+    this.refusal = undefined
+    if (remaining > 0) return
+
+    // If the call needs several tokens, the first of them comes back before `retryAfter`.
+    const life = cost === 1 ? retryAfter : Math.min(retryAfter, this.source.usualLife)
+    this.refusal = { cost, until: sentAt + life, retryAt: sentAt + retryAfter }
   }
 
   private settle(decide: (cost: number) => RateLimitResult | undefined): void {

@@ -11,7 +11,7 @@ import {
 } from '@copycat/utils'
 import { KeyTokens, type RateLimitResult, type TokenSource, type WaitingCall } from './key-tokens.ts'
 import { accountId, maxTextLength, tokensFreed } from './token-operations.ts'
-import { type RateLimitOptions, type Submit, TokenRequests } from './token-requests.ts'
+import { type ResolvedLimitOptions, type Submit, TokenRequests } from './token-requests.ts'
 
 /**
  * Options of {@link RateLimit.take}.
@@ -79,7 +79,7 @@ export class LocalRateLimit implements RateLimit {
   /** Registered only while `keys` is not empty. Otherwise these listeners would keep an unused limit from being collected. */
   private listeners: Listener[] = []
 
-  constructor(name: string, options: RateLimitOptions, host: LimitHost) {
+  constructor(name: string, options: ResolvedLimitOptions, host: LimitHost) {
     const { context } = host
     const requests = new TokenRequests(name, options, context, host.submit)
     this.prefix = accountId(name, '')
@@ -88,6 +88,7 @@ export class LocalRateLimit implements RateLimit {
     this.requests = requests
 
     this.source = {
+      usualLife: requests.minLife,
       now: () => context.client.monotonic(),
       after: (milliseconds, callback) => context.after(milliseconds, callback),
       request: (demand) => requests.request(demand),

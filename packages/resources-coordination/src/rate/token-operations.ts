@@ -70,7 +70,7 @@ type Account = Pick<TokenRequest, 'name' | 'key'>
 
 const accountFields: Fields<Account> = { name: textField, key: textField }
 
-/** Takes a block of tokens. Over quota, the state machine drops old keys to make room for it. */
+/** Takes a block of tokens. Over quota, the state machine evicts old keys to make room for it. */
 export const TakeTokens: CommandType<TokenRequest, Grant | Refusal> = defineCommand(
   'takeTokens',
   {
@@ -99,3 +99,9 @@ export const ResetKey: CommandType<Account> = defineCommand('reset', accountFiel
 
 /** Removes the keys of a limit that have no tokens in use any more. The input is the limit's id in the table of accounts. */
 export const ExpireKeys: ScheduledCommandType<string> = defineScheduledCommand('expire', textField, { allowedOverQuota: true })
+
+/** Removes the shared counters that have no tokens in use any more. The input is the name of their limit. */
+export const ExpireCounters: ScheduledCommandType<string> = defineScheduledCommand('expireCounters', textField, {
+  allowedOverQuota: true,
+  since: 2,
+})

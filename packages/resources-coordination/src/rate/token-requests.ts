@@ -1,6 +1,6 @@
 import type { OperationOptions, ResourceContext } from '@copycat/core'
 import type { Command, ResultOf } from '@copycat/protocol'
-import { CopycatError } from '@copycat/utils'
+import { CopycatError, type Duration, type WithoutTemporal } from '@copycat/utils'
 import type { Demand, RateLimitResult, TokenResponse } from './key-tokens.ts'
 import { LocalCounter } from './local-counter.ts'
 import { type Block, maxDuration, ResetKey, ReturnTokens, TakeTokens } from './token-operations.ts'
@@ -9,15 +9,14 @@ import { type Block, maxDuration, ResetKey, ReturnTokens, TakeTokens } from './t
 export interface RateLimitOptions {
   /** The maximum number of tokens that a key may spend in any window. */
   readonly max: number
-  /** Length of the window in milliseconds, from 100 ms to 366 days. */
-  readonly duration: number
+  /** Length of the window, from 100 ms to 366 days. */
+  readonly duration: Duration
   /**
    * What happens to calls that the cluster cannot count.
-   * - `'local'`: each instance allows `max` on its own, so the total grows with the number of instances. It counts at most
-   *   100,000 keys.
-   * - `'allow'`: there is no limit.
    * - `'deny'`: all are refused.
-   * @default 'local'
+   * - `'local'`: each instance allows `max` on its own, so the total grows with the number of instances.
+   * - `'allow'`: there is no limit.
+   * @default 'deny'
    */
   readonly onUnreachable?: 'local' | 'allow' | 'deny' | undefined
   /**
@@ -25,8 +24,11 @@ export interface RateLimitOptions {
    * `onUnreachable`, until the cluster responds again. A pause of this process uses up at most half of this time.
    * @default 1,000
    */
-  readonly unreachableTimeout?: number | undefined
+  readonly unreachableTimeout?: Duration | undefined
 }
+
+/** A rule whose durations are in milliseconds. */
+export type ResolvedLimitOptions = WithoutTemporal<RateLimitOptions>
 
 /** Sends a command to the rate limiter. */
 export type Submit = <C extends Command<unknown>>(command: C, options?: OperationOptions) => Promise<ResultOf<C>>
@@ -57,26 +59,27 @@ const fallbackTexts = {
 
 /** Sends the requests of one limit to the cluster, and decides calls while the cluster is unreachable. */
 export class TokenRequests {
+  /** The usual lifetime of a block, in milliseconds. */
+  readonly minLife: number
   private readonly name: string
-  private readonly options: RateLimitOptions
+  private readonly options: ResolvedLimitOptions
   private readonly context: ResourceContext
   private readonly submit: Submit
   private readonly onUnreachable: keyof typeof fallbackTexts
   private readonly unreachableTimeout: number
   private readonly localCounter: LocalCounter
-  private readonly minLife: number
   /** Lifetime in milliseconds to request for the next block of tokens. */
   private life: number
   /** Requests that have timed out and are still in flight. While there are some, no further tokens are requested. */
   private overdue = 0
   private hasWarned = false
 
-  constructor(name: string, options: RateLimitOptions, context: ResourceContext, submit: Submit) {
+  constructor(name: string, options: ResolvedLimitOptions, context: ResourceContext, submit: Submit) {
     this.name = name
     this.options = options
     this.context = context
     this.submit = submit
-    this.onUnreachable = options.onUnreachable ?? 'local'
+    this.onUnreachable = options.onUnreachable ?? 'deny'
     this.unreachableTimeout = options.unreachableTimeout ?? 1_000
     this.localCounter = new LocalCounter(options)
     this.minLife = Math.min(Math.floor(options.duration / 100), maxUsualLife)
@@ -110,7 +113,7 @@ export class TokenRequests {
   }
 
   reset(key: string, options: OperationOptions | undefined): Promise<void> {
-    this.localCounter.reset(key)
+    this.localCounter.reset(key, this.context.client.monotonic())
     return this.submit(new ResetKey({ name: this.name, key }), options)
   }
 

@@ -1,7 +1,9 @@
 import { type CommitOf, notifyDeletion } from '@copycat/kit'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import {
+  type DatedPosition,
   type Executor,
+  type Position,
   type SnapshotInstallation,
   runToEnd,
   SharedEvent,
@@ -11,10 +13,12 @@ import {
   VersionedMap,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { type Account, AccountTable, limitId, limitOf } from './account-table.ts'
+import { type Account, AccountTable, limitId, limitOf, parseLimitId } from './account-table.ts'
+import { SharedCounters } from './shared-counters.ts'
 import { backAtOf, expiryOf, remainingOf, type Slot, slotsInUse, timeOfReturn, withTokens } from './slots.ts'
 import {
   accountId,
+  ExpireCounters,
   ExpireKeys,
   type Grant,
   maxDuration,
@@ -52,14 +56,20 @@ interface Eviction {
  * Keys can come from untrusted input, so the state can fill up. Refusing new keys then would lock honest users out. Instead the
  * limiter evicts as many bytes of old keys as each request adds, while it is over quota. All limiters together are
  * over quota from a tenth of the memory quota on (`evictsOverQuota`), so a flood leaves the rest to other resources.
+ *
+ * From revision 2 on, the tokens of an evicted key move to {@link SharedCounters}, from which a key without an account inherits
+ * them. Revision 1 forgets them.
  */
 export class TokenStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
+  static readonly revision: number = 2
 
   private readonly table = new AccountTable()
   /** Holds a single entry, under the key `''`, while the limiter is over quota. Empty otherwise. */
   private readonly eviction = new VersionedMap<Eviction>()
+  /** Grouped by the name of the limit. */
+  private readonly counters = new SharedCounters()
   private executor: Executor | undefined
 
   configure(executor: Executor): void {
@@ -68,6 +78,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     executor.register(ReturnTokens, this.returnTokens)
     executor.register(ResetKey, this.reset)
     executor.register(ExpireKeys, this.expire)
+    executor.register(ExpireCounters, this.expireCounters)
   }
 
   override summarize(): StateSummary {
@@ -78,7 +89,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     const { count = 0, since = 0 } = this.eviction.get('') ?? {}
     if (count === 0 || !this.executor!.isOverQuota) return []
 
-    const message = `the rate limiter is over quota and is evicting its oldest keys: ${count} keys so far`
+    const message = `the rate limiter is over quota and evicts its oldest keys, so it may deny early: ${count} keys so far`
     return [{ code: 'COPYCAT_RATE_KEYS_EVICTED', message, since }]
   }
 
@@ -101,14 +112,22 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
 
   /** A getter and not a field, because the memory measurement would otherwise count the table twice. */
   private get parts(): SnapshotParts {
-    return new SnapshotParts(...this.table.parts, this.eviction)
+    return new SnapshotParts(...this.table.parts, this.eviction, ...(this.hasCounters ? this.counters.parts : []))
+  }
+
+  private get hasCounters(): boolean {
+    return this.executor!.revision >= 2
+  }
+
+  private get usedBytes(): number {
+    return this.table.memoryBytes() + this.counters.memoryBytes()
   }
 
   private take(commit: CommitOf<typeof TakeTokens>): Grant | Refusal {
     checkRequest(commit.operation.input)
     this.followAlarm()
     const response = this.grantOrRefuse(commit)
-    this.evict(commit.timeOfDay)
+    this.evict(commit)
     return response
   }
 
@@ -116,11 +135,13 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     const { name, key, max, duration, life, least, needed, wanted } = operation.input
     const id = accountId(name, key)
     const known = this.table.get(id)
-    const slots = slotsInUse(known?.slots ?? [], time)
+    const slots = known === undefined ? this.counters.slotsOf(name, id, time) : slotsInUse(known.slots, time)
     const remaining = remainingOf(slots, max)
 
     if (remaining < least) {
-      this.noteRefusal(id, known!, session.id)
+      // Only an account can remember whom to notify of a reset.
+      const account = known ?? this.createAccount(limitId(name, duration), slots, { index, time })
+      this.noteRefusal(id, account, session.id)
       return { remaining: Math.max(remaining, 0), retryAfter: timeOfReturn(slots, least - remaining) - time }
     }
 
@@ -139,6 +160,10 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       position: stays ? known.position : this.nextPosition(limit, backAt - time),
     })
     return { tokens, remaining: remaining - tokens, index, backAt }
+  }
+
+  private createAccount(limit: string, slots: readonly Slot[], { index, time }: Position): Account {
+    return { since: index, slots, refused: [], position: this.nextPosition(limit, expiryOf(slots) - time) }
   }
 
   /** Adds the limit and its single expiry timer if needed. The timer also advances logged time in an idle cluster. */
@@ -161,14 +186,27 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     this.notifyRefused(id, account)
   }
 
-  private reset({ operation }: CommitOf<typeof ResetKey>): void {
-    const { name, key } = operation.input
+  private reset(commit: CommitOf<typeof ResetKey>): void {
+    const { name, key } = commit.operation.input
     const id = accountId(name, key)
     const account = this.table.get(id)
-    if (account === undefined) return
+    if (account !== undefined) {
+      this.table.delete(id)
+      this.notifyRefused(id, account)
+    }
 
-    this.table.delete(id)
-    this.notifyRefused(id, account)
+    // Other keys may share this key's counters, so they stay. An empty account hides them for as long as they last.
+    const inherited = this.counters.slotsOf(name, id, commit.time)
+    if (inherited.length === 0) return
+
+    this.table.set(id, this.createAccount(this.counters.limitOf(name)!, [[expiryOf(inherited), 0]], commit))
+    this.followAlarm()
+    this.evict(commit)
+  }
+
+  private expireCounters({ operation, time }: CommitOf<typeof ExpireCounters>): void {
+    const next = this.counters.expire(operation.input, time, () => this.executor!.consumeStep())
+    if (next !== undefined) this.executor!.schedule(next - time, operation)
   }
 
   private expire({ operation, time }: CommitOf<typeof ExpireKeys>): void {
@@ -190,23 +228,37 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
   /** Records the table's current size as its maximum when a quota alarm has begun, and lifts that maximum when it has ended. */
   private followAlarm(): void {
     if (!this.executor!.isOverQuota) this.eviction.delete('')
-    else if (!this.eviction.has('')) this.eviction.set('', { maxBytes: this.table.memoryBytes(), count: 0, since: 0 })
+    else if (!this.eviction.has('')) this.eviction.set('', { maxBytes: this.usedBytes, count: 0, since: 0 })
   }
 
-  private evict(timeOfDay: number): void {
+  private evict({ time, timeOfDay }: DatedPosition): void {
     const eviction = this.eviction.get('')
     if (eviction === undefined) return
 
     let { count } = eviction
-    while (this.table.memoryBytes() > eviction.maxBytes) {
+    while (this.usedBytes > eviction.maxBytes) {
       const id = this.table.nextToEvict()
       if (id === undefined || !this.executor!.consumeStep()) break
+      if (this.hasCounters) this.moveToCounters(id, time)
       this.table.delete(id)
       count += 1
     }
 
     const since = eviction.count === 0 ? timeOfDay : eviction.since
     if (count > eviction.count) this.eviction.set('', { ...eviction, count, since })
+  }
+
+  private moveToCounters(id: string, time: number): void {
+    const account = this.table.get(id)!
+    const limit = limitOf(account)
+    const { name, duration } = parseLimitId(limit)
+    const hadTimer = this.counters.limitOf(name) !== undefined
+
+    this.counters.add(name, id, slotsInUse(account.slots, time), { id: limit, duration, keys: this.table.keysOf(limit) })
+    if (!hadTimer && this.counters.limitOf(name) !== undefined) this.executor!.schedule(duration, new ExpireCounters(name))
+
+    // The list of refused sessions goes with the account, so they would miss a reset.
+    this.notifyRefused(id, account)
   }
 
   private noteRefusal(id: string, account: Account, session: SessionId): void {

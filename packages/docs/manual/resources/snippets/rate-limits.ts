@@ -19,7 +19,7 @@ for (let call = 0; call < 100; call++) assert.equal(await answer('ada'), 'welcom
 assert.match(await answer('ada'), /^try again in 6\d s$/)
 
 // #region logins
-const logins = limits.of('logins', { max: 5, duration: 900_000, onUnreachable: 'deny' })
+const logins = limits.of('logins', { max: 5, duration: 900_000 })
 
 async function logIn(user: string, isRight: () => boolean): Promise<boolean> {
   const { allowed } = await logins.take(user)
