@@ -77,6 +77,8 @@ export interface Copycat extends AsyncDisposable {
    * ends the session and releases all resources of the process. Closing twice does nothing.
    */
   close(): Promise<void>
+  /** Calls {@link drain} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>
   /** True after opening and until closing begins. */
   readonly isOpen: boolean
   /** The current session with the cluster. */

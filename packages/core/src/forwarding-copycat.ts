@@ -40,12 +40,15 @@ export abstract class ForwardingCopycat implements ResourceCalls {
     return this.forward(options, (target) => target.transaction(body, options))
   }
 
-  /** Ends the session and releases what this object owns. `await using` calls it too. */
+  /** Ends the session and releases what this object owns. */
   abstract close(): Promise<void>
 
-  /** Calls {@link close} at the end of an `await using` block. */
+  /** Lets running work finish, and then closes. */
+  abstract drain(): Promise<void>
+
+  /** Calls {@link drain} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
+    return this.drain()
   }
 
   /**

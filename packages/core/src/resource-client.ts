@@ -35,7 +35,7 @@ export class ResourceClient {
    */
   constructor(client: OperationClient, serializer: Serializer = new Serializer(), logger: Logger = warningLogger()) {
     this.client = client
-    this.serializer = serializer
+    this.serializer = serializer.atRevision(() => client.revision)
     this.events = new ResourceEvents(client, serializer, logger)
     this.creator = new ResourceCreator(client, this.events, (path, options) => this.findCreation(path, options))
   }

@@ -1,7 +1,11 @@
 import type { Duration, PointInTime, SessionId } from '@copycat/utils'
 
 /** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
-export type Frozen<T> = T extends Date | Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T
+export type Frozen<T> = T extends Date | ArrayBufferView | { readonly [Symbol.toStringTag]: `Temporal.${string}` }
+  ? T
+  : T extends object
+    ? { readonly [K in keyof T]: Frozen<T[K]> }
+    : T
 
 /**
  * Which rows of a table to visit.

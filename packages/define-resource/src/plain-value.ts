@@ -1,5 +1,5 @@
 import { TooLargeError } from '@copycat/protocol'
-import { formatValue } from '@copycat/utils'
+import { formatValue, temporalTypeOf } from '@copycat/utils'
 
 /** Deepest nesting of arrays and objects. It also stops a value that contains itself. */
 const maxDepth = 32
@@ -20,12 +20,18 @@ export class InvalidValueError extends TypeError {
 }
 
 /**
- * Checks that a value is plain data: primitives, arrays, plain objects, bytes and dates.
+ * Checks that a value is plain data: primitives, arrays, plain objects, bytes and dates, and from revision 2 on also
+ * Temporal's types and `Float16Array`.
  * @param maxBytes ends the walk early. A small value whose parts are shared can be huge when it is written out.
+ * @param revision the active revision of Copycat.
  * @returns an estimate of its size in bytes, which stands for the work to encode it.
  * @throws {TypeError} for other values, and for `NaN`; {TooLargeError}
  */
-export function measure(value: unknown, maxBytes: number, depth: number = 0): number {
+export function measure(value: unknown, maxBytes: number, revision: number = Infinity): number {
+  return measureAt(value, maxBytes, 0, revision)
+}
+
+function measureAt(value: unknown, maxBytes: number, depth: number, revision: number): number {
   let bytes = partBytes + lengthOf(value)
   if (bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it up')
 
@@ -35,19 +41,22 @@ export function measure(value: unknown, maxBytes: number, depth: number = 0): nu
   if (Array.isArray(value)) {
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
-    for (let index = 0; index < value.length; index++) bytes += measurePart(value, index, maxBytes - bytes, depth)
+    for (let index = 0; index < value.length; index++) bytes += measurePart(value, index, maxBytes - bytes, depth, revision)
     if (hasNamedProperties(value))
       throw new InvalidValueError('must not contain an array with named properties: use a plain object')
   } else if (isPlainObject(value)) {
-    for (const name of Object.keys(value)) bytes += name.length + measurePart(value, name, maxBytes - bytes, depth)
+    for (const name of Object.keys(value)) bytes += name.length + measurePart(value, name, maxBytes - bytes, depth, revision)
+  } else if (isTemporal(value) || isFloat16Array(value)) {
+    if (revision < 2)
+      throw new InvalidValueError(`must not contain ${tagOf(value).slice(8, -1)} until the cluster has switched to revision 2`)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
 
   return bytes
 }
 
-function measurePart(parent: object, key: string | number, maxBytes: number, depth: number): number {
+function measurePart(parent: object, key: string | number, maxBytes: number, depth: number, revision: number): number {
   try {
-    return measure(parent[key as never], maxBytes, depth + 1)
+    return measureAt(parent[key as never], maxBytes, depth + 1, revision)
   } catch (error) {
     const step = /^[a-z_$][\w$]{0,99}$/i.test(String(key)) ? `.${key}` : `[${formatValue(key, 100)}]`
     if (error instanceof InvalidValueError) error.path = step + error.path
@@ -61,6 +70,9 @@ export function copyOf(value: unknown): unknown {
   if (Array.isArray(value)) return [...(value as unknown[])].map(copyOf)
   if (isBytes(value)) return new Uint8Array(value)
   if (isDate(value)) return new Date(value.getTime())
+  if (isFloat16Array(value)) return new Float16Array(value)
+  // Temporal's values never change.
+  if (isTemporal(value)) return value
 
   const copy: Record<string, unknown> = {}
   for (const name of Object.keys(value)) {
@@ -77,6 +89,8 @@ export function areEqual(a: unknown, b: unknown): boolean {
   if (isDate(a) || isDate(b)) return isDate(a) && isDate(b) && a.getTime() === b.getTime()
   if (isBytes(a) || isBytes(b))
     return isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, index) => byte === b[index])
+  if (isTemporal(a) || isTemporal(b) || isFloat16Array(a) || isFloat16Array(b))
+    return tagOf(a) === tagOf(b) && String(a as unknown) === String(b as unknown)
   if (Array.isArray(a) || Array.isArray(b))
     return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => areEqual(item, b[index]))
 
@@ -98,8 +112,13 @@ function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && tagOf(value) === '[object Uint8Array]'
 }
 
+function isFloat16Array(value: unknown): value is Float16Array {
+  return ArrayBuffer.isView(value) && tagOf(value) === '[object Float16Array]'
+}
+
 function lengthOf(value: unknown): number {
   if (typeof value === 'string' || isBytes(value)) return value.length
+  if (isFloat16Array(value)) return value.byteLength
   if (typeof value === 'bigint') return value.toString(16).length >>> 1
   if (typeof value === 'function' || typeof value === 'symbol') throw notPlain(`a ${typeof value}`)
 
@@ -123,6 +142,10 @@ function notPlain(kind: string): TypeError {
 
 function isDate(value: object): value is Date {
   return Object.getPrototypeOf(value) !== Object.prototype && tagOf(value) === '[object Date]'
+}
+
+function isTemporal(value: object): boolean {
+  return Object.getPrototypeOf(value) !== Object.prototype && temporalTypeOf(value) !== undefined
 }
 
 function isPlainObject(value: object): boolean {

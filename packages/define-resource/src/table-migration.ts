@@ -42,7 +42,7 @@ export function migrateRows(migration: TableMigration, { store, cursor, maxBytes
 
   for (let count = 0; key !== undefined && count < maxSliceRows; count++) {
     const name = key.slice(prefix.length)
-    const writes = migrateRow(migration, name, new Layer(store.layer))
+    const writes = migrateRow(migration, name, new Layer(store.layer), store.revision)
     const next = findRow(`${key}\0`)
 
     readBytes += rows.get(key)!.length
@@ -65,9 +65,9 @@ export function migrateRows(migration: TableMigration, { store, cursor, maxBytes
 }
 
 /** Returns the writes for one row. They have a layer of their own, because the row may have to wait for the next slice. */
-function migrateRow(migration: TableMigration, name: string, layer: Layer): Layer['writes'] {
+function migrateRow(migration: TableMigration, name: string, layer: Layer, revision: number): Layer['writes'] {
   const { table, row, keep } = migration
-  const store = new StateStore(layer, 2 * maxSteps)
+  const store = new StateStore(layer, { limit: 2 * maxSteps, revision })
   const key = rowKey(table, name)
 
   try {

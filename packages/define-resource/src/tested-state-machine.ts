@@ -51,7 +51,15 @@ export class TestedStateMachine extends DefinedStateMachine {
 
   private draft(now: number, session: SessionId): Draft {
     const { isOverQuota } = this.executor
-    return this['~definition'].draft({ state: this, now, session, isOverQuota, maxBytes: Infinity, timeLimit: noTimeLimit })
+    return this['~definition'].draft({
+      state: this,
+      now,
+      session,
+      isOverQuota,
+      maxBytes: Infinity,
+      timeLimit: noTimeLimit,
+      revision: Infinity,
+    })
   }
 
   private applyDraft({ changes }: Draft): void {

@@ -30,6 +30,8 @@ export interface DraftOrigin {
   /** The most bytes of changes and result that fit into a log entry. */
   readonly maxBytes: number
   readonly timeLimit: TimeLimit
+  /** The active revision of Copycat, which decides the types of values that all members can read. */
+  readonly revision: number
 }
 
 /** Runs handlers for one resource and one log entry, and collects their changes. It never changes the state that it reads. */

@@ -23,6 +23,13 @@ const intlClasses = [
   ...['RelativeTimeFormat', 'Segmenter'],
 ]
 
+const temporalClocks = ['instant', 'plainDateISO', 'plainDateTimeISO', 'plainTimeISO', 'zonedDateTimeISO']
+
+const temporalClasses = [
+  ...['Duration', 'Instant', 'PlainDate', 'PlainDateTime', 'PlainMonthDay', 'PlainTime', 'PlainYearMonth'],
+  'ZonedDateTime',
+]
+
 /**
  * Functions whose results differ between machines: the path of the object below `globalThis`, the property, and what to do
  * instead.
@@ -55,6 +62,9 @@ const forbidden: readonly (readonly [object: string, property: string, advice: s
   ['Date.prototype', 'toLocaleTimeString', locale],
   ...intlClasses.map((name) => ['Intl', name, locale] as const),
   ...localTimeMethods.map((name) => ['Date.prototype', name, zone] as const),
+  ...temporalClocks.map((name) => ['Temporal.Now', name, clock] as const),
+  ['Temporal.Now', 'timeZoneId', 'Each server has its own time zone. Name the zone that you mean.'],
+  ...temporalClasses.map((name) => [`Temporal.${name}.prototype`, 'toLocaleString', locale] as const),
   ['', 'WeakRef', collector],
   ['', 'FinalizationRegistry', collector],
 ]

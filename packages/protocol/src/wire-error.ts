@@ -67,11 +67,27 @@ function datumOf(error: CopycatError): number {
   return error instanceof SequenceError ? error.expected : 0
 }
 
-function dataOf(error: CopycatError): Uint8Array | undefined {
+/**
+ * An error as a cluster at this revision of Copycat sends it: without data that a client of that revision could not decode.
+ * @experimental
+ */
+export function errorAtRevision(error: CopycatError, revision: number): CopycatError {
+  if (
+    dataOf(error) === undefined
+    || dataOf(
+      error,
+      dataSerializer.atRevision(() => revision),
+    ) !== undefined
+  )
+    return error
+  return new ApplicationError(error.message, { code: error.code, outcome: error.outcome, cause: error })
+}
+
+function dataOf(error: CopycatError, serializer: Serializer = dataSerializer): Uint8Array | undefined {
   if (!(error instanceof ApplicationError) || error.data === undefined) return undefined
 
   try {
-    const bytes = dataSerializer.encode(error.data)
+    const bytes = serializer.encode(error.data)
     return bytes.length <= maxErrorDataBytes ? bytes : undefined
   } catch {
     // Drop `data` that cannot be serialized: the caller still needs the error's code and message.

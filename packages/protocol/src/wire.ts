@@ -21,7 +21,7 @@ export {
   ResultsWriter,
 } from './response.ts'
 export type { OperationResult, ResultsHeader } from './response.ts'
-export { decodeError, encodeError, maxErrorDataBytes } from './wire-error.ts'
+export { decodeError, encodeError, errorAtRevision, maxErrorDataBytes } from './wire-error.ts'
 
 // Sessions and their events.
 export { decodeEvents, encodeEvents, eventsSession } from './event-batches.ts'

@@ -31,6 +31,8 @@ function ticketsWith(initial: () => unknown) {
 it.each([
   ['Date.now()', () => Date.now()],
   ['new Date()', () => new Date()],
+  ['Temporal.Now.plainDateISO()', () => Temporal.Now.plainDateISO().toString()],
+  ['Temporal.Now.instant()', () => Temporal.Now.instant().round('hour')],
   ['Math.random()', () => Math.random()],
 ])('an initial value of %s is rejected at the start, with its path', async (_, initial) => {
   await expect(openCluster(1, () => [ticketsWith(initial)], { checkDeterminism: true })).rejects.toThrow(

@@ -18,6 +18,9 @@ const errorClasses: Readonly<Record<string, ErrorConstructor>> = Object.freeze({
 /** Own properties of errors that are not enumerable. */
 export const hiddenErrorFields: readonly string[] = Object.freeze(['message', 'cause', 'errors'])
 
+/** The same for a `SuppressedError`. */
+export const hiddenSuppressedErrorFields: readonly string[] = Object.freeze([...hiddenErrorFields, 'error', 'suppressed'])
+
 // In all of these types, `parts[0]` is the type id, so the contents start at index 1.
 
 const map: BuiltinType = {
@@ -66,17 +69,16 @@ const error: BuiltinType = {
   takeApart: (value: Error, parts) => {
     const { name } = (Object.getPrototypeOf(value) as { constructor: { name: string } }).constructor
     const message = Object.hasOwn(value, 'message') ? (value.message as string | undefined) : undefined
-    const hidden = ['cause', 'errors'].filter(
-      (key) => Object.hasOwn(value, key) && !Object.prototype.propertyIsEnumerable.call(value, key),
+    const hidden = (name === 'SuppressedError' ? hiddenSuppressedErrorFields : hiddenErrorFields).filter(
+      (key) => key !== 'message' && Object.hasOwn(value, key) && !Object.prototype.propertyIsEnumerable.call(value, key),
     )
 
     // The application may have assigned a `message` that is not a string, but readers accept only strings.
     parts.push(name, message === undefined ? undefined : String(message), hidden.length)
     for (const key of [...hidden, ...Object.keys(value)]) parts.push(key, (value as unknown as Record<string, unknown>)[key])
   },
-  make: ([, name, message]) => {
-    if (message !== undefined && typeof message !== 'string')
-      throw new SerializationError('the message of an error is not a string')
+  make: ([, name, part]) => {
+    const message = messageOf(part)
     if (name === 'AggregateError') return new AggregateError([], message)
 
     const errorClass = errorClasses[textOf(name)]
@@ -93,6 +95,19 @@ const error: BuiltinType = {
       define(result, parts[i], parts[i + 1], isEnumerable)
     }
   },
+}
+
+const suppressedError: BuiltinType = {
+  ...error,
+  id: builtinIds.suppressedError,
+  prototypes: [SuppressedError.prototype],
+  since: 2,
+  make: ([, , message]) => new SuppressedError(undefined, undefined, messageOf(message)),
+}
+
+function messageOf(part: unknown): string | undefined {
+  if (part !== undefined && typeof part !== 'string') throw new SerializationError('the message of an error is not a string')
+  return part
 }
 
 /** Encodes a plain object that has a key which msgpackr would alter. This type is always registered. */
@@ -158,7 +173,8 @@ const url: BuiltinType = {
   make: ([, href]) => new URL(textOf(href)),
 }
 
-function textOf(part: unknown): string {
+/** Checks that a decoded part is a string. */
+export function textOf(part: unknown): string {
   if (typeof part !== 'string') throw new SerializationError('a string was expected')
   return part
 }
@@ -177,4 +193,4 @@ export function define(target: object, key: unknown, value: unknown, enumerable:
 }
 
 /** Classes of JavaScript that need no registration. */
-export const builtinClasses: readonly BuiltinType[] = Object.freeze([map, set, error, regExp, url])
+export const builtinClasses: readonly BuiltinType[] = Object.freeze([map, set, error, suppressedError, regExp, url])

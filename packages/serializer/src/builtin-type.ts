@@ -4,6 +4,10 @@
 export interface BuiltinType {
   readonly id: number
   readonly prototypes: readonly object[]
+  /** Identifies a type of Temporal, such as `Instant`, in place of {@link prototypes}. */
+  readonly temporalType?: string
+  /** The revision of Copycat from which all members of a cluster can read the type. Absent if they always could. */
+  readonly since?: number
   /** Approximate memory of an instance in bytes, in addition to that of its parts. */
   readonly cost: number
   /** Adds the parts of `value` to `parts`, which starts with the id. A part may be any value. */

@@ -26,6 +26,16 @@ export const builtinIds = {
   float64Array: 145,
   bigInt64Array: 146,
   bigUint64Array: 147,
+  float16Array: 148,
+  suppressedError: 149,
+  instant: 150,
+  zonedDateTime: 151,
+  duration: 152,
+  plainDate: 153,
+  plainTime: 154,
+  plainDateTime: 155,
+  plainYearMonth: 156,
+  plainMonthDay: 157,
 } as const
 
 /** The MessagePack extension type of padding, which may follow a value and has no meaning: see {@link allocationFactor}. */

@@ -42,6 +42,7 @@ export const primitiveTypes: readonly BuiltinType[] = Object.freeze([
   viewType(builtinIds.uint16Array, Uint16Array),
   viewType(builtinIds.int32Array, Int32Array),
   viewType(builtinIds.uint32Array, Uint32Array),
+  { ...viewType(builtinIds.float16Array, Float16Array), since: 2 },
   viewType(builtinIds.float32Array, Float32Array),
   viewType(builtinIds.float64Array, Float64Array),
   viewType(builtinIds.bigInt64Array, BigInt64Array),

@@ -83,6 +83,11 @@ export abstract class PooledObject implements ReferenceCounted {
     this.#home.recycle(this)
   }
 
+  /** Calls {@link close} at the end of a `using` block. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
   /** Called by the pool when it reuses this object: resets the reference count to 1. */
   revive(): void {
     this.#references = 1

@@ -169,6 +169,43 @@ export class Serializer {
     return this.readObject<T>(this.encode(value))
   }
 
+  /**
+   * A view of this serializer for a cluster, whose members may still run an earlier release. It writes only the types that they
+   * all can read, and reads only those in operations. Revision 1 treats Temporal's types, `Float16Array` and `SuppressedError` like
+   * any class that isn't registered.
+   * @param revisionOf returns the revision of Copycat that is active now.
+   * @experimental
+   */
+  atRevision(revisionOf: () => number): Serializer {
+    const limit =
+      <A, B, C, R>(method: (a: A, b: B, c: C) => R) =>
+      (a: A, b?: B, c?: C): R => {
+        const outer = this.#writer.revision
+        this.#writer.revision = this.#reader.revision = revisionOf()
+        try {
+          return method.call(this, a, b!, c!)
+        } finally {
+          this.#writer.revision = this.#reader.revision = outer
+        }
+      }
+
+    // The calls go to this object, so that both share their classes, and so that the methods of a subclass still apply.
+    const view: Record<keyof Serializer, unknown> = {
+      writeObject: limit(this.writeObject),
+      writeOperation: limit(this.writeOperation),
+      encode: limit(this.encode),
+      encodeLenient: limit(this.encodeLenient),
+      readOperation: limit(this.readOperation),
+      copy: limit(this.copy),
+      readObject: this.readObject.bind(this),
+      register: this.register.bind(this),
+      resolve: this.resolve.bind(this),
+      addBuiltins: this.addBuiltins.bind(this),
+      atRevision: this.atRevision.bind(this),
+    }
+    return Object.setPrototypeOf(view, Object.getPrototypeOf(this) as object) as Serializer
+  }
+
   /** Only for the resolvers of this package. */
   addBuiltins(types: readonly BuiltinType[]): void {
     this.#registry.addBuiltins(types)

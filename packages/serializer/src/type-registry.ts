@@ -1,4 +1,4 @@
-import { definedOptions } from '@copycat/utils'
+import { definedOptions, temporalTypeOf } from '@copycat/utils'
 import type { BuiltinType } from './builtin-type.ts'
 import { builtinClasses, objectType } from './builtin-classes.ts'
 import { RegistrationError } from './errors.ts'
@@ -25,12 +25,14 @@ export class TypeRegistry {
   readonly #byId = new Map<number, RegisteredClass>()
   readonly #byName = new Map<string, RegisteredClass>()
   readonly #builtinByPrototype = new Map<object, BuiltinType>()
+  readonly #builtinByTemporalType = new Map<string, BuiltinType>()
   readonly #builtinById = new Map<number, BuiltinType>([[objectType.id, objectType]])
 
   /** Adds built-in types to the existing ones. */
   addBuiltins(types: readonly BuiltinType[]): void {
     for (const type of types) {
       this.#builtinById.set(type.id, type)
+      if (type.temporalType !== undefined) this.#builtinByTemporalType.set(type.temporalType, type)
       for (const prototype of type.prototypes) this.#builtinByPrototype.set(prototype, type)
     }
   }
@@ -47,7 +49,7 @@ export class TypeRegistry {
         `only a class can be registered, not ${typeof type === 'function' ? `the function ${type.name}` : String(type)}`,
       )
     }
-    if (builtinPrototypes.has(type.prototype)) throw new RegistrationError(`${type.name} is built in and needs no registration`)
+    if (!mayBeRegistered(type, explicit)) throw new RegistrationError(`${type.name} is built in and needs no registration`)
     if (this.#byPrototype.has(type.prototype as object)) throw new RegistrationError(`class ${type.name} is already registered`)
 
     const registered = registeredClass(type, { ...decoratedOptions(type), ...definedOptions(explicit) }, builtinPrototypes)
@@ -76,6 +78,12 @@ export class TypeRegistry {
     return this.#builtinByPrototype.get(prototype)
   }
 
+  /** The type of Temporal that has this prototype, in any realm or polyfill. */
+  temporalWithPrototype(prototype: object): BuiltinType | undefined {
+    const name = temporalTypeOfPrototype(prototype)
+    return name === undefined ? undefined : this.#builtinByTemporalType.get(name)
+  }
+
   builtinWithId(id: number): BuiltinType | undefined {
     return this.#builtinById.get(id)
   }
@@ -97,4 +105,17 @@ export class TypeRegistry {
     const holder = this.#byId.get(id)
     if (holder !== undefined) throw new RegistrationError(`id ${id} of ${name} already belongs to ${holder.name}`)
   }
+}
+
+/** Stored values may need an application's own encoding of a type that revision 1 lacks, so that one takes precedence over ours. */
+function mayBeRegistered({ prototype }: Type, { serializer }: TypeOptions): boolean {
+  if (prototype === SuppressedError.prototype) return true
+  if (prototype === Float16Array.prototype || temporalTypeOfPrototype(prototype as object) !== undefined)
+    return serializer !== undefined
+  return !builtinPrototypes.has(prototype)
+}
+
+/** A subclass only inherits the tag, and would lose its own fields. */
+function temporalTypeOfPrototype(prototype: object): string | undefined {
+  return Object.hasOwn(prototype, Symbol.toStringTag) ? temporalTypeOf(prototype) : undefined
 }

@@ -10,6 +10,9 @@ import { containerKind } from './containers.ts'
 // Decides replicated state.
 const serializer = /* @__PURE__ */ new Serializer({ keepReferences: true, maxDepth: 250, maxSize: Infinity })
 
+/** For what a handler stores. Whether that throws must not depend on the release, so it keeps to the types of revision 1. */
+const firstSerializer = /* @__PURE__ */ serializer.atRevision(() => 1)
+
 /** Precedes `[value, adjustments]`. No MessagePack value starts with this byte. */
 // Decides replicated state.
 const adjustedMarker = 0xc1
@@ -52,12 +55,24 @@ export class UnstorableValueError extends SerializationError {
  * @throws {UnstorableValueError}
  */
 export function encodeExactly(value: unknown, name: string, owner?: object): Uint8Array {
+  return encodeWith(serializer, value, name, owner)
+}
+
+/**
+ * Like {@link encodeExactly}, for a collection that encodes its values while a handler runs, and so on every member.
+ * @throws {UnstorableValueError}
+ */
+export function encodeInHandler(value: unknown, name: string): Uint8Array {
+  return encodeWith(firstSerializer, value, name)
+}
+
+function encodeWith(writer: Serializer, value: unknown, name: string, owner?: object): Uint8Array {
   const { adjustments, builtIns } = new Inspection(value, name, owner)
   try {
-    if (adjustments.length === 0) return serializer.encode(value)
-    return joinBytes([Uint8Array.of(adjustedMarker), serializer.encode([value, adjustments])])
+    if (adjustments.length === 0) return writer.encode(value)
+    return joinBytes([Uint8Array.of(adjustedMarker), writer.encode([value, adjustments])])
   } catch (error) {
-    const culprit = builtIns.find((place) => !isSerializable(place.value))
+    const culprit = builtIns.find((place) => !isSerializable(writer, place.value))
     if (culprit === undefined) throw new UnstorableValueError(name, (error as Error).message, error)
     throw new UnstorableValueError(pathOf(culprit), `this ${classOf(culprit.value)} is not plain data`, error)
   }
@@ -189,9 +204,9 @@ function classOf(value: object): string {
   return (value.constructor as { readonly name?: string } | undefined)?.name ?? 'a class'
 }
 
-function isSerializable(value: object): boolean {
+function isSerializable(writer: Serializer, value: object): boolean {
   try {
-    return serializer.encode(value).length > 0
+    return writer.encode(value).length > 0
   } catch {
     return false
   }

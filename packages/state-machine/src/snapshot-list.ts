@@ -1,6 +1,6 @@
 import { containerKind } from './containers.ts'
 import type { Detachable } from './detach-chunks.ts'
-import { decodeExactly, encodeExactly } from './exact-values.ts'
+import { decodeExactly, encodeInHandler } from './exact-values.ts'
 import { listChunks } from './list-chunks.ts'
 import { hashPlain } from './plain-hash.ts'
 import { plainSerializer } from './plain-serializer.ts'
@@ -71,12 +71,12 @@ function hashEnds(items: readonly unknown[]): number {
 
 /** Most lists hold simple records, for which the exact encoding would only be slower. */
 function encode(value: unknown): Uint8Array {
-  return isSimple(value, 0) ? plainSerializer.encode(value) : encodeExactly(value, 'SnapshotList')
+  return isSimple(value, 0) ? plainSerializer.encode(value) : encodeInHandler(value, 'SnapshotList')
 }
 
 function copyItem(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if (!isSimple(value, 0)) return decodeExactly(encodeExactly(value, 'SnapshotList'))
+  if (!isSimple(value, 0)) return decodeExactly(encodeInHandler(value, 'SnapshotList'))
   if (Array.isArray(value)) return value.map(copyItem)
 
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copyItem(field)]))

@@ -45,4 +45,9 @@ export class LocalServer implements TransportServer, LocalListener {
     this.isClosed = true
     await this.connections.close()
   }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
 }

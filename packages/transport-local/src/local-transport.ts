@@ -114,4 +114,9 @@ export class LocalTransport implements Transport {
   async close(): Promise<void> {
     await Promise.all([this.connections.close(), this.dialer.close(), ...[...this.servers].map((server) => server.close())])
   }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
 }

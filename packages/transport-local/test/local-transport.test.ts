@@ -28,6 +28,19 @@ async function partitioned() {
 }
 
 describe('LocalTransport', () => {
+  it('closes at the end of an `await using` block', async () => {
+    const network = new LocalNetwork()
+    await using client = new LocalTransport({ network, logger: silentLogger })
+    const address = { host: 'a', port: 5001 }
+
+    {
+      await using server = new LocalTransport({ network, logger: silentLogger })
+      await server.listen(address, () => {})
+    }
+
+    await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
+  })
+
   it('does not find servers in another network', async () => {
     const one = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
     const other = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })

@@ -45,6 +45,11 @@ export abstract class BaseConnection implements Connection {
   }
 
   abstract close(): void
+
+  /** Calls {@link close} at the end of a `using` block. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
   /** Whether the send queue is short enough that the sender need not wait for `onDrain`. */
   protected abstract get hasRoom(): boolean
   /** Sends a frame. `bodyBytes` is the length of all parts together. */

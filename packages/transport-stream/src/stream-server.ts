@@ -74,6 +74,11 @@ export class StreamServer implements TransportServer {
     return this.closing
   }
 
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   private async bind(address: Address, onError: (error: Error) => void): Promise<BoundListener> {
     const listener = await this.#owner.bind(address, (stream) =>
       withoutAsyncContext(() => this.accept('write' in stream ? { stream } : stream)),

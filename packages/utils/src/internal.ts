@@ -9,7 +9,6 @@ export { raftChannel } from './raft-channel.ts'
 export { bytesText } from './bytes-text.ts'
 export { truncateValue } from './format-value.ts'
 export { escapeControls } from './logger.ts'
-export { temporalTypeOf } from './temporal-type.ts'
 
 // How clients and servers open and notify listeners.
 export { AbortListeners } from './abort-listeners.ts'

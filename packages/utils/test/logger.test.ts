@@ -70,6 +70,7 @@ describe('warningLogger', () => {
   it.each([
     ['a chain', new TypeError('a', { cause: new Error('b') }), ['TypeError: a', 'Error: b']],
     ['an AggregateError', new AggregateError([new Error('b'), 'c'], 'a'), ['AggregateError: a', 'Error: b', 'c']],
+    ['a SuppressedError', new SuppressedError(new Error('c'), 'b', 'a'), ['SuppressedError: a', 'b', 'Error: c']],
     ['an unreadable error', Object.assign(new Error('a'), { stack: Object.create(null) as string }), []],
     ['data, without its credentials', { status: 503, headers: { authorization: 'secret' } }, ['{"status":503}']],
     ['a URL with a password', new Error('no postgres://ada:s/c?r@t@db/a here'), ['Error: no postgres://*** here']],

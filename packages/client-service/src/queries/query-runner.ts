@@ -1,6 +1,7 @@
 import { ApplicationError, Consistency } from '@copycat/protocol'
 import {
   encodeFailure,
+  errorAtRevision,
   type OperationResult,
   type QueryFrame,
   queryFrameHeaderBytes,
@@ -28,6 +29,7 @@ export interface QueriesAnswered {
 /** The part of the replicated state that is needed to answer queries. */
 export type QueriedState = Pick<ReplicatedState, 'lastApplied' | 'query' | 'accessOf'> & {
   readonly sessions: Pick<ReplicatedState['sessions'], 'live' | 'get'>
+  readonly control: Pick<ReplicatedState['control'], 'revision'>
 }
 
 /** Settings of a {@link QueryRunner}. */
@@ -182,7 +184,7 @@ export class QueryRunner {
    * retry the query on one server after the other, and stop them all.
    */
   private handleError(error: unknown): CopycatError {
-    if (!stopsServer(error)) return resultOfError(error)
+    if (!stopsServer(error)) return errorAtRevision(resultOfError(error), this.state.control.revision)
 
     this.halted(error)
     return new ApplicationError(String(error), { cause: error })

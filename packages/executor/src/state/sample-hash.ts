@@ -1,4 +1,5 @@
 import { hashBytes, hashNumber, hashText, mixHash } from '@copycat/state-machine'
+import { temporalTypeOf } from '@copycat/utils'
 
 /** Only this many leading bytes of a typed array are hashed. */
 // Decides the state hash.
@@ -34,6 +35,8 @@ export function sampleHash(root: unknown, maxValues: number): number {
 
     const tag = Object.prototype.toString.call(value)
     if (tag === '[object Date]') return hashNumber((value as Date).getTime())
+    // The text of a zoned time depends on the engine's time zone rules.
+    if (temporalTypeOf(value) !== undefined) return hashText(String((value as Temporal.Instant).epochNanoseconds ?? value))
     // An error's fields depend on the version of Node.js, and a snapshot does not keep which of them are enumerable.
     if (tag === '[object Error]') return hashText(tag)
 

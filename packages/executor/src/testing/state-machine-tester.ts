@@ -9,7 +9,14 @@ import {
 } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import type { Scheduled, StateMachine } from '@copycat/state-machine'
-import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/runtime'
+import {
+  capabilitiesAt,
+  type ClockOffset,
+  copycatCode,
+  noClockOffset,
+  type SessionEnd,
+  stopsServer,
+} from '@copycat/state-machine/runtime'
 import {
   checkOptions,
   CopycatError,
@@ -192,7 +199,13 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   /** Activates a code revision, as a cluster does. The state machine is upgraded before its next command, timer or hook. */
   upgrade(revision: number): void {
     const { type, code } = this.executor.revisions
-    this.executor.activate(new Map([[type, capabilitiesAt(revision, code)]]))
+    const copycat = { revision: copycatCode.revision, operations: new Map() }
+    this.executor.activate(
+      new Map([
+        [type, capabilitiesAt(revision, code)],
+        [copycatCode.type, copycat],
+      ]),
+    )
   }
 
   /** A hash of the state and the timers. Members of a cluster compare it. */

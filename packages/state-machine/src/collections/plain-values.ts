@@ -1,6 +1,6 @@
 import type { BufferOutput } from '@copycat/buffer'
 import { containerKind } from '../containers.ts'
-import { decodeExactly, encodeExactly, UnstorableValueError } from '../exact-values.ts'
+import { decodeExactly, encodeInHandler, UnstorableValueError } from '../exact-values.ts'
 import { hashPlain } from '../plain-hash.ts'
 import { plainSerializer } from '../plain-serializer.ts'
 
@@ -41,7 +41,7 @@ export function toStored(value: unknown, key: string): unknown {
 /** @throws {UnstorableValueError} */
 export function encoded(value: unknown, key: string): EncodedValue {
   const name = `VersionedMap.get('${key.slice(0, 100)}')`
-  const bytes = encodeExactly(value, name)
+  const bytes = encodeInHandler(value, name)
   try {
     return new EncodedValue(bytes, hashPlain(value))
   } catch (error) {

@@ -23,7 +23,7 @@ export interface LogRecovery {
  * The replicated log of one member. `append`, `truncate`, `compact` and `reset` take effect at once for readers, and never wait.
  * The files follow in the order of the calls; {@link sync} says when they are durable.
  */
-export interface Log {
+export interface Log extends AsyncDisposable {
   /** The entry just before the first one of the log; its term is still known. Index 0 and term 0 for a new log. */
   readonly start: LogPosition
   /** Index of the last entry, durable or not. That of {@link start} when there are no entries. */

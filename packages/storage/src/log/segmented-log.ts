@@ -241,4 +241,9 @@ export class SegmentedLog implements Log {
     this.closing ??= this.queue.close().finally(() => this.files.close())
     return this.closing
   }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
 }

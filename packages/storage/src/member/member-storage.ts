@@ -42,7 +42,7 @@ export interface Identity {
 }
 
 /** The directory of one member, locked for this process. */
-export interface MemberStorage {
+export interface MemberStorage extends AsyncDisposable {
   readonly identity: Identity
   readonly hardState: HardState
   /** What an earlier process stored with {@link storeAcknowledged}. It is empty until {@link openLog} has resolved. */

@@ -94,4 +94,9 @@ export class WebSocketClient implements Transport {
   close(): Promise<void> {
     return this.#dialer.close()
   }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
 }
