@@ -50,6 +50,12 @@ const maxUnacknowledgedBytes = 1 << 20
 const acknowledgeInterval = 50
 
 /**
+ * This many events or bytes are acknowledged within `delay` milliseconds. A publisher may be waiting for it, and the leader gives
+ * up on a listener that is silent for a second.
+ */
+const promptly = { events: 10, bytes: 2_048, delay: 250 } as const
+
+/**
  * Microtasks to wait between two events. If a listener resolves a promise, the code that awaits it runs before the next event,
  * even through a few nested async functions.
  */
@@ -111,6 +117,7 @@ export class EventReceiver {
   private isScheduled = false
   private isPaused = true
   private timer: Timer | undefined
+  private acknowledgement: { readonly at: number; readonly timer: Timer } | undefined
 
   constructor(options: EventReceiverOptions, ports: EventReceiverPorts) {
     this.options = options
@@ -234,6 +241,7 @@ export class EventReceiver {
   markAcknowledged(index: LogIndex): void {
     this.acknowledged = index
     this.acknowledgedAt = this.options.context.monotonic()
+    this.cancelAcknowledgement()
     this.unacknowledged = 0
     this.unacknowledgedBytes = 0
   }
@@ -250,6 +258,7 @@ export class EventReceiver {
     this.eventsDone = 0
     this.timer?.cancel()
     this.timer = undefined
+    this.cancelAcknowledgement()
     this.release(Infinity)
   }
 
@@ -397,10 +406,36 @@ export class EventReceiver {
       this.unacknowledged >= maxUnacknowledged
       || this.unacknowledgedBytes >= maxUnacknowledgedBytes
       || buggify('event-receiver.acknowledges-early')
-    if (!isMuch || this.options.context.monotonic() - this.acknowledgedAt < acknowledgeInterval) return
+    if (!isMuch && this.unacknowledged < promptly.events && this.unacknowledgedBytes < promptly.bytes) return
 
+    const now = this.options.context.monotonic()
+    const at = isMuch ? this.acknowledgedAt + acknowledgeInterval : now + promptly.delay
+    if (at > now) this.acknowledgeAt(at)
+    else this.acknowledgeNow()
+  }
+
+  private acknowledgeNow(): void {
     cover('event-receiver.acknowledges-early')
     this.ports.acknowledge()
+
+    // Nothing is sent while another keep-alive is in flight, or without a connection.
+    if (this.unacknowledged > 0) this.acknowledgeAt(this.options.context.monotonic() + acknowledgeInterval)
+  }
+
+  private acknowledgeAt(at: number): void {
+    if (this.session === 0 || (this.acknowledgement !== undefined && this.acknowledgement.at <= at)) return
+
+    this.cancelAcknowledgement()
+    const timer = this.options.context.timer(at, () => {
+      this.acknowledgement = undefined
+      this.acknowledgeNow()
+    })
+    this.acknowledgement = { at, timer }
+  }
+
+  private cancelAcknowledgement(): void {
+    this.acknowledgement?.timer.cancel()
+    this.acknowledgement = undefined
   }
 
   /** Switches servers if none of the missing events arrives in time. */

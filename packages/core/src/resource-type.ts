@@ -33,6 +33,8 @@ export interface ResourceType<R extends Resource = Resource> {
    * @default false
    */
   readonly evictsOverQuota?: boolean
+  /** @internal The name of a command that sends its input to all `owningSessions()`, and waits until they have room for it. */
+  readonly '~broadcast'?: string
   /**
    * Constructs an empty state machine. Every replica calls it for each resource that is created, and again when it takes the
    * state of a resource from a snapshot.

@@ -182,7 +182,7 @@ export class Subscription {
 
       const { isGap } = this
       this.isGap = false
-      if (isGap) this.notify(this.options.onGap)
+      if (isGap) this.reportGap()
       if (isDeleted) this.handleDeletion()
     }
 
@@ -204,13 +204,19 @@ export class Subscription {
 
       // A listener may have closed this subscription.
       if (!hasBegun || this.isClosed) return undefined
-      if (skipped.match(event) !== undefined) return this.notify(this.options.onGap)
+      if (skipped.match(event) !== undefined) return this.reportGap()
 
       // Return the callback's result, so that the caller can handle a rejection if it is a promise.
       return isOnTopic(event, this.topic) ? this.callback(event) : undefined
     }, interest)
 
     return begin
+  }
+
+  private reportGap(): void {
+    const { logger, path } = this.ports.context
+    const advice = 'because its session was replaced or it fell behind. Pass onGap to catch up when that happens'
+    this.notify(this.options.onGap ?? (() => logger.warn(`a listener on '${path}' may have missed events, ${advice}`)))
   }
 
   private handleDeletion(): void {

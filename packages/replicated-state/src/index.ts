@@ -19,6 +19,7 @@ export { ReplicatedState } from './replicated-state.ts'
 // Sessions, which `@copycat/client-service` reads in order to answer clients.
 export { ClientAccounts } from './sessions/client-accounts.ts'
 export type { QuotaKind } from './sessions/client-accounts.ts'
+export type { EventLoad } from './sessions/event-quotas.ts'
 export { SessionEvents } from './sessions/session-events.ts'
 export { SessionRegistry } from './sessions/session-registry.ts'
 export type { SessionChange, SessionRecordResult } from './sessions/session-registry.ts'

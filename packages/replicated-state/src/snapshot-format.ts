@@ -10,13 +10,13 @@ import { decodeConfiguration, encodeConfiguration } from './entries/configuratio
 import { readOrigin, writeOrigin } from './entries/origin.ts'
 import { Session } from './sessions/session.ts'
 import type { EndReason, SessionCapture } from './sessions/session-capture.ts'
-import { SessionEvents } from './sessions/session-events.ts'
+import { type KeptBatch, type PooledEvent, SessionEvents } from './sessions/session-events.ts'
 
 /** The version of the snapshot format below. A reader refuses any other version. */
 const version = 1
 
-/** The tag byte of each kind of record in a snapshot chunk. */
-const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4 } as const
+/** The tag byte of each kind of record in a snapshot chunk. `pooledEvents` occurs only from revision 2 on. */
+const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4, pooledEvents: 5 } as const
 
 /** The tag byte of each kind of stored result: no value, bytes, or an error. */
 const results = { none: 0, bytes: 1, error: 2 } as const
@@ -80,6 +80,7 @@ function* generateChunks(
       if (out.isFull) yield out.take()
     }
 
+    const pool = new Map<PooledEvent, number>()
     for (let session = sessions.take(); session !== undefined; session = sessions.take()) {
       writeSession(out.buffer, session)
       if (out.isFull) yield out.take()
@@ -91,9 +92,7 @@ function* generateChunks(
       }
 
       for (const batch of session.events?.batchesAfter(0, Infinity) ?? []) {
-        out.buffer.writeUint8(kinds.events).writeSafeInteger(batch.index).writeSafeInteger(batch.previousIndex)
-        out.buffer.writeUint32(batch.events.length)
-        for (const event of batch.events) writeBytes(out.buffer, event)
+        writeBatch(out.buffer, batch, pool)
         if (out.isFull) yield out.take()
       }
     }
@@ -127,6 +126,7 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
 
   const sessions: Session[] = []
   const reasons: EndReason[] = []
+  const pool: PooledEvent[] = []
   for (;;) {
     if (input.remaining === 0) {
       yield
@@ -147,6 +147,9 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
         break
       case kinds.events:
         sessions.at(-1)!.events!.restore(readBatch(input))
+        break
+      case kinds.pooledEvents:
+        sessions.at(-1)!.events!.restore(readPooledBatch(input, pool))
         break
       default:
         throw new RangeError('a snapshot has an unknown record')
@@ -283,6 +286,45 @@ function readResult(input: HeapBuffer): OperationResult {
 
   const bytes = readBytes(input)
   return kind === results.error ? decodeError(bytes) : bytes
+}
+
+/**
+ * Writes u64 index, u64 previous index, u32 count and the events. If any of them is pooled, each begins with a u32: 0 if it is
+ * not, and otherwise its number in the snapshot, from 1. The bytes of a pooled event follow only where it first occurs.
+ */
+function writeBatch(out: HeapBuffer, { index, previousIndex, events, pooled }: KeptBatch, pool: Map<PooledEvent, number>): void {
+  out.writeUint8(pooled === undefined ? kinds.events : kinds.pooledEvents)
+  out.writeSafeInteger(index).writeSafeInteger(previousIndex).writeUint32(events.length)
+
+  let nextPooled = 0
+  for (const bytes of events) {
+    const event = pooled?.[nextPooled]
+    if (event?.bytes !== bytes) {
+      if (pooled !== undefined) out.writeUint32(0)
+      writeBytes(out, bytes)
+      continue
+    }
+
+    const isNew = !pool.has(event)
+    out.writeUint32(pool.getOrInsert(event, pool.size + 1))
+    if (isNew) writeBytes(out, bytes)
+    nextPooled += 1
+  }
+}
+
+function readPooledBatch(input: HeapBuffer, pool: PooledEvent[]): Omit<KeptBatch, 'bytes'> {
+  const index = input.readSafeInteger()
+  const previousIndex = input.readSafeInteger()
+  const events: Uint8Array[] = []
+  const pooled: PooledEvent[] = []
+
+  for (let count = input.readUint32(); count > 0; count--) {
+    const number = input.readUint32()
+    if (number > pool.length) pool.push({ bytes: readBytes(input), holders: 0 })
+    if (number > 0) pooled.push(pool[number - 1]!)
+    events.push(number > 0 ? pooled.at(-1)!.bytes : readBytes(input))
+  }
+  return { index, previousIndex, events, pooled }
 }
 
 function readBatch(input: HeapBuffer): { index: LogIndex; previousIndex: LogIndex; events: Uint8Array[] } {

@@ -104,6 +104,8 @@ export class DistributedTopic<T> extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedTopic')
 
   static readonly type = 'topic'
+  /** @internal */
+  static readonly '~broadcast': string = 'publish'
 
   /** Creates the state machine that members run for this type. Applications don't call it. */
   static stateMachine(): StateMachine {
@@ -112,7 +114,7 @@ export class DistributedTopic<T> extends CoordinationResource {
 
   /**
    * Publishes a message. It can be anything that the serializer supports. Resolves when it is committed, not when clients have
-   * it.
+   * it. It waits while a listener is far behind, but only for about a second if that listener acknowledges nothing.
    */
   async publish(message: T, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'publish(options)')

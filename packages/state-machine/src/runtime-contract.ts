@@ -11,6 +11,7 @@
 export { HaltError, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
 export type {
   AccessNeeded,
+  Broadcast,
   ClockOffset,
   ResourceAccess,
   SessionEnd,

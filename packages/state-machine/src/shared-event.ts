@@ -1,8 +1,8 @@
 import { type InstanceTest, shareClass } from '@copycat/utils'
 
 /**
- * An event for many sessions. `session.publish` takes it in place of the event itself. The event is encoded once, and all
- * sessions get the same bytes. Make a new one for each publishing: later changes of the value do not change the bytes.
+ * An event for many sessions. `session.publish` takes it in place of the event itself. The event is encoded, stored and
+ * charged to the quota once. Make a new one for each publishing: later changes of the value do not change the bytes.
  */
 export class SharedEvent {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'SharedEvent')

@@ -47,6 +47,7 @@ describe('a frame of commands for a defined resource', () => {
     const seen = { prepared: 0, settled: 0 }
     const outcome = { bytes: new Uint8Array(8), keep: () => () => void (seen.settled += 1) }
     const state = {
+      broadcastOf: () => undefined,
       admit: () => 'prepare',
       accessOf: () => ({ access: 'write', path: '/a', needsAdmin }),
       preparer: { prepare: () => prepare(++seen.prepared) ?? outcome },
@@ -57,7 +58,7 @@ describe('a frame of commands for a defined resource', () => {
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
     })
     const gate = { checkReserve: () => {}, growthCheck: () => undefined }
-    const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared })
+    const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared }, fake({}))
     const frame = frameOf({ session: 1, firstSequence: 1, count: 3, payloadBytes: 1 })
 
     return {
@@ -94,14 +95,15 @@ describe('a frame of commands for a defined resource', () => {
 describe('a frame of commands that takes more than a block', () => {
   it('is taken in parts when the reasons why its commands are refused are long', () => {
     const denied = new ForbiddenError('no'.repeat(500))
-    const state = { admit: () => denied, accessOf: () => undefined }
+    const state = { broadcastOf: () => undefined,
+ admit: () => denied, accessOf: () => undefined }
 
     const maxBlockBytes = 256 * 1024
     const log = fake<ReplicatedLog>({
       maxBlockBytes,
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
     })
-    const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}))
+    const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}), fake({}))
     const frame = frameOf({ session: 1, firstSequence: 1, count: 16_000, payloadBytes: 1 })
 
     const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)

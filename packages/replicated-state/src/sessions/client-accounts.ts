@@ -14,6 +14,15 @@ const minSessions = 8
 // Decides replicated state.
 const maxEventBytes = 8 * 1024 * 1024
 
+/** The pool takes another event only while it, and all events together, stay within these parts of the budget for events. */
+// Decides replicated state.
+const poolShares = { own: 0.5, total: 0.75 } as const
+
+/** The most bytes of unacknowledged events that a session keeps, whatever its quota. */
+export function maxEventBytesOf({ maxEntrySize }: ClusterLimits): number {
+  return Math.max(maxEventBytes, maxEntrySize)
+}
+
 const noLimits: ClientLimits = Object.freeze({})
 
 /**
@@ -24,10 +33,13 @@ export class Account implements Record<QuotaKind, number> {
   sessions = 0
   results = 0
   events = 0
+  /** The account of the events that sessions share. */
+  readonly pool: Account | undefined
   private readonly total: Account | undefined
 
   /** @param total the cluster-wide account, to which every change of this account is added too. */
-  constructor(name: string, total?: Account) {
+  constructor(name: string, total?: Account, pool?: Account) {
+    this.pool = pool
     this.name = name
     this.total = total
   }
@@ -46,6 +58,8 @@ export class Account implements Record<QuotaKind, number> {
  */
 export class ClientAccounts {
   total: Account = new Account('')
+  /** The events that are stored once for several sessions. They count towards the total, but towards no client. */
+  pool: Account = new Account('', this.total)
   private readonly accounts = new Map<string, Account>()
   private limits: ClusterLimits
   private limited: ReadonlyMap<string, ClientLimits> = new Map()
@@ -67,7 +81,7 @@ export class ClientAccounts {
 
   /** The account of a client. It is empty if the client has no session. */
   of(name: string): Account {
-    return this.accounts.get(name) ?? new Account(name, this.total)
+    return this.accounts.get(name) ?? new Account(name, this.total, this.pool)
   }
 
   /** Returns the client's account for a new session, and creates it if this is the client's first. */
@@ -85,6 +99,7 @@ export class ClientAccounts {
   clear(): void {
     this.accounts.clear()
     this.total = new Account('')
+    this.pool = new Account('', this.total)
   }
 
   /** The limits that an operator has given to this client. */
@@ -95,11 +110,12 @@ export class ClientAccounts {
   /**
    * A client's current quota of this kind: a number of sessions, or bytes. Results and events each get half of
    * `maxUnacknowledgedBytes`.
+   * @param expected what other clients are about to add.
    */
-  fairShare(account: Account, kept: QuotaKind): number {
+  fairShare(account: Account, kept: QuotaKind, expected: number = 0): number {
     const { limits, total, accounts } = this
     const { maxSessions, maxUnacknowledgedBytes } = this.limitsOf(account.name)
-    const others = total[kept] - account[kept]
+    const others = total[kept] - account[kept] + expected
     if (kept === 'sessions') return maxSessions ?? Math.max(minSessions, fairShare(limits.maxSessions, others, accounts.size))
 
     return maxUnacknowledgedBytes === undefined
@@ -126,16 +142,22 @@ export class ClientAccounts {
   }
 
   /**
-   * The most bytes of unacknowledged events that a session may keep, given that it has `own` now. The oldest are dropped beyond
-   * that.
+   * The most bytes of unacknowledged events that a session may be charged, given that it has `own` now. The oldest are dropped
+   * beyond that.
+   * @param expected bytes that other sessions, of this client or of others, are about to get.
    */
-  eventBytesFor(account: Account, own: number): number {
-    return Math.min(Math.max(maxEventBytes, this.limits.maxEntrySize), this.sessionQuotaOf(account, 'events', own))
+  eventQuotaOf(account: Account, own: number, expected: number = 0): number {
+    return this.sessionQuotaOf(account, 'events', own, expected)
   }
 
-  private sessionQuotaOf(account: Account, kept: QuotaKind, own: number): number {
-    const quota = this.fairShare(account, kept)
-    const others = account[kept] - own
+  hasRoomInPool(bytes: number): boolean {
+    const budget = this.limits.maxUnacknowledgedBytes / 2
+    return this.pool.events + bytes <= poolShares.own * budget && this.total.events + bytes <= poolShares.total * budget
+  }
+
+  private sessionQuotaOf(account: Account, kept: QuotaKind, own: number, expected: number = 0): number {
+    const quota = this.fairShare(account, kept, expected)
+    const others = account[kept] - own + expected
     return Math.max(0, Math.min(quota - others, fairShare(quota, others, account.sessions)))
   }
 }
