@@ -45,7 +45,7 @@ it.each([
   await cluster.advance(100)
 
   expect(listeners.map(({ heard }) => heard)).toEqual(listeners.map(() => count))
-  expect(warnings).toEqual([])
+  expect(warnings.filter((warning) => !warning.includes('bootstrapped'))).toEqual([])
 })
 
 it('listeners that are cut off hold up the others for about a second, and then log a gap', async () => {

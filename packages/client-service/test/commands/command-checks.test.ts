@@ -95,15 +95,20 @@ describe('a frame of commands for a defined resource', () => {
 describe('a frame of commands that takes more than a block', () => {
   it('is taken in parts when the reasons why its commands are refused are long', () => {
     const denied = new ForbiddenError('no'.repeat(500))
-    const state = { broadcastOf: () => undefined,
- admit: () => denied, accessOf: () => undefined }
+    const state = { broadcastOf: () => undefined, admit: () => denied, accessOf: () => undefined }
 
     const maxBlockBytes = 256 * 1024
     const log = fake<ReplicatedLog>({
       maxBlockBytes,
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
     })
-    const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}), fake({}))
+    const checks = new CommandChecks(
+      log,
+      fake(state),
+      fake({ checkReserve: () => {}, growthCheck: () => undefined }),
+      fake({}),
+      fake({}),
+    )
     const frame = frameOf({ session: 1, firstSequence: 1, count: 16_000, payloadBytes: 1 })
 
     const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)

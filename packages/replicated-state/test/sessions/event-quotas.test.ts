@@ -21,7 +21,13 @@ function open(revision: number) {
   const broadcast = (index: number, event = new Uint8Array(length)): void => {
     for (const session of sessions) quotas.publish(session, index, event, true)
   }
-  return { accounts, quotas, sessions, broadcast, reached: () => sessions.filter(({ events }) => events!.lostThrough === 0).length }
+  return {
+    accounts,
+    quotas,
+    sessions,
+    broadcast,
+    reached: () => sessions.filter(({ events }) => events!.lostThrough === 0).length,
+  }
 }
 
 describe('an event for many sessions', () => {

@@ -32,10 +32,17 @@ export class LeaderJobs {
           `${actor.name} starts the job of ${path} in epoch ${epoch} while its last one runs`,
         )
       isBusy = true
+      const { lease } = election['~context']
       this.start(path, epoch, actor)
       while (!signal.aborted && world.mayStart) await world.sleep(50)
       await world.sleep(random.integer(cleanupMillis))
       isBusy = false
+
+      if (lease.isValid() && this.epochs.get(path) !== epoch)
+        this.calls.ports.fail(
+          'one-leader-per-epoch',
+          `the next job of ${path} has begun before ${actor.name} ended epoch ${epoch}`,
+        )
     }
 
     const candidacy = await this.calls.attempt('onElection', actor, () => election.onElection(job, { data: actor.name }))

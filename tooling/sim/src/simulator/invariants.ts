@@ -61,6 +61,7 @@ export const invariants = {
   // Resources
   'exclusive-ownership': 'A lock, permit or queue item has one owner at a time and is never lost, and fencing tokens ascend.',
   'one-leader-per-epoch': 'An election resource has at most one leader, whose session is open, and its epochs ascend.',
+  'topic-delivery': 'A listener gets the messages of a topic in order, and misses none without being told of a gap.',
   'group-membership': 'A client that has joined a group is a member for as long as its session lease lasts.',
   'time-to-live': 'A value exists for its own time to live, and is gone soon after.',
   'resource-linearizability': 'Maps, values and counters are linearizable, and a deleted resource keeps nothing.',

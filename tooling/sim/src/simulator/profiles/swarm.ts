@@ -355,7 +355,10 @@ function addEventFaults(faults: FaultClass[]): void {
 function drawEvents(seed: number, profile: ProfileName): Pick<RunOptions, 'hasEvents' | 'maxEventsPerSession'> {
   const random = SeededRandom.of(seed, 'swarm-events', profile)
   const hasEvents = profile === 'events' || (profile !== 'speed' && random.chance(1, 4))
-  return { hasEvents, maxEventsPerSession: random.chance(1, 3) ? random.logBetween(2, 20) : 16_384 }
+  if (random.chance(1, 3)) return { hasEvents, maxEventsPerSession: random.logBetween(2, 20) }
+
+  // At this limit, the publishers of a topic have to wait for its listeners.
+  return { hasEvents, maxEventsPerSession: profile === 'resources' && random.chance(1, 2) ? 64 : 16_384 }
 }
 
 /**
