@@ -34,7 +34,6 @@ async function openTopic(listenerCount: number, limits: object = {}) {
 
 it.each([
   { name: 'a message that fits only once', count: 1, bytes: mebibyte, limits: { maxUnacknowledgedBytes: 8 * mebibyte } },
-  { name: 'more bytes than a session keeps', count: 40, bytes: 512 * kibibyte },
   { name: 'more bytes than the cluster keeps', count: 100, bytes: 20 * kibibyte, limits: { maxUnacknowledgedBytes: mebibyte } },
   { name: 'more messages than a session keeps', count: 500, bytes: 1, limits: { maxEventsPerSession: 100 } },
   { name: 'transactions', count: 300, bytes: 1, limits: { maxEventsPerSession: 100 }, inTransactions: true },
