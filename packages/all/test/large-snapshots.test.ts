@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { expectGolden } from '@copycat-tooling/vitest-config/golden'
 import { ResourceClient } from '@copycat/core'
-import { StateMachineClient } from '@copycat/resource-manager/testing'
+import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { expect, it } from 'vitest'
 import {
@@ -29,9 +29,11 @@ const types = [...allResources, Documents]
 const kinds = ['map', 'queue', 'jobs', 'table'] as const
 
 /** A manager with one resource of each kind, and functions that store a numbered text in them. */
-async function createResources() {
+async function createResources(revision: number = Infinity) {
   const manager = new ResourceManager(types)
-  const copycat = new ResourceClient(new StateMachineClient(manager), new Serializer())
+  const cluster = new StateMachineCluster(manager)
+  cluster.activate(revision)
+  const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
 
   const map = await copycat.create('/map', DistributedMap)
   const queue = await copycat.create('/queue', DistributedQueue)
@@ -78,7 +80,7 @@ function countAllocatedBytes(run: () => unknown): number {
 }
 
 it('snapshots have the same chunks and hashes as in 0.10.0, even if they overlap amid writes', async () => {
-  const { manager, copycat, store } = await createResources()
+  const { manager, copycat, store } = await createResources(1)
   const empty = [...manager.snapshot()]
 
   await copycat.create('/empty', DistributedMap)

@@ -153,11 +153,11 @@ describe('An unreadable value', () => {
     expectReports(epoch)
   })
 
-  it('fails the call that takes it from a queue, and does not hold up the next item', async () => {
+  it('fails the call that takes it from a queue, and stays there until onDecodeError takes it', async () => {
     for (const value of values) await newer.mails.add(value)
 
-    await expect(older.mails.take()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION', outcome: 'applied' })
-    expect(await older.mails.take()).toBe('fine')
+    await expect(older.mails.take()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION', outcome: 'not-applied' })
+    expect(await older.mails.take({ onDecodeError: () => undefined })).toBe('fine')
   })
 
   it('is logged by default, but only eight times at first', async () => {

@@ -16,7 +16,7 @@ export interface DecodeFailure {
 export interface DecodeErrorOptions {
   /**
    * Called in place of each value that this process cannot decode. Later values are delivered as usual.
-   * @default a warning in the log
+   * @default iterations and reads of a local copy throw `SerializationError`; listeners log a warning
    */
   readonly onDecodeError?: ((failure: DecodeFailure) => void) | undefined
 }

@@ -99,7 +99,7 @@ export class CopycatStore extends Store {
   }
 
   /**
-   * Encodes a session with a deadline, because a time to live stands still while the cluster is switched off. `touch` is cheapest
+   * Encodes a session with a deadline, which also passes while a machine is suspended. `touch` is cheapest
    * if the encoding of an unchanged session stays the same. So the deadline is rounded up to a tenth of the lifetime, and
    * `expires` is left out, which Express derives from `maxAge`.
    */

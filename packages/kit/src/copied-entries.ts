@@ -1,6 +1,7 @@
 import { KeyTable } from '@copycat/state-machine'
 import { assert, type LogIndex } from '@copycat/utils'
 import type { ChangeType } from './change.ts'
+import { Spellings } from './spellings.ts'
 import { type Decoded, undecodable } from './value-decoder.ts'
 
 /** A key and its value, just decoded. */
@@ -12,7 +13,7 @@ export interface EntryUpdate<K, V> {
   readonly id: string
   readonly type: ChangeType
   readonly version: LogIndex
-  /** Decodes a fresh copy of the new entry on each call, or reports a decode failure. Only for the types `set` and `update`. */
+  /** Decodes a fresh copy of the new entry on each call, or reports or throws a failure. Only for `set` and `update`. */
   readonly decode: () => Decoded<DecodedEntry<K, V>>
 }
 
@@ -32,7 +33,7 @@ export class LatestUpdates<K, V> {
   }
 }
 
-/** A change of a local copy. A value that this process cannot decode counts as removed. */
+/** A change of a local copy. With `onDecodeError`, a value that this process cannot decode counts as removed. */
 export interface LocalChange<K, V> {
   readonly type: ChangeType
   readonly key: K
@@ -53,11 +54,21 @@ export class CopiedEntry<K, V> {
   private readonly plainKey: K | typeof mutable
   private readonly plainValue: V | typeof mutable
   private readonly decode: EntryUpdate<K, V>['decode'] | undefined
+  /** Set if the entry cannot be decoded, so that reading it throws. `lastReadable` is what listeners know of its key. */
+  failure: { readonly error: unknown; readonly lastReadable: CopiedEntry<K, V> | undefined } | undefined
 
   constructor([key, value]: DecodedEntry<K, V>, decode: EntryUpdate<K, V>['decode']) {
     this.plainKey = Object(key) === key ? mutable : key
     this.plainValue = Object(value) === value ? mutable : value
     this.decode = this.plainKey === mutable || this.plainValue === mutable ? decode : undefined
+  }
+
+  static unreadable<K, V>(error: unknown, before: CopiedEntry<K, V> | undefined): CopiedEntry<K, V> {
+    const entry = new CopiedEntry([mutable as K, mutable as V], () => {
+      throw error
+    })
+    entry.failure = { error, lastReadable: readable(before) }
+    return entry
   }
 
   get key(): K {
@@ -80,7 +91,11 @@ export class CopiedEntry<K, V> {
   }
 }
 
-/** An update with its entry; undefined if the key is gone or its value is undecodable. */
+function readable<K, V>(entry: CopiedEntry<K, V> | undefined): CopiedEntry<K, V> | undefined {
+  return entry?.failure === undefined ? entry : entry.failure.lastReadable
+}
+
+/** An update with its entry; undefined if the key is gone, or its value was passed to `onDecodeError`. */
 type DecodedUpdate<K, V> = readonly [update: EntryUpdate<K, V>, entry: CopiedEntry<K, V> | undefined]
 
 /** A change of an entry. At least one of the two entries exists. */
@@ -97,17 +112,25 @@ export function localChangeOf<K, V>({ type, before, after }: EntryChange<K, V>):
 
 /** The content of a local copy. It uses `KeyTable`s, because a malicious writer could choose keys that collide in a `Map`. */
 export class CopiedEntries<K, V> {
-  /** The readable entries by their ids. */
+  /** The entries by their ids. */
   readonly byId: KeyTable<CopiedEntry<K, V>> = new KeyTable()
   /** The entries whose keys are strings or numbers, so that most reads need not encode their key. */
   private readonly byText = new KeyTable<CopiedEntry<K, V>>()
   private readonly byNumber = new KeyTable<CopiedEntry<K, V>>()
   /** The version of each key, including undecodable entries, so that a reload does not report the same decode failure again. */
   private readonly versions = new KeyTable<LogIndex>()
+  private readonly spellings = new Spellings()
+  /** The number of entries that cannot be decoded. Only {@link byId} has them. */
+  private unreadableCount = 0
 
   find(key: K, idOf: (key: K) => string): CopiedEntry<K, V> | undefined {
     const table = this.tableOf(key)
-    return table === undefined ? this.byId.get(idOf(key)) : table.get(String(key))
+    const found = table?.get(String(key))
+    if (found !== undefined || (table !== undefined && this.unreadableCount === 0)) return found
+
+    const id = idOf(key)
+    const stored = this.byId.has(id) ? id : this.spellings.othersOf(id).find((other) => this.byId.has(other))
+    return stored === undefined ? undefined : this.byId.get(stored)
   }
 
   /** The updates that turn the current content into `state`. */
@@ -121,8 +144,12 @@ export class CopiedEntries<K, V> {
   /** Decodes updates without applying them. This may call the application's serializers and `onDecodeError`. */
   decode(updates: Iterable<EntryUpdate<K, V>>): DecodedUpdate<K, V>[] {
     return Array.from(updates, (update) => {
-      const entry = isStored(update) ? update.decode() : undecodable
-      return [update, entry === undecodable ? undefined : new CopiedEntry(entry, update.decode)]
+      try {
+        const entry = isStored(update) ? update.decode() : undecodable
+        return [update, entry === undecodable ? undefined : new CopiedEntry(entry, update.decode)]
+      } catch (error) {
+        return [update, CopiedEntry.unreadable(error, this.byId.get(update.id))]
+      }
     })
   }
 
@@ -137,19 +164,24 @@ export class CopiedEntries<K, V> {
     if (isStored(update)) this.versions.set(id, version)
     else this.versions.delete(id)
 
+    if (before?.failure !== undefined) this.unreadableCount -= 1
+    if (after?.failure !== undefined) this.unreadableCount += 1
+    if (before !== undefined && (after === undefined || after.failure !== undefined))
+      this.tableOf(before.lookupKey)?.delete(String(before.lookupKey))
+
+    const known = readable(before)
     if (after !== undefined) {
+      if (before === undefined) this.spellings.add(id)
       this.byId.set(id, after)
       this.tableOf(after.lookupKey)?.set(String(after.lookupKey), after)
-      return { type: before === undefined ? 'set' : 'update', before, after }
+      return { type: known === undefined ? 'set' : 'update', before: known, after }
     }
 
-    if (before === undefined) return undefined
-    this.byId.delete(id)
-    this.tableOf(before.lookupKey)?.delete(String(before.lookupKey))
-    return { type: type === 'expire' ? type : 'delete', before, after }
+    if (this.byId.delete(id)) this.spellings.delete(id)
+    return known && { type: type === 'expire' ? type : 'delete', before: known, after }
   }
 
-  /** The lookup table for a string or number key. The key 0 has no table, because -0 is a different key with the same text. */
+  /** The lookup table for a string or number key. 0 has none, because old data may also have -0, which has the same text. */
   private tableOf(key: unknown): KeyTable<CopiedEntry<K, V>> | undefined {
     if (typeof key === 'string') return this.byText
     return typeof key === 'number' && key !== 0 ? this.byNumber : undefined

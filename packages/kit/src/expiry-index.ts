@@ -6,7 +6,7 @@ import { NumberMap } from './number-map.ts'
 
 /** When a value expires. */
 export interface Expiry {
-  /** A logged time. */
+  /** A logged time plus the downtime that the index has counted. */
   readonly due: number
   /** Counts the times to live that the resource has set, from 1. Values that are due together expire in this order. */
   readonly sequence: number
@@ -21,6 +21,10 @@ export interface Expiry {
 export class ExpiryIndex {
   /** The `sequence` of the latest expiry. */
   lastSequence = 0
+  /** Milliseconds for which the cluster was off while the index had values. Times to live pass then too. */
+  downtime = 0
+  /** Values that are due by this time expired while the cluster was off. They may be so many that removing them takes a while. */
+  expiredThrough = 0
   /** The timer of the first value. */
   timer: Scheduled | undefined
   /** Holds ordinals instead of keys, because each command that renews a value brings another copy of its key. */
@@ -37,8 +41,20 @@ export class ExpiryIndex {
     return this.ordinals.size
   }
 
+  /** Whether values that expired while the cluster was off are still in the index. */
+  get hasExpired(): boolean {
+    return this.expiredThrough > 0 && this.size > 0 && this.ordinals.firstKey <= this.expiredThrough
+  }
+
   configure(executor: Executor): void {
     this.executor = executor as DeadlineExecutor
+    executor.onDowntime((millis, { time }) => {
+      if (this.size === 0) return
+
+      this.downtime += millis
+      this.expiredThrough = time + this.downtime
+      this.setTimer()
+    })
   }
 
   /**
@@ -46,7 +62,7 @@ export class ExpiryIndex {
    * @throws {TypeError} when `ttl` is not finite.
    */
   createExpiry(ttl: number): Expiry {
-    const due = this.executor!.addDeadline(ttl)
+    const due = this.executor!.addDeadline(ttl) + this.downtime
     this.lastSequence += 1
     return { due, sequence: this.lastSequence }
   }
@@ -77,7 +93,10 @@ export class ExpiryIndex {
   private setTimer(): void {
     const { firstKey, firstValue } = this.ordinals
     this.timer?.cancel()
-    this.timer =
-      firstValue === undefined ? undefined : this.executor!.scheduleDeadline(firstKey, this.createOperation(firstValue))
+    this.timer = undefined
+    if (firstValue === undefined) return
+
+    const loggedDue = Math.max(firstKey, this.expiredThrough) - this.downtime
+    this.timer = this.executor!.scheduleDeadline(loggedDue, this.createOperation(firstValue))
   }
 }

@@ -82,7 +82,12 @@ export type { ChangeType, PublishedChange, StoredChange } from './change.ts'
 export { checkedRetention, permanent, retentionField, retentionOf, updateRetentionField, updateRetentionOf } from './retention.ts'
 export type { Retention } from './retention.ts'
 export { StoredValues } from './stored-values.ts'
-export type { StoredValue } from './stored-values.ts'
+export type { StoredValue } from './stored-entry.ts'
+
+// Equality of serialized keys and values.
+export { canonicalForm, mayHaveSpellings, isSameValue } from './canonical-form.ts'
+export { Spellings } from './spellings.ts'
+export type { KeyFormat, KeyIndex } from './spellings.ts'
 
 // Local copies.
 export type { CopiedEntry, DecodedEntry, EntryUpdate, LocalChange } from './copied-entries.ts'

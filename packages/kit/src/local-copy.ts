@@ -14,6 +14,7 @@ import type { CopySync } from './copy-sync.ts'
  *
  * While the cluster cannot be reached, and after the copy is closed, reads continue and {@link age} grows. Above the `maxAge`
  * option they throw `StaleCopyError`. Each read decodes a fresh object, so changing it does not change the copy.
+ * Reading an entry that this process cannot decode throws `SerializationError`, unless `onDecodeError` has taken it out.
  *
  * A copy of a resource that is not created yet has no state. Its reads throw `UnknownResourceError` until the resource is
  * created, and then `StaleCopyError` until the copy has read it.

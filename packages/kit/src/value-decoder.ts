@@ -1,5 +1,5 @@
 import type { DecodeErrorOptions, DecodeFailure } from '@copycat/core'
-import type { Serializer } from '@copycat/serializer'
+import { SerializationError, type Serializer } from '@copycat/serializer'
 import { formatValue, Listeners, type Logger } from '@copycat/utils'
 import { LogLimit } from '@copycat/utils/flow'
 
@@ -12,6 +12,8 @@ export type Decoded<T> = T | typeof undecodable
 /** A decoder logs its first eight failures, and then one a minute. */
 const warningRate = { burst: 8, interval: 60_000 }
 
+const advice = 'register its classes in this process, or pass onDecodeError to skip such values'
+
 /** The resource whose values are decoded. */
 interface Origin {
   readonly path: string
@@ -21,12 +23,14 @@ interface Origin {
 }
 
 /**
- * Decodes the values of one iteration or listener, so that an undecodable value does not stop the others.
+ * Decodes the values of one listener. It reports an undecodable value to `onDecodeError`, or else to the log, because a listener
+ * has no caller to throw to. For everything else, use {@link ValueDecoder.strict}.
  * @experimental
  */
 export class ValueDecoder {
   private readonly origin: Origin
   private readonly listeners: Listeners<DecodeFailure>
+  private isStrict = false
   private skippedCount = 0
   private warningLimit: LogLimit | undefined
 
@@ -34,6 +38,13 @@ export class ValueDecoder {
     this.origin = resource['~context']
     this.listeners = new Listeners(this.origin.logger)
     if (options?.onDecodeError !== undefined) this.listeners.add(options.onDecodeError)
+  }
+
+  /** A decoder for an iteration or a local copy. Without `onDecodeError`, it throws `SerializationError` instead of logging. */
+  static strict(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined): ValueDecoder {
+    const decoder = new ValueDecoder(resource, options)
+    decoder.isStrict = true
+    return decoder
   }
 
   /** @param read custom decoder for the bytes. Without it, the resource's serializer decodes them. */
@@ -70,17 +81,22 @@ export class ValueDecoder {
   }
 
   report(value: DecodeFailure): void {
-    if (this.listeners.size === 0) this.warn(value)
-    else this.listeners.notify(value)
+    if (this.listeners.size > 0) this.listeners.notify(value)
+    else if (this.isStrict) throw new SerializationError(`${describe(value)}: ${advice}`, value.error)
+    else this.warn(value)
   }
 
-  private warn({ path, key, bytes, error }: DecodeFailure): void {
+  private warn(failure: DecodeFailure): void {
     this.skippedCount += 1
     this.warningLimit ??= new LogLimit(warningRate)
     if (this.warningLimit.admit(this.origin.client.monotonic()) === undefined) return
 
-    const underKey = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
-    const problem = `'${path}' has an undecodable ${bytes.length}-byte value${underKey}`
-    this.origin.logger.warn(`${problem}, which was skipped (${this.skippedCount} so far; see the onDecodeError option)`, error)
+    const outcome = `which was skipped (${this.skippedCount} so far; see the onDecodeError option)`
+    this.origin.logger.warn(`${describe(failure)}, ${outcome}`, failure.error)
   }
+}
+
+function describe({ path, key, bytes }: DecodeFailure): string {
+  const underKey = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
+  return `'${path}' has an undecodable ${bytes.length}-byte value${underKey}`
 }

@@ -233,7 +233,7 @@ describe('a local copy', () => {
   it('counts its age from when the last answered request was sent, and refuses reads above maxAge', async () => {
     const maxAge = 400
     const requestSentAt = maxAge / 4
-    const { client, copy } = await open([put('apple', 1)], { maxAge })
+    const { client, copy } = await open([put('apple', 1)], { maxAge: Temporal.Duration.from({ milliseconds: maxAge }) })
 
     await client.advance(maxAge)
     expect(copy.get('apple')).toBe(1)

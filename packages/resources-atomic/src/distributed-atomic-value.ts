@@ -74,8 +74,8 @@ export interface AtomicValueView<T> {
 }
 
 /**
- * A replicated variable. Its value can be anything that the serializer supports. Two values are equal if their serialized bytes
- * are equal. At first there is no value, and reads return `undefined`.
+ * A replicated variable. Its value can be anything that the serializer supports. Values are compared by their contents,
+ * whatever the order of their properties. At first there is no value, and reads return `undefined`.
  *
  * @example
  * ```ts
@@ -199,7 +199,7 @@ export class DistributedAtomicValue<T> extends Resource {
 
   /** Creates an in-process copy of the value for synchronous reads. The copy is kept up to date until it is closed. */
   async local(options?: LocalOptions): Promise<LocalValue<T>> {
-    const source = valueSource<T>(new ValueDecoder(this, options), (reading) => this.submit(new GetVersioned(), reading))
+    const source = valueSource<T>(ValueDecoder.strict(this, options), (reading) => this.submit(new GetVersioned(), reading))
     return new LocalValue(await CopySync.open(this, source, options))
   }
 

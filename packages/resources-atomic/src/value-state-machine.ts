@@ -1,6 +1,7 @@
 import {
   changed,
   type CommitOf,
+  isSameValue,
   opaqueText,
   publishedChange,
   type StoredChange,
@@ -29,10 +30,11 @@ import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Wr
 // Decides replicated state.
 const key = ''
 
-/** The replicated state of an atomic value. Replicas store its bytes and never decode them. */
+/** The replicated state of an atomic value. Replicas store its bytes and never deserialize them. */
 export class ValueStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
+  static readonly revision: number = 2
 
   private readonly values = new StoredValues((_key, { value }, { index }) => {
     this.publishChange({ type: 'expire', version: index, key, value: undefined, previous: value })
@@ -89,7 +91,8 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
   private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
     const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
-    const matches = present === undefined ? acceptsNone : present === opaqueText(expected)
+    const isEqual = commit.revision >= 2 ? isSameValue : Object.is
+    const matches = present === undefined ? acceptsNone : isEqual(present, opaqueText(expected))
     if (!matches) return false
 
     this.write(commit)

@@ -17,6 +17,27 @@ describe('DistributedAtomicValue', () => {
     expect(await parties[0]!.resource.get()).toBe(30)
   })
 
+  it.each([
+    [1, false],
+    [2, true],
+  ])('at revision %i, matches an expected value in another spelling: %s', async (revision, matches) => {
+    const { cluster, parties } = await createFixture(DistributedAtomicValue<object>)
+    cluster.activate(revision)
+    const value = await parties[0]!.copycat.create('/value', DistributedAtomicValue<object>)
+    await value.set({ a: 0, b: 1 })
+
+    expect(await value.compareAndSet({ a: 1, b: 0 }, {})).toBe(false)
+    expect(await value.compareAndSet({ b: 1, a: -0 }, {})).toBe(matches)
+  })
+
+  it('expires while the cluster is off', async () => {
+    const { cluster, one } = await twoClients(DistributedAtomicValue<string>)
+    await one.resource.set('token', { ttl: 1_000 })
+
+    cluster.switchOffFor(1_000)
+    expect(await one.resource.get()).toBeUndefined()
+  })
+
   it('rejects an update with the error of its function', async () => {
     const one = await oneClient(DistributedAtomicValue<number>)
 

@@ -31,6 +31,24 @@ describeReplay(url, 'value', [DistributedAtomicValue], (log) =>
   }),
 )
 
+describeReplay(
+  url,
+  'across-the-switch',
+  [DistributedAtomicValue],
+  async (log) => {
+    const value = await log.connect().create('/value', DistributedAtomicValue<object>)
+    await value.set({ a: 0, b: 1 }, { ttl: 5_003 })
+    await value.compareAndSet({ b: 1, a: -0 }, {})
+
+    log.activate(2)
+    log.switchOffFor(5_002)
+    log.takeSnapshot()
+    await value.compareAndSet({ b: 1, a: -0 }, {}, { ttl: 7 })
+    log.advance(7)
+  },
+  1,
+)
+
 describeReplay(url, 'long', [DistributedAtomicLong], (log) =>
   log.sendRandomly(DistributedAtomicLong, 150, () => {
     const pickLong = (): bigint => log.random.pick([0n, 1n, -1n, 2n ** 63n - 1n, -(2n ** 63n)])

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@copycat/core'
-import { checkClearOptions, type LocalOptions, ValueDecoder } from '@copycat/kit'
+import { canonicalForm, checkClearOptions, type LocalOptions, ValueDecoder } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { LocalMap } from './map/local-collections.ts'
@@ -11,9 +11,8 @@ import { checkWatchArguments, type MapChange, type MapGap, type WatchOptions, wa
 import { MapResource } from './map/map-resource.ts'
 
 /**
- * A replicated map. Keys and values can be anything that the serializer supports, including `undefined` and `null`. Two keys or
- * values are equal if their serialized bytes are equal. So `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` are different keys, and so are
- * `1` and `1n`.
+ * A replicated map. Keys and values can be anything that the serializer supports, including `undefined` and `null`. They are
+ * compared by their contents, so `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` are one key, but `1` and `1n` are two.
  *
  * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link has} to
  * distinguish them.
@@ -38,10 +37,10 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
   /**
    * Iterates over the later changes of the map, each once and in order. The reader may be slow: the watch waits for it.
    *
-   * The watch yields `{ type: 'gap' }` where changes may be missing. The map keeps about its last thousand changes, starting when
-   * it gets its first listener. If the missing changes are not among them, there is a gap after a `from` that is too old, after
-   * the end of a session, and when the reader is too slow. When the application drains or closes its client, the watch ends
-   * without an error. So it does after `return()`, even while it is waiting for a change.
+   * The watch yields `{ type: 'gap' }` where changes may be missing. The map keeps about its last thousand changes, for ten
+   * minutes, from its first listener on. If the missing changes are not among them, there is a gap after a `from` that is too
+   * old, after the end of a session, and when the reader is too slow. When the application drains or closes its client, the
+   * watch ends without an error. So it does after `return()`, even while it is waiting for a change.
    * @throws {ResourceDeletedError} after the last change, if the map is deleted; {SessionExpiredError} or {ClosedError} if the
    * client has lost its session and does not get a new one.
    */
@@ -82,7 +81,7 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
   /** Iterates over the values, with the guarantees of {@link entries}. The server sends no keys. */
   values(options?: IterationOptions): AsyncGenerator<V, void, undefined> {
     checkOptions(options, iterationRules, 'values(options)')
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     return decodeFields(readPages(this.query, 'values', options), (value) => decoder.decode<V>(value))
   }
 
@@ -93,6 +92,10 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
 
   protected encodeKey(key: K): Uint8Array {
     return this.serializer.encode(key)
+  }
+
+  protected canonicalKey(key: string): string {
+    return canonicalForm(key)
   }
 
   protected decodeKey(bytes: Uint8Array): K {

@@ -8,6 +8,7 @@ import {
 } from '@copycat/core'
 import {
   callRules,
+  canonicalForm,
   changed,
   type ChangeType,
   checkArgumentCount,
@@ -25,11 +26,21 @@ import {
 } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
-import { Clear, Has, SetIfAbsent, Delete, Size } from './map/map-operations.ts'
+import { Clear, Size } from './map/map-operations.ts'
 import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
-import { CountOf, decodePairs, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map/multi-map-operations.ts'
+import {
+  AddPair,
+  CountOf,
+  decodePairs,
+  DeletePair,
+  HasPair,
+  PairsOf,
+  DeleteAllOf,
+  ReplaceAllOf,
+} from './multi-map/multi-map-operations.ts'
 import { keyEnd, keyStart, MultiMapStateMachine, pairKey, pairOf } from './multi-map/multi-map-state-machine.ts'
-import { multiMapView, type MultiMapView } from './map/transaction-views.ts'
+import { pairFormat } from './multi-map/pair-spellings.ts'
+import { multiMapView, type MultiMapView, viewRules } from './map/transaction-views.ts'
 import { isForAll } from './map/map-resource.ts'
 import { guardSize } from './size-guard.ts'
 
@@ -47,7 +58,7 @@ export interface MultiMapChange<K, V> {
 
 /**
  * A replicated map in which a key can have several different values. They keep the order in which they were added. Keys and
- * values can be anything that the serializer supports. They are equal if their serialized bytes are equal.
+ * values can be anything that the serializer supports. They are compared by their contents, like the keys of a map.
  *
  * @example
  * ```ts
@@ -70,15 +81,15 @@ export class DistributedMultiMap<K, V> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /**
-   * Adds a value to a key. Returns false if the key already has this value. The existing value then keeps its persistence, its
-   * time to live and its owner.
+   * Adds a value to a key. Returns false if the key already has this value. It then stays at least as long as this call
+   * asks, except that a `ttl` doesn't extend an earlier one.
    */
   async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
     checkArgumentCount('add(key, value)', arguments.length, 2)
     checkOptions(options, writeRules, 'add(options)')
 
     return this.submit(
-      new SetIfAbsent({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
+      new AddPair({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
       options,
     )
   }
@@ -96,7 +107,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkArgumentCount('delete(key, value) or deleteAll(key)', arguments.length, 2)
     checkOptions(options, callRules, 'delete(options)')
 
-    return this.submit(new Delete(this.pair(key, value)), options)
+    return this.submit(new DeletePair(this.pair(key, value)), options)
   }
 
   /**
@@ -142,7 +153,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkArgumentCount('hasEntry(key, value)', arguments.length, 2)
     checkOptions(options, readRules, 'hasEntry(options)')
 
-    return this.submit(new Has(this.pair(key, value)), options)
+    return this.submit(new HasPair(this.pair(key, value)), options)
   }
 
   /** Returns the number of values of a key. */
@@ -181,7 +192,7 @@ export class DistributedMultiMap<K, V> extends Resource {
    */
   entries(options?: IterationOptions): AsyncGenerator<[K, V], void, undefined> {
     checkOptions(options, iterationRules, 'entries(options)')
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     return decodeFields(this.pages(options), (pair) => decodePair(decoder, pair))
   }
 
@@ -189,12 +200,13 @@ export class DistributedMultiMap<K, V> extends Resource {
   async *keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
     checkOptions(options, iterationRules, 'keys(options)')
 
+    const hasEqualKeys = this['~context'].client.revision >= 2
     const seen = new KeyTable<true>()
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     for await (const pairs of this.pages(options))
       for (const pair of pairs) {
         const bytes = pair.subarray(keyStart(pair), keyEnd(pair))
-        const text = opaqueText(bytes)
+        const text = hasEqualKeys ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)
         if (seen.has(text)) continue
         seen.set(text, true)
 
@@ -231,7 +243,7 @@ export class DistributedMultiMap<K, V> extends Resource {
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): MultiMapView<K, V> {
-    return multiMapView(parts, (key, value) => this.pair(key, value), this.callDefaults)
+    return multiMapView(parts, (key, value) => this.pair(key, value), viewRules(this, pairFormat.canonicalForm))
   }
 
   /** @param topic the encoded key to listen to, which is the prefix of its stored key-value pairs; `''`: all keys. */
@@ -239,8 +251,12 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkListening('onChange', listener, options)
 
     const decoder = new ValueDecoder(this, options)
+    const wanted = pairFormat.canonicalForm(topic)
+    const isWanted = (pair: Uint8Array): boolean =>
+      topic === '' || pairFormat.canonicalForm(opaqueText(pair.subarray(0, keyEnd(pair)))) === wanted
+
     const tell = ([type, version, bytes]: PublishedChange): void => {
-      if (type === 'update' || opaqueText(bytes.subarray(0, topic.length)) !== topic) return undefined
+      if (type === 'update' || !isWanted(bytes)) return undefined
       const pair = decodePair<K, V>(decoder, bytes)
       return pair === undecodable ? undefined : listener({ type, key: pair[0], value: pair[1], version })
     }

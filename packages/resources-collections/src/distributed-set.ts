@@ -8,6 +8,7 @@ import {
 } from '@copycat/core'
 import {
   callRules,
+  canonicalForm,
   changed,
   checkArgumentCount,
   checkClearOptions,
@@ -27,12 +28,12 @@ import { Clear, Has, SetIfAbsent, Delete, Size } from './map/map-operations.ts'
 import { decodeFields, type IterationOptions, iterationRules, readPages, type SendQuery } from './map/map-pages.ts'
 import { allKeys } from './map/map-selection.ts'
 import { MapStateMachine } from './map/map-state-machine.ts'
-import { setView, type SetView } from './map/transaction-views.ts'
+import { setView, type SetView, viewRules } from './map/transaction-views.ts'
 import { guardSize } from './size-guard.ts'
 
 /**
- * A replicated set. Its values can be anything that the serializer supports. Two values are equal if their serialized bytes are
- * equal. So `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` are different values, and so are `1` and `1n`.
+ * A replicated set. Its values can be anything that the serializer supports. They are compared by their contents, so
+ * `{ a: 1, b: 2 }` equals `{ b: 2, a: 1 }`, but `1` differs from `1n`.
  *
  * @example
  * ```ts
@@ -54,8 +55,8 @@ export class DistributedSet<T> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /**
-   * Adds a value. Returns false if the set already has this value. The existing value then keeps its persistence, its time to
-   * live and its owner.
+   * Adds a value. Returns false if the set already has this value. It then stays at least as long as this call asks, except
+   * that a `ttl` doesn't extend an earlier one.
    */
   async add(value: T, options?: WriteOptions): Promise<boolean> {
     checkArgumentCount('add(value)', arguments.length, 1)
@@ -73,7 +74,7 @@ export class DistributedSet<T> extends Resource {
     return this.submit(new Delete(this.bytesOf(value)), options)
   }
 
-  /** Whether the set contains the value. Values are compared by their serialized bytes. */
+  /** Whether the set contains the value. */
   async has(value: T, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('has(value)', arguments.length, 1)
     checkOptions(options, readRules, 'has(options)')
@@ -109,7 +110,7 @@ export class DistributedSet<T> extends Resource {
    */
   values(options?: IterationOptions): AsyncGenerator<T, void, undefined> {
     checkOptions(options, iterationRules, 'values(options)')
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     return decodeFields(readPages(this.query, 'keys', options), (value) => decoder.decode<T>(value))
   }
 
@@ -149,7 +150,7 @@ export class DistributedSet<T> extends Resource {
 
   /** Creates an in-process copy of the set for synchronous reads. The copy is kept up to date until it is closed. */
   async local(options?: LocalOptions): Promise<LocalSet<T>> {
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     const source = collectionSource<T, T>(allKeys, this.query, (bytes) => {
       const value = decoder.decode<T>(bytes)
       return value === undecodable ? undecodable : [value, value]
@@ -160,7 +161,7 @@ export class DistributedSet<T> extends Resource {
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): SetView<T> {
-    return setView(parts, (value) => this.bytesOf(value), this.callDefaults)
+    return setView(parts, (value) => this.bytesOf(value), viewRules(this, canonicalForm))
   }
 
   private readonly query: SendQuery = (query, decode, options) => this.submitDecoded(query, decode, options)

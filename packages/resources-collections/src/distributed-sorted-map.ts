@@ -127,6 +127,10 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
     return encodeSortedKey(key)
   }
 
+  protected canonicalKey(key: string): string {
+    return key
+  }
+
   protected decodeKey(bytes: Uint8Array): string {
     return utf8FromBytes(bytes)
   }

@@ -3,11 +3,24 @@ import { EndSubscriptions, Expire, Resume, Subscribe, Unsubscribe } from '@copyc
 import type { Operation } from '@copycat/protocol'
 import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
+import { ExpireChanges } from '../src/map/change-history.ts'
 import * as map from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
 import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
 import { MultiMapStateMachine } from '../src/multi-map/multi-map-state-machine.ts'
-import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from '../src/queue/queue-operations.ts'
+import {
+  AwaitItem,
+  ClearQueue,
+  IsWaiting,
+  Add,
+  Peek,
+  Poll,
+  PutBack,
+  QueueSize,
+  StopWaiting,
+  Take,
+  TakeNumbered,
+} from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
 import { ReadRange, DeleteRange } from '../src/sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from '../src/sorted-map/sorted-map-state-machine.ts'
@@ -53,6 +66,10 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   poll: new Poll(),
   awaitItem: new AwaitItem(300),
   take: new Take(300),
+  takeNumbered: new TakeNumbered(300),
+  'takeNumbered, as a poll': new TakeNumbered(undefined),
+  putBack: new PutBack({ position: 300, item: 'i\xff' }),
+  expireChanges: new ExpireChanges(),
   stopWaiting: new StopWaiting(300),
   isWaiting: new IsWaiting(300),
   peek: new Peek(),
@@ -81,6 +98,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   awaitItem: [operations['awaitItem']!, true],
   take: [operations['take']!, 'i\xff'],
   'take, of none': [operations['take']!, undefined],
+  takeNumbered: [operations['takeNumbered']!, { version: 300, value: 'i' }],
   poll: [operations['poll']!, 'i'],
   'size of a queue': [operations['size of a queue']!, 0],
 }

@@ -51,6 +51,22 @@ testStateMachine({
   logs: 8,
 })
 
+describe('a set of objects', () => {
+  const spellings = ['\x82\xa1a\x01\xa1b\x00', '\x82\xa1b\x00\xa1a\x01', '\x82\xa1a\x01\xa1b\xd4C\x00\x00', 'c']
+  testStateMachine({
+    test: { describe, it },
+    create: () => new MapStateMachine(),
+    operation: (random) => {
+      const key = random.pick(spellings)
+      const retention = { ttl: random.chance(0.5) ? random.integer(500) : 0, isEphemeral: random.chance(0.7) }
+      const add = new operations.SetIfAbsent({ key, value: '', retention })
+      return random.pick([add, add, add, new operations.Delete(key), new Subscribe({ id: random.integer(2), topic: key })])
+    },
+    probes: [new operations.ReadPage({ ...whole, content: 'versions' }), new operations.GetAll(spellings), new operations.Size()],
+    logs: 4,
+  })
+})
+
 describe('a sorted map', () => {
   const range = { from: '', to: prefixEnd, content: 'entries', maxCount: 1000 } as const
   testStateMachine({

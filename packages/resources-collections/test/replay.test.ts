@@ -5,7 +5,7 @@ import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import { DistributedMap, DistributedMultiMap, DistributedQueue, DistributedSet, DistributedSortedMap } from '../src/index.ts'
 import * as maps from '../src/map/map-operations.ts'
 import { DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
-import { Add, AwaitItem, ClearQueue, Poll, StopWaiting, Take } from '../src/queue/queue-operations.ts'
+import { Add, AwaitItem, ClearQueue, Poll, PutBack, StopWaiting, Take, TakeNumbered } from '../src/queue/queue-operations.ts'
 import { DeleteRange, prefixEnd } from '../src/sorted-map/sorted-map-operations.ts'
 
 const { url } = import.meta
@@ -95,6 +95,72 @@ describeReplay(url, 'queue', [DistributedQueue], (log) =>
       random.pick([new Add('b'), new Poll(), new StopWaiting(request), new ClearQueue()]),
     ]
   }),
+)
+
+describeReplay(url, 'items-put-back', [DistributedQueue], (log) =>
+  log.sendRandomly(DistributedQueue, 200, () => {
+    const { random } = log
+    const request = random.integer(3)
+
+    return [
+      new Add('a'),
+      new AwaitItem(request),
+      new TakeNumbered(random.pick([request, undefined])),
+      new PutBack({ position: random.integer(Math.ceil(log.index / 4)), item: 'b' }),
+      random.pick([new Add('c'), new Add('d'), new ClearQueue()]),
+    ]
+  }),
+)
+
+describeReplay(
+  url,
+  'across-the-switch',
+  [DistributedMap, DistributedSet, DistributedMultiMap],
+  async (log) => {
+    const { random } = log
+    const copycat = log.connect()
+    const map = await copycat.create('/map', DistributedMap<unknown, unknown>)
+    const multiMap = await copycat.create('/multi-map', DistributedMultiMap<unknown, unknown>)
+    const set = log.create(DistributedSet)
+    const spellings = [
+      { a: 1, b: 0 },
+      { b: 0, a: 1 },
+      { b: -0, a: 1 },
+      0,
+      -0,
+      new Set([2, 1]),
+      new Set([1, 2]),
+      Float32Array.of(-0),
+    ]
+    const sessions = [log.register(), log.register()]
+    await map.onChange(spellings[1], () => undefined)
+
+    for (let step = 1; step <= 300; step++) {
+      if (step === 100) log.activate(2)
+      if (step > 100 && random.chance(0.05)) log.switchOffFor(random.pick([1_001, 50_000]))
+      if (random.chance(0.1)) sessions.push(log.register())
+      if (sessions.length > 2) log.endSession(sessions.shift()!)
+      log.advance(random.pick([0, 7, 900, 60_000]))
+
+      const key = random.pick(spellings)
+      const value = random.pick(spellings)
+      const ttl = random.pick([Infinity, 2_003, 100_000])
+      await random.pick<() => Promise<unknown>>([
+        () => map.set(key, value, { ttl }),
+        () => map.compareAndSet(key, value, key),
+        () => map.delete(key),
+        () => multiMap.add(key, value, { ttl }),
+        () => multiMap.replaceValues(key, [key, value]),
+      ])()
+
+      const retention = { ttl: random.pick([0, 2_003]), isEphemeral: random.chance(0.7) }
+      const member = random.pick(['a', 'b'])
+      const command = random.chance(0.2) ? new maps.Delete(member) : new maps.SetIfAbsent({ key: member, value: '', retention })
+      log.send(set, command, random.pick(sessions))
+      if (step % 25 === 0) log.takeSnapshot()
+    }
+  },
+  1,
 )
 
 describeReplay(url, 'many-waiters', [DistributedQueue], (log) => {

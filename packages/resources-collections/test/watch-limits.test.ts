@@ -37,6 +37,7 @@ class WatchedMap {
         for (let key = 0; key < entries; key++)
           yield ['set', 1, Buffer.from(String(key)), zeros.subarray(0, entryBytes), undefined]
       },
+      idOf: ([, , key]) => String(key),
       deletionError: () => new Error('deleted'),
       onLeaseEnd: ignore,
       isClosing: () => false,

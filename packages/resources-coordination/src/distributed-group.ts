@@ -295,7 +295,7 @@ export class DistributedGroup<T> extends CoordinationResource {
   async members(options: StrongReadOptions & DecodeErrorOptions = {}): Promise<GroupMember<T>[]> {
     checkOptions(options, { ...strongReadRules, onDecodeError: checkCallback }, 'members(options)')
 
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     const members = await this.submit(new Members(), options)
     return members.map((member) => decodeMember<T>(decoder, member)).filter((member) => member !== undecodable)
   }
@@ -312,7 +312,7 @@ export class DistributedGroup<T> extends CoordinationResource {
 
   /** Creates an in-process copy of the members for synchronous reads. The copy is kept up to date until it is closed. */
   async local(options?: LocalOptions): Promise<LocalGroup<T>> {
-    const source = groupSource<T>(new ValueDecoder(this, options), (reading) => this.submit(new Members(), reading))
+    const source = groupSource<T>(ValueDecoder.strict(this, options), (reading) => this.submit(new Members(), reading))
     return new LocalGroup(await CopySync.open(this, source, options))
   }
 

@@ -52,7 +52,7 @@ function* recordsOf(state: State, queue: string, time: number): Generator<Partia
   for (const [, scheduler] of schedulers.table.entriesWithPrefix(prefix)) yield { scheduler }
 
   for (const [key, { jobId, end }] of deduplications.table.entriesWithPrefix(prefix)) {
-    const ttl = end === 0 ? 0 : Math.min(Math.ceil(end - time), limits.number)
+    const ttl = end === 0 ? 0 : Math.min(Math.ceil(end - deduplications.downtime - time), limits.number)
     if (end === 0 || ttl > 0) yield { deduplication: { id: key.slice(prefix.length), jobId, ttl } }
   }
 }
@@ -60,7 +60,7 @@ function* recordsOf(state: State, queue: string, time: number): Generator<Partia
 /** Adds one record, unless the queue has it already. */
 export function restore(state: State, queue: Queue, record: Restoration): void {
   const { job, successor, attachment, scheduler, deduplication } = record
-  const { store, attachments, schedulers, deduplications } = state
+  const { attachments, schedulers, deduplications } = state
   queue.exists = true
 
   if (job !== undefined) queue.record.restoredSerial = restoreJob(state, queue, job)
@@ -74,7 +74,7 @@ export function restore(state: State, queue: Queue, record: Restoration): void {
   if (deduplication === undefined) return
   const { id, jobId, ttl } = deduplication
   const key = keyOf(queue.name, id)
-  if (deduplications.get(key) === undefined) deduplications.set(key, { jobId, end: ttl === 0 ? 0 : store.time + ttl })
+  if (deduplications.get(key) === undefined) deduplications.set(key, { jobId, end: ttl === 0 ? 0 : deduplications.endAfter(ttl) })
 }
 
 /** @returns the serial number of the restored job, or 0 if the queue already had the job. */

@@ -8,16 +8,18 @@ import { keyOf, textTable } from './store/tables.ts'
 /** A deduplication id that is in use. */
 export interface Deduplication {
   readonly jobId: string
-  /** Logged time at which the deduplication id expires. 0: it is held until its job has finished. */
+  /** Logged time plus downtime at which the id expires. 0: it is held until its job has finished. */
   readonly end: number
 }
 
 const deduplicationField = recordField<Deduplication>({ jobId: textField, end: countField })
 
-/** The deduplication ids of all queues. Their `ttl` is measured in logged time. */
+/** The deduplication ids of all queues. Their `ttl` passes in logged time, and while the cluster is off. */
 export class Deduplications {
   /** Keyed by queue and deduplication id. */
   readonly table: VersionedMap<Deduplication> = versionedMapOf(deduplicationField)
+  /** Milliseconds for which the cluster was off while this state machine had a timer. */
+  downtime = 0
   /** The keys in `table` of the ids that have a `ttl`, sorted by expiry time. */
   private readonly ends = textTable()
   private readonly store: Store
@@ -39,7 +41,11 @@ export class Deduplications {
 
   get(key: string, time: number = this.store.time): Deduplication | undefined {
     const found = this.table.get(key)
-    return found !== undefined && (found.end === 0 || found.end > time) ? found : undefined
+    return found !== undefined && (found.end === 0 || found.end > time + this.downtime) ? found : undefined
+  }
+
+  endAfter(ttl: number): number {
+    return this.store.time + this.downtime + ttl
   }
 
   set(key: string, deduplication: Deduplication): void {
@@ -62,7 +68,7 @@ export class Deduplications {
     const { store } = this
     const { queue, id, deduplicationId, timestamp, delay } = job.definition
     const key = keyOf(queue, deduplicationId)
-    const end = rule.ttl === 0 || rule.keepLastIfActive ? 0 : store.time + rule.ttl
+    const end = rule.ttl === 0 || rule.keepLastIfActive ? 0 : this.endAfter(rule.ttl)
     const present = this.get(key)
     const holder = present && store.job(queue, present.jobId)
 
@@ -114,7 +120,7 @@ export class Deduplications {
   collect(): void {
     if (this.ends.size === 0) return
     for (const [position, key] of this.ends) {
-      if (numberAt(position, 0) > this.store.time || !this.store.executor.consumeStep()) return
+      if (numberAt(position, 0) > this.store.time + this.downtime || !this.store.executor.consumeStep()) return
       this.delete(key)
     }
   }

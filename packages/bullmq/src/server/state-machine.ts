@@ -48,11 +48,15 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
   private isTicking = false
   private readonly parts = new SnapshotParts(
     ...this.state.parts,
-    new SnapshotList(
-      () => [this.isResuming, this.isTicking],
-      ([isResuming = false, isTicking = false]) => {
-        this.isResuming = isResuming
-        this.isTicking = isTicking
+    new SnapshotList<boolean | number>(
+      () => {
+        const { downtime } = this.state.deduplications
+        return downtime === 0 ? [this.isResuming, this.isTicking] : [this.isResuming, this.isTicking, downtime]
+      },
+      ([isResuming, isTicking, downtime = 0]) => {
+        this.isResuming = isResuming === true
+        this.isTicking = isTicking === true
+        this.state.deduplications.downtime = Number(downtime)
       },
     ),
   )
@@ -62,6 +66,9 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     store.executor = executor
     store.subscribers.configure(executor)
     this.loop.configure(executor)
+    executor.onDowntime((millis) => {
+      this.state.deduplications.downtime += millis
+    })
 
     executor.register(commands.Tick, ({ time }) => {
       this.isTicking = false

@@ -29,6 +29,8 @@ export interface Feature {
   stop?(): void
   /** This member leads, and has applied the first entry of its term. Requests of clients are served after this call. */
   leadershipStarted?(): void
+  /** Whether requests must go on waiting after {@link leadershipStarted}, until an entry that it has logged is applied. */
+  delaysServing?(): boolean
   /** This member no longer leads, or closes. Called once for each {@link leadershipStarted}. */
   leadershipEnded?(): void
   /** The role, the term or the leader has changed. */

@@ -64,12 +64,15 @@ export class ClockSync {
   /**
    * Called when this leader starts to serve. A majority has acknowledged its first entry, and so has reported its clocks. So
    * before it accepts commands, the leader can advance the time of day by the time that passed without a leader.
+   * @returns the least milliseconds that the log lacks according to the clocks, given that its time of day may have lagged.
    */
-  start(): void {
+  start(): number {
     this.offset = this.state.clockOffset.millis
     this.isFirstRound = true
     this.adjust(precision)
     this.arm()
+
+    return this.offset - this.state.clockOffset.millis - tolerance
   }
 
   /** Called when leadership is lost. */

@@ -3,6 +3,7 @@ import { describeUnsetClock, isUnsetClock } from '../base/unset-clock.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'
 import { ClockSpread } from './clock-spread.ts'
 import { ClockSync } from './clock-sync.ts'
+import { Downtime } from './downtime.ts'
 import { IdleTicks } from './idle-ticks.ts'
 
 /**
@@ -31,6 +32,7 @@ export function createClock({ driver, state, options }: FeatureDependencies, may
   }
 
   const ticks = new IdleTicks(context, driver, state, mayTick)
+  const downtime = new Downtime(context, driver, state)
   return {
     clockSync,
     ticks,
@@ -40,12 +42,14 @@ export function createClock({ driver, state, options }: FeatureDependencies, may
     },
     leadershipStarted() {
       ticks.start()
-      clockSync.start()
+      downtime.log(clockSync.start())
     },
+    delaysServing: () => downtime.isPending,
     leadershipEnded: () => ticks.stop(),
     // `ClockSync` collects readings from the election on, so it must also be reset if the leader never started to serve.
-    roleChanged({ role }) {
-      if (role !== 'leader') clockSync.stop()
+    roleChanged(effect) {
+      downtime.handleRole(effect)
+      if (effect.role !== 'leader') clockSync.stop()
     },
     stop: () => clockSync.stop(),
   }

@@ -17,6 +17,8 @@ export class Leadership {
   private handlers: Feature['requests']
   private hasStarted = false
   private isPaused = false
+  /** Whether a feature has yet to finish what it began when this leader started. */
+  private isDelayed = false
   /** Requests that wait until this leader serves: for a few milliseconds, usually. */
   private readonly held = new HeldRequests()
 
@@ -33,13 +35,23 @@ export class Leadership {
 
   /** Whether clients may be served: the leader is established, and leadership is not being transferred. */
   get isServing(): boolean {
-    return this.hasStarted && !this.isPaused
+    return this.hasStarted && !this.isPaused && !this.isDelayed
   }
 
   /** Starts serving. Called once in a term, when its first entry is applied: only then is the state known to be complete. */
   start(): void {
     this.hasStarted = true
     for (const feature of this.features()) feature.leadershipStarted?.()
+
+    this.isDelayed = true
+    this.endDelay()
+  }
+
+  /** Serves the waiting requests, if a feature has delayed them and no longer does. */
+  endDelay(): void {
+    if (!this.isDelayed || this.features().some((feature) => feature.delaysServing?.() === true)) return
+
+    this.isDelayed = false
     if (!this.isPaused) this.held.serve()
   }
 
@@ -54,7 +66,7 @@ export class Leadership {
 
     this.isPaused = false
     // A leader that is not established may not have applied all committed entries, and would give stale answers.
-    if (this.hasStarted) this.held.serve()
+    if (this.isServing) this.held.serve()
   }
 
   /**
@@ -72,6 +84,7 @@ export class Leadership {
   /** Fails all waiting requests, because this server has lost leadership or is closing. */
   stop(): void {
     this.isPaused = false
+    this.isDelayed = false
 
     const hadHeld = this.held.fail()
     if (hadHeld) cover('leadership.lost-before-it-served')

@@ -107,6 +107,7 @@ function controlText(body: Uint8Array): string {
   const record = decodeControlRecord(body)
   if (record === undefined) return 'an entry of a newer release'
   if (record.kind === 'alarms') return hasAlarms(record.alarms) ? 'the quota alarms change' : 'all quota alarms end'
+  if (record.kind === 'downtime') return `the cluster was off for ${(record.millis / 1_000).toFixed(1)} s`
   if (record.kind === 'stateHash') return "a hash of the leader's state"
 
   const raised = [...record.active].filter(([, { revision }]) => revision > 1)

@@ -172,6 +172,11 @@ export class Recorder extends StateMachineCluster {
     this.append('tick', encodeClockChange({ from: this.timeOfDay - this.time, to: timeOfDay - this.time }))
   }
 
+  override switchOffFor(millis: number): void {
+    this.setTimeOfDay(this.timeOfDay + millis)
+    this.append('control', encodeControlRecord({ kind: 'downtime', millis }))
+  }
+
   /** Tells the handlers of all resources that they are over quota, or no longer. No command is kept out of the log for it. */
   setOverQuota(isMemoryFull: boolean): void {
     const alarms = { isMemoryFull, isDiskFull: false, resources: new Set<number>() }

@@ -13,7 +13,7 @@ import {
 import type { SendQuery } from './map-pages.ts'
 import type { Selection } from './map-selection.ts'
 
-/** What the local copies of maps and sets have in common. Two keys are equal if their encoded bytes are. */
+/** What the local copies of maps and sets have in common. */
 abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
   private readonly idOf: (key: K) => string
 

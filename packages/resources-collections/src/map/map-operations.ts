@@ -1,5 +1,6 @@
 import {
   booleanResult,
+  canonicalForm,
   type CommandType,
   countField,
   countResult,
@@ -7,6 +8,7 @@ import {
   defineQuery,
   type FieldCodec,
   flagField,
+  mayHaveSpellings,
   noField,
   noResult,
   type Opaque,
@@ -52,8 +54,13 @@ const writeField: FieldCodec<Write> = {
 const frees = { allowedOverQuota: true }
 
 /** The flags of operations that touch only one key, which is their input or a field of it. */
-const onKey = { singleKey: ({ input }: { input: Opaque }) => input }
-const onKeyField = { singleKey: ({ input }: { input: { key: Opaque } }) => input.key }
+const onKey = { singleKey: ({ input }: { input: Opaque }) => scopeOf(input) }
+const onKeyField = { singleKey: ({ input }: { input: { key: Opaque } }) => scopeOf(input.key) }
+
+/** A read must wait for its client's writes of the key in any spelling. */
+function scopeOf(key: Opaque): Opaque {
+  return mayHaveSpellings(typeof key === 'string' ? key.charCodeAt(0) : key[0]!) ? canonicalForm(opaqueText(key)) : key
+}
 
 /** Sets the value of a key. */
 export const SetValue: CommandType<Write> = defineCommand('set', writeField, noResult, onKeyField)
@@ -61,7 +68,10 @@ export const SetValue: CommandType<Write> = defineCommand('set', writeField, noR
 /** Sets the value of a key. Returns the previous one. */
 export const GetAndSet: CommandType<Write, Opaque | undefined> = defineCommand('getAndSet', writeField, opaqueResult, onKeyField)
 
-/** Sets the value of a key if it has none. Returns whether it did. */
+/**
+ * Sets the value of a key if it has none. Returns whether it did. Sets and multimaps send an empty value, which no serialized
+ * value is. Their existing key then stays at least as long as `retention` asks.
+ */
 export const SetIfAbsent: CommandType<Write, boolean> = defineCommand('setIfAbsent', writeField, booleanResult, onKeyField)
 
 /** Sets the value of a key if it has one. Returns whether it did. */
@@ -189,7 +199,9 @@ export const ReadChanges: QueryType<{ topic: string; from: LogIndex }, Changes> 
 export interface Changes {
   /** Index of the last applied entry: the changes are those up to here. */
   readonly through: LogIndex
-  /** False: the map does not keep all these changes any more, and `changes` is empty. */
+  /** False: the map does not keep all these changes any more. */
   readonly isComplete: boolean
+  /** Present if only the changes of the first entry are missing: their number. Otherwise an incomplete answer has no changes. */
+  readonly expiredCount?: number
   readonly changes: readonly PublishedChange[]
 }

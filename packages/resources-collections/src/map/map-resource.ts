@@ -74,7 +74,7 @@ import {
   type WatchOptions,
   type WatchPorts,
 } from './map-watch.ts'
-import { type MapView, mapView } from './transaction-views.ts'
+import { type MapView, mapView, viewRules } from './transaction-views.ts'
 import { guardSize } from '../size-guard.ts'
 
 /** A value with the index of the log entry that wrote it. No other write of its key has the same index. */
@@ -367,10 +367,14 @@ export abstract class MapResource<K, V> extends Resource {
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): MapView<K, V> {
-    return mapView(parts, (key) => this.encodeKey(key), this.serializer, this.callDefaults)
+    const rules = viewRules(this, (key) => this.canonicalKey(key))
+    return mapView(parts, (key) => this.encodeKey(key), this.serializer, rules)
   }
 
   protected abstract encodeKey(key: K): Uint8Array
+
+  /** The same text for all encodings of equal keys. */
+  protected abstract canonicalKey(key: string): string
 
   private runUpdate(
     operation: 'update' | 'updateIfPresent',
@@ -462,6 +466,7 @@ export abstract class MapResource<K, V> extends Resource {
       listen,
       changes,
       state: () => state((...query) => retryInNewSession(() => this.query(...query)), reading),
+      idOf: (change) => (key === '' ? opaqueText(change[2]) : key),
       deletionError: () => new ResourceDeletedError(this.path),
       onLeaseEnd: (callback) => this.onLeaseEnd(callback),
       isClosing: () => this.isClosing,
@@ -470,7 +475,7 @@ export abstract class MapResource<K, V> extends Resource {
     }
     const watch = new MapWatch(ports, options)
 
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     for await (const numbered of watch.read()) {
       const change = numbered === undefined ? ({ type: 'gap' } as const) : this.decodeChange(decoder, ...numbered)
       if (change !== undecodable) yield change
@@ -478,7 +483,7 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   protected copyOf(selection: Selection, options: LocalOptions | undefined): Promise<CopySync<K, V>> {
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     const source = collectionSource(selection, this.query, (key, value) => this.decodeEntry(decoder, key, value))
     return CopySync.open(this, source, options)
   }
@@ -488,7 +493,7 @@ export abstract class MapResource<K, V> extends Resource {
     pages: AsyncIterable<Uint8Array[]>,
     options: DecodeErrorOptions | undefined,
   ): AsyncGenerator<[K, V], void, undefined> {
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     for await (const fields of pages)
       for (let index = 0; index < fields.length; index += 2) {
         const entry = this.decodeEntry(decoder, fields[index]!, fields[index + 1]!)
@@ -501,7 +506,7 @@ export abstract class MapResource<K, V> extends Resource {
     pages: AsyncIterable<Uint8Array[]>,
     options: DecodeErrorOptions | undefined,
   ): AsyncGenerator<K, void, undefined> {
-    const decoder = new ValueDecoder(this, options)
+    const decoder = ValueDecoder.strict(this, options)
     return decodeFields(pages, (key) => this.tryDecodeKey(decoder, key))
   }
 

@@ -1,5 +1,5 @@
 import type { ReadOptions } from '@copycat/core'
-import { opaqueBytes, opaqueText, type PublishedChange } from '@copycat/kit'
+import { isSameValue, opaqueBytes, opaqueText, type PublishedChange } from '@copycat/kit'
 import { GetVersioned } from './map-operations.ts'
 import { readPages, type SendQuery } from './map-pages.ts'
 
@@ -25,7 +25,7 @@ export function oneKey(bytes: Uint8Array): Selection {
   return {
     topic: key,
     key,
-    includes: (change) => opaqueText(change[2]) === key,
+    includes: (change) => isSameValue(opaqueText(change[2]), key),
     async *state(send, options) {
       const present = await send(new GetVersioned(key), GetVersioned.codec.decodeResult, options)
       if (present !== undefined) yield ['set', present.version, bytes, opaqueBytes(present.value), undefined]

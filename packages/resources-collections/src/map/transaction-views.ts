@@ -1,7 +1,7 @@
-import type { RetentionOptions, TransactionParts } from '@copycat/core'
-import { checkArgumentCount, checkedRetention, opaqueBytes, opaqueText } from '@copycat/kit'
+import type { Resource, RetentionOptions, TransactionParts } from '@copycat/core'
+import { checkArgumentCount, checkedRetention, opaqueBytes, opaqueText, type Retention } from '@copycat/kit'
 import type { Serializer } from '@copycat/serializer'
-import { checkIterable } from '@copycat/utils'
+import { checkIterable, ConfigurationError } from '@copycat/utils'
 import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
 
 /**
@@ -27,7 +27,7 @@ export interface MapView<K, V> {
 export interface SetView<T> {
   has(value: T): Promise<boolean>
   size(): Promise<number>
-  /** Adds a value. If the set has it already, it keeps its persistence, its time to live and its owner. */
+  /** Adds a value, as the set's own `add` does. */
   add(value: T, options?: RetentionOptions): void
   delete(value: T): void
 }
@@ -40,17 +40,32 @@ export interface MultiMapView<K, V> {
   hasEntry(key: K, value: V): Promise<boolean>
   /** Returns the number of pairs. */
   size(): Promise<number>
-  /** Adds a pair. If the multimap has it already, it keeps its persistence, its time to live and its owner. */
+  /** Adds a pair, as the multimap's own `add` does. */
   add(key: K, value: V, options?: RetentionOptions): void
   delete(key: K, value: V): void
 }
 
-/** @param defaults for options that a write does not set. */
-export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8Array, defaults: RetentionOptions): SetView<T> {
+interface ViewRules {
+  /** For options that a write does not set. */
+  readonly defaults: RetentionOptions
+  /** The name of a key among the writes of a transaction. */
+  readonly idOf: (key: string, parts: TransactionParts) => string
+}
+
+/** Until the cluster has switched to revision 2, which may happen during a transaction, each spelling is a key of its own. */
+export function viewRules(resource: Resource, canonicalOf: (key: string) => string): ViewRules {
+  const { callDefaults, client } = resource['~context']
+  return {
+    defaults: callDefaults,
+    idOf: (key, { written }) => (client.revision < 2 || written.has(key) ? key : canonicalOf(key)),
+  }
+}
+
+export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8Array, { defaults, idOf }: ViewRules): SetView<T> {
   return {
     has: async (value) => {
       const key = opaqueText(encode(value))
-      const own = parts.written.get(key)
+      const own = parts.written.get(idOf(key, parts))
       return own === undefined ? parts.read(new Has(key)) : !(own instanceof Delete)
     },
     size: async () => {
@@ -67,29 +82,48 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       const key = opaqueText(encode(value))
       const retention = checkedRetention(defaults, options)
 
-      const own = parts.written.get(key)
-      if (own === undefined) parts.write(new SetIfAbsent({ key, value: '', retention }), key)
+      const id = idOf(key, parts)
+      const own = parts.written.get(id)
+      if (own === undefined) parts.write(new SetIfAbsent({ key, value: '', retention }), id)
       // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `SetValue`
       // instead of `SetIfAbsent`, so that an existing value gets the new retention.
-      else if (own instanceof Delete) parts.write(new SetValue({ key, value: '', retention }), key)
+      else if (own instanceof Delete) parts.write(new SetValue({ key, value: '', retention }), id)
+      else {
+        const { input } = own as InstanceType<typeof SetValue>
+        const Store = own instanceof SetValue ? SetValue : SetIfAbsent
+        parts.write(new Store({ ...input, retention: longerOf(input.retention, retention) }), id)
+      }
     },
     delete: (value) => {
       const key = opaqueText(encode(value))
-      parts.write(new Delete(key), key)
+      parts.write(new Delete(key), idOf(key, parts))
     },
   }
+}
+
+/**
+ * The retention of a value that one transaction adds twice. As outside of one, a time to live doesn't extend another.
+ * @throws {ConfigurationError} if either may last longer.
+ */
+function longerOf(first: Retention, second: Retention): Retention {
+  const covers = (a: Retention, b: Retention): boolean => (!a.isEphemeral || b.isEphemeral) && (a.ttl === 0 || b.ttl > 0)
+  if (covers(first, second)) return first
+  if (covers(second, first)) return second
+
+  const message = 'a transaction cannot add one value both with a ttl and as EPHEMERAL: choose one of them'
+  throw new ConfigurationError('add(options)', second, 'must fit the earlier add() of the value', message)
 }
 
 export function mapView<K, V>(
   parts: TransactionParts,
   encodeKey: (key: K) => Uint8Array,
   serializer: Serializer,
-  defaults: RetentionOptions,
+  rules: ViewRules,
 ): MapView<K, V> {
-  const keys = setView(parts, encodeKey, defaults)
+  const keys = setView(parts, encodeKey, rules)
   const entriesOf = async (key: K): Promise<[K, V][]> => {
     const text = opaqueText(encodeKey(key))
-    const own = parts.written.get(text)
+    const own = parts.written.get(rules.idOf(text, parts))
     if (own instanceof Delete) return []
 
     const stored = own instanceof SetValue ? own.input : await parts.readVersioned(new GetVersioned(text))
@@ -109,8 +143,8 @@ export function mapView<K, V>(
 
       const text = opaqueText(encodeKey(key))
       parts.write(
-        new SetValue({ key: text, value: serializer.encode(value), retention: checkedRetention(defaults, options) }),
-        text,
+        new SetValue({ key: text, value: serializer.encode(value), retention: checkedRetention(rules.defaults, options) }),
+        rules.idOf(text, parts),
       )
     },
     delete: keys.delete,
@@ -120,9 +154,9 @@ export function mapView<K, V>(
 export function multiMapView<K, V>(
   parts: TransactionParts,
   encodePair: (key: K, value: V) => Uint8Array,
-  defaults: RetentionOptions,
+  rules: ViewRules,
 ): MultiMapView<K, V> {
-  const pairs = setView<[K, V]>(parts, (pair) => encodePair(...pair), defaults)
+  const pairs = setView<[K, V]>(parts, (pair) => encodePair(...pair), rules)
   return {
     hasEntry: (key, value) => pairs.has([key, value]),
     size: pairs.size,

@@ -1,4 +1,6 @@
 import { decodeOptionals, encodeOptionals } from '../map/map-codecs.ts'
+import { Delete, Has, SetIfAbsent, type Write } from '../map/map-operations.ts'
+import { pairFormat } from './pair-spellings.ts'
 import {
   type CommandType,
   countResult,
@@ -28,6 +30,24 @@ export function decodePairs<T>(bytes: Uint8Array | undefined, decode: (pair: Uin
   // `decode` may return undefined. The wrapper tells that apart from an absent pair, which is malformed and throws.
   const wrappers = decodeOptionals(bytes, (pair) => ({ pair: decode(pair) }))
   return wrappers.map((wrapper) => wrapper!.pair)
+}
+
+/** The operations of a map on one pair. They differ only in the client, which orders them by the pair's canonical form. */
+export class AddPair extends SetIfAbsent {
+  static override readonly singleKey = ({ input }: { input: Write }): string => scopeOf(input.key)
+}
+
+export class DeletePair extends Delete {
+  static override readonly singleKey = ({ input }: { input: Opaque }): string => scopeOf(input)
+}
+
+export class HasPair extends Has {
+  static override readonly singleKey = ({ input }: { input: Opaque }): string => scopeOf(input)
+}
+
+function scopeOf(pair: Opaque): string {
+  const text = opaqueText(pair)
+  return pairFormat.mayHaveSpellings(text) ? pairFormat.canonicalForm(text) : text
 }
 
 /** Returns the pairs of a key. */

@@ -1,11 +1,12 @@
 import { readVarint, maxVarintBytes, varintLength, writeVarint } from '@copycat/buffer'
-import { KeyTable, opaqueText } from '@copycat/kit'
+import { KeyTable, opaqueText, Spellings } from '@copycat/kit'
 import { ResultTooLargeError } from '@copycat/protocol'
 import type { Commit, Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'
 import { optionalsLength } from '../map/map-codecs.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
 import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map-operations.ts'
+import { pairFormat, PairSpellings } from './pair-spellings.ts'
 
 /** Maximum values of a key that one operation returns or removes. */
 // Decides replicated state.
@@ -19,6 +20,14 @@ export class MultiMapStateMachine extends MapStateMachine {
   static override readonly deterministic = true
   static override readonly '~builtIn' = true
 
+  private readonly keySpellings: Spellings
+
+  constructor() {
+    const spellings = new PairSpellings()
+    super(spellings, new Spellings(pairFormat))
+    this.keySpellings = spellings.keys
+  }
+
   override configure(executor: Executor): void {
     super.configure(executor)
     executor.register(PairsOf, ({ operation }) => this.pairsOf(opaqueText(operation.input)))
@@ -28,13 +37,19 @@ export class MultiMapStateMachine extends MapStateMachine {
       const { key, pairs, retention } = commit.operation.input
       const kept = new KeyTable<true>()
       const after: string[] = []
+      const seen = new KeyTable<true>()
 
-      for (const pair of pairs.map(opaqueText)) {
-        if (kept.has(pair)) continue
+      for (const given of pairs.map(opaqueText)) {
+        this.checkKey(given)
+        if (!given.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to a different key')
+
+        const id = this.hasEqualKeys && pairFormat.mayHaveSpellings(given) ? pairFormat.canonicalForm(given) : given
+        if (seen.has(id)) continue
+        seen.set(id, true)
+
+        const pair = this.storedKey(given)
         kept.set(pair, true)
         after.push(pair)
-        this.checkKey(pair)
-        if (!pair.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to a different key')
       }
 
       const before = this.deleteAllOf(opaqueText(key), commit, kept)
@@ -56,13 +71,17 @@ export class MultiMapStateMachine extends MapStateMachine {
   /** @throws {RangeError} if `key` does not match its length prefix. A truncated key would match the pairs of many keys. */
   private storedCountOf(key: string): number {
     if (keyEndOf(key) !== key.length) throw new RangeError('a key must be complete')
-    return this.values.countWithPrefix(key)
+    return this.spellingsOf(key).reduce((count, spelling) => count + this.values.countWithPrefix(spelling), 0)
+  }
+
+  private spellingsOf(key: string): string[] {
+    return this.hasEqualKeys && this.keySpellings.mayHaveOthers(key) ? [key, ...this.keySpellings.othersOf(key)] : [key]
   }
 
   /** Above `maxValues`, the count includes ephemeral values of ended sessions that are still waiting to be removed. */
   private countOf(key: string): number {
     const count = this.storedCountOf(key)
-    return count <= maxValues && this.values.orphanCount > 0 ? this.pairsOf(key).length : count
+    return count <= maxValues && this.values.hasOrphans ? this.pairsOf(key).length : count
   }
 
   private pairsOf(key: string): string[] {
@@ -71,7 +90,8 @@ export class MultiMapStateMachine extends MapStateMachine {
       throw new ResultTooLargeError(message, { outcome: 'not-applied' })
     }
 
-    return this.values.withPrefix(key).map(([pair]) => pair)
+    const found = this.spellingsOf(key).flatMap((spelling) => this.values.withPrefix(spelling))
+    return found.sort(([, a], [, b]) => a.ordinal - b.ordinal).map(([pair]) => pair)
   }
 
   /**

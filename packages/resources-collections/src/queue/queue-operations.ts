@@ -9,8 +9,11 @@ import {
   noResult,
   type Opaque,
   opaqueResult,
+  optionalField,
   type QueryType,
   restField,
+  type Versioned,
+  versionedResult,
 } from '@copycat/kit'
 
 /** The flag of commands that only remove something, so that they also work while the resource is over quota. */
@@ -31,6 +34,25 @@ export const AwaitItem: CommandType<number, boolean> = defineCommand('awaitItem'
 
 /** Ends an {@link AwaitItem} request, and does what {@link Poll} does. */
 export const Take: CommandType<number, Opaque | undefined> = defineCommand('take', countField, opaqueResult, frees)
+
+/**
+ * Does what {@link Take} does, or {@link Poll} if there is no request. The version in the result is the item's position, for
+ * {@link PutBack}.
+ */
+export const TakeNumbered: CommandType<number | undefined, Versioned | undefined> = defineCommand(
+  'takeNumbered',
+  optionalField(countField),
+  versionedResult,
+  { ...frees, since: 2 },
+)
+
+/** Returns an item that its taker can't decode to its position, unless the queue has been cleared since. */
+export const PutBack: CommandType<{ position: number; item: Opaque }> = defineCommand(
+  'putBack',
+  { position: countField, item: restField },
+  noResult,
+  { allowedOverQuota: 'reserve', since: 2 },
+)
 
 /** Ends an {@link AwaitItem} request without an item. */
 export const StopWaiting: CommandType<number> = defineCommand('stopWaiting', countField, noResult, frees)

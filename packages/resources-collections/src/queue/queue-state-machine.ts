@@ -8,6 +8,7 @@ import {
   RequestTable,
   restField,
   usersOf,
+  type Versioned,
   versionedMapOf,
 } from '@copycat/kit'
 import type { Command, StateSummary } from '@copycat/protocol'
@@ -24,7 +25,19 @@ import {
   StateMachine,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
-import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from './queue-operations.ts'
+import {
+  AwaitItem,
+  ClearQueue,
+  IsWaiting,
+  Add,
+  Peek,
+  Poll,
+  PutBack,
+  QueueSize,
+  StopWaiting,
+  Take,
+  TakeNumbered,
+} from './queue-operations.ts'
 
 /** Notifies a waiting request that the queue has an item for it. */
 export const itemAvailable: EventType<{ readonly request: number }> = new EventType<{ readonly request: number }>('itemAvailable')
@@ -61,6 +74,8 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   /** The items, keyed by their zero-padded position in the queue. */
   private readonly items = versionedMapOf(itemField, { hash: hashItem })
   private lastPosition = 0
+  /** The last position at the latest `clear`, from revision 2 on. */
+  private clearedThrough = 0
   private readonly waiters = new RequestTable<Waiter>()
   /** The waiters that are not notified, in the order in which they arrived. */
   private readonly waitQueue = new Set<Waiter>()
@@ -69,9 +84,10 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   private readonly parts = new SnapshotParts(
     this.items,
     new SnapshotList<number>(
-      () => [this.lastPosition],
-      ([position]) => {
+      () => (this.clearedThrough === 0 ? [this.lastPosition] : [this.lastPosition, this.clearedThrough]),
+      ([position, clearedThrough = 0]) => {
         this.lastPosition = position!
+        this.clearedThrough = clearedThrough
       },
     ),
     this.waiters,
@@ -89,12 +105,17 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
       this.stopWaiting(session.id, operation.input)
       return item
     })
+    executor.register(TakeNumbered, this.takeNumbered)
+    executor.register(PutBack, this.putBack)
     executor.register(StopWaiting, ({ operation, session }) => this.stopWaiting(session.id, operation.input))
 
     executor.register(IsWaiting, ({ operation, session }) => this.waiters.has(session.id, operation.input))
     executor.register(Peek, () => this.items.first()?.[1])
     executor.register(QueueSize, () => this.items.size, cannotFail)
-    executor.register(ClearQueue, () => this.items.clear())
+    executor.register(ClearQueue, ({ revision }) => {
+      this.items.clear()
+      if (revision >= 2) this.clearedThrough = this.lastPosition
+    })
   }
 
   override onClose({ id }: ClientSession): void {
@@ -138,7 +159,24 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
 
   private add({ operation }: CommitOf<typeof Add>): void {
     this.lastPosition += 1
-    this.items.set(this.lastPosition.toString(36).padStart(digits, '0'), opaqueText(operation.input))
+    this.items.set(keyOf(this.lastPosition), opaqueText(operation.input))
+    this.notifyWaiters()
+  }
+
+  private takeNumbered({ operation: { input: request }, session }: CommitOf<typeof TakeNumbered>): Versioned | undefined {
+    const first = this.items.first()
+    if (first !== undefined) this.items.delete(first[0])
+    if (request !== undefined) this.stopWaiting(session.id, request)
+
+    return first && { version: Number.parseInt(first[0], 36), value: first[1] }
+  }
+
+  private putBack({ operation }: CommitOf<typeof PutBack>): void {
+    const { position, item } = operation.input
+    const wasTaken = position <= this.lastPosition && !this.items.has(keyOf(position))
+    if (!wasTaken || position <= this.clearedThrough) return
+
+    this.items.set(keyOf(position), opaqueText(item))
     this.notifyWaiters()
   }
 
@@ -200,6 +238,10 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
     this.waitQueue.delete(waiter)
     this.waiters.delete(waiter)
   }
+}
+
+function keyOf(position: number): string {
+  return position.toString(36).padStart(digits, '0')
 }
 
 /** Hashes only a few characters of the item, for speed. Its key in `items` already identifies the command that added it. */

@@ -1,4 +1,4 @@
-import type { CommitOf, StoredValue } from '@copycat/kit'
+import { type CommitOf, type KeyFormat, Spellings, type StoredValue } from '@copycat/kit'
 import { ApplicationError } from '@copycat/protocol'
 import type { Executor } from '@copycat/state-machine'
 import { addFields, type Page } from '../map/map-page.ts'
@@ -29,10 +29,16 @@ export function levelsOf(key: string): string[] {
   return levels
 }
 
+const textKeys: KeyFormat = { mayHaveSpellings: () => false, canonicalForm: (key) => key }
+
 /** The replicated state of a sorted map: a map whose keys are UTF-8. The order of these bytes is that of the code points. */
 export class SortedMapStateMachine extends MapStateMachine {
   static override readonly deterministic = true
   static override readonly '~builtIn' = true
+
+  constructor() {
+    super(new Spellings(textKeys), new Spellings(textKeys))
+  }
 
   override configure(executor: Executor): void {
     super.configure(executor)
