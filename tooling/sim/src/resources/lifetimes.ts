@@ -37,6 +37,7 @@ export class Lifetimes {
     const key = `k${value}`
     const ttl = random.logBetween(200, 4_000)
     const startedAt = world.now()
+    const outagesBefore = this.calls.ports.outages().count
 
     const put = (options: { readonly ttl?: number }) =>
       this.calls.attempt('put', actor, async () => {
@@ -62,7 +63,9 @@ export class Lifetimes {
     const isThere = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
 
     const earliestExpiry = startedAt + ttl * (1 - 2 * drift)
-    if (isThere === false && world.now() < earliestExpiry)
+    // To a leader that has just started, clocks that are ahead look like time switched off.
+    const mayBeMisled = this.calls.options.faults.includes('wallJump') && this.calls.ports.outages().count > outagesBefore
+    if (isThere === false && world.now() < earliestExpiry && !mayBeMisled)
       this.calls.ports.fail('time-to-live', `${key} of /ttl is gone after less than its ${ttl} ms`)
 
     const latestExpiry = putAt + ttl * (1 + drift) + ttlGrace

@@ -64,6 +64,8 @@ export const invariants = {
   'topic-delivery': 'A listener gets the messages of a topic in order, and misses none without being told of a gap.',
   'group-membership': 'A client that has joined a group is a member for as long as its session lease lasts.',
   'time-to-live': 'A value exists for its own time to live, and is gone soon after.',
+  'equal-keys': 'A stored key is found in its own spelling, and from revision 2 on in every other.',
+  'items-put-back': 'An item that its taker cannot decode stays in its queue, and from revision 2 on at the front.',
   'resource-linearizability': 'Maps, values and counters are linearizable, and a deleted resource keeps nothing.',
   'transaction-atomicity': 'A transaction takes effect as a whole, as if it ran alone.',
   'transaction-exactly-once': 'An acknowledged transaction takes effect once, and one with an unknown outcome at most once.',

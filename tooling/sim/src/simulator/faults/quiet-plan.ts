@@ -7,6 +7,9 @@ const outages: readonly FaultClass[] = ['kill', 'kill', 'powerCut', 'killAll', '
 /** Milliseconds allowed for a fault to end and for the cluster to recover. */
 const recoveryMillis = 12_000
 
+/** Milliseconds for which a whole cluster may stay off, which a time to live must not wait for. */
+const switchedOffMillis = 30_000
+
 /** The `strength` of a `wallJump` fault that leaves the clock unchanged. Each unit above or below moves it by 7.2 seconds. */
 const noJump = 500
 
@@ -35,8 +38,10 @@ export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
     if (hasJumps) setClocks(wrong())
 
     // `strength: 4` makes the nemesis choose the leader as its target, without also partitioning it.
-    plan.push({ at, fault: random.pick(outages), target: 0, strength: 4, duration: random.logBetween(300, 8_000) })
-    at += recoveryMillis
+    const fault = random.pick(outages)
+    const switchedOff = fault === 'killAll' && !hasJumps ? switchedOffMillis : 0
+    plan.push({ at, fault, target: 0, strength: 4, duration: switchedOff + random.logBetween(300, 8_000) })
+    at += switchedOff + recoveryMillis
     if (!hasJumps) continue
 
     for (let more = random.integer(3); more > 0; more--) setClocks(random.chance(1, 3) ? 0 : wrong())
