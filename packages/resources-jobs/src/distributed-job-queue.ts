@@ -38,7 +38,9 @@ import {
   ended,
   FindKey,
   GetJob,
+  largeResultEnd,
   ListJobs,
+  ReadResult,
   ReadSettings,
   Remove,
   Requeue,
@@ -189,6 +191,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       options,
     )
 
+    if (error === largeResultEnd.error) return this.fetchResult(id!, request, options)
+
     const jobError = error === '' ? undefined : decodeError(error)
     if (state === 'failed' || state === 'cancelled') throw new JobFailedError(this.path, id!, state, jobError)
     if (state !== 'completed' || jobError !== undefined) throw new JobNotFoundError(this.path, id === 0 ? job : id!, jobError)
@@ -336,8 +340,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /**
    * Adds one job for each occurrence of `schedule`, however many instances call this. Repeating the same call writes nothing. A
    * different call with the same name replaces the schedule, and logs a warning with the old and the new one. Call it at every
-   * startup, because it also uploads the time zone's UTC offsets for the next ten years. If the clocks of the cluster are set
-   * back by more than five seconds, the occurrences in the repeated time run again.
+   * startup, because it also uploads the time zone's UTC offsets for the next ten years. Setting the clocks back by up to
+   * the schedule's interval, taken as at least a minute and at most three hours, repeats no occurrence.
    * @throws (rejects) {TooLargeError} for data above 64 KiB.
    */
   async schedule(name: string, schedule: Schedule, data: T, options: JobRunOptions & CallOptions = {}): Promise<void> {
@@ -406,14 +410,41 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
         if (resource['~context'].id !== this.created)
           throw new ConfigurationError('job', resource.path, `must come from the queue '${this.path}'`)
 
+        const earlier = [...parts.written]
         parts.write(attempt.completion(result))
+
+        // The completion must free the job's key before a successor asks for it. Writing a command again moves it to the end.
+        const hasSuccessor = earlier.some(([, command]) => command instanceof Add && command.input[0]!.spec.key === job.key)
+        if (hasSuccessor) for (const [key, command] of earlier) parts.write(command, key)
         parts.onCommit(() => attempt.onCommitted())
       },
     }
   }
 
+  /** Reads a large result, which the queue holds until `request` is withdrawn. */
+  private async fetchResult(id: number, request: number, options: WaitOptions): Promise<R> {
+    const context = this['~context']
+    try {
+      for (;;) {
+        try {
+          const output = await this.submit(new ReadResult(id), { ...callOptionsOf(options), consistency: 'LINEARIZABLE' })
+          if (output === undefined) throw new JobNotFoundError(this.path, id)
+          return decodeValue(context, output)
+        } catch (error) {
+          const isTransient = CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') || CopycatError.is(error, 'COPYCAT_OVERLOADED')
+          if (!isTransient || !context.client.isOpen) throw error
+          await context.client.backoff()
+        }
+      }
+    } finally {
+      // If the withdrawal fails, the session has ended, and the request with it.
+      this.submitRelease(new Withdraw(request)).catch(() => undefined)
+    }
+  }
+
   private inputOf(data: T, options: JobOptions): JobInput {
-    return inputOf(encodeValue(this['~context'], data, 'the data'), options)
+    const context = this['~context']
+    return inputOf(encodeValue(context, data, 'the data'), options, context.client)
   }
 
   private submitJobs(inputs: readonly JobInput[], options: CallOptions | undefined): Promise<readonly AddedJob[]> {

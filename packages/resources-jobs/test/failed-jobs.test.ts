@@ -1,10 +1,13 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
+import { UnrecoverableError } from '../src/index.ts'
 import { openShop, problemsOf } from './shop.ts'
 
+const day = 86_400_000
+
 /** A queue with five failed jobs, whose worker fails every job. */
-async function openWithFailures() {
-  const { shop, queue } = await openShop()
+async function openWithFailures(revision?: number) {
+  const { shop, queue } = await openShop(revision)
   await queue.work(() => Promise.reject(new Error('a typo')))
   for (const data of 'abcde') await queue.add(data, { attempts: 1 })
   await settled()
@@ -54,4 +57,49 @@ it('a paused queue does not claim that its failing jobs are being retried', asyn
   await queue.pause()
 
   expect(problemsOf(shop)).toEqual([expect.stringContaining('will be retried once the paused queue is resumed')])
+})
+
+it.each([
+  { from: 2, age: undefined, kept: 5 },
+  { from: 1, age: undefined, kept: 5 },
+  { from: 2, age: 30 * day, kept: 0 },
+  { from: 1, age: 40 * day, kept: 0 },
+])('failed jobs stay unless a retention is set: $age ms at revision $from', async ({ from, age, kept }) => {
+  const { shop, queue } = await openWithFailures(from)
+  if (age !== undefined) await queue.configure({ retention: { failed: { age } } })
+
+  shop.cluster.activate(2)
+  expect((await queue.settings()).retention.failed.age).toBe(age ?? Infinity)
+  await shop.pass(400 * day)
+
+  expect(await queue.counts()).toMatchObject({ failed: kept })
+})
+
+it.each(['handler', 'step'])('an UnrecoverableError of a %s is final and kept, although two disposals fail', async (place) => {
+  const { queue } = await openShop()
+  const failing = (message: string): Disposable => ({
+    [Symbol.dispose]() {
+      throw new Error(message)
+    },
+  })
+  const charge = (): void => {
+    using resources = new DisposableStack()
+    resources.use(failing('the close failed'))
+    using transaction = new DisposableStack()
+    transaction.use(failing('the rollback failed'))
+    throw new UnrecoverableError('the card was stolen')
+  }
+  await queue.work((job) => (place === 'step' ? job.step('charge', charge) : charge()))
+
+  const { id } = await queue.add('order')
+  await settled()
+
+  expect(await queue.get(id)).toMatchObject({
+    state: 'failed',
+    error: {
+      message: expect.stringMatching(/stolen.*rollback.*close/) as string,
+      cause: { message: 'the close failed' },
+      suppressed: { suppressed: { name: 'UnrecoverableError' }, cause: { message: 'the rollback failed' } },
+    },
+  })
 })

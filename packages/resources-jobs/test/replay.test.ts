@@ -1,6 +1,7 @@
 import type { Command } from '@copycat/protocol'
 import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
 import type { Calendar } from '../src/calendar/calendar.ts'
+import { endOfDelay } from '../src/formats/clock-skew.ts'
 import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
@@ -421,4 +422,65 @@ describeReplay(url, 'slice-limits', types, async (log) => {
   log.advance(1)
 
   await log.connect().delete(`/${queue}`)
+})
+
+describeReplay(
+  url,
+  'switch-to-revision-2',
+  types,
+  (log) => {
+    const queue = log.create(DistributedJobQueue)
+    log.send(queue, startWorker(1))
+    log.send(queue, new jobs.Add([input({ maxAttempts: 1 }), input({}, { delay: 50 }), input({}, { delay: 500 })]))
+    finishActiveJobs(log, queue, 'failed')
+    log.advance(100)
+    log.takeSnapshot()
+
+    log.activate(2)
+    log.takeSnapshot()
+    for (const skew of [-1, 1, 1_000, 1_001])
+      log.send(queue, new jobs.Add([input({}, { delay: 70, runAt: endOfDelay(log.timeOfDay + skew, 70) })]))
+    for (let round = 0; round < 7; round++) {
+      log.advance(300)
+      finishActiveJobs(log, queue, 'completed')
+    }
+    log.advance(31 * day)
+  },
+  1,
+)
+
+describeReplay(url, 'result-limits', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1))
+
+  for (const [request, length] of [65_536, 65_537, 917_503, 1].entries()) {
+    log.send(queue, new jobs.Add([input()]))
+    const { id, token } = listJobs(log, queue, 'active')[0]!
+    log.send(queue, new jobs.AwaitEnd({ request, id }))
+    log.send(queue, new workers.FinishWithLargeResult(report({ id, token, result: 'r'.repeat(length) })))
+  }
+  log.takeSnapshot()
+
+  log.setOverQuota(true)
+  log.advance(2_000)
+  log.send(queue, new jobs.Withdraw(1))
+  for (const millis of [297_999, 1]) log.advance(millis)
+})
+
+describeReplay(url, 'clock-steps', types, (log) => {
+  for (const [every, limit] of [
+    [7_000, 60_000],
+    [hour, hour],
+    [day, 3 * hour],
+  ] as const) {
+    for (const excess of [0, 1_000]) {
+      const queue = log.create(DistributedJobQueue)
+      log.send(queue, new SetSchedule(schedule('s', { every })))
+      log.advance(every - (log.timeOfDay % every))
+      log.setTimeOfDay(log.timeOfDay - limit - excess)
+      log.advance(10)
+      log.takeSnapshot()
+      log.send(queue, new Unschedule('s'))
+    }
+  }
 })

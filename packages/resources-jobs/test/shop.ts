@@ -65,8 +65,9 @@ export class Shop {
 }
 
 /** A shop with its first client. */
-export async function openShop(): Promise<Party & { shop: Shop }> {
+export async function openShop(revision?: number): Promise<Party & { shop: Shop }> {
   const shop = new Shop()
+  if (revision !== undefined) shop.cluster.activate(revision)
   return { shop, ...(await shop.party()) }
 }
 

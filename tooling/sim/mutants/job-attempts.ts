@@ -103,7 +103,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'A worker that catches up does not run the jobs that never arrived.',
     caughtBy: ['jobs-finish'],
     profile: ['jobs'],
-    edits: [{ file: worker, replace: 'this.accept(one, undefined)', by: '' }],
+    edits: [{ file: worker, replace: 'this.accept(one, undefined, undefined)', by: '' }],
   },
   {
     name: 'catch-up-keeps-canceled-jobs',
@@ -319,8 +319,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempt,
-        replace: 'const isUnrecoverable =',
-        by: "if (CopycatError.is(error, 'COPYCAT_TIMEOUT')) return this.reportOf('stopped'); const isUnrecoverable =",
+        replace: 'const isFinal =',
+        by: "if (CopycatError.is(error, 'COPYCAT_TIMEOUT')) return this.reportOf('stopped'); const isFinal =",
       },
     ],
   },

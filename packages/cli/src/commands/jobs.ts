@@ -262,7 +262,7 @@ function selectionText(all: string, path: string, { name, group, age }: JobFilte
   const conditions = [
     ...(name === undefined ? [] : [`the name '${name}'`]),
     ...(group === undefined ? [] : [`the group '${group}'`]),
-    ...(age === undefined ? [] : [`an age of at least ${durationText(age)}`]),
+    ...(age === undefined ? [] : [`an age of at least ${durationText(Number(age))}`]),
   ]
   return conditions.length === 0 ? `${all} in ${path}` : `those of the ${all} in ${path} that have ${conditions.join(' and ')}`
 }

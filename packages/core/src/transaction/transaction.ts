@@ -70,7 +70,7 @@ export interface TransactionParts extends Pick<Transaction, 'require'> {
    * Appends a command. Do not change it afterwards. Its result is dropped.
    * @param key names what the command sets. The command replaces an earlier one with the same key.
    */
-  write(command: Command<unknown>, key?: string): void
+  write(command: Command<unknown>, key?: string | number): void
   /**
    * Like `require`, for a guard that this run's commands release, such as a job attempt that they complete. The
    * transaction can then take effect only once, so it runs again even if its session has ended with an unknown outcome.

@@ -1,4 +1,5 @@
 import type { Precondition } from '@copycat/core'
+import type { Duration } from '@copycat/utils'
 import type { Assignment } from '../formats/job-records.ts'
 import type { Job } from '../job-types.ts'
 import { publicLimit } from './job-options.ts'
@@ -26,9 +27,9 @@ export class ActiveJob<T> implements Job<T> {
   /** Set once the job's data is decoded. If decoding fails, it stays undefined, and `onFailed` still gets the job. */
   data = undefined as T
   readonly updateProgress = (value: unknown): void => this.#controls.updateProgress(value)
-  readonly snooze = (delay: number): never => this.#controls.snooze(delay)
+  readonly snooze = (delay: Duration): never => this.#controls.snooze(delay)
   readonly step = <V>(...call: [name: string, fn: () => V | PromiseLike<V>]): Promise<V> => this.#controls.step(...call)
-  readonly sleep = (name: string, delay: number): Promise<void> => this.#controls.sleep(name, delay)
+  readonly sleep = (name: string, delay: Duration): Promise<void> => this.#controls.sleep(name, delay)
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls

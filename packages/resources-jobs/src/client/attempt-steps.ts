@@ -53,6 +53,8 @@ export class AttemptSteps {
   private readonly waits = new Set<() => void>()
   /** The errors that are not stored, by the name of their step. The next attempt would run these steps again. */
   private readonly openErrors = new Map<string, unknown>()
+  /** For each error that the handler has got from a step of this attempt: its stored form, and what the step threw. */
+  private readonly sources = new Map<unknown, { readonly encoded: string; readonly original: unknown }>()
   /** The stored errors that the handler has received, by the name of their step. */
   private readonly finalErrors = new Map<string, unknown>()
   /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
@@ -84,6 +86,13 @@ export class AttemptSteps {
     return [...this.openErrors.values()].includes(thrown)
   }
 
+  /** What a step really threw, if the handler has passed on its copy unchanged. Logs and `onFailed` then lose nothing. */
+  originalOf(thrown: unknown): unknown {
+    const source = this.sources.get(thrown)
+    const isUnchanged = source !== undefined && encodeStepError(thrown) === encodeStepError(decodeStepError(source.encoded))
+    return isUnchanged ? source.original : thrown
+  }
+
   /** Fails the job if the handler has thrown a stored error, and another attempt could only do the same. */
   failIfFinal(thrown: unknown): void {
     const name = findError(this.finalErrors, thrown)
@@ -99,9 +108,7 @@ export class AttemptSteps {
     if (unmet === undefined) return
 
     const [next, name] = unmet
-    const advice =
-      'A likely cause is that a stored error loses its class and its nested fields, which breaks tests such as instanceof and '
-      + 'error.response.status. Catch the error inside the step, and return a value to decide by'
+    const advice = 'Decide only by the data of the job and by what its steps return or throw'
     this.fail(name, `failed earlier and was followed by '${next}', but the handler now takes another path. ${advice}`)
   }
 
@@ -202,11 +209,29 @@ export class AttemptSteps {
     try {
       value = await this.scopes.run(this.owner, fn)
     } catch (error) {
-      if (!this.owner.isPaused) this.openErrors.set(name, error)
-      throw error
+      if (this.owner.isPaused) throw error
+
+      const copy = this.isOwnError(error) ? error : this.copyOf(error)
+      this.openErrors.set(name, copy)
+      throw copy
     }
 
     return this.storeValue(name, value)
+  }
+
+  /** Whether Copycat has stopped the step. No step can follow then, so the error is never stored. */
+  private isOwnError(error: unknown): boolean {
+    return [this.owner.interruption, this.failure, this.misuse?.error].some((own) => own !== undefined && own === error)
+  }
+
+  /** The error as a replay would throw it. With the original, the handler could take another path now than it will then. */
+  private copyOf(original: unknown): unknown {
+    const encoded = encodeStepError(original)
+    const copy = decodeStepError(encoded)
+    if (Error.isError(copy) && Error.isError(original)) copy.stack = original.stack ?? ''
+
+    this.sources.set(copy, { encoded, original })
+    return copy
   }
 
   /** Before the step `next` starts, checks the path after replayed errors, and stores the errors of the `failed` steps. */
@@ -223,7 +248,8 @@ export class AttemptSteps {
     if (names.length === 0 || this.owner.isReleased) return
 
     // One command stores them all, because a replay needs every one of them to reach `next`.
-    const encode = (name: string): string => encodeValue(context, encodeStepError(this.openErrors.get(name)), 'its error')
+    const encode = (name: string): string =>
+      encodeValue(context, this.sources.get(this.openErrors.get(name))!.encoded, 'its error')
     const isStored = await this.store(names.map((name) => ({ name, value: encode(name), next })))
     if (!isStored) throw this.owner.interruption ?? new LockLostError(`this worker has lost ${this.owner.description}`)
 

@@ -1,3 +1,4 @@
+import { toMilliseconds } from '@copycat/utils'
 import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector, PageRequest, StoredPage } from '../formats/operations.ts'
 import type { JobFilter, JobState } from '../job-types.ts'
@@ -18,9 +19,10 @@ export async function changeAll(
 ): Promise<number> {
   const { jobs: newest, timeOfDay } = await list({ state, after: 0, limit: 1, reverse: true, isBrief: true })
   const last = newest[0]?.job.position ?? 0
+  const minAge = toMilliseconds('age', age)
   const matches = ({ position, since, spec }: JobRecord): boolean =>
     position <= last
-    && (age === 0 || since <= timeOfDay - age)
+    && (minAge === 0 || since <= timeOfDay - minAge)
     && spec.name === (name ?? spec.name)
     && spec.group === (group ?? spec.group)
 

@@ -1,4 +1,12 @@
-import { checkBoolean, checkDuration, checkInteger, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import {
+  checkBoolean,
+  checkDuration,
+  checkInteger,
+  checkOptions,
+  ConfigurationError,
+  type OptionRules,
+  toMilliseconds,
+} from '@copycat/utils'
 import { CronPattern } from 'croner'
 import { type Calendar, firstOccurrence, lastDay, never } from '../calendar/calendar.ts'
 import { limits } from '../formats/fields.ts'
@@ -10,9 +18,8 @@ const scheduleRules: OptionRules<CronSchedule> = {
   cron: checkName,
   timeZone: checkName,
   every: (option, value) => {
-    // The first check names the unit, for a value such as '2s'.
-    checkDuration(option, value)
-    checkInteger(option, value, 1000, limits.duration)
+    // The inner check names the unit, for a value such as '2s'.
+    checkInteger(option, checkDuration(option, value), 1000, limits.duration)
   },
   overlap: checkBoolean,
   missed: oneOf(['last', 'none']),
@@ -36,11 +43,11 @@ export function parseSchedule(schedule: Schedule): Omit<ScheduleSpec, 'name' | '
   if ((cron === undefined) === (every === undefined) || (every !== undefined && schedule.timeZone !== undefined))
     throw new ConfigurationError('schedule', schedule, 'must have either every, or cron with an optional timeZone')
 
-  const calendar = cron === undefined ? { ...emptyCalendar, every } : parseCalendar(cron)
+  const calendar = cron === undefined ? { ...emptyCalendar, every: toMilliseconds('every', every) } : parseCalendar(cron)
   return { cron: cron ?? '', timeZone, calendar, mayOverlap: overlap, catchesUp: missed === 'last' }
 }
 
-export function scheduleOf({ cron, timeZone, calendar, mayOverlap, catchesUp }: ScheduleSpec): Schedule {
+export function scheduleOf({ cron, timeZone, calendar, mayOverlap, catchesUp }: ScheduleSpec): Schedule<number> {
   const rules = { overlap: mayOverlap, missed: catchesUp ? 'last' : 'none' } as const
   return calendar.every === 0 ? { cron, timeZone, ...rules } : { every: calendar.every, ...rules }
 }
@@ -89,5 +96,26 @@ function parseCalendar(cron: string): Calendar {
   }
 
   if (firstOccurrence(calendar, 0) === never) throw new ConfigurationError('cron', cron, 'must match at least one date')
+  checkDayFields(cron, calendar)
   return calendar
+}
+
+/**
+ * A date must match both day fields if one of them is unrestricted, and otherwise either. To cron, a field is unrestricted if it
+ * begins with `*`, and to a `Calendar`, if it has every value. Where that leads to different dates, the line is ambiguous.
+ */
+function checkDayFields(cron: string, { days, weekdays }: Calendar): void {
+  const [dayField, , weekdayField] = cron.trim().split(/\s+/).slice(-3)
+  if (weekdayField === undefined) return
+
+  const hasAllDays = days[30] === 31
+  const hasAllWeekdays = weekdays.length === 7
+  const hasStar = dayField!.startsWith('*') || weekdayField.startsWith('*')
+  if (hasStar === (hasAllDays || hasAllWeekdays) || (hasAllDays && hasAllWeekdays)) return
+
+  const advice = hasStar
+    ? 'To run when either matches, write the step with a range, as in 1-31/2'
+    : 'Write * for the field that has every value, or for both to run daily'
+  const rule = `must not leave open whether both the day of the month and the weekday have to match. ${advice}`
+  throw new ConfigurationError('cron', cron, rule)
 }

@@ -1,6 +1,6 @@
 import type { OperationClient, Resource } from '@copycat/core'
 import type { Command } from '@copycat/protocol'
-import { checkCallback, checkOptions, ClosedError, ConfigurationError, withoutAsyncContext } from '@copycat/utils'
+import { checkCallback, checkOptions, ClosedError, ConfigurationError, toMilliseconds, withoutAsyncContext } from '@copycat/utils'
 import type { JobHandler, JobWorker, WorkOptions } from '../job-types.ts'
 import { workRules } from './job-options.ts'
 import { QueueConnection } from './queue-connection.ts'
@@ -35,7 +35,8 @@ export async function startWorker<T, R>(
     throw new ClosedError('the client is closing or closed', { outcome: 'not-applied' })
 
   const { sessionTimeout } = client
-  const { concurrency = 1, lockDuration = Math.max(defaultLockDuration, sessionTimeout), onCompleted, onFailed } = options
+  const { concurrency = 1, onCompleted, onFailed } = options
+  const lockDuration = toMilliseconds('lockDuration', options.lockDuration) ?? Math.max(defaultLockDuration, sessionTimeout)
   if (lockDuration < sessionTimeout)
     throw new ConfigurationError('lockDuration', lockDuration, `must be at least the session timeout, ${sessionTimeout} ms`)
 

@@ -1,15 +1,25 @@
 import { formatValue } from '@copycat/utils'
+import { UnrecoverableError } from '../errors.ts'
 import { maxCauses } from '../formats/stored-error.ts'
-import { cut } from './thrown-value.ts'
+import { cut, isSuppressedError } from './thrown-value.ts'
 
 /** The most fields that are kept of an error, and the most characters of each. */
 const maxFields = 32
 const maxFieldLength = 1_000
 
-/** Encodes what a step has thrown as JSON: its name, its message, its primitive fields, and the same of its causes. */
+/** The most errors that are kept of an `AggregateError`, and of all that one error contains. */
+const maxListedErrors = 8
+const maxErrors = 24
+
+/** The classes that every process has. An error comes back as the first one of which it was an instance. */
+const knownClasses: ReadonlyMap<string, new (...parameters: never[]) => Error> = new Map(
+  Object.entries({ UnrecoverableError, AggregateError, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError }),
+)
+
+/** Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it. */
 export function encodeStepError(thrown: unknown): string {
   try {
-    return JSON.stringify(toPlain(thrown, 0))
+    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors }))
   } catch {
     // A getter or proxy trap of the thrown value has itself thrown.
     return JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
@@ -18,7 +28,13 @@ export function encodeStepError(thrown: unknown): string {
 
 /** Makes an `Error` of what {@link encodeStepError} has kept. A thrown string or number stays what it was. */
 export function decodeStepError(json: string): unknown {
-  return JSON.parse(json, (_key, value: unknown) => (isPrimitive(value) ? value : Object.assign(new Error(), value)))
+  return JSON.parse(json, (_key, value: unknown) => {
+    if (isPrimitive(value) || Array.isArray(value)) return value
+
+    const { '~class': className, ...fields } = value as Record<string, unknown>
+    const type = className === 'SuppressedError' ? SuppressedError : (knownClasses.get(className as string) ?? Error)
+    return Object.assign(Reflect.construct<[], Error>(Error, [], type), fields)
+  })
 }
 
 /** Finds the key of the error that `thrown` is, or that it merely wraps as its `cause` or in an `AggregateError`. */
@@ -26,7 +42,7 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   for (const [name, error] of errors) if (error === thrown) return name
   if (errors.size === 0 || depth === maxCauses || !(thrown instanceof Error)) return undefined
 
-  const wrapped: unknown[] = thrown instanceof AggregateError ? thrown.errors : [thrown.cause]
+  const wrapped: unknown[] = thrown instanceof AggregateError ? (thrown.errors ?? []) : [thrown.cause]
   // An error without a cause does not wrap that of a step which has thrown `undefined`.
   if (wrapped.includes(undefined)) return undefined
 
@@ -34,18 +50,32 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   return names.includes(undefined) ? undefined : names[0]
 }
 
-function toPlain(value: unknown, depth: number): unknown {
+function toPlain(value: unknown, depth: number, budget: { errors: number }): unknown {
   if (typeof value === 'string') return cut(value, maxFieldLength)
   if (isPrimitive(value)) return value
 
   // These fields are often inherited or not enumerable.
   const { name, message = formatValue(value, maxFieldLength), code, cause, ...others } = Object(value) as Record<string, unknown>
-  const fields = Object.entries({ name, message, code, ...others })
+  const fields = Object.entries({ '~class': classNameOf(value), name, message, code, ...others })
     .filter(([, field]) => isPrimitive(field))
     .slice(0, maxFields)
-  if (cause !== undefined && depth < maxCauses) fields.push(['cause', cause])
+  const plain = Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth, budget)]))
 
-  return Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth + 1)]))
+  budget.errors -= 1
+  if (depth === maxCauses || budget.errors <= 0) return plain
+
+  const inner = (error: unknown): unknown => toPlain(error, depth + 1, budget)
+  return {
+    ...plain,
+    ...(cause !== undefined && { cause: inner(cause) }),
+    ...(isSuppressedError(value) && { suppressed: inner(value.suppressed), error: inner(value.error) }),
+    ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
+  }
+}
+
+function classNameOf(value: unknown): string | undefined {
+  if (isSuppressedError(value)) return 'SuppressedError'
+  return knownClasses.entries().find(([, type]) => value instanceof type)?.[0]
 }
 
 function isPrimitive(value: unknown): boolean {

@@ -1,12 +1,17 @@
 import { utf8Length } from '@copycat/buffer'
 import { formatValue } from '@copycat/utils'
+import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { encodeError, maxCauses } from '../formats/stored-error.ts'
+import { titleOf } from '../job-search.ts'
 import type { JobError } from '../job-types.ts'
 import { withoutOwnFrames } from './own-frames.ts'
 
 /** Maximum characters kept of an error's `name` and `code`. */
 const maxNameLength = 100
+
+/** Bounds the recursion through `SuppressedError`s, of which each failed disposal adds one. */
+const maxSuppressed = 1_000
 
 /** What a handler has thrown, as a stored error of at most 4 KiB. Never throws. */
 export function storedErrorOf(thrown: unknown): string {
@@ -22,6 +27,25 @@ export function storedErrorOf(thrown: unknown): string {
   }
 }
 
+/** Whether this is an `UnrecoverableError`, perhaps combined with the errors of failed disposals. */
+export function isUnrecoverable(thrown: unknown): boolean {
+  return errorsIn(thrown).some((error) => error instanceof UnrecoverableError)
+}
+
+/** The errors in nested `SuppressedError`s, in the order in which they were thrown. Any other value stands for itself. */
+function errorsIn(thrown: unknown, seen: Set<unknown> = new Set()): unknown[] {
+  if (!isSuppressedError(thrown)) return [thrown]
+  if (seen.has(thrown) || seen.size === maxSuppressed) return []
+
+  seen.add(thrown)
+  return [...errorsIn(thrown.suppressed, seen), ...errorsIn(thrown.error, seen)]
+}
+
+/** Goes by the name, because compilers that rewrite `using` have a class of their own. */
+export function isSuppressedError(thrown: unknown): thrown is { readonly error: unknown; readonly suppressed: unknown } {
+  return Error.isError(thrown) && 'suppressed' in thrown && thrown.name === 'SuppressedError'
+}
+
 /** Prepares a thrown value for logging. Anything but an `Error` is truncated, because it may be untrusted job data. */
 export function logDetailsOf(thrown: unknown): unknown {
   return thrown instanceof Error ? thrown : formatValue(thrown, limits.errorBytes)
@@ -34,6 +58,8 @@ function plainErrorOf(thrown: unknown, length: number, depth: number): JobError 
   if (typeof message !== 'string')
     return { name: 'Error', message: typeof thrown === 'string' ? cut(thrown, length) : cut(formatValue(thrown, length), length) }
 
+  if (isSuppressedError(thrown)) return plainSuppressedError(thrown, length, depth)
+
   // An `AggregateError`, as from a refused connection, often has an empty message. Use its first error as the cause.
   const inner: unknown = cause ?? (Array.isArray(errors) ? errors[0] : undefined)
   return {
@@ -45,6 +71,19 @@ function plainErrorOf(thrown: unknown, length: number, depth: number): JobError 
       stack: cut(withoutOwnFrames(stack.replace(message, () => cut(message, length / 10))), length),
     }),
     ...(inner !== undefined && depth < maxCauses && { cause: plainErrorOf(inner, depth === 0 ? length / 2 : length, depth + 1) }),
+  }
+}
+
+/** Its own message says nothing, and lists and searches show only that, so it gets those of the errors in it. */
+function plainSuppressedError(thrown: { error: unknown; suppressed: unknown }, length: number, depth: number): JobError {
+  const titles = errorsIn(thrown).map((error) => titleOf(plainErrorOf(error, length / 2, maxCauses)))
+  return {
+    name: 'SuppressedError',
+    message: cut(titles.join(', followed by '), length),
+    ...(depth < maxCauses && {
+      suppressed: plainErrorOf(thrown.suppressed, length / 2, depth + 1),
+      cause: plainErrorOf(thrown.error, length / 2, depth + 1),
+    }),
   }
 }
 

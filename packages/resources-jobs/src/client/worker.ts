@@ -8,6 +8,7 @@ import {
   CopycatError,
   type Listener,
   type Timer,
+  toMilliseconds,
   withoutAsyncContext,
 } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
@@ -127,7 +128,7 @@ export class Worker<T, R> implements JobWorker {
       'close(options)',
     )
 
-    const { timeout = Infinity } = options
+    const timeout = toMilliseconds('timeout', options.timeout ?? Infinity)
     const { context } = this.queue
     this.closing ??= withoutAsyncContext(() => this.drain())
     const closing = this.closing
@@ -154,7 +155,7 @@ export class Worker<T, R> implements JobWorker {
 
   private handleEvent(event: unknown): void {
     const job = given.match(event)?.value
-    if (job !== undefined) return this.accept(job, job.assignment && decodeField(assignmentField, job.assignment))
+    if (job !== undefined) return this.accept(job, job.assignment && decodeField(assignmentField, job.assignment), job.due ?? 0)
 
     const { path } = this.queue.context
     const stop = stopped.match(event)?.value
@@ -168,11 +169,12 @@ export class Worker<T, R> implements JobWorker {
     this.startWaiting()
   }
 
-  private accept(id: AttemptId, assignment: Assignment | undefined): void {
+  /** @param due the time of day for which the job has waited, 0 if it has not, or undefined if that is unknown. */
+  private accept(id: AttemptId, assignment: Assignment | undefined, due: number | undefined): void {
     if (this.attempts.has(id.token) || this.unreported.has(id.token)) return
 
     // Without a valid lock, the event may be stale. Discard its assignment, so that the worker checks with the cluster first.
-    const attempt = new Attempt(this.host, id, this.lock.isHeld ? assignment : undefined)
+    const attempt = new Attempt(this.host, id, this.lock.isHeld ? assignment : undefined, due)
     this.attempts.set(id.token, attempt)
     this.waiting.add(attempt)
     this.startWaiting()
@@ -186,6 +188,7 @@ export class Worker<T, R> implements JobWorker {
         this.waiting.delete(attempt)
         this.running.set(attempt, undefined)
         if (attempt.assignment === undefined) void this.readAssignment(attempt)
+        else if (attempt.millisUntilDue > 0) void this.holdBack(attempt)
         else void this.run(attempt)
       }
     }
@@ -212,6 +215,20 @@ export class Worker<T, R> implements JobWorker {
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)
     else this.waiting.add(attempt)
+    this.startWaiting()
+  }
+
+  /** Keeps the attempt's slot until this process's clock has reached the job's time, which takes at most about a second. */
+  private async holdBack(attempt: Attempt): Promise<void> {
+    cover('worker.held-back')
+    const hasTimeLeft = await attempt.untilDue()
+
+    this.running.delete(attempt)
+    if (hasTimeLeft) this.waiting.add(attempt)
+    else {
+      attempt.isOver = true
+      void this.report(attempt, attempt.reportOf('returned'))
+    }
     this.startWaiting()
   }
 
@@ -410,7 +427,7 @@ export class Worker<T, R> implements JobWorker {
       // A job whose event was missed. Its assignment is fetched first, so an attempt that has ended meanwhile does not run again.
       if (!tokens.delete(one.token) && !this.attempts.has(one.token)) {
         cover('worker.missed-job')
-        this.accept(one, undefined)
+        this.accept(one, undefined, undefined)
       }
       this.attempts.get(one.token)?.stop(one.stop)
     }

@@ -124,7 +124,7 @@ export const stepsField: FieldCodec<readonly Step[]> = {
 export interface JobInput {
   readonly spec: JobSpec
   readonly delay: number
-  /** Earliest start, in milliseconds since 1970. 0: none. */
+  /** Earliest start, in milliseconds since 1970, or the `endOfDelay`. 0: none. */
   readonly runAt: number
   /** Whether it replaces a job with the same key. */
   readonly replaces: boolean
@@ -171,8 +171,8 @@ export interface JobRecord {
   /** Whether the job blocks the other jobs of its group between two attempts, as `orderedGroups` requires. */
   readonly keepsGroup: boolean
   /**
-   * Delayed or retrying job: the time of day at which it may start. Active job: the logged time at which its attempt times out
-   * or, once told to stop, is ended without a report. 0: none.
+   * Delayed or retrying job: the time of day at which it may start. From revision 2, it keeps that while it is waiting. Active
+   * job: the logged time at which its attempt times out or, once told to stop, is ended without a report. 0: none.
    */
   readonly due: number
   /** The sum of {@link sizeOfStep} over the job's steps. 0: no steps. */

@@ -19,7 +19,7 @@ import {
   type ScheduledCommandType,
 } from '@copycat/kit'
 import type { AddedJob, JobCounts, JobState } from '../job-types.ts'
-import { limits, nameField, readAtMost, unlimited } from './fields.ts'
+import { limits, nameField, readAtMost, shortOpaque, unlimited } from './fields.ts'
 import { inputField, type JobEnd, jobEndField, type JobInput, stateField, type StoredJob, storedJobField } from './job-records.ts'
 import { type Settings, type SettingsChange, settingsChangeField, settingsField } from './settings.ts'
 
@@ -100,6 +100,27 @@ export const AwaitEnd: CommandType<{ request: number; id: number }, JobEnd | und
   { request: countField, id: countField },
   optionalField(jobEndField),
   { needsOnlyRead: true, allowedOverQuota: 'reserve' },
+)
+
+/**
+ * The answer to {@link AwaitEnd} if the result is large. The caller sends {@link ReadResult} and then {@link Withdraw}. A client
+ * that doesn't know this answer shows its error.
+ */
+// Decides replicated state.
+export const largeResultEnd: JobEnd = Object.freeze({
+  state: 'completed',
+  error: 'TooLargeError\n{"message":"this release of the client can read a result above 64 KiB only with get()"}',
+  output: '',
+})
+
+/** Returns the result of the completed job with this id, if the queue has it. */
+export const ReadResult: QueryType<number, string | undefined> = defineQuery(
+  'result',
+  countField,
+  optionalField(shortOpaque(unlimited)),
+  {
+    since: 2,
+  },
 )
 
 /** Cancels the pending {@link AwaitEnd} with this request number. */

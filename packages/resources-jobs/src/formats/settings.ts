@@ -36,6 +36,11 @@ export const defaultSettings: Settings = Object.freeze({
   failedAge: 30 * 86_400_000,
 })
 
+/** Revision 2 keeps failed jobs. Stored settings don't say who chose their 30 days, so those count as the default. */
+export function settingsAtRevision2(settings: Settings): Settings {
+  return settings.failedAge === defaultSettings.failedAge ? { ...settings, failedAge: unlimited } : settings
+}
+
 // Decides replicated state.
 const positiveField = rangeField(1, unlimited)
 // Decides replicated state.

@@ -45,12 +45,21 @@ export function parseError(json: string): JobError {
 }
 
 function checked(value: unknown, depth: number): JobError {
-  const { name, message, code, stack, cause } = Object(value) as Record<string, unknown>
+  const {
+    name,
+    message,
+    code,
+    stack,
+    error,
+    suppressed,
+    cause = suppressed === undefined ? undefined : error,
+  } = Object(value) as Record<string, unknown>
   return {
     name: typeof name === 'string' ? name : 'Error',
     message: typeof message === 'string' ? message : '',
     ...(typeof code === 'string' && { code }),
     ...(typeof stack === 'string' && { stack }),
     ...(cause !== undefined && depth < maxCauses && { cause: checked(cause, depth + 1) }),
+    ...(suppressed !== undefined && depth < maxCauses && { suppressed: checked(suppressed, depth + 1) }),
   }
 }

@@ -17,7 +17,7 @@ import {
 } from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
-import { limits, readAtMost, readText, shortOpaque } from './fields.ts'
+import { limits, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
 
 /** Identifies an attempt. */
@@ -35,8 +35,11 @@ export interface WorkerName {
   readonly number: number
 }
 
-/** Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}. */
-export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array }> = new EventType('given')
+/**
+ * Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}.
+ * `due` is the time of day for which the job has waited, if any.
+ */
+export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array; due?: number }> = new EventType('given')
 /** The handler of an attempt should stop. */
 export const stopped: EventType<{ request: number; token: number; stop: StopReason }> = new EventType('stopped')
 /** Event: the queue has ended an attempt without a report, because `lockDuration` is over. `state` is the job's new state. */
@@ -154,6 +157,20 @@ export const FinishWithResult: CommandType<Report, ReportAnswer> = defineCommand
   answerField,
   { allowedOverQuota: 'reserve' },
 )
+
+/** Like {@link FinishWithResult}, for a result of more than `limits.resultBytes`. */
+export const FinishWithLargeResult: CommandType<Report, ReportAnswer> = defineCommand(
+  'finishWithLargeResult',
+  reportField(unlimited),
+  answerField,
+  { allowedOverQuota: 'reserve', since: 2 },
+)
+
+/** The command that carries a report. */
+export function finishOf(report: Report): InstanceType<typeof Finish> {
+  if (report.result === '') return new Finish(report)
+  return report.result.length > limits.resultBytes ? new FinishWithLargeResult(report) : new FinishWithResult(report)
+}
 
 export const UpdateProgress: CommandType<AttemptId & { progress: string }> = defineCommand(
   'progress',

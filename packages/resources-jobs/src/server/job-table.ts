@@ -1,5 +1,5 @@
 import { NumberMap } from '@copycat/kit'
-import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
+import { hashNumber, hashText, mixHash, type SnapshotInstallation, type Snapshottable } from '@copycat/state-machine'
 import {
   hasEnded,
   isPostponed,
@@ -31,6 +31,8 @@ const reportedFailures = 3
 // Decides replicated state.
 const stepsPerUnit = 8
 
+const jobsPerSlice = 1_000
+
 /** The jobs of a queue with their steps, and the indexes by state and by due time. */
 export class JobTable {
   private readonly jobs = new NumberMap(jobField, { hash: hashJob, bytes: bytesOfJob })
@@ -48,6 +50,8 @@ export class JobTable {
   readonly oftenFailed: NumberMap<number> = idMap()
   /** The stored steps of all jobs, keyed by job id and step number. */
   private readonly steps = recordMap(stepField)
+  /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
+  resultBytes = 0
   private readonly consumeStep: () => void
 
   /** @param consumeStep charges the work budget of the current command. */
@@ -65,6 +69,16 @@ export class JobTable {
       this.oftenFailed,
       this.steps,
     ]
+  }
+
+  *countResultBytes(): SnapshotInstallation {
+    this.resultBytes = 0
+
+    let count = 0
+    for (const job of this.inState('completed')) {
+      this.resultBytes += resultBytesOf(job)
+      if (++count % jobsPerSlice === 0) yield
+    }
   }
 
   get(id: number): JobRecord | undefined {
@@ -104,8 +118,9 @@ export class JobTable {
       this.states[state].set(position, id)
     }
 
-    if (before !== undefined && before.due !== 0) this.dueIndexOf(before).delete(before.due, id)
-    if (due !== 0) this.dueIndexOf(job).set(due, id, id)
+    if (before !== undefined && before.due !== 0) this.dueIndexOf(before)?.delete(before.due, id)
+    if (due !== 0) this.dueIndexOf(job)?.set(due, id, id)
+    this.resultBytes += resultBytesOf(job) - resultBytesOf(before)
 
     track(this.oftenInterrupted, isOftenInterrupted, before, job)
     track(this.oftenFailed, hasOftenFailed, before, job)
@@ -114,6 +129,7 @@ export class JobTable {
   /** Removes a job that has ended. */
   remove(job: JobRecord): void {
     this.jobs.delete(job.id)
+    this.resultBytes -= resultBytesOf(job)
     this.states[job.state].delete(job.position)
     this.removeSteps(job)
   }
@@ -141,9 +157,14 @@ export class JobTable {
     for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
   }
 
-  private dueIndexOf(job: JobRecord): NumberMap<number> {
+  private dueIndexOf(job: JobRecord): NumberMap<number> | undefined {
+    if (job.state === 'waiting') return undefined
     return isPostponed(job) ? this.delays : this.deadlines
   }
+}
+
+function resultBytesOf(job: JobRecord | undefined): number {
+  return job?.state === 'completed' ? job.output.length : 0
 }
 
 /** Keeps a job in `index` for as long as it meets a condition, with the time of day at which it began to. */

@@ -1,4 +1,5 @@
 import type { DatedPosition } from '@copycat/state-machine'
+import { byBothClocks } from '../formats/clock-skew.ts'
 import { limits } from '../formats/fields.ts'
 import { hasEnded, type JobInput, type JobRecord, type JobSpec } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
@@ -130,15 +131,15 @@ export class JobTransitions {
   promoteDue(logEntry: DatedPosition, hasTime: HasTime): void {
     const { jobs } = this.state
     while (jobs.delays.firstKey <= logEntry.timeOfDay && hasTime())
-      this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, logEntry)
+      this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, logEntry, jobs.delays.firstKey)
   }
 
   /**
-   * Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future.
+   * Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future. 0 means at once.
    * @param job must not be in the `ReadyQueue`. If `keepsGroup` is set, it must still be counted as active in its group.
    */
   enqueue(job: JobRecord, dueAt: number, logEntry: DatedPosition): void {
-    if (dueAt <= logEntry.timeOfDay) return this.moveToWaiting(job, logEntry)
+    if (dueAt <= logEntry.timeOfDay) return this.moveToWaiting(job, logEntry, dueAt)
 
     const { jobs, nextNumber } = this.state
     // Only a job whose attempt failed or was interrupted still has its place in the line.
@@ -213,13 +214,20 @@ export class JobTransitions {
       error: '',
       output: '',
     }
-    this.enqueue(job, Math.max(logEntry.timeOfDay + delay, Math.min(runAt, limits.date)), logEntry)
+    this.enqueue(job, Math.max(this.endOfDelay(delay, runAt, logEntry), Math.min(runAt, limits.date)), logEntry)
   }
 
-  private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition): void {
-    const { jobs, keys, ready, nextNumber } = this.state
+  private endOfDelay(delay: number, runAt: number, { timeOfDay }: DatedPosition): number {
+    if (delay === 0) return 0
+    return this.state.executor.revision < 2 ? timeOfDay + delay : byBothClocks(timeOfDay + delay, runAt)
+  }
+
+  /** @param dueAt the time of day for which the job has waited. Its worker's clock may not have reached that yet. */
+  private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition, dueAt: number = 0): void {
+    const { jobs, keys, ready, executor, nextNumber } = this.state
+    const due = executor.revision < 2 ? 0 : dueAt
     const place = job.place === 0 ? nextNumber() : job.place
-    const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due: 0 }
+    const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due }
     jobs.set(waiting)
 
     // Release the job's ordered group. The job sorts first in that group, so `adjust` below makes it the group's next job.

@@ -1,8 +1,9 @@
 import { type Executor, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
-import { defaultSettings, type Settings } from '../formats/settings.ts'
+import { defaultSettings, type Settings, settingsAtRevision2 } from '../formats/settings.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
+import { HeldResults } from './held-results.ts'
 import { JobKeys } from './job-keys.ts'
 import { JobTable } from './job-table.ts'
 import { RateWindows } from './rate-windows.ts'
@@ -26,11 +27,14 @@ interface Counters {
   unadjustedBefore: number
 }
 
+const initialSettings = settingsAtRevision2(defaultSettings)
+
 /** The tables of a job queue, without its schedules. */
 export class QueueState {
   /** Set when the state machine is configured. */
   executor!: Executor
-  settings: Settings = defaultSettings
+  /** Undefined until the first change, because the defaults depend on the revision, which `configure` doesn't know yet. */
+  private currentSettings: Settings | undefined
   counters: Counters = {
     lastId: 0,
     lastToken: 0,
@@ -47,9 +51,19 @@ export class QueueState {
   /** Counts job starts for the queue-wide `rateLimit`, under the single name `''`. */
   readonly window: RateWindows = new RateWindows(this.nextNumber)
   readonly workers: WorkerTable = new WorkerTable(this.nextNumber)
-  readonly waiters: ResultWaiters = new ResultWaiters(this.nextNumber)
+  readonly heldResults: HeldResults = new HeldResults()
+  readonly waiters: ResultWaiters = new ResultWaiters(this.nextNumber, this.heldResults)
   readonly scheduledJobs: ScheduledJobs = new ScheduledJobs()
 
+  get settings(): Settings {
+    return this.currentSettings ?? (this.executor.revision < 2 ? defaultSettings : initialSettings)
+  }
+
+  set settings(settings: Settings) {
+    this.currentSettings = settings
+  }
+
+  /** The parts that all revisions have. */
   get parts(): Snapshottable[] {
     const small = new SnapshotList<object>(
       () => [this.settings, { ...this.counters }],

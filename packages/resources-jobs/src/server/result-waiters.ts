@@ -4,7 +4,8 @@ import type { ExecutorContext, Snapshottable } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
 import { type JobEnd, jobEndField } from '../formats/job-records.ts'
-import { ended } from '../formats/operations.ts'
+import { ended, largeResultEnd } from '../formats/operations.ts'
+import type { HeldResults } from './held-results.ts'
 import { type HasTime, recordMap } from './tables.ts'
 
 interface Waiter {
@@ -28,8 +29,10 @@ export class ResultWaiters {
    */
   private readonly unsent: NumberMap<JobEnd> = recordMap(jobEndField)
   private readonly nextNumber: () => number
+  private readonly held: HeldResults
 
-  constructor(nextNumber: () => number) {
+  constructor(nextNumber: () => number, held: HeldResults) {
+    this.held = held
     this.nextNumber = nextNumber
   }
 
@@ -62,6 +65,25 @@ export class ResultWaiters {
 
     this.bySession.delete(waiter)
     this.byJob.delete(waiter.id, waiter.number)
+    this.held.release(waiter.id, waiter.number)
+  }
+
+  /**
+   * Answers a request at once, because its job has ended.
+   * @throws {QuotaError} as {@link add}.
+   */
+  answer(session: SessionId, request: number, id: number, end: JobEnd, time: number): JobEnd {
+    if (!isLarge(end)) return end
+
+    this.add(session, request, id)
+    return this.hold(this.bySession.get(session, request)!, end, time)
+  }
+
+  /** The waiter stays in `bySession`, so that its withdrawal or the end of its session releases the result. */
+  private hold({ id, number }: Waiter, { output }: JobEnd, time: number): JobEnd {
+    this.byJob.delete(id, number)
+    this.held.hold(id, number, output, time)
+    return largeResultEnd
   }
 
   /**
@@ -81,7 +103,7 @@ export class ResultWaiters {
   }
 
   /** Sends the outcomes of ended jobs to their waiters, while the command's work budget lasts. */
-  notify({ sessions }: ExecutorContext, hasTime: HasTime): void {
+  notify({ sessions }: ExecutorContext, time: number, hasTime: HasTime): void {
     while (this.unsent.size > 0 && hasTime()) {
       const { key: id, subkey: number, value: end } = this.unsent.ceiling()!
       const waiter = this.byJob.ceiling(id)?.value
@@ -90,9 +112,14 @@ export class ResultWaiters {
       if (waiter?.id !== id || waiter.number > number) this.unsent.delete(id, number)
       else {
         const { session, request } = waiter
-        this.remove(session, request)
-        sessions.get(session)?.publish(ended.of({ request, end: encodeField(jobEndField, end) }))
+        const answer = isLarge(end) ? this.hold(waiter, end, time) : end
+        if (answer === end) this.remove(session, request)
+        sessions.get(session)?.publish(ended.of({ request, end: encodeField(jobEndField, answer) }))
       }
     }
   }
+}
+
+function isLarge({ output }: JobEnd): boolean {
+  return output.length > limits.resultBytes
 }

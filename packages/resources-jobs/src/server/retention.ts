@@ -12,6 +12,13 @@ const minCompleted = { count: 10_000, age: 60_000 }
 // Decides replicated state.
 const granularity = 1_000
 
+/**
+ * From revision 2, results may take this many bytes for each job of `retention.completed.count`, or for `minCount` jobs if that
+ * is more. Over quota, a queue with no higher count keeps only `overQuota` bytes, so that results never block new jobs.
+ */
+// Decides replicated state.
+const resultBudget = { perJob: 65_536, minCount: 1_000, overQuota: 1_048_576 }
+
 // Decides replicated state.
 const endedStates = ['completed', 'cancelled', 'failed'] as const
 
@@ -43,10 +50,24 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
   return next > Number.MAX_SAFE_INTEGER / 2 ? Infinity : Math.ceil(next / granularity) * granularity
 }
 
+/** Whether the queue would remove results if it went over quota. No hook tells it when that happens. */
+export function hasSpareResults(state: QueueState): boolean {
+  return state.jobs.resultBytes > maxResultBytes(state, true)
+}
+
+function maxResultBytes({ settings: { completedCount }, executor }: QueueState, isOverQuota: boolean): number {
+  const { perJob, minCount, overQuota } = resultBudget
+  if (executor.revision < 2) return Infinity
+  if (completedCount > minCount) return completedCount * perJob
+  return isOverQuota ? overQuota : minCount * perJob
+}
+
 /** The time of day at which retention removes this job, the oldest of its state. 0: at once. */
-function expiryOf({ state, since }: JobRecord, { jobs, settings, executor }: QueueState): number {
+function expiryOf({ state, since }: JobRecord, queue: QueueState): number {
+  const { jobs, settings, executor } = queue
   const count = jobs.count(state)
   if (state === 'failed') return count > settings.failedCount ? 0 : since + settings.failedAge
+  if (state === 'completed' && jobs.resultBytes > maxResultBytes(queue, executor.isOverQuota)) return 0
 
   const expiry = count > settings.completedCount ? 0 : since + settings.completedAge
   const isProtected = state === 'completed' && count <= minCompleted.count && expiry < since + minCompleted.age

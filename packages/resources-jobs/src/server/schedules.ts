@@ -23,13 +23,16 @@ import type { QueueState } from './queue-state.ts'
 // Decides replicated state.
 const maxLate = 60_000
 
-/**
- * An occurrence does not run again if the clock steps back to at most this many milliseconds before it. Such steps happen among
- * correct clocks, for example when a new leader compares them. After a larger step the schedule follows the clock at once:
- * otherwise a clock that was a day ahead would silence it for a day.
- */
+/** At revision 1, an occurrence does not run again if the clock steps back to at most this many milliseconds before it. */
 // Decides replicated state.
 const maxSmallStep = 5_000
+
+/**
+ * From revision 2, that limit is the schedule's interval, within these bounds. After a larger step the schedule follows the clock
+ * at once: otherwise a clock that was a day ahead would silence it for a day.
+ */
+// Decides replicated state.
+const smallStepBounds = { min: 60_000, max: 3 * 3_600_000 }
 
 /** With `overlap: true`, a schedule skips occurrences once this many of its jobs have not ended, as when there is no worker. */
 // Decides replicated state.
@@ -145,7 +148,7 @@ export class Schedules {
     // A replaced schedule keeps its state, so that no occurrence runs twice. One that is due at this moment still runs.
     const state = this.states.get(name) ?? newState
     this.specs.set(name, spec)
-    this.save(name, { ...state, next: nextOccurrence(calendar, state, Math.min(now, state.next - 1)) })
+    this.save(name, { ...state, next: this.nextOccurrence(calendar, state, Math.min(now, state.next - 1)) })
     this.setTimer(logEntry)
   }
 
@@ -203,7 +206,7 @@ export class Schedules {
       state = isBlocked ? this.skip(name, state, logEntry) : this.addJob(spec, state, logEntry)
     }
 
-    this.save(name, { ...state, next: nextOccurrence(spec.calendar, state, now) })
+    this.save(name, { ...state, next: this.nextOccurrence(spec.calendar, state, now) })
   }
 
   private addJob({ name, job }: ScheduleSpec, state: ScheduleState, logEntry: DatedPosition): ScheduleState {
@@ -232,8 +235,19 @@ export class Schedules {
     if (entry === undefined) return
 
     const [name, state] = entry
-    const next = nextOccurrence(this.specs.get(name)!.calendar, state, now)
+    const next = this.nextOccurrence(this.specs.get(name)!.calendar, state, now)
     if (next < state.next) this.save(name, { ...state, next })
+  }
+
+  /** The first occurrence after `now`. After a small backward clock step, occurrences that already ran are left out. */
+  private nextOccurrence(calendar: Calendar, { through }: ScheduleState, now: number): number {
+    const first = firstOccurrence(calendar, now + 1)
+    if (first > through) return first
+
+    // The intervals of a cron line vary. The step is within the one that matters if only the last occurrence would repeat.
+    const limit = first === through ? smallStepBounds.max : smallStepBounds.min
+    const isSmallStep = through - now <= (this.queue.executor.revision < 2 ? maxSmallStep : limit)
+    return isSmallStep ? firstOccurrence(calendar, through + 1) : first
   }
 
   private page(after: string): StoredSchedule[] {
@@ -274,10 +288,4 @@ export class Schedules {
 /** Bytes of a schedule as it is stored. */
 function sizeOf(spec: ScheduleSpec | undefined): number {
   return spec === undefined ? 0 : encodeField(scheduleSpecField, spec).length
-}
-
-/** The first occurrence after `now`. After a small backward clock step, occurrences that already ran are left out. */
-function nextOccurrence(calendar: Calendar, { through }: ScheduleState, now: number): number {
-  const isSmallStep = through > now && through - now <= maxSmallStep
-  return firstOccurrence(calendar, (isSmallStep ? through : now) + 1)
 }

@@ -1,6 +1,6 @@
 import type { AddedJob, JobInfo, JobState } from '@copycat/resources-jobs'
 import type { JobCleanFilter } from '@copycat/resources-jobs/test/white-box'
-import type { Chore } from './client-process.ts'
+import type { Chore, Result } from './client-process.ts'
 import { describe, type Fail, isOpen, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 
 /** A call of `clean` or `retryAll` that may still change jobs. */
@@ -18,6 +18,8 @@ export class CallOracle {
   private readonly options = new Map<string, TaggedOptions>()
   /** By tag: what the queue has answered, or that its client was told that the call had no effect. */
   private readonly answers = new Map<string, AddedJob | 'refused'>()
+  /** By tag: the job under whose key a transaction adds this one, before it completes that job. */
+  private readonly predecessors = new Map<string, number>()
   private readonly bulkCalls = new Set<BulkCall>()
   /** The tokens of the attempts that transactions have completed. */
   private readonly receipts = new Set<number>()
@@ -31,6 +33,10 @@ export class CallOracle {
     this.options.set(options.traceContext, options)
   }
 
+  addingSuccessor(tag: string, predecessor: number): void {
+    this.predecessors.set(tag, predecessor)
+  }
+
   optionsOf(tag: string): TaggedOptions {
     return this.options.get(tag)!
   }
@@ -40,6 +46,7 @@ export class CallOracle {
     const before = this.answers.get(tag)
     if (before !== undefined)
       this.fail('job-calls', `${tag} is added ${before === 'refused' ? 'although it was refused' : 'twice'}`)
+    if (answer.id === this.predecessors.get(tag)) this.fail('job-calls', `${tag} is taken for a duplicate of its predecessor`)
     this.answers.set(tag, answer)
   }
 
@@ -101,7 +108,7 @@ export class CallOracle {
   }
 
   /** @param jobs all that the queue lists. @param receipts all that the map has. */
-  audit(jobs: readonly JobInfo<Chore, number>[], receipts: readonly number[]): void {
+  audit(jobs: readonly JobInfo<Chore, Result>[], receipts: readonly number[]): void {
     const { state } = this
     this.isAudited = true
 
@@ -110,8 +117,8 @@ export class CallOracle {
       if (isOpen(job)) this.fail('jobs-finish', `${describe(job)} is ${job.state}, long after everything was healed`)
       else if (info?.state !== job.state)
         this.fail('job-calls', `${describe(job)} is ${job.state}, but is listed as ${info?.state}`)
-      else if (job.state === 'completed' && info.result !== job.attempt!.token)
-        this.fail('job-completion', `${describe(job)} has the result of the attempt ${info.result}, not of its last one`)
+      else if (job.state === 'completed' && Number(info.result) !== job.attempt!.token)
+        this.fail('job-completion', `${describe(job)} has the result of the attempt ${Number(info.result)}, not of its last one`)
       else if (info.steps.length !== job.steps.size || info.steps.some(({ name, value }) => job.steps.get(name) !== value))
         this.fail('job-steps', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
     }
@@ -124,7 +131,7 @@ export class CallOracle {
 
   private matches(job: ModelJob, { state, name, group, age = 0 }: JobCleanFilter): boolean {
     const { options, since } = job
-    const isOld = since + age <= this.state.timeOfDay
+    const isOld = since + Number(age) <= this.state.timeOfDay
     return job.state === state && isOld && options.name === (name ?? options.name) && options.group === (group ?? options.group)
   }
 }

@@ -19,7 +19,7 @@ export interface JobClient extends Actor {
   readonly resources: ResourceClient
   readonly raft: RaftClient
   readonly loop: EventLoopMonitor
-  readonly queue: DistributedJobQueue<Chore, number>
+  readonly queue: DistributedJobQueue<Chore, Result>
   /** Transactions write here, with the tokens of the attempts that they complete as keys. */
   readonly receipts: DistributedMap<number, true>
   /** The workers that it has started, also those that are closed. */
@@ -72,3 +72,6 @@ export class EventLoopMonitor {
     }
   }
 }
+
+/** The token of the attempt that has completed a job. As a text, it is padded to the size of a large result. */
+export type Result = number | string

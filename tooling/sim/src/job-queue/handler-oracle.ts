@@ -1,7 +1,7 @@
 import type { Job } from '@copycat/resources-jobs'
 import { CopycatError } from '@copycat/utils'
 import type { Chore, JobClient, RaftClient, WorkerRecord } from './client-process.ts'
-import { describe, type Fail, type ModelAttempt, type ModelState } from './model-state.ts'
+import { describe, type Fail, maxSkew, type ModelAttempt, type ModelState } from './model-state.ts'
 import type { Outcome } from './queue-observer.ts'
 
 /** So many abandoned handlers of a worker take no place. */
@@ -54,6 +54,10 @@ export class HandlerOracle {
       this.fail('job-calls', `${what} gets the data of ${job.data.tag}`)
     if (job.attempt !== attempt.number)
       this.fail('attempt-accounting', `${what} has the number ${job.attempt}, not ${attempt.number}`)
+
+    const early = attempt.notBefore - raft.wall()
+    if (early > 0 && attempt.timeOfDay - raft.wall() <= maxSkew)
+      this.fail('job-not-early', `${what} begins ${Math.ceil(early)} ms early by the clock of its worker`)
 
     const round = `${job.id}/${attempt.round}`
     if (options.atMostOnce === true && this.rounds.has(round))

@@ -5,8 +5,8 @@ import type { SeededRandom } from '../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Calls, deadline } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'
-import type { Chore, JobClient } from './client-process.ts'
-import type { TaggedOptions } from './model-state.ts'
+import type { Chore, JobClient, Result } from './client-process.ts'
+import type { ModelJob, TaggedOptions } from './model-state.ts'
 import { type QueueModel, schedulePeriod } from './queue-model.ts'
 import { jobStates, sharedKeys } from './queue-observer.ts'
 import { rateWindows } from './start-rules.ts'
@@ -15,6 +15,7 @@ export const limits: { readonly timeout: number } = { timeout: deadline }
 
 const names = ['mail', 'report']
 const groups = ['a', 'b']
+const shortRetention = 1_500
 
 /** A job that a client is about to add. */
 export interface PlannedJob {
@@ -37,9 +38,9 @@ export class JobCalls {
 
   /** Makes a random call. */
   act(client: JobClient): Promise<void> {
-    const { add, change, transact, changeInBulk, configure, readByKey, schedule } = this
+    const { add, change, transact, changeInBulk, configure, readByKey, readRetention, schedule } = this
     const actions = [add, add, add, add, add, change, change, change, transact, transact, changeInBulk, configure, configure]
-    return client.random.pick([...actions, readByKey, schedule]).call(this, client)
+    return client.random.pick([...actions, readByKey, readRetention, schedule]).call(this, client)
   }
 
   plan(random: SeededRandom): PlannedJob {
@@ -100,7 +101,7 @@ export class JobCalls {
 
   async audit(client: JobClient): Promise<void> {
     await this.calls.attempt('audit', client, async () => {
-      const jobs: JobInfo<Chore, number>[] = []
+      const jobs: JobInfo<Chore, Result>[] = []
       for (const state of jobStates) for await (const job of client.queue.jobs(state, limits)) jobs.push(job)
       const receipts: number[] = []
       for await (const token of client.receipts.keys(limits)) receipts.push(token)
@@ -110,12 +111,13 @@ export class JobCalls {
 
   /**
    * Runs a transaction that also adds a job, by which the oracle sees whether it has taken effect, and how often.
-   * @param completesJob such a transaction survives its session in any case, and may fail without a fault.
+   * @param completed the job that it completes. Such a transaction survives its session, and may fail without a fault.
    * @returns whether it has resolved.
    */
-  async transaction(client: JobClient, write: (t: Transaction) => void, completesJob: boolean): Promise<boolean> {
+  async transaction(client: JobClient, write: (t: Transaction) => void, completed?: ModelJob): Promise<boolean> {
     const { queue, receipts, resources, random, raft } = client
-    const { data, options } = this.plan(random)
+    const completesJob = completed !== undefined
+    const { data, options } = this.planSuccessor(completed) ?? this.plan(random)
     const finish = (t: Transaction): true => {
       t.on(queue).add(data, options)
       write(t)
@@ -139,6 +141,15 @@ export class JobCalls {
     const isDone = await this.calls.attempt('transaction', client, run, () => this.oracle.refused(data.tag), completesJob)
     if (isDone) this.oracle.acknowledged(data.tag)
     return isDone === true
+  }
+
+  /** A job with the key of one that gives it up when it completes. */
+  private planSuccessor(job: ModelJob | undefined): PlannedJob | undefined {
+    if (job?.options.key === undefined || job.options.keyTtl !== 0) return undefined
+
+    const successor = this.planned('plain', { key: job.options.key, keyTtl: 0, attempts: 2, backoff: { delay: 100 } })
+    this.oracle.addingSuccessor(successor.data.tag, job.id)
+    return successor
   }
 
   private planned(kind: Chore['kind'], untagged: Omit<TaggedOptions, 'traceContext'>): PlannedJob {
@@ -180,7 +191,7 @@ export class JobCalls {
   private async awaitResult({ queue }: JobClient, job: JobReference): Promise<void> {
     const { oracle, model } = this
     try {
-      const token = await queue.result(job)
+      const token = Number(await queue.result(job))
       const { id, options } = model.state.attempts.get(token)!.job
       oracle.toldEnd(typeof job === 'number' ? job : id, token)
       if (typeof job !== 'number' && options.key !== job.key)
@@ -190,6 +201,15 @@ export class JobCalls {
       else if (error instanceof JobNotFoundError) oracle.toldEnd(error.id ?? 0, undefined)
       else if (!CopycatError.is(error)) throw error
     }
+  }
+
+  /** No run lasts for the 30 days that revision 1 keeps failed jobs, so this asks the settings. */
+  private async readRetention(client: JobClient): Promise<void> {
+    const revision = this.calls.ports.revision()
+    const settings = await this.calls.attempt('settings', client, () => client.queue.settings(limits))
+    const age = settings?.retention.failed.age ?? Infinity
+    if (revision === 2 && age !== Infinity && age !== shortRetention)
+      this.calls.ports.fail('job-calls', `failed jobs are kept for ${age} ms, which nobody has asked for`)
   }
 
   private async readByKey(client: JobClient): Promise<void> {
@@ -225,7 +245,7 @@ export class JobCalls {
     const key = random.pick([...sharedKeys, undefined, undefined])
     const write = (t: Transaction): void =>
       call === 'cancel' && key !== undefined ? t.on(queue).cancel({ key }) : t.on(queue)[call](id)
-    await this.transaction(client, write, false)
+    await this.transaction(client, write)
   }
 
   private async changeInBulk(client: JobClient): Promise<void> {
@@ -247,7 +267,7 @@ export class JobCalls {
   private async configure(client: JobClient): Promise<void> {
     const { queue, random } = client
     const limitOf = (max: number, duration: number) => (random.chance(1, 4) ? null : { max, duration })
-    const retention = { count: random.pick([0, 2, Infinity]), age: random.pick([1_500, Infinity]) }
+    const retention = { count: random.pick([0, 2, Infinity]), age: random.pick([shortRetention, Infinity]) }
     const change = random.pick<JobQueueSettingsChange | undefined>([
       { groupConcurrency: random.between(1, 3) },
       { globalConcurrency: random.pick([3, 6, Infinity]) },

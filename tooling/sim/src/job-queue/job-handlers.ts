@@ -3,9 +3,11 @@ import { type Job, UnrecoverableError } from '@copycat/resources-jobs'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Calls } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'
-import type { Chore, JobClient, WorkerRecord } from './client-process.ts'
+import type { Chore, JobClient, Result, WorkerRecord } from './client-process.ts'
 import type { HandlerOracle, HandlerRun } from './handler-oracle.ts'
 import type { JobCalls } from './job-calls.ts'
+
+class StepError extends Error {}
 
 /** Handlers that are quick or slow, block their process, hang, fail, snooze, take steps, and complete jobs by transactions. */
 export class JobHandlers {
@@ -31,7 +33,7 @@ export class JobHandlers {
     this.drain = drain
   }
 
-  async handle(job: Job<Chore>, worker: WorkerRecord): Promise<number> {
+  async handle(job: Job<Chore>, worker: WorkerRecord): Promise<Result> {
     const run = this.oracle.began(job, worker, worker.client.random.chance(5, 6))
     let end: Parameters<HandlerOracle['ended']>[1] = 'failed'
     try {
@@ -40,7 +42,8 @@ export class JobHandlers {
       if (end === 'unrecoverable') throw new UnrecoverableError('there is no such address')
       if (end === 'failed') throw job.token % 2 === 0 ? new Error('it went wrong') : new TimeoutError('a call has timed out')
 
-      return job.token
+      const isLarge = job.token % 16 === 0 && this.calls.ports.revision() === 2
+      return isLarge ? String(job.token).padEnd(70_000) : job.token
     } catch (error) {
       // The log stores the stack, which differs between machines and between a search and its replay.
       if (error instanceof Error) error.stack = error.name
@@ -120,13 +123,19 @@ export class JobHandlers {
     fails: boolean = false,
   ): Promise<void> {
     const { world, random } = run.worker.client
-    const value = await job.step(name, async () => {
+    const stepped = job.step(name, async () => {
       this.oracle.stepRuns(run, name)
       await world.sleep(random.integer(maxMillis))
       run.steps.set(name, fails ? 'failed' : 'succeeded')
-      if (fails) throw new Error('the step went wrong')
+      // The log stores the stack, which differs between machines.
+      if (fails) throw Object.assign(new StepError('the step went wrong'), { stack: 'Error' })
 
       return job.token
+    })
+
+    const value = await stepped.catch((error: unknown) => {
+      if (error instanceof StepError) this.calls.ports.fail('job-steps', `the step ${name} throws a class that a replay lacks`)
+      throw error
     })
     this.oracle.stepReturned(run, name, value)
   }
@@ -149,6 +158,6 @@ export class JobHandlers {
     }
 
     run.isCompleting = true
-    if (await this.jobCalls.transaction(client, write, true)) this.callOracle.committed(job.token)
+    if (await this.jobCalls.transaction(client, write, run.attempt.job)) this.callOracle.committed(job.token)
   }
 }

@@ -1,11 +1,13 @@
 import type { AddedJob } from '@copycat/resources-jobs'
-import { isOpen, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
+import { isOpen, maxSkew, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 import type { Outcome } from './queue-observer.ts'
 
 // What each call does to the model, as the manual says. Each function returns the answer that the queue must give.
 
 /** @param id for the job, if it is a new one. @param delay milliseconds, from `delay` or `runAt`. */
 export function add(state: ModelState, options: TaggedOptions, id: number, delay: number, isScheduled: boolean): AddedJob {
+  // A `delay` must also pass by the caller's clock, if that is close to the cluster's.
+  const longest = options.runAt === undefined && delay > 0 ? delay + maxSkew : delay
   const owner = state.ownerOf(options.key)
   if (owner !== 0 && options.onDuplicate !== 'replace') return { id: owner, isNew: false }
 
@@ -13,7 +15,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   if (old !== undefined && old.attempt === undefined) {
     old.options = options
     old.place = undefined
-    state.enqueue(old, delay)
+    state.enqueue(old, delay, longest)
     return { id: owner, isNew: false }
   }
 
@@ -26,7 +28,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   }
   state.jobs.set(id, job)
   state.takeKey(job)
-  state.enqueue(job, delay)
+  state.enqueue(job, delay, longest)
 
   return { id, isNew: true }
 }
@@ -76,7 +78,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   }
 
   const failAttempt = (isFinal: boolean): void => {
-    const pause = backoff!.delay! * 2 ** (job.attempts - 1)
+    const pause = backoff.delay * 2 ** (job.attempts - 1)
     if (isFinal || job.attempts >= attempts) state.end(job, 'failed')
     else runAgain(pause / 2, pause)
   }

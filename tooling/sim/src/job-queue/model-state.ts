@@ -1,12 +1,20 @@
 import type { JobOptions, JobState } from '@copycat/resources-jobs'
+import type { WithoutTemporal } from '@copycat/utils'
 import type { Invariant } from '../simulator/index.ts'
 import type { Settings } from './queue-observer.ts'
+
+/** Milliseconds by which a client's clock may differ from the cluster's, and still count for the start of a job. */
+export const maxSkew = 1_000
 
 /** Ends the run with a violated invariant. */
 export type Fail = (invariant: Invariant, text: string) => void
 
 /** The options of a job. Its `traceContext` is unique, and tells the model which call has added the job. */
-export type TaggedOptions = JobOptions & { readonly traceContext: string; readonly attempts: number }
+export type TaggedOptions = WithoutTemporal<Omit<JobOptions, 'backoff'>> & {
+  readonly backoff: { readonly delay: number }
+  readonly traceContext: string
+  readonly attempts: number
+}
 
 export interface ModelWorker {
   readonly number: number
@@ -29,6 +37,9 @@ export interface ModelAttempt {
   readonly number: number
   /** Logged time. */
   readonly startedAt: number
+  /** The time of day at its start, and the one that its worker's clock must have reached (0: none). */
+  readonly timeOfDay: number
+  readonly notBefore: number
   /** The steps that were stored before it. */
   readonly steps: ReadonlyMap<string, number>
   /** Whether a previously interrupted job has started after it on the same worker. */
@@ -50,6 +61,8 @@ export interface ModelJob {
   changes: number
   /** The times of day between which its delay ends. */
   due: readonly [earliest: number, latest: number]
+  /** The time for which it has waited, if its next worker must wait for that too. */
+  notBefore?: number | undefined
   /** Its place in the line. Undefined: it gets the last one when it waits again. */
   place: number | undefined
   /** Whether it has started from that place. */
@@ -126,6 +139,7 @@ export class ModelState {
 
   setState(job: ModelJob, state: JobState): void {
     job.state = state
+    job.notBefore = undefined
     job.since = this.timeOfDay
     job.changes += 1
     if (job.isScheduled) this.scheduledJobChangedAt = this.timeOfDay

@@ -26,6 +26,7 @@ const minCompletedAge = 60_000
 /** What the model asks and tells the checks of clients. */
 export interface ModelPorts {
   readonly fail: Fail
+  revision(): 1 | 2
   /** The options with which a client has added the job that has this tag. */
   optionsOf(tag: string): TaggedOptions
   added(tag: string, answer: AddedJob): void
@@ -94,7 +95,8 @@ export class QueueModel {
       case 'remove':
         return this.change(operation.name, operation.input, operation.result)
       case 'finish':
-      case 'finishWithResult': {
+      case 'finishWithResult':
+      case 'finishWithLargeResult': {
         const { token, outcome, delay } = operation.input
         return this.report(state.attempts.get(token)!, outcome, delay)
       }
@@ -139,6 +141,14 @@ export class QueueModel {
       this.fail('job-calls', `adding ${tag} answers ${JSON.stringify(answer)} instead of ${JSON.stringify({ id, isNew })}`)
     this.lastId = Math.max(this.lastId, id)
     if (!isScheduled) this.ports.added(tag, answer)
+
+    const job = this.state.jobs.get(id)
+    if (job?.options === options && options.runAt !== undefined) this.noteWait(job, Number(options.runAt))
+  }
+
+  /** Only at revision 2 does the queue tell a worker for which time a job has waited. */
+  private noteWait(job: ModelJob, due: number): void {
+    if (job.state === 'waiting' && this.ports.revision() === 2) job.notBefore = due
   }
 
   private change(call: 'cancel' | 'requeue' | 'retry' | 'remove', { id, key, position }: Selector, answer: boolean): void {
@@ -227,13 +237,15 @@ export class QueueModel {
         if (seen.due < earliest || seen.due > latest)
           this.fail('attempt-accounting', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
         job.due = [seen.due, seen.due]
-      } else if (earliest <= state.timeOfDay || (job.isScheduled && job.interruptions === 0 && operation.name === 'timer'))
+      } else if (earliest <= state.timeOfDay) {
         state.enqueue(job)
+        if (!job.isScheduled) this.noteWait(job, earliest)
+      } else if (job.isScheduled && job.interruptions === 0 && operation.name === 'timer') state.enqueue(job)
       else this.fail('attempt-accounting', `the delay of ${describe(job)} ends ${earliest - state.timeOfDay} ms early`)
     }
   }
 
-  private followStart({ id, token }: ObservedJob, change: QueueChange): void {
+  private followStart({ id, token, spec }: ObservedJob, change: QueueChange): void {
     const { state } = this
     const job = state.jobs.get(id)
     const receiver = change.receiverOf(token)
@@ -247,7 +259,8 @@ export class QueueModel {
     if (job.interruptions > 0) for (const earlier of worker.attempts) earlier.isSpared = true
 
     const { round, steps } = job
-    job.attempt = { token, job, worker, number: ++job.attempts, startedAt: state.time, steps: new Map(steps), round }
+    const times = { startedAt: state.time, timeOfDay: state.timeOfDay, notBefore: job.notBefore ?? spec.scheduledAt }
+    job.attempt = { token, job, worker, number: ++job.attempts, ...times, steps: new Map(steps), round }
     Object.assign(job, { isRepeated: true, keepsGroup: false })
     state.setState(job, 'active')
     state.attempts.set(token, job.attempt)

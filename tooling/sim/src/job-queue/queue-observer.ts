@@ -54,7 +54,7 @@ interface Applied<Name, Input, Result = unknown> {
 export type QueueOperation =
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
   | Applied<'cancel' | 'requeue' | 'retry' | 'remove', Selector, boolean>
-  | Applied<'finish' | 'finishWithResult', AttemptId & { outcome: Outcome; delay: number }>
+  | Applied<'finish' | 'finishWithResult' | 'finishWithLargeResult', AttemptId & { outcome: Outcome; delay: number }>
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
   | Applied<'steps', AttemptId & { steps: readonly { name: string }[] }>
@@ -66,7 +66,8 @@ export type QueueOperation =
 export interface ObservedJob {
   readonly id: number
   readonly state: JobState
-  readonly spec: { readonly traceContext: string; readonly schedule: string }
+  readonly position: number
+  readonly spec: { readonly traceContext: string; readonly schedule: string; readonly scheduledAt: number }
   readonly attempts: number
   readonly interruptions: number
   /** Of its latest attempt. */
@@ -77,6 +78,11 @@ export interface ObservedJob {
   /** The time of day at which a delayed job may start. */
   readonly due: number
   readonly stepBytes: number
+}
+
+interface ObservedPage {
+  readonly jobs: readonly { readonly job: ObservedJob }[]
+  readonly hasMore: boolean
 }
 
 /** One command, part of a transaction, timer or end of a session, and the queue after it. */
@@ -207,8 +213,13 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
   const ask = (name: string, input: unknown): unknown => queries.get(name)!({ operation: { input }, timeOfDay })
   const jobs = new Map<number, ObservedJob>()
   for (const state of jobStates) {
-    const page = ask('list', { state, after: 0, limit: Infinity, reverse: false, isBrief: false })
-    for (const { job } of (page as { jobs: { job: ObservedJob }[] }).jobs) jobs.set(job.id, job)
+    for (let after = 0, hasMore = true; hasMore;) {
+      const page = ask('list', { state, after, limit: Infinity, reverse: false, isBrief: false }) as ObservedPage
+      for (const { job } of page.jobs) jobs.set(job.id, job)
+
+      after = page.jobs.at(-1)?.job.position ?? 0
+      hasMore = page.hasMore
+    }
   }
 
   const owners = new Map(sharedKeys.map((key) => [key, ask('findKey', key) as number]))

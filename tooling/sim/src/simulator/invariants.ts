@@ -92,6 +92,7 @@ export const invariants = {
   'job-signal': "A job's signal fires for a reason, not early, and (unless blocked) before the job can start elsewhere.",
   'attempt-accounting': 'The end of an attempt gives the job the right state, counts and delay, and respects atMostOnce.',
   'job-rate-limit': 'No window of logged time has more job starts than the rate limit allows.',
+  'job-not-early': "No job starts before its time by its worker's clock, if that is within a second of the cluster's.",
   'job-steps': "A stored step never runs again, none begins after the signal, and all are stored before the attempt's report.",
 
   // Memory
@@ -108,6 +109,7 @@ export const invariants = {
   'transaction-progress': 'A transaction keeps conflicting only while something that it reads changes.',
   'jobs-finish': 'After the faults, each open worker has a session, and the job queue runs empty.',
   'quiet-delays': 'In a quiet cluster, ages keep counting, and delays are late by at most the outages and two seconds for each.',
+  'no-repeated-occurrences': 'Setting the clocks back by less than a minute makes no schedule repeat an occurrence.',
   'schedules-recover': 'Once the clocks are right, a schedule runs within one period, whatever they showed before.',
   'quota-recovery': 'A flooded resource is refused, can be drained, and then accepts writes again.',
   'jobs-on-time': 'Delays, timeouts, locks and retention end on time, and no job waits while it could start.',
