@@ -85,7 +85,8 @@ const checkState = /* @__PURE__ */ oneOf(jobStates)
  * previous handler has finished, or its worker has had `lockDuration` to stop that handler.
  *
  * Data, progress, steps and results keep the types that the serializer knows, such as dates, URLs and registered classes. Other
- * objects arrive as what their `toJSON` returns, or else as their enumerable fields. An object with neither is rejected.
+ * objects arrive as what their `toJSON` returns, or else as their enumerable fields. An error keeps its name and message, and
+ * an object that would lose contents, such as `#private` fields, is rejected.
  *
  * @example
  * ```ts

@@ -39,6 +39,16 @@ describe('The values of a job', () => {
     expect(await queue.result(id)).toStrictEqual(arrived)
   })
 
+  it('keep the name and message of an error', async () => {
+    const { queue } = await openShop()
+    const error = new (class QuotaError extends RangeError {})('full')
+    await queue.work((job) => job.step('copy', () => ({ data: job.data, error })))
+
+    const { id } = await queue.add(error as never)
+
+    expect(await queue.result(id)).toStrictEqual({ data: new RangeError('full'), error: new RangeError('full') })
+  })
+
   it('are rejected if their contents would be lost', async () => {
     const { queue } = await openShop()
 

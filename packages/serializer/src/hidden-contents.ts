@@ -48,7 +48,7 @@ export function isEmptyPrototype(prototype: object): boolean {
 }
 
 /** The prototypes of a class and its base classes, without that of `Object`. */
-function prototypeChain(prototype: object | null): object[] {
+export function prototypeChain(prototype: object | null): object[] {
   if (prototype === null || isObjectPrototype(prototype)) return []
   return [prototype, ...prototypeChain(Object.getPrototypeOf(prototype) as object | null)]
 }
@@ -64,6 +64,6 @@ function namesUsedIn(code: unknown): string[] {
   return sourceOf(code).match(/(?<=\bthis\.)[\w$]+/g) ?? []
 }
 
-function sourceOf(code: unknown): string {
+export function sourceOf(code: unknown): string {
   return typeof code === 'function' ? Function.prototype.toString.call(code) : ''
 }

@@ -124,8 +124,10 @@ export class Serializer {
   /**
    * Like {@link encode}, but it also accepts objects of classes that are not registered, as `JSON.stringify` does. Such an object
    * is written as what its `toJSON` returns, or else as a plain object with its own enumerable fields, without functions. So is a
-   * plain object with a `toJSON`. Values that {@link encode} accepts keep their types and their bytes.
-   * @throws {SerializationError} as {@link writeObject}; for an object without `toJSON` and without fields; for a promise.
+   * plain object with a `toJSON`. Values that {@link encode} accepts keep their types and their bytes. An error is written as
+   * the built-in class that it extends, with its name and message.
+   * @throws {SerializationError} as {@link writeObject}; for a promise; for an object without `toJSON` that has no fields, has
+   * private ones, or extends a built-in class such as `Map`.
    */
   encodeLenient(value: unknown): Uint8Array {
     try {
