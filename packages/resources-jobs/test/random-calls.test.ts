@@ -128,7 +128,7 @@ function runRandomCalls(seed: number): void {
   // An empty table has no chunk.
   const chunksOf = (machine: JobQueueStateMachine): number => [...machine.snapshot()].length
 
-  expect(chunksOf(tester.machine), `seed ${seed}`).toEqual(chunksOf(new JobQueueStateMachine()))
+  expect(chunksOf(tester.machine), `seed ${seed}`).toEqual(chunksOf(new StateMachineTester(new JobQueueStateMachine()).machine))
   expect(tester.scheduled, `seed ${seed}`).toEqual([])
 }
 
