@@ -43,7 +43,7 @@ const unlisted = [
   // Tools that replace the cluster in a test, so no requests of an application run beside them.
   /^(StateMachine(Client|Cluster)|Virtual(Clock|Context)|MalformedOperations|MemoryFileSystemFaults)\./,
   // Parts of a state machine, which run where its handlers run.
-  /^(new IncrementalLoop|new StoredValues|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
+  /^(Executor\.onDowntime|new IncrementalLoop|new StoredValues|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
   /^NumberMapOptions\./,
   /^ResourceDefinition\./,
 ]

@@ -2,6 +2,7 @@ import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import type { Context } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { Leadership } from '../../src/server/leadership.ts'
 import { Cluster, memoryDisks } from '../cluster.ts'
 
 const minute = 60_000
@@ -103,4 +104,19 @@ describe('downtime', () => {
     await open(ids)
     expect(await downtime()).toBe(0)
   })
+})
+
+it('a new leader serves nothing while a feature waits for its entry', async () => {
+  let isPending = true
+  const leadership = new Leadership({ role: 'leader' }, () => [{ delaysServing: () => isPending }])
+  const serving = leadership.whenServing()
+
+  leadership.start()
+  leadership.endDelay()
+  expect(leadership.isServing).toBe(false)
+
+  isPending = false
+  leadership.endDelay()
+  await serving
+  expect(leadership.isServing).toBe(true)
 })
