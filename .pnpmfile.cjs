@@ -7,8 +7,17 @@ function beforePacking(manifest) {
   const packed = { ...manifest, ...addressesOf(name), exports: withoutSources(exports) }
   // In the workspace, peers among our packages accept every version: `.changeset/README.md` says why.
   if (peerDependencies) packed.peerDependencies = withOurRanges(peerDependencies, () => `^${version}`)
-  // `install-into` sets this for npm, whose overrides cannot name a file relative to the project.
-  if (dependencies && process.env.PACK_LINKED_TARBALLS === 'true')
+
+  const target = process.env.PACK_FOR
+  if (!dependencies || target === undefined || target === 'registry') return packed
+
+  // pnpm looks for a dependency in the registry even if the project has its tarball, but takes a peer from the project.
+  const peers = Object.keys(dependencies)
+    .filter(isOurs)
+    .map((other) => [other, version])
+  packed.peerDependencies = { ...packed.peerDependencies, ...Object.fromEntries(peers) }
+  // npm follows these links. Its overrides cannot name a file relative to the project.
+  if (target === 'npm')
     packed.dependencies = withOurRanges(dependencies, (other) => `file:copycat-${folderOf(other)}-${version}.tgz`)
   return packed
 }

@@ -1,5 +1,5 @@
-import { determinism, layers, style } from '@copycat-tooling/lint'
 import type { Linter } from 'eslint'
+import { determinism, layers, style } from './tooling/lint/src/index.ts'
 
 // Rules that need types are not here. oxlint checks them (.oxlintrc.json), because it uses the native compiler.
 const config: Linter.Config[] = [

@@ -9,7 +9,6 @@ export interface EntryPoint {
 export interface EntryPointFields {
   readonly main: string
   readonly types: string
-  readonly typesVersions: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> | undefined
   readonly exports: Readonly<Record<string, unknown>>
 }
 

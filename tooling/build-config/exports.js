@@ -22,7 +22,7 @@ export function entryPoints(exports) {
 }
 
 /**
- * What a package.json says about the entry points, all of it derived from their source files. Every supported version of Node.js
+ * What a package.json says about the entry points, all of it derived from their source files. Node.js
  * knows `module-sync`, so that `import` and `require` load one copy. Jest and older tools take the CommonJS files.
  * @param {Readonly<Record<string, unknown>>} exports of its package.json, where only the source files count.
  */
@@ -35,16 +35,11 @@ export function entryPointFields(exports) {
       built[subpath] === undefined ? conditions : { [sourceCondition]: conditions[sourceCondition], ...built[subpath] },
     ]),
   )
-  const others = entries.filter(({ subpath }) => subpath !== '.')
 
   return {
-    // TypeScript reads these three when it resolves modules as Node.js 10 did, which does not know `exports`.
+    // For tools that don't know `exports`.
     main: './dist/index.cjs',
     types: './dist/index.d.cts',
-    typesVersions:
-      others.length === 0
-        ? undefined
-        : { '*': Object.fromEntries(others.map(({ output }) => [output, [`./dist/${output}.d.cts`]])) },
     exports: all,
   }
 }

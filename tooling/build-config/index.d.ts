@@ -4,8 +4,6 @@ import type { Options } from 'tsup'
 export interface PackageBuild {
   /** Source files that `exports` does not name, such as a command, by the name of their output. */
   readonly entry?: Readonly<Record<string, string>>
-  /** Runs when the ES modules are written. */
-  readonly onSuccess?: () => Promise<void>
 }
 
 /** Build settings of the package in the current folder. */

@@ -150,7 +150,7 @@ describe('the context of a request is collected', () => {
     const kept: unknown[] = []
     let context!: WeakRef<object>
 
-    // No promise that the request has made may stay here: before Node.js 24 it has the context.
+    // No promise that the request has made may stay here, because it may hold the context.
     await new Promise((resolve, reject) => {
       request.run({ tenant: 'passing' }, () => {
         context = new WeakRef(request.getStore()!)

@@ -129,23 +129,7 @@ export function writeAscii(bytes: Uint8Array, at: number, text: string): void {
   for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i)
 }
 
-const builtinIsWellFormed = (String.prototype as { isWellFormed?: (this: string) => boolean }).isWellFormed
-
 /** Whether `text` has no lone surrogate, so that UTF-8 can represent it. */
 export function isWellFormed(text: string): boolean {
-  if (builtinIsWellFormed !== undefined) return builtinIsWellFormed.call(text)
-  return isWellFormedInLoop(text)
-}
-
-/** {@link isWellFormed} for engines without the built-in function. The result is the same. */
-export function isWellFormedInLoop(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const kind = text.charCodeAt(i) & 0xfc00
-    if (kind === 0xdc00) return false
-    if (kind !== 0xd800) continue
-
-    i += 1
-    if ((text.charCodeAt(i) & 0xfc00) !== 0xdc00) return false
-  }
-  return true
+  return text.isWellFormed()
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
+import { enableCompileCache } from 'node:module'
 import { ask, columnsOf } from './input.ts'
-import { runCli } from './run-cli.ts'
 
 /** The signals that end a command, with their conventional exit codes (128 + signal number). */
 const signals = { SIGINT: 130, SIGTERM: 143 } as const
@@ -30,18 +30,24 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.
 // A full log disk or a dead reader must not stop a server. Node.js drops the line, and tries the next one again.
 process.stderr.on('error', () => {})
 
-void runCli(process.argv.slice(2), {
-  env: process.env,
-  columns: columnsOf(process.stdout),
-  isInteractive: process.stdin.isTTY && process.stderr.isTTY,
-  get signal() {
-    ending ??= endOnSignals()
-    return ending
-  },
-  write: (text) => void process.stdout.write(text),
-  writeError: (text) => void process.stderr.write(text),
-  ask: (question) => ask(question, () => process.exit(signals.SIGINT)),
-  onReload: (reload) => void process.on('SIGHUP', reload),
-}).then((code) => {
-  process.exitCode = code
-})
+async function main(): Promise<void> {
+  // The cache only covers what is loaded after this call.
+  enableCompileCache()
+  const { runCli } = await import('./run-cli.ts')
+
+  process.exitCode = await runCli(process.argv.slice(2), {
+    env: process.env,
+    columns: columnsOf(process.stdout),
+    isInteractive: process.stdin.isTTY && process.stderr.isTTY,
+    get signal() {
+      ending ??= endOnSignals()
+      return ending
+    },
+    write: (text) => void process.stdout.write(text),
+    writeError: (text) => void process.stderr.write(text),
+    ask: (question) => ask(question, () => process.exit(signals.SIGINT)),
+    onReload: (reload) => void process.on('SIGHUP', reload),
+  })
+}
+
+void main()

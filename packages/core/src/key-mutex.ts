@@ -18,10 +18,7 @@ export class KeyMutex {
 
   take(key: string): KeyTicket {
     const begins = this.queues.get(key)
-    let end!: () => void
-    const ended = new Promise<void>((resolve) => {
-      end = resolve
-    })
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>()
 
     const line: Promise<void> = Promise.all([begins, ended]).then(() => {
       if (this.queues.get(key) === line) this.queues.delete(key)

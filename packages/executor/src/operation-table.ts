@@ -57,13 +57,7 @@ class NameIndex {
   }
 
   with(name: string): NameIndex {
-    let longer = this.longer.get(name)
-    if (longer === undefined) {
-      longer = new NameIndex([...this.names, name])
-      this.longer.set(name, longer)
-    }
-
-    return longer
+    return this.longer.getOrInsertComputed(name, () => new NameIndex([...this.names, name]))
   }
 
   numberOf(name: string): number | undefined {

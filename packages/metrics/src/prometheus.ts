@@ -1,5 +1,5 @@
 import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
-import { Counter, Gauge, Histogram, register as globalRegister, type Registry } from 'prom-client'
+import { Counter, Gauge, Histogram, register as globalRegister, type Registry } from '@prometheus-io/client'
 import { JobMetrics } from './job-metrics.ts'
 import {
   attemptBucketBounds,
@@ -17,10 +17,13 @@ import { type Attributes, ServerMetrics } from './server-metrics.ts'
 /** Options of {@link collectMetrics}. */
 export interface CollectMetricsOptions {
   /**
-   * The registry to which the metrics are added.
-   * @default the global register of prom-client
+   * The registry to which the metrics are added. It may also be one of `prom-client`.
+   * @default the global register of @prometheus-io/client
    */
-  readonly register?: Registry
+  readonly register?: {
+    registerMetric(metric: never): void
+    removeSingleMetric(name: string): void
+  }
 }
 
 /** The suffix of a Prometheus metric name for each OpenTelemetry unit. */
@@ -41,7 +44,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
     const name = prometheusName(instrument.name) + (unitSuffixes[instrument.unit] ?? '') + suffix
     names.push(name)
     const labelNames = [...serverAttributes, ...instrument.attributes].map(prometheusName)
-    return { name, help: instrument.description, labelNames, registers: [register] }
+    return { name, help: instrument.description, labelNames, registers: [register as Registry] }
   }
 
   const histogram = (instrument: Instrument): Histogram => new Histogram({ ...configure(instrument), buckets: bucketBounds })

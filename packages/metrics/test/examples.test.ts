@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { parser } from '@prometheus-io/lezer-promql'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { describe, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
 import { collectMetrics } from '../src/index.ts'

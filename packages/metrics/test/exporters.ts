@@ -1,5 +1,5 @@
 import { DataPointType, MeterProvider, type MetricData, MetricReader } from '@opentelemetry/sdk-metrics'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { onTestFinished } from 'vitest'
 import * as prometheus from '../src/index.ts'
 import * as openTelemetry from '../src/opentelemetry.ts'

@@ -1,6 +1,6 @@
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { TestCluster } from '@copycat/testing'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { expect, it, onTestFinished } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 

@@ -3,7 +3,7 @@ import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
 import { expect, it, onTestFinished } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 

@@ -4,7 +4,8 @@ import type { AddressInfo } from 'node:net'
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
 import { getMetricsFromIterator, type PromData, type PromHistogramData, type PromMetrics } from 'prom2javascript'
-import { Registry } from 'prom-client'
+import { Registry } from '@prometheus-io/client'
+import { Registry as PromClientRegistry } from 'prom-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { collectMetrics } from '../src/index.ts'
 
@@ -158,4 +159,17 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     await cluster.close()
     await refused
   })
+})
+
+it('a registry of prom-client gets the same metrics', async () => {
+  const registers = [new Registry(), new PromClientRegistry()]
+  using _first = collectMetrics({ register: registers[0]! })
+  using _second = collectMetrics({ register: registers[1]! })
+  await using cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
+  await cluster.advance(3_000)
+
+  const [own, other] = await Promise.all(registers.map((register) => register.metrics()))
+
+  expect(own).toMatch(/^copycat_\w+_bucket\{/m)
+  expect(other).toBe(own)
 })

@@ -65,8 +65,7 @@ describe('CpuMeter', () => {
     expect(meter.usedOf(304, 300)).toBe(used)
   })
 
-  // Before Node.js 22.19 only the whole process can be measured, and its other threads are running tests.
-  it.runIf('threadCpuUsage' in process)('does not count the time in which a real thread sleeps', () => {
+  it('does not count the time in which a real thread sleeps', () => {
     const context = new SystemContext()
     const meter = new CpuMeter(context)
     const begun = context.monotonic()

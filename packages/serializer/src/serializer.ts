@@ -180,12 +180,12 @@ export class Serializer {
    */
   atRevision(revisionOf: () => number): Serializer {
     const limit =
-      <A, B, C, R>(method: (a: A, b: B, c: C) => R) =>
-      (a: A, b?: B, c?: C): R => {
+      (method: 'writeObject' | 'writeOperation' | 'encode' | 'encodeLenient' | 'readOperation' | 'copy') =>
+      (...values: unknown[]): unknown => {
         const outer = this.#writer.revision
         this.#writer.revision = this.#reader.revision = revisionOf()
         try {
-          return method.call(this, a, b!, c!)
+          return Reflect.apply(this[method], this, values)
         } finally {
           this.#writer.revision = this.#reader.revision = outer
         }
@@ -193,12 +193,12 @@ export class Serializer {
 
     // The calls go to this object, so that both share their classes, and so that the methods of a subclass still apply.
     const view: Record<keyof Serializer, unknown> = {
-      writeObject: limit(this.writeObject),
-      writeOperation: limit(this.writeOperation),
-      encode: limit(this.encode),
-      encodeLenient: limit(this.encodeLenient),
-      readOperation: limit(this.readOperation),
-      copy: limit(this.copy),
+      writeObject: limit('writeObject'),
+      writeOperation: limit('writeOperation'),
+      encode: limit('encode'),
+      encodeLenient: limit('encodeLenient'),
+      readOperation: limit('readOperation'),
+      copy: limit('copy'),
       readObject: this.readObject.bind(this),
       register: this.register.bind(this),
       resolve: this.resolve.bind(this),

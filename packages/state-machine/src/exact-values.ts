@@ -177,8 +177,7 @@ class Inspection {
   private addView(place: Place, { buffer, byteOffset, byteLength }: ArrayBufferView): void {
     if (byteLength === 0) return
 
-    if (!this.views.has(buffer)) this.views.set(buffer, [])
-    this.views.get(buffer)!.push({ place, start: byteOffset, end: byteOffset + byteLength })
+    this.views.getOrInsert(buffer, []).push({ place, start: byteOffset, end: byteOffset + byteLength })
   }
 }
 

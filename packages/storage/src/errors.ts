@@ -100,7 +100,7 @@ export function isOutOfSpace(error: unknown): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT' || isUnnamedQuotaError(error)
 }
 
-/** Node.js 20 and 24 have no name for `EDQUOT`. They call it an unknown error, so only its number identifies it. */
+/** Node.js has no name for `EDQUOT`. It calls it an unknown error, so only its number identifies it. */
 function isUnnamedQuotaError(error: unknown): boolean {
   return (error as { readonly errno?: unknown } | null | undefined)?.errno === -constants.errno.EDQUOT
 }

@@ -65,13 +65,7 @@ export class TestProcess implements Context {
   }
 
   random(stream: string): Random {
-    let random = this.streams.get(stream)
-    if (random === undefined) {
-      random = SeededRandom.of(this.seed, this.name, stream)
-      this.streams.set(stream, random)
-    }
-
-    return random
+    return this.streams.getOrInsertComputed(stream, () => SeededRandom.of(this.seed, this.name, stream))
   }
 
   timer(at: number, callback: () => void): Timer {

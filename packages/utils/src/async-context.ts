@@ -43,7 +43,7 @@ export class ContextFreeAbortController extends AbortController {
 }
 
 /**
- * Runs `run` in a fresh child scope of `scope`. Before Node.js 24, `enterWith` and `run` of an `AsyncLocalStorage` write to the
+ * Runs `run` in a fresh child scope of `scope`. With `--no-async-context-frame`, an `AsyncLocalStorage` writes to the
  * current scope, so a shared scope would leak one call's store into the next call.
  */
 function runIn<R>(scope: Scope, run: () => R): R {
@@ -66,7 +66,7 @@ function makeEmptyScope(): Scope | undefined {
   const scope = new AsyncResource('Copycat')
   const ids: unknown[] = [scope.asyncId?.(), scope.triggerAsyncId?.()]
   for (const key of Object.getOwnPropertySymbols(scope)) {
-    // Node.js 20 keeps each store in a `kResourceStore`, and a store may be a number that equals an id.
+    // With `--no-async-context-frame`, each store is in a `kResourceStore`, and a store may be a number that equals an id.
     const isId = ids.includes(Reflect.get(scope, key)) && key.description !== 'kResourceStore'
     if (!isId) Reflect.set(scope, key, undefined)
   }

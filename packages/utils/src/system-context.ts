@@ -54,13 +54,12 @@ export class SystemContext implements Context {
   }
 
   cpuTime(): number | undefined {
-    // `threadCpuUsage` exists from Node.js 22.19 on.
-    const host: Partial<Record<'cpuUsage' | 'threadCpuUsage', () => { user: number; system: number }>> = globalThis.process ?? {}
+    const host: { threadCpuUsage?(): { user: number; system: number } } = globalThis.process ?? {}
     try {
-      const usage = host.threadCpuUsage?.() ?? host.cpuUsage?.()
+      const usage = host.threadCpuUsage?.()
       return usage === undefined ? undefined : (usage.user + usage.system) / 1_000
     } catch {
-      // Some runtimes have these functions only as stubs that throw.
+      // Some runtimes have this function only as a stub that throws.
       return undefined
     }
   }
@@ -125,12 +124,7 @@ export class SystemContext implements Context {
   }
 
   channel(name: string): Channel {
-    const { channel } = this.builtins
-    if (channel === undefined) return silentChannel
-
-    const kept = keptChannels.get(name) ?? channel(name)
-    keptChannels.set(name, kept)
-    return kept
+    return this.builtins.channel?.(name) ?? silentChannel
   }
 
   private run(callback: () => void): void {
@@ -154,12 +148,6 @@ function randomBytes(length: number): Uint8Array {
   for (let offset = 0; offset < length; offset += 65_536) crypto.getRandomValues(bytes.subarray(offset, offset + 65_536))
   return bytes
 }
-
-/**
- * Keeps channels from being garbage-collected. After a collection, Node.js 20 may drop the next channel of the same name, and its
- * subscribers would receive nothing.
- */
-const keptChannels = new Map<string, Channel>()
 
 const silentChannel: Channel = { hasSubscribers: false, publish() {} }
 

@@ -6,7 +6,7 @@ import { DistributedMap, DistributedQueue } from '@copycat/resources-collections
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { type File, NodeFileSystem, Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
-import { register } from 'prom-client'
+import { register } from '@prometheus-io/client'
 import { Sluggard } from './sluggard.ts'
 
 // An application with a replica and `/metrics`. It outlives a failure of its replica. Its parent can damage its disk.

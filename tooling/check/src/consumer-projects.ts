@@ -64,11 +64,11 @@ await CopycatClient.open({ transport: new TcpTransport() })
 `
 
 /** What a project that is compiled has beside our packages. */
-export const compilers: Readonly<Record<string, string>> = { typescript: '6.0.3', '@types/node': '20.19.43' }
+export const compilers: Readonly<Record<string, string>> = { typescript: '7.1.2', '@types/node': '26.6.12' }
 
 const compilerOptions = {
-  nodenext: { module: 'nodenext', moduleResolution: 'nodenext', target: 'es2022' },
-  bundler: { module: 'esnext', moduleResolution: 'bundler', target: 'es2022' },
+  nodenext: { module: 'nodenext', moduleResolution: 'nodenext', target: 'esnext' },
+  bundler: { module: 'esnext', moduleResolution: 'bundler', target: 'esnext' },
 }
 
 /** Makes an empty project and installs these packages, and no others of ours, from their tarballs. */
@@ -127,7 +127,7 @@ export function compileClient(directory: string): void {
           ...options,
           strict: true,
           skipLibCheck: false,
-          lib: ['es2023', 'esnext.disposable', 'dom'],
+          lib: ['esnext', 'dom'],
           types: ['node'],
           rootDir: 'src',
           outDir: `dist-${name}`,

@@ -8,7 +8,6 @@ import { compileClient, compilers, installedPackages, installProject, writeClust
 import { ConsumerReport } from './consumer-report.ts'
 import { ToolConsumers } from './tool-consumers.ts'
 
-const versions = ['20', '22', '24', '26']
 const serverOnly = ['raft', 'client-service', 'replicated-state', 'storage', 'consensus', 'replica', 'transport-local']
 const clientTimeout = 120_000
 
@@ -22,8 +21,8 @@ async function main(chosen: string): Promise<void> {
   const report = new ConsumerReport(chosen, (line) => console.log(line))
   try {
     const tarballs = pack(root, directory)
-    await report.try(`a client on Node.js ${versions.join(', ')}`, () => runClients(directory, tarballs))
-    await new ToolConsumers(path.join(directory, 'tools'), report).run(tarballs, versions)
+    await report.try('a client', () => runClients(directory, tarballs))
+    await new ToolConsumers(path.join(directory, 'tools'), report).run(tarballs)
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
@@ -44,23 +43,22 @@ async function runClients(directory: string, tarballs: ReadonlyMap<string, strin
   installProject(server, ['replica', 'storage', 'transport-tcp', 'resources-collections'], tarballs)
   const cluster = await startCluster(writeCluster(server), server)
   try {
-    for (const version of versions) runClient(client, version, cluster.members)
+    runClient(client, cluster.members[0]!)
   } finally {
     await cluster.close()
   }
 }
 
-/** Runs what both module settings compiled; the binaries come from the npm package `node`. */
-function runClient(directory: string, version: string, members: readonly string[]): void {
-  const member = members[Number(version) % members.length]!
-  for (const compiled of version === '20' ? ['dist-nodenext', 'dist-bundler'] : ['dist-nodenext']) {
-    // The second run on one version uses a key of its own, because `getAndSet` returns the previous value.
-    const output = execFileSync('npx', ['--yes', '-p', `node@${version}`, 'node', `${compiled}/client.js`, member, compiled], {
+/** Runs what both module settings compiled. */
+function runClient(directory: string, member: string): void {
+  for (const compiled of ['dist-nodenext', 'dist-bundler']) {
+    // The second run uses a key of its own, because `getAndSet` returns the previous value.
+    const output = execFileSync(process.execPath, [`${compiled}/client.js`, member, compiled], {
       cwd: directory,
       timeout: clientTimeout,
       stdio: ['ignore', 'pipe', 'inherit'],
     }).toString()
-    if (!output.includes('ended')) throw new Error(`the client on Node.js ${version} said: ${output}`)
+    if (!output.includes('ended')) throw new Error(`the client said: ${output}`)
   }
 }
 

@@ -28,8 +28,8 @@ const untypedLibraries = ['express', 'express-session']
 
 const compilerOptions = {
   module: 'nodenext',
-  target: 'es2022',
-  lib: ['es2023', 'esnext.disposable', 'dom'],
+  target: 'esnext',
+  lib: ['esnext', 'dom'],
   types: ['node'],
   strict: true,
 }
@@ -123,8 +123,7 @@ function runExample(project: string, language: string, code: string): void {
     node('node_modules/typescript/bin/tsc')
   }
 
-  // Node.js 20 has the `WebSocket` of browsers only with an option.
-  const output = node(...('WebSocket' in globalThis ? [] : ['--experimental-websocket']), 'example.js')
+  const output = node('example.js')
 
   // A remark in parentheses may follow the promised output.
   for (const [, promised] of code.matchAll(/console\.log\(.*\) \/\/ (.+?)(?: \(.*\))?$/gm))

@@ -46,8 +46,8 @@ async function publish(address: string): Promise<void> {
 }
 
 try {
-  // Installed here, so that not every clone has to download it. Later versions need Node.js 22.
-  await execa`npm install --prefix ${directory} --ignore-scripts --no-audit --prefer-offline verdaccio@6.2.4`
+  // Installed here, so that not every clone has to download it.
+  await execa`npm install --prefix ${directory} --ignore-scripts --no-audit --prefer-offline verdaccio@6.10.4`
   writeFileSync(path.join(directory, 'registry.cjs'), registryProgram)
 
   const registry = await startCluster('registry.cjs', directory)

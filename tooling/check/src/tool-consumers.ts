@@ -12,13 +12,13 @@ const runTimeout = 120_000
 /** Tools that users build and test with, in the versions that were tried. */
 const tools: Readonly<Record<string, string>> = {
   ...compilers,
-  '@nestjs/common': '12.7.2',
-  '@nestjs/core': '12.7.0',
+  '@nestjs/common': '12.8.0',
+  '@nestjs/core': '12.8.0',
   esbuild: '0.28.2',
   jest: '30.5.2',
   'reflect-metadata': '0.2.2',
   rxjs: '7.8.2',
-  vite: '8.3.8',
+  vite: '8.4.6',
 }
 
 /** Runtimes whose binaries npm cannot install everywhere. */
@@ -31,10 +31,7 @@ interface Setting {
 
 /** How TypeScript finds modules and types. */
 const settings: Readonly<Record<string, Setting>> = {
-  commonjs: {
-    format: 'commonjs',
-    options: { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', esModuleInterop: true },
-  },
+  commonjs: { format: 'commonjs', options: { module: 'commonjs', moduleResolution: 'bundler' } },
   'node16, CommonJS': { format: 'commonjs', options: { module: 'node16' } },
   'node16, ES modules': { format: 'module', options: { module: 'node16' } },
   'nodenext, CommonJS': { format: 'commonjs', options: { module: 'nodenext' } },
@@ -52,14 +49,13 @@ export class ToolConsumers {
     this.report = report
   }
 
-  async run(tarballs: ReadonlyMap<string, string>, versions: readonly string[]): Promise<void> {
+  async run(tarballs: ReadonlyMap<string, string>): Promise<void> {
     const packages = ['all', 'client', 'core', 'resources-coordination', 'testing', 'transport-ws']
     installProject(this.directory, packages, tarballs, tools)
-    for (const version of versions)
-      await this.report.try(`import and require load one copy on Node.js ${version}`, () => this.loadTwice(version))
+    await this.report.try('import and require load one copy', () => this.loadTwice())
     for (const [name, setting] of Object.entries(settings))
       await this.report.try(`TypeScript, ${name}`, () => this.expectSuccess(process.execPath, [this.compile(name, setting)]))
-    for (const version of ['20', '22']) await this.report.try(`Jest on Node.js ${version}`, () => this.runJest(version))
+    await this.report.try('Jest', () => this.runJest())
 
     await this.report.try('NestJS', () => this.runNest())
     for (const format of ['esm', 'cjs'])
@@ -69,22 +65,19 @@ export class ToolConsumers {
     await this.report.try('Vite, server', () => this.runViteServer())
     await this.report.try('Vite, browser', () => this.runViteBrowser())
 
-    for (const version of versions)
-      await this.report.try(`a copied certificate on Node.js ${version}`, () =>
-        this.relayCopiedCertificate('npx', ['--yes', '-p', `node@${version}`, 'node']),
-      )
+    await this.report.try('a copied certificate', () => this.relayCopiedCertificate(process.execPath, []))
     await this.report.try('Bun', () => this.runRuntime('bun', ['run']))
     await this.report.try('Deno', () => this.runRuntime('deno', ['run', '--allow-all', '--node-modules-dir=manual']))
   }
 
   /** A class that is loaded twice would have two identities. */
-  private loadTwice(version: string): void {
+  private loadTwice(): void {
     const file = this.write('one-copy.cjs', [
       "import('@copycat/all').then(({ DistributedMap }) => {",
       `  console.log(DistributedMap === require('@copycat/all').DistributedMap ? '${success}' : 'there are two copies')`,
       '})',
     ])
-    this.expectSuccess('npx', ['--yes', '-p', `node@${version}`, 'node', file])
+    this.expectSuccess(process.execPath, [file])
   }
 
   /** Compiles the program that uses every feature. @returns what to run. */
@@ -103,8 +96,8 @@ export class ToolConsumers {
 
   private compileWith(folder: string, options: object): void {
     const compilerOptions = {
-      target: 'es2022',
-      lib: ['es2023', 'esnext.disposable', 'dom'],
+      target: 'esnext',
+      lib: ['esnext', 'dom'],
       types: ['node'],
       strict: true,
       skipLibCheck: false,
@@ -116,14 +109,14 @@ export class ToolConsumers {
     this.command(process.execPath, [this.tool('typescript/bin/tsc'), '-p', file])
   }
 
-  private runJest(version: string): void {
+  private runJest(): void {
     this.compile('jest', settings['commonjs']!)
     this.write('jest/copycat.test.js', [jestTest])
 
     const cwd = path.join(this.directory, 'jest')
     const recipe = 'reserve.test.cjs'
     cpSync(path.join(import.meta.dirname, '../../../packages/examples/recipes/jest', recipe), path.join(cwd, recipe))
-    this.command('npx', ['--yes', '-p', `node@${version}`, 'node', this.tool('jest/bin/jest.js')], { cwd })
+    this.command(process.execPath, [this.tool('jest/bin/jest.js')], { cwd })
   }
 
   private runNest(): void {

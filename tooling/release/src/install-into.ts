@@ -1,10 +1,8 @@
 import path from 'node:path'
-import { build } from 'tsup'
+import { buildPackages, root } from './build-packages.ts'
 import { installedIn, installInto } from './project.ts'
 
 // Builds packages from this clone, and installs them in a project: for versions that the registry does not have.
-
-const root = path.resolve(import.meta.dirname, '../../..')
 
 const [target, ...names] = process.argv.slice(2)
 const project = path.resolve(root, target ?? '.')
@@ -21,13 +19,4 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
   const wanted = [...named]
   const manager = await installInto(root, project, wanted, buildPackages)
   console.log(`Installed ${wanted.join(', ')} in ${project}. Keep its vendor directory, because ${manager} installs from there.`)
-}
-
-/** Unlike `pnpm build`, this uses one process, because loading the tools takes several times as long as building a package. */
-async function buildPackages(folders: readonly string[]): Promise<void> {
-  console.log(`Building ${folders.length} packages, which takes about a minute.`)
-  for (const folder of folders) {
-    process.chdir(path.join(root, 'packages', folder))
-    await build({ silent: true })
-  }
 }

@@ -15,6 +15,7 @@ const passages: Readonly<Record<string, readonly Passage[]>> = {
   'README.md': [
     [/Copycat isn't on npm yet.*?example\)\./s, 'Install Copycat and its command-line tool in your project:'],
     [/npm run install-into .*/, install('all', 'cli')],
+    [/\nOr let npm build it.*?```\n(?=\n)/s, ''],
   ],
   'packages/cli/README.md': [[/cd \.\.\/shop\n/, '']],
   'packages/metrics/README.md': [[/Then, in your project, install/, 'Then install']],

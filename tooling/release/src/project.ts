@@ -64,7 +64,7 @@ export async function installInto(
   await build?.(folders)
 
   const vendor = path.join(project, 'vendor')
-  const buildFolder = packInto(root, vendor, folders, manager === 'npm')
+  const buildFolder = packInto(root, vendor, folders, manager)
   const tarballOf = (folder: string): string => path.join(vendor, buildFolder, tarballName(root, folder))
   const rangesOf = (packages: readonly string[], from: string): Ranges =>
     Object.fromEntries(packages.map((folder) => [`@copycat/${folder}`, fileRange(from, tarballOf(folder))]))
@@ -119,11 +119,11 @@ function removeOtherBuilds(vendor: string, current: string): void {
 }
 
 /** @returns the name of the new folder in `vendor`. */
-function packInto(root: string, vendor: string, folders: readonly string[], linked: boolean): string {
+function packInto(root: string, vendor: string, folders: readonly string[], target: PackageManager): string {
   // Not `mkdtemp`: only the owner could read that folder, and a container image is often built as another user.
   const packing = path.join(vendor, `.copycat-${randomUUID()}`)
   mkdirSync(packing, { recursive: true })
-  const tarballs = pack(root, packing, { folders, linked })
+  const tarballs = pack(root, packing, { folders, target })
 
   // Other contents need another path, or the package manager would keep the old ones from its lockfile and cache.
   const hash = createHash('sha256')

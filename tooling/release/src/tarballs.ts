@@ -12,8 +12,8 @@ interface Manifest {
 export interface PackOptions {
   /** @default all that are published */
   readonly folders?: readonly string[]
-  /** Whether the tarballs name each other by their files instead of their versions. Only npm can follow that. @default false */
-  readonly linked?: boolean
+  /** A package manager that will install them from files. They then find each other without a registry. @default 'registry' */
+  readonly target?: 'registry' | 'npm' | 'pnpm' | 'yarn'
 }
 
 /** The version of all packages. */
@@ -48,9 +48,9 @@ export function withDependencies(root: string, wanted: readonly string[]): strin
  * @returns absolute path of the tarball by name of the package's folder.
  */
 export function pack(root: string, directory: string, options: PackOptions = {}): Map<string, string> {
-  const { folders = publishedFolders(root), linked = false } = options
+  const { folders = publishedFolders(root), target = 'registry' } = options
   const filters = folders.map((folder) => `--filter=./packages/${folder}`)
-  const env = { PACK_LINKED_TARBALLS: String(linked) }
+  const env = { PACK_FOR: target }
   execaSync('pnpm', ['--recursive', ...filters, 'pack', '--pack-destination', directory], { cwd: root, env })
   return new Map(folders.map((folder) => [folder, path.join(directory, tarballName(root, folder))]))
 }

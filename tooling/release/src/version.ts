@@ -8,6 +8,7 @@ const root = path.resolve(import.meta.dirname, '../../..')
 const constant = path.join(root, 'packages/raft/src/base/version.ts')
 
 const others = [
+  'package.json',
   'packages/docs/manual/operations/kubernetes.md',
   'packages/examples/starters/resource/package.json',
   'packages/examples/starters/transport/package.json',

@@ -8,7 +8,7 @@ interface EntryPointManifest {
   readonly exports?: Readonly<Record<string, unknown>>
 }
 
-const written: ReadonlySet<string> = new Set(['main', 'types', 'typesVersions', 'exports'])
+const written: ReadonlySet<string> = new Set(['main', 'types', 'exports'])
 const manifestPath = /^packages\/[^/]+\/package\.json$/
 
 /** All packages describe their entry points alike: everything follows from the source files that `exports` names. */

@@ -34,7 +34,6 @@ describe('withEntryPoints', () => {
     expect(manifest).toMatchObject({
       main: './dist/index.cjs',
       types: './dist/index.d.cts',
-      typesVersions: { '*': { file: ['./dist/file.d.cts'] } },
     })
   })
 })

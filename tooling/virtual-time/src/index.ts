@@ -25,7 +25,6 @@ export class VirtualTime {
   private constructor(lifetime: number) {
     const scheduler = new Scheduler()
 
-    // It keeps its channels alive. Once Node.js 20 has collected a channel, it may drop later subscribers to the same name.
     const system = new SystemContext()
     this.process = new SimProcess(scheduler, 1, 'test', 1, {
       // Like any warning, this fails the test.

@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { collectMetrics } from '@copycat/metrics'
-import { collectDefaultMetrics, Registry } from 'prom-client'
+import { collectDefaultMetrics, Registry } from '@prometheus-io/client'
 import { CommandFailure } from '../failure.ts'
 
 /** The HTTP ports of `copycat server`, with their paths. Probes and metrics may share a port. */

@@ -51,11 +51,7 @@ export class ResourceEvents {
   /** Calls `callback` with each event of this resource, or only with those that may concern a subscription. */
   onEvent(resource: ResourceId, callback: (event: unknown) => void, interest?: Interest): Listener {
     this.listen()
-    let listeners = this.byResource.get(resource)
-    if (listeners === undefined) {
-      listeners = new ResourceListeners(this.logger)
-      this.byResource.set(resource, listeners)
-    }
+    const listeners = this.byResource.getOrInsertComputed(resource, () => new ResourceListeners(this.logger))
 
     const listener = listeners.add(callback, interest)
     return listenerOf(() => {

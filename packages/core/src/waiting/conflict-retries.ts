@@ -49,10 +49,7 @@ export async function retryInTurns<R>(
 
 /** Also stops waiting when the cluster becomes unreachable, so that queued calls time out together and not one after another. */
 async function waitForTurn(context: ResourceContext, begins: Promise<void>, meanwhile: AwaitWithinLimit): Promise<void> {
-  let proceed!: () => void
-  const mayProceed = new Promise<void>((resolve) => {
-    proceed = resolve
-  })
+  const { promise: mayProceed, resolve: proceed } = Promise.withResolvers<void>()
   void begins.then(proceed)
 
   const leaseEnd = context.onLeaseEnd(proceed)

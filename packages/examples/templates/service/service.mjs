@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { DistributedJobQueue, DistributedMap, drainOnSignals, livenessHandler, openCopycat, readinessHandler } from '@copycat/all'
 import { collectMetrics } from '@copycat/metrics'
-import { register } from 'prom-client'
+import { register } from '@prometheus-io/client'
 import { startBackups } from './backups.mjs'
 
 collectMetrics({ register })

@@ -7,7 +7,7 @@ import '@copycat/all'
 import { expect, it, onTestFinished, vi } from 'vitest'
 
 // Only a copy of the template has its dependencies installed.
-vi.mock('prom-client', () => ({ Gauge: vi.fn() }))
+vi.mock('@prometheus-io/client', () => ({ Gauge: vi.fn() }))
 
 /** Loads the module anew, because it reads its variables when it is loaded. */
 async function startBackups(copycat: object): Promise<void> {

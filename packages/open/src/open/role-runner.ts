@@ -62,7 +62,7 @@ export class RoleRunner {
   private current: CopycatReplica | CopycatClient
   private standby: Standby | undefined
   private memberFile: MemberFileUpdater | undefined
-  private resolveBegun!: () => void
+  private readonly beginning = Promise.withResolvers<void>()
   /** Why the standby gave up during the opening. It closes the client, whose own error would hide this cause. */
   private openingFailure: unknown
   private hasOpened = false
@@ -74,9 +74,7 @@ export class RoleRunner {
     this.#plan = plan
     this.logger = logger
     this.events = events
-    this.begun = new Promise((resolve) => {
-      this.resolveBegun = resolve
-    })
+    this.begun = this.beginning.promise
     this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member)
   }
 
@@ -94,7 +92,7 @@ export class RoleRunner {
   async open(): Promise<CopycatReplica | CopycatClient> {
     try {
       const member = await this.openMember()
-      this.resolveBegun()
+      this.beginning.resolve()
 
       if (member.kind === 'locked') await checkDirectoryMember(this.#request, member.pid)
       if (member.kind !== 'opened') {
@@ -191,7 +189,7 @@ export class RoleRunner {
     try {
       await replica.open(() => {
         this.server = replica.server
-        this.resolveBegun()
+        this.beginning.resolve()
       })
     } catch (error) {
       this.server = undefined

@@ -215,10 +215,7 @@ export class StateMachineClient implements OperationClient {
     this.isEnded = true
     this.endedAt = this.cluster.time
     if (isRecovering) {
-      let resolve = (): void => undefined
-      const done = new Promise<void>((settle) => {
-        resolve = settle
-      })
+      const { promise: done, resolve } = Promise.withResolvers<void>()
       this.recovery = { done, end: resolve }
     }
 

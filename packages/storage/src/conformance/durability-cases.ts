@@ -7,10 +7,7 @@ export const durabilityCases: readonly LogCase[] = [
     append(log, 1, [1])
     await synced(log)
 
-    let finish = (): void => {}
-    const work = new Promise<void>((resolve) => {
-      finish = resolve
-    })
+    const { promise: work, resolve: finish } = Promise.withResolvers<void>()
     log.wait(() => work)
     append(log, 2, [1])
     const later = synced(log)

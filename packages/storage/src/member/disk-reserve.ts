@@ -63,7 +63,7 @@ export class DiskReserve {
     this.fileSystem = fileSystem
     this.directory = directory
     this.size = size
-    this.name = Array.from(context.random('reserve').bytes(8), (byte) => byte.toString(16).padStart(2, '0')).join('')
+    this.name = context.random('reserve').bytes(8).toHex()
   }
 
   /** Bytes of disk space that {@link release} would free now. */

@@ -41,7 +41,7 @@ export interface QuarantineCause {
 
 /** Draws a new incarnation: 16 hexadecimal digits. */
 export function newIncarnation(context: Pick<Context, 'random'>): string {
-  return Array.from(context.random('incarnation').bytes(8), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return context.random('incarnation').bytes(8).toHex()
 }
 
 /**

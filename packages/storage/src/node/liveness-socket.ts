@@ -4,7 +4,7 @@ import { connect, createServer, type Server } from 'node:net'
 import { basename, dirname } from 'node:path'
 import { codeOf, isOutOfSpace } from '../errors.ts'
 
-/** The longest address of a Unix socket on macOS. Node.js 20 and 22 silently cut off a longer one, and use another file. */
+/** The longest address of a Unix socket on macOS. */
 const maxAddressBytes = 103
 
 /**

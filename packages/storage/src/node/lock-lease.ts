@@ -21,7 +21,7 @@ export class LockLease implements FileLease {
   private readonly text: string
   private readonly system: LockSystem
   private readonly inode: bigint
-  private notifyLost!: (error: Error) => void
+  private readonly loss = Promise.withResolvers<Error>()
   private failure: Error | undefined
   private isStopped = false
   /** When the last successful look at the lock file began, by each clock. */
@@ -34,9 +34,7 @@ export class LockLease implements FileLease {
     this.text = text
     this.system = system
     this.inode = statSync(path, { bigint: true }).ino
-    this.lost = new Promise((resolve) => {
-      this.notifyLost = resolve
-    })
+    this.lost = this.loss.promise
     void withoutAsyncContext(() => this.keepTouching())
   }
 
@@ -108,7 +106,7 @@ export class LockLease implements FileLease {
       `this process no longer holds the lock ${this.path}, so it has stopped writing to that directory. Either the file was `
         + 'removed, or a process on another machine or mount took over while this one was paused. Restart this process',
     )
-    if (!this.isStopped) this.notifyLost(this.failure)
+    if (!this.isStopped) this.loss.resolve(this.failure)
     return this.failure
   }
 }

@@ -55,14 +55,7 @@ export class WebSocketClient implements Transport {
     checkOptions(options, optionRules, 'new WebSocketClient(options)')
 
     const { secure = false, webSocket, path, ...dialOptions } = options
-    const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass | undefined)
-    if (WebSocketClass === undefined) {
-      throw new ConfigurationError(
-        'webSocket',
-        undefined,
-        'is required because this environment has no WebSocket. On Node.js 20, use WebSocketTransport instead',
-      )
-    }
+    const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass)
 
     const scheme = secure ? 'wss' : 'ws'
     const urlPath = resolvePath(path)

@@ -12,7 +12,7 @@ const order = { email: 'ada@example.org' }
 const sent: string[] = []
 await mails.work(({ data }) => void sent.push(data.to))
 
-// This stands in for a SQL client, because Node.js 20 has none.
+// This stands in for a SQL client.
 const outbox = new Map<string, string>()
 let canDelete = false
 const pool = {

@@ -1,0 +1,20 @@
+import { execSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import manifest from '../../../package.json' with { type: 'json' }
+
+// npm runs this script in its temporary clone when it installs Copycat from a Git URL. It imports no dependency, because npm
+// can't install those of a pnpm workspace. In any other clone, it does nothing.
+
+// npm sets this variable only while it prepares a Git dependency. Our own installs below must not see it.
+const { _PACOTE_NO_PREPARE_: gitDependency, ...inherited } = process.env
+
+if (gitDependency !== undefined) {
+  // These flags of npm's preparation would make the installs below global or dry, or leave their lock files out.
+  const env = { ...inherited, npm_config_global: 'false', npm_config_dry_run: 'false', npm_config_force: 'false' }
+
+  rmSync('node_modules', { recursive: true, force: true })
+  execSync(`npx --yes ${manifest.packageManager} --config.trust-lockfile=true exec node tooling/release/src/git-package.ts`, {
+    env,
+    stdio: 'inherit',
+  })
+}
