@@ -3,6 +3,7 @@ import { silentLogger } from '@copycat/utils'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished } from 'vitest'
+import { copycatCode } from '@copycat/state-machine/runtime'
 import { CopycatClient, TcpTransport } from '../src/index.ts'
 import type { Program } from './open/processes.ts'
 import { deployed, type Project, useProjects } from './open/project.ts'
@@ -171,7 +172,7 @@ class Workload {
 
 const options = { tags: ['posix'], timeout: 1_200_000 }
 
-it(`a loaded cluster is upgraded from ${release}, rolled back and upgraded again`, options, async () => {
+it(`a loaded cluster is upgraded from ${release}, rolled back, upgraded again and switched`, options, async () => {
   const cluster = new MixedCluster(await installRelease(release, newPath()), await freePorts(3))
   await Promise.all(ids.map((id) => cluster.start(id)))
   await Promise.all(clientNames.map((name) => cluster.start(name)))
@@ -208,11 +209,15 @@ it(`a loaded cluster is upgraded from ${release}, rolled back and upgraded again
     await workload.check()
   }
 
-  // Since there is no new revision, this doesn't prevent a rollback. A release that brings one must roll back first.
-  expect(await cluster.upgrade()).toEqual([])
-
   for (const id of ids) await deploy(id, 'previous')
   for (const id of ids) await deploy(id, 'checkout')
+
+  // There is no way back from here. The old client goes on, and each member replays its log across the switch.
+  expect(await cluster.upgrade()).toContainEqual(copycatCode)
+  for (const id of ids) await deploy(id, 'checkout')
+  await cluster.crashLeader(1)
+  await cluster.replaceDisk(3)
+  await workload.check()
 
   const reader = await cluster.connect()
   for (const prefix of samplePrefixes) await checkSamples(reader, prefix, builtInSamples, { hasSession: true })

@@ -47,7 +47,8 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
     return { name, help: instrument.description, labelNames, registers: [register as Registry] }
   }
 
-  const histogram = (instrument: Instrument): Histogram => new Histogram({ ...configure(instrument), buckets: bucketBounds })
+  const histogram = (instrument: Instrument): Histogram<string> =>
+    new Histogram({ ...configure(instrument), buckets: bucketBounds })
   const histograms = {
     commit: histogram(durations.commit),
     apply: histogram(durations.apply),

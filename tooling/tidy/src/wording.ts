@@ -8,7 +8,7 @@ const banned: readonly { readonly pattern: RegExp; readonly message: string }[] 
   { pattern: /(^|[\s'"`(=])\/(work|home|root|Users)[/]\w/, message: 'names a path of one machine' },
   { pattern: /\bregistry\.(npmjs|npmmirror|yarnpkg)[.]|\bartifact[o]ry\b|\/\/verdacc[i]o\b/, message: 'names a registry host' },
   {
-    pattern: /\b(npx|(npm|pnpm|yarn) (install|i|add))( [\w@/.=-]+)* "?@copycat[/]/,
+    pattern: /\b(npx|(npm|pnpm|yarn) (install|i|add))( [\w@/.=-]+)* "?@copycat[/](?![\w-]+@git\+)/,
     message: 'installs a package that is not on npm, where somebody else could publish it: use `npm run install-into`',
   },
 ]

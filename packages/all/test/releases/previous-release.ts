@@ -14,13 +14,10 @@ interface Checkout {
   readonly hasChangesets: boolean
 }
 
-/** The newest minor release. If the checkout is that release itself, it is the one before, as long as there is one. */
+/** The newest release. If the checkout is that release itself, it is the one before, as long as there is one. */
 export function findPreviousRelease({ version, recorded, hasChangesets }: Checkout = inspectCheckout()): string {
-  const releases = recorded.filter((release) => release.endsWith('.0'))
-
-  const isCheckout = !hasChangesets && releases.at(-1) === version
-  if (isCheckout && releases.length > 1) releases.pop()
-  return releases.at(-1)!
+  const isCheckout = !hasChangesets && recorded.at(-1) === version
+  return recorded.at(isCheckout && recorded.length > 1 ? -2 : -1)!
 }
 
 function inspectCheckout(): Checkout {

@@ -6,8 +6,8 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 export const golden: string = path.resolve(import.meta.dirname, '../golden')
 
 /** The versions that have a folder in {@link golden}, oldest first. */
-export function listReleases(): string[] {
-  const names = existsSync(golden) ? readdirSync(golden) : []
+export function listReleases(recordings: string = golden): string[] {
+  const names = existsSync(recordings) ? readdirSync(recordings) : []
   const versions = names.filter((name) => /^\d/.test(name))
   return versions.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
@@ -20,8 +20,8 @@ export function readFiles(directory: string): Map<string, Buffer> {
 }
 
 /** Copies the files that hold data into a new folder for the release. Segments are compressed, since they are mostly zeros. */
-export function saveRecording(directory: string, release: string): void {
-  const folder = path.join(golden, release)
+export function saveRecording(directory: string, release: string, recordings: string = golden): void {
+  const folder = path.join(recordings, release)
 
   for (const [name, bytes] of readFiles(directory)) {
     const holdsNoData = /^(lock|reserve-|spare-|\.gitignore)/.test(path.basename(name))
@@ -33,8 +33,8 @@ export function saveRecording(directory: string, release: string): void {
 }
 
 /** Puts the files of a release into `directory`, as the release wrote them. */
-export function unpackRecording(release: string, directory: string): void {
-  for (const [name, bytes] of readFiles(path.join(golden, release))) {
+export function unpackRecording(release: string, directory: string, recordings: string = golden): void {
+  for (const [name, bytes] of readFiles(path.join(recordings, release))) {
     const file = path.join(directory, name.replace(/\.gz$/, ''))
     createFile(file, name.endsWith('.gz') ? gunzipSync(bytes) : bytes)
   }

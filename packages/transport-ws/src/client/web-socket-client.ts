@@ -1,4 +1,4 @@
-import { checkBoolean, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { checkBoolean, checkOptions, type OptionRules } from '@copycat/utils'
 import { TransportError } from '@copycat/transport'
 import type { Address, ConnectOptions, Connection, Transport, TransportServer } from '@copycat/transport'
 import { StreamDialer } from '@copycat/transport-stream'
