@@ -5,8 +5,9 @@ import { silentLogger, SystemContext } from '@copycat/utils'
 import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { listReleases, readFiles, saveRecording, unpackRecording } from '@copycat-tooling/vitest-config/recordings'
 import * as all from '../src/index.ts'
-import { listReleases, readFiles, saveRecording, unpackRecording } from './releases/recordings.ts'
+import { golden } from './releases/previous-release.ts'
 import { builtInSamples, checkSamples, customSamples, writeSamples } from './releases/samples.ts'
 
 // Each folder of `golden` has what one release wrote: the data directories of two members, a join token and a backup.
@@ -85,7 +86,7 @@ async function record(site: Site): Promise<void> {
 async function checkDirectories(release: string): Promise<void> {
   setClock(readingDay)
   const site = new Site()
-  unpackRecording(release, site.directory)
+  unpackRecording(release, site.directory, golden)
 
   const [founder, joiner] = await Promise.all([site.open('founder'), site.open('joiner')])
   await checkSamples(joiner, '/snapshot', samples, { hasSession: true })
@@ -101,7 +102,7 @@ async function checkDirectories(release: string): Promise<void> {
 async function checkBackup(release: string): Promise<void> {
   setClock(readingDay)
   const site = new Site()
-  unpackRecording(release, site.directory)
+  unpackRecording(release, site.directory, golden)
 
   const restored = await site.open('restored', { bootstrap: 'single', restore: site.backupFile })
   await checkSamples(restored, '/snapshot', samples, { hasSession: false })
@@ -116,19 +117,23 @@ function advise(cause: unknown): never {
   )
 }
 
-it.runIf(updatesGolden && !listReleases().includes(copycatVersion))('records this release', { timeout: 120_000 }, async () => {
-  // The errors of jobs are stored with their stacks, which would name the files of the machine that records them.
-  const { stackTraceLimit } = Error
-  Error.stackTraceLimit = 0
-  onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit))
+it.runIf(updatesGolden && !listReleases(golden).includes(copycatVersion))(
+  'records this release',
+  { timeout: 120_000 },
+  async () => {
+    // The errors of jobs are stored with their stacks, which would name the files of the machine that records them.
+    const { stackTraceLimit } = Error
+    Error.stackTraceLimit = 0
+    onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit))
 
-  const site = new Site()
-  await record(site)
-  saveRecording(site.directory, copycatVersion)
-})
+    const site = new Site()
+    await record(site)
+    saveRecording(site.directory, copycatVersion, golden)
+  },
+)
 
 it('this release is recorded', () => {
-  expect(listReleases(), 'run `pnpm update-golden` at the root').toContain(copycatVersion)
+  expect(listReleases(golden), 'run `pnpm update-golden` at the root').toContain(copycatVersion)
 })
 
 it('every built-in resource type has a sample', () => {
@@ -136,11 +141,15 @@ it('every built-in resource type has a sample', () => {
   expect(new Set(types)).toEqual(new Set(all.allResources))
 })
 
-describe.each([...new Set([...listReleases(), copycatVersion])])('with the files of %s', { timeout: 120_000 }, (release) => {
-  it('members have all that their snapshots and logs hold, and admit a third', () => checkDirectories(release).catch(advise))
+describe.each([...new Set([...listReleases(golden), copycatVersion])])(
+  'with the files of %s',
+  { timeout: 120_000 },
+  (release) => {
+    it('members have all that their snapshots and logs hold, and admit a third', () => checkDirectories(release).catch(advise))
 
-  it('a new cluster begins with the backup', () => checkBackup(release).catch(advise))
-})
+    it('a new cluster begins with the backup', () => checkBackup(release).catch(advise))
+  },
+)
 
 describe('with the files of 0.5.0', { timeout: 60_000 }, () => {
   const refusal = /was written by Copycat 0\.5\.0 or earlier \(format 3\)/

@@ -90,7 +90,8 @@ describe("Temporal's values and Float16Array", () => {
 
   it("come back from a job's data, steps and result", async () => {
     const cluster = await openCluster()
-    const queue = await (await cluster.client()).create('/jobs', all.DistributedJobQueue)
+    const client = await cluster.client()
+    const queue = await client.create('/jobs', all.DistributedJobQueue)
     await queue.work((job) => job.step('copy', () => job.data))
 
     const { id } = await queue.add(values)
@@ -100,7 +101,8 @@ describe("Temporal's values and Float16Array", () => {
 
   it("come back from a definition's input, state, result and error", async () => {
     const cluster = await openCluster()
-    const plans = await (await cluster.client()).create('/plans', Plans)
+    const client = await cluster.client()
+    const plans = await client.create('/plans', Plans)
 
     await plans.add(values)
     const error = await plans.refuse().catch((cause: all.ApplicationError) => cause)
@@ -142,7 +144,8 @@ describe("Temporal's values and Float16Array", () => {
       await cluster.until(map.set(id, due))
     }
 
-    const map = await (await cluster.client()).create('/map', all.DistributedMap)
+    const client = await cluster.client()
+    const map = await client.create('/map', all.DistributedMap)
     expect(await map.size()).toBe(3)
   })
 })

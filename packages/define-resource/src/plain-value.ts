@@ -90,7 +90,7 @@ export function areEqual(a: unknown, b: unknown): boolean {
   if (isBytes(a) || isBytes(b))
     return isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, index) => byte === b[index])
   if (isTemporal(a) || isTemporal(b) || isFloat16Array(a) || isFloat16Array(b))
-    return tagOf(a) === tagOf(b) && String(a as unknown) === String(b as unknown)
+    return tagOf(a) === tagOf(b) && textOf(a) === textOf(b)
   if (Array.isArray(a) || Array.isArray(b))
     return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => areEqual(item, b[index]))
 
@@ -151,6 +151,11 @@ function isTemporal(value: object): boolean {
 function isPlainObject(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null
   return prototype === null || Object.getPrototypeOf(prototype) === null
+}
+
+/** Only for the values whose text shows all of them: Temporal's, and typed arrays. */
+function textOf(value: unknown): string {
+  return String(value)
 }
 
 function tagOf(value: object): string {

@@ -163,8 +163,8 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
 
 it('a registry of prom-client gets the same metrics', async () => {
   const registers = [new Registry(), new PromClientRegistry()]
-  using _first = collectMetrics({ register: registers[0]! })
-  using _second = collectMetrics({ register: registers[1]! })
+  using listeners = new DisposableStack()
+  for (const register of registers) listeners.use(collectMetrics({ register }))
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
   await cluster.advance(3_000)
 

@@ -173,8 +173,8 @@ export class Serializer {
 
   /**
    * A view of this serializer for a cluster, whose members may still run an earlier release. It writes only the types that they
-   * all can read, and reads only those in operations. Revision 1 treats Temporal's types, `Float16Array` and `SuppressedError` like
-   * any class that isn't registered.
+   * all can read, and reads only those in operations. Revision 1 treats Temporal's types, `Float16Array` and `SuppressedError`
+   * like any class that isn't registered.
    * @param revisionOf returns the revision of Copycat that is active now.
    * @experimental
    */

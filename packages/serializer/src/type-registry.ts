@@ -107,7 +107,7 @@ export class TypeRegistry {
   }
 }
 
-/** Stored values may need an application's own encoding of a type that revision 1 lacks, so that one takes precedence over ours. */
+/** Stored values may need an application's own encoding of a type that revision 1 lacks, so that one comes first. */
 function mayBeRegistered({ prototype }: Type, { serializer }: TypeOptions): boolean {
   if (prototype === SuppressedError.prototype) return true
   if (prototype === Float16Array.prototype || temporalTypeOfPrototype(prototype as object) !== undefined)

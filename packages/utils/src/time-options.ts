@@ -35,7 +35,7 @@ export function toMilliseconds<T>(option: string, value: T): Exclude<T, Exclude<
   return days * millisPerDay + Math.ceil(duration.with({ weeks: 0, days: 0 }).total('milliseconds'))
 }
 
-/** Converts a `Temporal.Instant` or `ZonedDateTime` to a `Date`. Any other value is returned as it is, for the caller to check. */
+/** Converts a {@link PointInTime} to a `Date`. Any other value is returned as it is, for the caller to check. */
 export function toDate<T>(value: T): Exclude<T, Exclude<PointInTime, Date>> | Date {
   const type = temporalTypeOf(value)
   return type === 'Instant' || type === 'ZonedDateTime'

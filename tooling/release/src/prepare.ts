@@ -1,6 +1,5 @@
 import { execSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
-import manifest from '../../../package.json' with { type: 'json' }
+import { readFileSync, rmSync } from 'node:fs'
 
 // npm runs this script in its temporary clone when it installs Copycat from a Git URL. It imports no dependency, because npm
 // can't install those of a pnpm workspace. In any other clone, it does nothing.
@@ -9,8 +8,10 @@ import manifest from '../../../package.json' with { type: 'json' }
 const { _PACOTE_NO_PREPARE_: gitDependency, ...inherited } = process.env
 
 if (gitDependency !== undefined) {
-  // These flags of npm's preparation would make the installs below global or dry, or leave their lock files out.
+  // These flags of npm's preparation are not meant for the installs below.
   const env = { ...inherited, npm_config_global: 'false', npm_config_dry_run: 'false', npm_config_force: 'false' }
+
+  const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as { packageManager: string }
 
   rmSync('node_modules', { recursive: true, force: true })
   execSync(`npx --yes ${manifest.packageManager} --config.trust-lockfile=true exec node tooling/release/src/git-package.ts`, {

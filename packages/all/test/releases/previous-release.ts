@@ -3,9 +3,12 @@ import { cpSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { copycatVersion } from '@copycat/raft/internal'
-import { golden, listReleases } from './recordings.ts'
+import { listReleases } from '@copycat-tooling/vitest-config/recordings'
 
 const root = path.resolve(import.meta.dirname, '../../../..')
+
+/** Has a folder for each release, with the files that it wrote. */
+export const golden: string = path.resolve(import.meta.dirname, '../golden')
 
 interface Checkout {
   readonly version: string
@@ -22,7 +25,7 @@ export function findPreviousRelease({ version, recorded, hasChangesets }: Checko
 
 function inspectCheckout(): Checkout {
   const hasChangesets = readdirSync(path.join(root, '.changeset')).some((name) => name.endsWith('.md') && name !== 'README.md')
-  return { version: copycatVersion, recorded: listReleases(), hasChangesets }
+  return { version: copycatVersion, recorded: listReleases(golden), hasChangesets }
 }
 
 /**

@@ -36,6 +36,7 @@ const unlisted = [
   // Only our own code passes a function to these.
   /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.)/,
   /^TransportServerOptions\.onWrongSecret/,
+  /^Serializer\.atRevision/,
   // Only a server opens a member's directory, and it does so before it serves requests.
   /^StorageMember\./,
   // Messages of a diagnostics channel, by which tracers set the context themselves.

@@ -6,7 +6,7 @@ import { silentLogger } from '@copycat/utils'
 import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { listReleases, saveRecording, unpackRecording } from '../../../all/test/releases/recordings.ts'
+import { listReleases, saveRecording, unpackRecording } from '@copycat-tooling/vitest-config/recordings'
 import { resources, samples } from './samples.ts'
 
 // The promise about stored data covers every package, and only this one depends on them all. Each folder of `golden` has what one

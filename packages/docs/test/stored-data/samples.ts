@@ -92,6 +92,19 @@ class SecondRevision extends Table {
 /** The types that the samples use. */
 export const resources: readonly all.ResourceType[] = [...all.allResources, BullMQQueues, KeptEntries, SecondRevision]
 
+function tableSample(type: all.ResourceType<Table>, expected: Record<string, number>): Sample {
+  return {
+    async write(copycat, path) {
+      const table = await copycat.create(path, type)
+      await table.fill()
+    },
+    async check(copycat, path) {
+      const table = await copycat.create(path, type)
+      expect(await table.list()).toEqual(expected)
+    },
+  }
+}
+
 const connection = { connection: {} }
 
 const bullmq: Sample = {
@@ -102,8 +115,10 @@ const bullmq: Sample = {
     const worker = new Worker('mails', null, connection, backend)
 
     for (const jobId of ['completed', 'failed']) await queue.add('mail', { to: jobId }, { jobId })
-    await (await worker.getNextJob('first')).moveToCompleted('sent', 'first', false)
-    await (await worker.getNextJob('second')).moveToFailed(new Error('no such mailbox'), 'second', false)
+    const first = await worker.getNextJob('first')
+    await first.moveToCompleted('sent', 'first', false)
+    const second = await worker.getNextJob('second')
+    await second.moveToFailed(new Error('no such mailbox'), 'second', false)
     await worker.close()
 
     await queue.add('mail', { to: 'waiting' }, { jobId: 'waiting', deduplication: { id: 'once' } })
@@ -156,7 +171,7 @@ const socketIo: Sample = {
   async write(copycat, path) {
     const { topic, recorded, server } = await openSockets(copycat, path)
     const sent = Promise.withResolvers<void>()
-    using _listener = await topic.onMessage((batch) => {
+    const listener = await topic.onMessage((batch) => {
       const isGreeting = (batch as unknown[]).some(
         (bytes) => bytes instanceof Uint8Array && Buffer.from(bytes).includes('greeting'),
       )
@@ -165,6 +180,7 @@ const socketIo: Sample = {
 
     server.serverSideEmit('greeting', greeting)
     await sent.promise
+    listener.close()
     await server.of('/').adapter.close()
   },
 
@@ -225,13 +241,6 @@ export const samples: Readonly<Record<string, Sample>> = {
     },
   },
 
-  'kept-entries': {
-    write: async (copycat, path) => (await copycat.create(path, KeptEntries)).fill(),
-    check: async (copycat, path) => expect(await (await copycat.create(path, KeptEntries)).list()).toEqual({ a: 3, b: 2 }),
-  },
-
-  'second-revision': {
-    write: async (copycat, path) => (await copycat.create(path, SecondRevision)).fill(),
-    check: async (copycat, path) => expect(await (await copycat.create(path, SecondRevision)).list()).toEqual({ a: 6, b: 4 }),
-  },
+  'kept-entries': tableSample(KeptEntries, { a: 3, b: 2 }),
+  'second-revision': tableSample(SecondRevision, { a: 6, b: 4 }),
 }

@@ -2,11 +2,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 
-/** Has a folder for each release, with the files that it wrote. */
-export const golden: string = path.resolve(import.meta.dirname, '../golden')
+// `recordings` has a folder for each release, with the files that it wrote.
 
-/** The versions that have a folder in {@link golden}, oldest first. */
-export function listReleases(recordings: string = golden): string[] {
+/** The versions that have a folder in `recordings`, oldest first. */
+export function listReleases(recordings: string): string[] {
   const names = existsSync(recordings) ? readdirSync(recordings) : []
   const versions = names.filter((name) => /^\d/.test(name))
   return versions.sort(new Intl.Collator('en', { numeric: true }).compare)
@@ -20,7 +19,7 @@ export function readFiles(directory: string): Map<string, Buffer> {
 }
 
 /** Copies the files that hold data into a new folder for the release. Segments are compressed, since they are mostly zeros. */
-export function saveRecording(directory: string, release: string, recordings: string = golden): void {
+export function saveRecording(directory: string, release: string, recordings: string): void {
   const folder = path.join(recordings, release)
 
   for (const [name, bytes] of readFiles(directory)) {
@@ -33,7 +32,7 @@ export function saveRecording(directory: string, release: string, recordings: st
 }
 
 /** Puts the files of a release into `directory`, as the release wrote them. */
-export function unpackRecording(release: string, directory: string, recordings: string = golden): void {
+export function unpackRecording(release: string, directory: string, recordings: string): void {
   for (const [name, bytes] of readFiles(path.join(recordings, release))) {
     const file = path.join(directory, name.replace(/\.gz$/, ''))
     createFile(file, name.endsWith('.gz') ? gunzipSync(bytes) : bytes)
