@@ -24,7 +24,7 @@ export interface Task {
   readonly bytes: number
   /**
    * Runs the task.
-   * @returns `blocked` to stay at the head of its queue, and to run again after {@link FairScheduler.wakeAll}.
+   * @returns `blocked` to run again after {@link FairScheduler.wakeAll}. The later tasks of its session wait behind it.
    */
   run(): 'blocked' | void
   /** Called if the task has thrown, or will not run any more. */
@@ -35,9 +35,15 @@ export interface Task {
 interface WaitingTask {
   readonly task: Task
   readonly since: number
+  readonly session: SessionId
+  /** Whose memory it counts towards. */
+  readonly owner: Key
 }
 
-/** Identifies a queue of tasks, which run in order: one per named client, otherwise one per session. */
+/**
+ * Identifies a queue of tasks, which run in order: one per named client, otherwise one per session. A blocked task of a named
+ * client moves to the queue of its session, because all instances of a service may share that name.
+ */
 type Key = Caller | SessionId
 
 /**
@@ -74,15 +80,15 @@ export class FairScheduler {
     const key = caller.isNamed ? caller : session
     const now = this.context.monotonic()
 
-    if (!this.queue.has(key) && key !== this.running) {
-      if (!this.isSliceOver && this.run(task, now)) return
+    if (!this.isBusy(key)) {
+      if (!this.isBusy(session) && !this.isSliceOver && this.run(task, now)) return
       cover('fair-scheduler.waits')
       this.schedule()
     }
 
     if (this.memory.usageOf(key).bytes > requestMemoryLimits.tasksPerClient) return task.fail(overloaded())
     this.memory.add(1, taskBytes + task.bytes, key)
-    this.queue.push(key, { task, since: now })
+    this.queue.push(key, { task, since: now, session, owner: key })
   }
 
   /**
@@ -113,6 +119,10 @@ export class FairScheduler {
 
   private get isSliceOver(): boolean {
     return this.usedMillis >= this.sliceMillis || buggify('fair-scheduler.short-slice')
+  }
+
+  private isBusy(key: Key): boolean {
+    return this.queue.has(key) || key === this.running
   }
 
   /**
@@ -170,17 +180,19 @@ export class FairScheduler {
 
   private runFirst(key: Key, now: number): void {
     const first = this.queue.shift(key)!
-    const { task, since } = first
-    this.memory.release(1, taskBytes + task.bytes, key)
+    const { task, since, session, owner } = first
+    if (key !== session && this.queue.has(session)) return this.queue.push(session, first)
+
+    this.memory.release(1, taskBytes + task.bytes, owner)
 
     this.running = key
     const isDone = this.run(task, now, since)
     this.running = undefined
     if (isDone) return
 
-    this.blocked.add(key)
-    this.memory.add(1, taskBytes + task.bytes, key)
-    this.queue.unshift(key, first)
+    this.blocked.add(session)
+    this.memory.add(1, taskBytes + task.bytes, owner)
+    this.queue.unshift(session, first)
   }
 }
 

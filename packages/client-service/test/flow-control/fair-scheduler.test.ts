@@ -48,6 +48,27 @@ describe('FairScheduler', () => {
     expect(bench.done).toEqual([1, 2, 3, 0, 4])
   })
 
+  it("lets a named client's other sessions pass a blocked task, but not those of its own session", () => {
+    const bench = new Fixture()
+    const caller = callerOf(true)
+    let isBlocked = true
+    const run = (): 'blocked' | void => (isBlocked ? 'blocked' : void bench.done.push('first of 1'))
+
+    bench.scheduler.add(caller, 1, { bytes: 0, run, fail: ({ code }) => bench.done.push(code) })
+    bench.add(caller, 1, 0)
+    bench.add(caller, 2, 0)
+    bench.turn()
+    bench.add(caller, 1, 0)
+    bench.add(caller, 3, 0)
+    bench.turn()
+    expect(bench.done.splice(0)).toEqual([2, 3])
+
+    isBlocked = false
+    bench.scheduler.wakeAll()
+    bench.turn()
+    expect(bench.done).toEqual(['first of 1', 1, 1])
+  })
+
   it('gives a named client all the time that its neighbor does not need', () => {
     const bench = new Fixture()
     const neighbor = callerOf(true)
