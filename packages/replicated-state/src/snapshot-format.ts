@@ -15,8 +15,8 @@ import { type KeptBatch, type PooledEvent, SessionEvents } from './sessions/sess
 /** The version of the snapshot format below. A reader refuses any other version. */
 const version = 1
 
-/** The tag byte of each kind of record in a snapshot chunk. `pooledEvents` occurs only from revision 2 on. */
-const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4, pooledEvents: 5 } as const
+/** The tag byte of each kind of record in a snapshot chunk. */
+const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4 } as const
 
 /** The tag byte of each kind of stored result: no value, bytes, or an error. */
 const results = { none: 0, bytes: 1, error: 2 } as const
@@ -146,10 +146,7 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
         sessions.at(-1)!.record(readResult(input))
         break
       case kinds.events:
-        sessions.at(-1)!.events!.restore(readBatch(input))
-        break
-      case kinds.pooledEvents:
-        sessions.at(-1)!.events!.restore(readPooledBatch(input, pool))
+        sessions.at(-1)!.events!.restore(readBatch(input, pool))
         break
       default:
         throw new RangeError('a snapshot has an unknown record')
@@ -289,50 +286,52 @@ function readResult(input: HeapBuffer): OperationResult {
 }
 
 /**
- * Writes u64 index, u64 previous index, u32 count and the events. If any of them is pooled, each begins with a u32: 0 if it is
- * not, and otherwise its number in the snapshot, from 1. The bytes of a pooled event follow only where it first occurs.
+ * Writes u64 index, u64 previous index, u32 count and the events. If any of them is pooled, the index is 0, and an additional
+ * first event holds the real index and a u32 for each other event: 0 if it is not pooled, and otherwise its number in the
+ * snapshot, from 1. A pooled event is empty except where it first occurs.
+ *
+ * A reader notices only after the last record that its code is outdated, so it would take a new kind of record for damage.
  */
 function writeBatch(out: HeapBuffer, { index, previousIndex, events, pooled }: KeptBatch, pool: Map<PooledEvent, number>): void {
-  out.writeUint8(pooled === undefined ? kinds.events : kinds.pooledEvents)
-  out.writeSafeInteger(index).writeSafeInteger(previousIndex).writeUint32(events.length)
+  out.writeUint8(kinds.events)
+  if (pooled === undefined) {
+    out.writeSafeInteger(index).writeSafeInteger(previousIndex).writeUint32(events.length)
+    for (const bytes of events) writeBytes(out, bytes)
+    return
+  }
+
+  out
+    .writeSafeInteger(0)
+    .writeSafeInteger(previousIndex)
+    .writeUint32(1 + events.length)
+  out.writeUint32(8 + 4 * events.length).writeSafeInteger(index)
 
   let nextPooled = 0
+  const contents: Uint8Array[] = []
   for (const bytes of events) {
-    const event = pooled?.[nextPooled]
-    if (event?.bytes !== bytes) {
-      if (pooled !== undefined) out.writeUint32(0)
-      writeBytes(out, bytes)
-      continue
-    }
-
-    const isNew = !pool.has(event)
-    out.writeUint32(pool.getOrInsert(event, pool.size + 1))
-    if (isNew) writeBytes(out, bytes)
-    nextPooled += 1
+    const event = pooled[nextPooled]?.bytes === bytes ? pooled[nextPooled++] : undefined
+    contents.push(event !== undefined && pool.has(event) ? new Uint8Array(0) : bytes)
+    out.writeUint32(event === undefined ? 0 : pool.getOrInsert(event, pool.size + 1))
   }
+  for (const bytes of contents) writeBytes(out, bytes)
 }
 
-function readPooledBatch(input: HeapBuffer, pool: PooledEvent[]): Omit<KeptBatch, 'bytes'> {
+function readBatch(input: HeapBuffer, pool: PooledEvent[]): Omit<KeptBatch, 'bytes'> {
   const index = input.readSafeInteger()
   const previousIndex = input.readSafeInteger()
-  const events: Uint8Array[] = []
-  const pooled: PooledEvent[] = []
+  const contents: Uint8Array[] = []
+  for (let count = input.readUint32(); count > 0; count--) contents.push(readBytes(input))
+  if (index > 0) return { index, previousIndex, events: contents, pooled: undefined }
 
-  for (let count = input.readUint32(); count > 0; count--) {
-    const number = input.readUint32()
-    if (number > pool.length) pool.push({ bytes: readBytes(input), holders: 0 })
-    if (number > 0) pooled.push(pool[number - 1]!)
-    events.push(number > 0 ? pooled.at(-1)!.bytes : readBytes(input))
+  const header = HeapBuffer.wrap(contents.shift()!)
+  const batch = { index: header.readSafeInteger(), previousIndex, events: [] as Uint8Array[], pooled: [] as PooledEvent[] }
+  for (const bytes of contents) {
+    const number = header.readUint32()
+    if (number > pool.length) pool.push({ bytes, holders: 0 })
+    if (number > 0) batch.pooled.push(pool[number - 1]!)
+    batch.events.push(number > 0 ? batch.pooled.at(-1)!.bytes : bytes)
   }
-  return { index, previousIndex, events, pooled }
-}
-
-function readBatch(input: HeapBuffer): { index: LogIndex; previousIndex: LogIndex; events: Uint8Array[] } {
-  const index = input.readSafeInteger()
-  const previousIndex = input.readSafeInteger()
-  const events: Uint8Array[] = []
-  for (let count = input.readUint32(); count > 0; count--) events.push(readBytes(input))
-  return { index, previousIndex, events }
+  return batch
 }
 
 function readReason(input: HeapBuffer): SessionExpiredError {

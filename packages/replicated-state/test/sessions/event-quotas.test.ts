@@ -1,3 +1,4 @@
+import { HeapBuffer } from '@copycat/buffer'
 import { SessionCapture } from '../../src/sessions/session-capture.ts'
 import { runToEnd } from '@copycat/state-machine'
 import { noClockOffset } from '@copycat/state-machine/runtime'
@@ -79,5 +80,25 @@ describe('an event for many sessions', () => {
     expect(chunks.reduce((sum, chunk) => sum + chunk.length, 0)).toBeLessThan(2.1 * length)
     expect(restoredAccounts.total.events).toBe(accounts.total.events)
     expect(restored[3]!.events!.batchesAfter(0, Infinity)).toEqual(sessions[3]!.events!.batchesAfter(0, Infinity))
+  })
+
+  it('is in a record that revision 1 can step over, so that its code gets as far as reporting that it is outdated', () => {
+    const position = { lastApplied: 100, lastTime: 0, clockOffset: noClockOffset, restoredAtIndex: 0, hasCommands: true }
+    const snapshotOf = (sessions: Session[]): Uint8Array => {
+      const capture = new SessionCapture(sessions, [], () => undefined)
+      return writeState({ ...position, configuration: undefined, control: new Uint8Array(0) }, capture, []).next()
+        .value as Uint8Array
+    }
+    const { sessions, broadcast } = open(2)
+    broadcast(100, new Uint8Array(1_000))
+    const chunk = snapshotOf([sessions[0]!])
+    sessions[0]!.acknowledgeEvents(100)
+    const input = HeapBuffer.wrap(chunk.subarray(snapshotOf([sessions[0]!]).length - 1))
+
+    // Revision 1 reads the kind 4, two indexes, a count and that many byte strings, and then the kind 0 at the end.
+    expect(input.readUint8()).toBe(4)
+    input.readBytes(16)
+    for (let count = input.readUint32(); count > 0; count--) input.readBytes(input.readUint32())
+    expect([...input.readBytes(input.remaining)]).toEqual([0])
   })
 })
