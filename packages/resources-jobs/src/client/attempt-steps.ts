@@ -89,8 +89,11 @@ export class AttemptSteps {
   /** What a step really threw, if the handler has passed on its copy unchanged. Logs and `onFailed` then lose nothing. */
   originalOf(thrown: unknown): unknown {
     const source = this.sources.get(thrown)
-    const isUnchanged = source !== undefined && encodeStepError(thrown) === encodeStepError(decodeStepError(source.encoded))
-    return isUnchanged ? source.original : thrown
+    if (source === undefined) return thrown
+
+    const { serializer } = this.queue.context
+    const unchanged = decodeStepError(source.encoded, serializer)
+    return encodeStepError(thrown, serializer) === encodeStepError(unchanged, serializer) ? source.original : thrown
   }
 
   /** Fails the job if the handler has thrown a stored error, and another attempt could only do the same. */
@@ -192,7 +195,7 @@ export class AttemptSteps {
     // Steps that are called together with this one do not follow its error.
     await Promise.resolve()
 
-    const error = decodeStepError(String(decoded))
+    const error = this.validate(() => decodeStepError(String(decoded), this.queue.context.serializer))
     this.finalErrors.set(name, error)
     if (!this.names.has(next)) this.expected.set(next, name)
     throw error
@@ -226,8 +229,9 @@ export class AttemptSteps {
 
   /** The error as a replay would throw it. With the original, the handler could take another path now than it will then. */
   private copyOf(original: unknown): unknown {
-    const encoded = encodeStepError(original)
-    const copy = decodeStepError(encoded)
+    const { serializer } = this.queue.context
+    const encoded = encodeStepError(original, serializer)
+    const copy = decodeStepError(encoded, serializer)
     if (Error.isError(copy) && Error.isError(original)) copy.stack = original.stack ?? ''
 
     this.sources.set(copy, { encoded, original })

@@ -1,6 +1,7 @@
+import type { Serializer } from '@copycat/serializer'
 import { formatValue } from '@copycat/utils'
-import { UnrecoverableError } from '../errors.ts'
 import { maxCauses } from '../formats/stored-error.ts'
+import { createError, type StoredClass, storedClassOf } from './error-classes.ts'
 import { cut, isSuppressedError } from './thrown-value.ts'
 
 /** The most fields that are kept of an error, and the most characters of each. */
@@ -11,29 +12,27 @@ const maxFieldLength = 1_000
 const maxListedErrors = 8
 const maxErrors = 24
 
-/** The classes that every process has. An error comes back as the first one of which it was an instance. */
-const knownClasses: ReadonlyMap<string, new (...parameters: never[]) => Error> = new Map(
-  Object.entries({ UnrecoverableError, AggregateError, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError }),
-)
-
 /** Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it. */
-export function encodeStepError(thrown: unknown): string {
+export function encodeStepError(thrown: unknown, serializer: Serializer): string {
   try {
-    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors }))
+    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors }, serializer))
   } catch {
     // A getter or proxy trap of the thrown value has itself thrown.
     return JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
   }
 }
 
-/** Makes an `Error` of what {@link encodeStepError} has kept. A thrown string or number stays what it was. */
-export function decodeStepError(json: string): unknown {
+/**
+ * Makes an `Error` of what {@link encodeStepError} has kept. A thrown string or number stays what it was.
+ * @throws {SerializationError} if this process lacks a registered class.
+ */
+export function decodeStepError(json: string, serializer: Serializer): unknown {
   return JSON.parse(json, (_key, value: unknown) => {
     if (isPrimitive(value) || Array.isArray(value)) return value
 
-    const { '~class': className, ...fields } = value as Record<string, unknown>
-    const type = className === 'SuppressedError' ? SuppressedError : (knownClasses.get(className as string) ?? Error)
-    return Object.assign(Reflect.construct<[], Error>(Error, [], type), fields)
+    const { '~class': _name, '~brands': _brands, '~instance': _instance, ...fields } = value as StoredClass
+    // Unlike an assignment, this also works where the class has a getter of the same name.
+    return Object.defineProperties(createError(value as StoredClass, serializer), Object.getOwnPropertyDescriptors(fields))
   })
 }
 
@@ -50,32 +49,30 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   return names.includes(undefined) ? undefined : names[0]
 }
 
-function toPlain(value: unknown, depth: number, budget: { errors: number }): unknown {
+function toPlain(value: unknown, depth: number, budget: { errors: number }, serializer: Serializer): unknown {
   if (typeof value === 'string') return cut(value, maxFieldLength)
   if (isPrimitive(value)) return value
 
   // These fields are often inherited or not enumerable.
   const { name, message = formatValue(value, maxFieldLength), code, cause, ...others } = Object(value) as Record<string, unknown>
-  const fields = Object.entries({ '~class': classNameOf(value), name, message, code, ...others })
-    .filter(([, field]) => isPrimitive(field))
+  const fields = Object.entries({ name, message, code, ...others })
+    .filter(([key, field]) => isPrimitive(field) && !key.startsWith('~'))
     .slice(0, maxFields)
-  const plain = Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth, budget)]))
+  const plain = {
+    ...Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth, budget, serializer)])),
+    ...storedClassOf(value, serializer),
+  }
 
   budget.errors -= 1
   if (depth === maxCauses || budget.errors <= 0) return plain
 
-  const inner = (error: unknown): unknown => toPlain(error, depth + 1, budget)
+  const inner = (error: unknown): unknown => toPlain(error, depth + 1, budget, serializer)
   return {
     ...plain,
     ...(cause !== undefined && { cause: inner(cause) }),
     ...(isSuppressedError(value) && { suppressed: inner(value.suppressed), error: inner(value.error) }),
     ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
   }
-}
-
-function classNameOf(value: unknown): string | undefined {
-  if (isSuppressedError(value)) return 'SuppressedError'
-  return knownClasses.entries().find(([, type]) => value instanceof type)?.[0]
 }
 
 function isPrimitive(value: unknown): boolean {
