@@ -51,6 +51,11 @@ function asJson(value: unknown): unknown {
   return isBinary(value) ? `${value.byteLength} bytes` : value
 }
 
+/** Stands in for a Temporal value, of which `util.inspect` would show only the class. */
+function printedAs(text: string): object {
+  return { toJSON: () => text, [Symbol.for('nodejs.util.inspect.custom')]: () => text }
+}
+
 function isBinary(value: unknown): value is ArrayBuffer | ArrayBufferView {
   return value instanceof ArrayBuffer || ArrayBuffer.isView(value)
 }
@@ -100,7 +105,8 @@ class Truncation {
   }
 
   private copyObject(value: object, isRepeat: boolean): unknown {
-    if (value instanceof Date || temporalTypeOf(value) !== undefined) return value
+    if (value instanceof Date) return value
+    if (temporalTypeOf(value) !== undefined) return printedAs((value as Temporal.Instant).toString())
     if (isBinary(value) || value instanceof RegExp || value instanceof URL) {
       // These values are not truncated. Charge their size only to the budget for repeated objects.
       this.chargeRepeats(isBinary(value) ? value.byteLength : String(value).length, isRepeat)

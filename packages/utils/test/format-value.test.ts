@@ -77,3 +77,12 @@ describe('formatValue', () => {
     expect(formatValue([unreadable], 8)).toBe('a value that cannot be shown')
   })
 })
+
+describe('a Temporal value', () => {
+  it('is printed as its text, also by util.inspect', () => {
+    const copy = truncateValue({ day: Temporal.PlainDate.from('2027-02-03') })
+
+    expect(inspect(copy)).toBe('{ day: 2027-02-03 }')
+    expect(JSON.stringify(copy)).toBe('{"day":"2027-02-03"}')
+  })
+})
