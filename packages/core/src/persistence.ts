@@ -17,8 +17,7 @@ export type PersistenceMode = (typeof PersistenceMode)[keyof typeof PersistenceM
  */
 export interface WriteOptions extends CallOptions {
   /**
-   * Time to live in milliseconds, rounded up. It is measured by the cluster's logged time, which continues after leader changes
-   * and restarts, and stands still while there is no leader.
+   * Time to live in milliseconds, rounded up. It also passes while the cluster is off.
    * @default `Infinity`: the value does not expire
    */
   readonly ttl?: Duration | undefined
