@@ -1,13 +1,18 @@
-import { lstat } from 'node:fs/promises'
+import { NodeFileSystem } from '@copycat/storage'
+import { findBackupTarget, messageOf } from '@copycat/storage/internal'
 import { CommandFailure } from './failure.ts'
 
 /**
- * A backup is renamed into place, which would replace a pipe, a device or a link such as `/dev/stdout` instead of writing to it.
- * @throws (rejects) {CommandFailure} for `-`, and if the path exists but is not a regular file.
+ * Checks where a backup would go, before any work is done. Resolves with the file, which differs from `path` if that is a link.
+ * @throws (rejects) {CommandFailure} for `-`, and if the backup would destroy something.
  */
-export async function checkBackupTarget(path: string): Promise<void> {
-  // If the path is inaccessible, the attempt to write it reports why.
-  const existing = await lstat(path).catch(() => undefined)
-  if (path === '-' || existing?.isFile() === false)
-    throw new CommandFailure(`The backup could not be written: "${path}" is not a regular file. Write to a file, and copy that.`)
+export async function checkBackupTarget(path: string): Promise<string> {
+  if (path === '-')
+    throw new CommandFailure('The backup could not be written: "-" is not a regular file. Write to a file, and copy that.')
+
+  try {
+    return await findBackupTarget(new NodeFileSystem(), path)
+  } catch (error) {
+    throw new CommandFailure(`The backup could not be written: ${messageOf(error)}.`, undefined, { cause: error })
+  }
 }

@@ -40,6 +40,8 @@ export interface RaftCoreOptions {
    * supported may still run. It also waits for the other voters' ack reports, which reveal whether it has lost writes.
    */
   readonly isRestart: boolean
+  /** Whether the disk shows that the end of the log is gone, although not how many entries that were. */
+  readonly lacksLogEnd?: boolean
   /** The last known acknowledgement of each server: {@link RaftCore.acknowledged} as stored before the restart, or empty. */
   readonly acknowledged: readonly AcknowledgedEntry[]
   /** Monotonic time at the start, milliseconds. */

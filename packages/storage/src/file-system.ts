@@ -58,6 +58,11 @@ export interface FileSystem {
   open(path: string, options?: { readonly create?: boolean }): Promise<File>
   /** Names (not paths) of the files in a folder, in any order. Empty when there is no such folder. */
   list(directory: string): Promise<readonly string[]>
+  /**
+   * Follows the symbolic links in a path, whose last part need not exist. `isSpecial` says that the target exists and is not a
+   * regular file. A file system that has only files and folders needs no such method.
+   */
+  resolve?(path: string): Promise<{ readonly target: string; readonly isSpecial: boolean }>
   /** Renames a file. If there is another one with the new name, it is replaced atomically. */
   rename(from: string, to: string): Promise<void>
   /** Removes a file, if there is one. */

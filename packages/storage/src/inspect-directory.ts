@@ -15,6 +15,7 @@ import { lockOwner } from './node/lock-file.ts'
 import { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
 import { newestFirst } from './snapshot/snapshot-format.ts'
 import { findSnapshots } from './snapshot/snapshot-recovery.ts'
+import { checkHasLog, findStoredState, missingIdentityError, missingMetaError } from './member/required-files.ts'
 
 /** How often the directory is read before corruption is reported. A running member's changes can look like corruption. */
 const maxAttempts = 4
@@ -31,7 +32,7 @@ export interface InspectedSnapshot extends LogPosition {
 export interface InspectedLog {
   /** The entry just before the first one of the log. */
   readonly start: LogPosition
-  /** Its last entry; {@link start} when it has none. */
+  /** Its last entry; {@link start} when it has none. A member would start with this one. */
   readonly last: LogPosition
   /** Logged time (the leader's timestamp) of the last entry; 0 if the log is empty. */
   readonly lastTime: number
@@ -125,8 +126,17 @@ class Inspection {
     const acknowledged = await AcknowledgedFile.open(files, directory, context)
     await acknowledged.close()
 
+    await this.collect(undefined, () => this.checkRequiredFiles(identity, hardState))
     const snapshots = await this.readSnapshots(identity?.bootstrap?.clusterId)
     const log = await this.readLog(identity, snapshots.ofLog, pid !== undefined)
+
+    // Only a snapshot from a leader may become durable before its term does. A running member's log is read later than its term.
+    const { start, last } = log.log
+    if (pid === undefined && last.index > start.index && last.term > (hardState?.currentTerm ?? Infinity)) {
+      const problem = `it says term ${hardState!.currentTerm}, but the log has entries of term ${last.term}`
+      corruption.push(new StorageCorruptionError(`${directory}/meta`, 0, 0, problem))
+    }
+
     return { pid, identity, hardState, acknowledged: acknowledged.entries, snapshots: snapshots.found, ...log, corruption }
   }
 
@@ -139,6 +149,16 @@ class Inspection {
       this.corruption.push(error)
       return otherwise
     }
+  }
+
+  private async checkRequiredFiles(identity: Identity | undefined, hardState: HardState | undefined): Promise<undefined> {
+    const { files, directory } = this
+    const names = await files.list(directory)
+    const stored = await findStoredState(files, directory)
+
+    if (stored.hasState && !names.includes('identity')) throw missingIdentityError(directory)
+    if ((stored.hasState || identity?.bootstrap !== undefined) && !names.includes('meta')) throw missingMetaError(directory)
+    if (hardState !== undefined) checkHasLog(directory, stored, hardState)
   }
 
   private async readHardState(): Promise<HardState | undefined> {
@@ -206,23 +226,35 @@ class Inspection {
     const owner = { clusterId: identity.bootstrap.clusterId, memberId: identity.memberId, incarnation: identity.incarnation }
     if (isRunning) await this.freezeEnd(path)
 
+    const { newest } = snapshots
+    let holdsSnapshot = false
+
     const torn = await this.collect(undefined, async () => {
       const recovered = await recoverLog({ fileSystem, path, owner, checksum }, snapshots, {
         onStart: (start) => {
           log = { start, last: start, lastTime: 0, bytes: 0 }
+          holdsSnapshot = start.index > newest.index || (start.index === newest.index && start.term === newest.term)
           onStart?.()
         },
         onBlock: (block) => {
           const last: LogIndex = block.firstIndex + block.count - 1
           log = { ...log, last: { index: last, term: block.term }, lastTime: block.time, bytes: log.bytes + block.body.length }
+          if (block.firstIndex <= newest.index && newest.index <= last) holdsSnapshot = block.term === newest.term
           onBlock?.(block)
         },
         onEnd: () => {},
       })
 
       for (const { file } of recovered.segments) await file.close()
+      if (recovered.missingSegment !== undefined) throw recovered.missingSegment
       return recovered.torn
     })
+
+    // A member drops a log that ends before its newest snapshot, or that belongs to another history.
+    if (!holdsSnapshot && newest.index > 0) {
+      const end = { index: newest.index, term: newest.term }
+      log = { start: end, last: end, lastTime: 0, bytes: 0 }
+    }
 
     return { log, torn }
   }

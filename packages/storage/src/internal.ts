@@ -13,7 +13,8 @@ export type { LockOwner } from './node/lock-file.ts'
 export { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
 export { salvageDirectory } from './salvage-directory.ts'
 
-// `copycat backup` learns a backup's size from its first bytes.
+// `copycat backup` checks where it writes, and learns a backup's size from its first bytes.
+export { findBackupTarget } from './snapshot/backup-target.ts'
 export { decodeSnapshotHeader } from './snapshot/snapshot-format.ts'
 
 // Creates files and folders that survive a power cut.

@@ -17,6 +17,7 @@ import { readIdentity, writeIdentity } from './member/identity-file.ts'
 import { MetaFile } from './member/meta-file.ts'
 import { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
 import { findSnapshots } from './snapshot/snapshot-recovery.ts'
+import { findMissingSegment, listMarkers, readMarker } from './log/newest-segment.ts'
 
 /** A view of a damaged directory that can be opened. */
 export interface SalvagedDirectory {
@@ -58,6 +59,7 @@ class Salvage implements SalvagedDirectory {
 
     const snapshot = await this.dropCorruptSnapshots(owner)
     await this.restoreSizes(owner)
+    await this.giveUpMissingSegment(owner)
 
     for (;;) {
       const error = await this.findBadBlock(owner, snapshot)
@@ -128,6 +130,17 @@ class Salvage implements SalvagedDirectory {
       })
   }
 
+  private async giveUpMissingSegment(owner: LogOwner): Promise<void> {
+    const { fileSystem, directory } = this
+    const path = `${directory}/log`
+    const segments = await this.listSegments()
+    const missing = findMissingSegment(path, await readMarker({ fileSystem, path, owner }), segments)
+    if (missing !== undefined && segments.length > 0)
+      this.repairs.push(`The newest segment, ${missing.file}, is missing, so its entries are lost.`)
+
+    for (const marker of await listMarkers(fileSystem, directory)) await fileSystem.unlink(`${directory}/${marker}`)
+  }
+
   private async findBadBlock(owner: LogOwner, newest: LogPosition): Promise<StorageCorruptionError | undefined> {
     const { fileSystem, directory, checksum } = this
     try {
@@ -171,7 +184,7 @@ class Salvage implements SalvagedDirectory {
     this.repairs.push(`No log is left, so everything after entry ${index} is lost.`)
   }
 
-  private async listSegments(): Promise<{ readonly path: string; readonly firstIndex: number }[]> {
+  private async listSegments(): Promise<{ readonly path: string; readonly firstIndex: number; readonly generation: number }[]> {
     const folder = `${this.directory}/log`
     const names = await this.fileSystem.list(folder)
     return names.flatMap((name) => {

@@ -1,4 +1,4 @@
-import { mkdtemp, open, readdir, readFile } from 'node:fs/promises'
+import { mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { Storage } from '@copycat/storage'
@@ -134,6 +134,39 @@ describe('inspectDirectory', () => {
       snapshots: [{ index: 5, isWhole: false }],
       log: { last: { index: 8 } },
     })
+  })
+
+  it.each(['identity', 'meta', 'log'])('reports that `%s` is missing, as the member does', async (name) => {
+    const { directory, member } = await runMember()
+    await member.close()
+    await rm(join(directory, name), { recursive: true })
+
+    const report = await inspectDirectory(directory, { context })
+
+    expect(report.corruption[0]).toMatchObject({ file: `${directory}/${name}`, message: expect.stringContaining('missing') })
+  })
+
+  it('reports a missing newest segment', async () => {
+    const { directory, member } = await runMember()
+    await member.close()
+    const names = await readdir(join(directory, 'log'))
+    const newest = names.toSorted().findLast((name) => name.endsWith('.seg'))!
+    await rm(join(directory, 'log', newest))
+
+    const report = await inspectDirectory(directory, { context })
+
+    expect(report.corruption).toMatchObject([{ file: `${directory}/log/${newest}` }])
+  })
+
+  it('ends the log at a snapshot that replaces it, as the member does', async () => {
+    const { directory, member } = await runMember()
+    const writer = await member.snapshots.create({ index: 12, term: 4 })
+    await writer.publish()
+    await member.close()
+
+    const report = await inspectDirectory(directory, { context })
+
+    expect(report.log.last).toEqual({ index: 12, term: 4 })
   })
 
   it('opens a complete member without changing its files', async () => {

@@ -10,17 +10,21 @@ import { LostWritesError } from '../base/errors.ts'
 export class LostWritesCheck {
   private readonly core: RaftCore
   private readonly storage: MemberStorage
+  private readonly missingSegment: Error | undefined
   private hasLostWrites = false
 
-  constructor(core: RaftCore, storage: MemberStorage) {
+  constructor(core: RaftCore, storage: MemberStorage, missingSegment: Error | undefined) {
     this.core = core
     this.storage = storage
+    this.missingSegment = missingSegment
   }
 
   /** An error that names the acknowledged entry which this server has lost, or undefined if no loss is known. */
   get problem(): LostWritesError | undefined {
     const { id, lostWrite, lastIndex, lastTerm } = this.core
     if (lostWrite === undefined) return undefined
+    if (this.missingSegment !== undefined)
+      return new LostWritesError(`member ${id} has lost entries: ${this.missingSegment.message}`)
 
     return new LostWritesError(
       `member ${id} acknowledged entry ${lostWrite.index} of term ${lostWrite.term}, but its log ends with entry `

@@ -48,6 +48,7 @@ export function createCore(
     leaseTimeout,
     maxClockDriftRatio,
     isRestart,
+    lacksLogEnd: log.recovery.missingSegment !== undefined,
     acknowledged: storage.acknowledged,
     now: context.monotonic(),
     random: () => random.float(),

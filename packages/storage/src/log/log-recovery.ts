@@ -18,6 +18,7 @@ import {
   segmentSeed,
 } from './segment-format.ts'
 import { isSpareFileName } from './spare-files.ts'
+import { findMissingSegment, readMarker } from './newest-segment.ts'
 
 /** Bytes that are read at a time. */
 const readBytes = 4 * 1024 * 1024
@@ -37,6 +38,8 @@ export interface SnapshotsOfLog {
 export interface RecoveredLog {
   readonly segments: readonly Segment[]
   readonly torn: TornWrite | undefined
+  /** Set if the log is intact up to its newest segment, which is gone. */
+  readonly missingSegment: StorageCorruptionError | undefined
 }
 
 /** Receives the blocks of the log during recovery. */
@@ -65,6 +68,13 @@ interface Progress {
   readonly termEnds: Map<Term, LogIndex>
 }
 
+/** What recovery knows once the segments are open. */
+interface Recovery extends Pick<RecoveredLog, 'missingSegment'> {
+  readonly snapshots: SnapshotsOfLog
+  readonly leftovers: string[]
+  readonly visitor: LogVisitor
+}
+
 /**
  * Opens the segments of a log and verifies every block. An unfinished write at the end is removed. Anything else that is wrong is
  * corruption; then nothing on disk is changed.
@@ -73,8 +83,11 @@ interface Progress {
 export async function recoverLog(directory: StoredLog, snapshots: SnapshotsOfLog, visitor: LogVisitor): Promise<RecoveredLog> {
   const opened: Segment[] = []
   try {
+    // The marker comes first, because a running member may add a segment while its log is inspected.
+    const marked = await readMarker(directory)
     const leftovers = await openSegments(directory, opened)
-    return await recover(directory, opened, { snapshots, leftovers, visitor })
+    const missingSegment = findMissingSegment(directory.path, marked, opened)
+    return await recover(directory, opened, { snapshots, leftovers, visitor, missingSegment })
   } catch (error) {
     for (const segment of opened) await segment.file.close()
     throw error
@@ -84,7 +97,7 @@ export async function recoverLog(directory: StoredLog, snapshots: SnapshotsOfLog
 async function recover(
   directory: StoredLog,
   opened: Segment[],
-  { snapshots, leftovers, visitor }: { snapshots: SnapshotsOfLog; leftovers: string[]; visitor: LogVisitor },
+  { snapshots, leftovers, visitor, missingSegment }: Recovery,
 ): Promise<RecoveredLog> {
   const { fileSystem, checksum } = directory
   checkStart(opened[0], snapshots)
@@ -120,6 +133,8 @@ async function recover(
       )
     }
   }
+  // Only the newest segment can have a torn write, so this one is damaged as well.
+  if (torn !== undefined && missingSegment !== undefined) throw missingSegment
   visitor.onEnd()
 
   // The previous process may have crashed before a new segment's name was durable. Sync the folder before deleting the old files.
@@ -128,7 +143,7 @@ async function recover(
 
   if (torn !== undefined) await cutTail(opened.at(-1)!.file, torn)
   await makeDurable(directory, opened.at(-1), progress)
-  return { segments: opened, torn }
+  return { segments: opened, torn, missingSegment }
 }
 
 /**

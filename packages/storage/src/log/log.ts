@@ -14,6 +14,11 @@ export interface TornWrite {
 /** What was found when the log was opened. */
 export interface LogRecovery {
   readonly torn?: TornWrite
+  /**
+   * Set if the newest segment is gone, so that the log lacks entries which this member may have acknowledged. Only the log of a
+   * member with other voters opens then. Until its first change, the segment can be put back.
+   */
+  readonly missingSegment?: Error
   /** The blocks of kind `configuration`, ascending. A server needs them before it can take part in its cluster. */
   readonly configurations: readonly Block[]
   readonly entries: number

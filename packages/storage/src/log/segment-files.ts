@@ -15,6 +15,7 @@ import {
   segmentSeed,
 } from './segment-format.ts'
 import { type FileRequest, SpareFiles } from './spare-files.ts'
+import { moveMarker } from './newest-segment.ts'
 
 /** The folder of a log, with everything that is needed to read and write its files. */
 export interface LogDirectory {
@@ -129,7 +130,15 @@ export class SegmentFiles {
    */
   async add(header: SegmentHeader, bytes: number, isSuperfluous?: () => boolean): Promise<void> {
     const segment = await this.create(header, { bytes, isReplacement: false, isSuperfluous })
-    if (segment !== undefined) this.segments.push(segment)
+    if (segment === undefined) return
+
+    this.segments.push(segment)
+    await this.markNewest()
+  }
+
+  /** Records durably that the last segment is the newest. */
+  markNewest(): Promise<void> {
+    return moveMarker(this.directory, this.last)
   }
 
   /**
@@ -159,6 +168,7 @@ export class SegmentFiles {
     const { fileSystem, path } = this.directory
     await segment.readers.waitUntilGone()
     await segment.file.close()
+    await this.markNewest()
     await fileSystem.unlink(segment.path)
     await fileSystem.syncDirectory(path)
   }

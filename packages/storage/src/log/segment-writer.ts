@@ -18,6 +18,8 @@ export class SegmentWriter {
   writtenIndex: LogIndex
   /** Whether something was written that no sync has covered yet. */
   isDirty = false
+  /** False while the last file is not where the log ends, because a later one is missing. */
+  writesMarks = true
   private readonly contents: LogContents
   private readonly files: SegmentFiles
   private readonly checksum: Checksum
@@ -63,7 +65,7 @@ export class SegmentWriter {
 
   /** Whether the last segment has blocks that no sync mark records as synced yet. */
   get needsMark(): boolean {
-    return this.files.last.blockCount > 0 && this.markedIndex !== this.contents.markableIndex
+    return this.writesMarks && this.files.last.blockCount > 0 && this.markedIndex !== this.contents.markableIndex
   }
 
   /**

@@ -17,6 +17,8 @@ export interface SegmentedLogOptions {
   readonly logger: Logger
   readonly cacheBytes: number
   readonly events: LogEvents
+  /** Whether other voters have the entries, so that a leader can replace a segment that is missing. */
+  readonly isReplicated: boolean
 }
 
 /**
@@ -31,6 +33,8 @@ export class SegmentedLog implements Log {
   private readonly writer: SegmentWriter
   private readonly queue: WriteQueue
   private closing: Promise<void> | undefined
+  /** Set while the files stay as they are, so that a missing segment can be put back. */
+  private giveUpMissingSegment: (() => void) | undefined
 
   private constructor(
     directory: LogDirectory,
@@ -64,7 +68,7 @@ export class SegmentedLog implements Log {
       configurations.length = 0
     }
 
-    const { segments, torn } = await recoverLog(directory, snapshots, {
+    const { segments, torn, missingSegment } = await recoverLog(directory, snapshots, {
       onStart: restart,
       onBlock: (block) => {
         contents.recover(block)
@@ -88,22 +92,28 @@ export class SegmentedLog implements Log {
     }
 
     const files = new SegmentFiles(directory, segments)
+    const isBehindSnapshot = !contents.holds(newest)
     try {
-      if (files.count === 0)
+      if (missingSegment !== undefined) {
+        if (!options.isReplicated || files.count === 0) throw missingSegment
+      } else if (files.count === 0)
         await files.add({ firstIndex: newest.index + 1, generation: files.generation, previousTerm: newest.term }, 0)
-      else if (!contents.holds(newest)) {
+      else if (isBehindSnapshot) {
         cover('segmented-log.reset-to-snapshot')
         await files.reset(newest)
-      }
-      if (!contents.holds(newest)) restart(newest)
+      } else await files.markNewest()
+
+      if (isBehindSnapshot) restart(newest)
     } catch (error) {
       await files.close()
       throw error
     }
 
     const entries = contents.lastIndex - contents.start.index
-    const found = { configurations, entries }
-    return new SegmentedLog(directory, options, contents, files, torn === undefined ? found : { ...found, torn })
+    const recovery = { configurations, entries, ...(torn && { torn }), ...(missingSegment && { missingSegment }) }
+    const log = new SegmentedLog(directory, options, contents, files, recovery)
+    if (missingSegment !== undefined) log.awaitMissingSegment(isBehindSnapshot)
+    return log
   }
 
   get start(): LogPosition {
@@ -183,6 +193,8 @@ export class SegmentedLog implements Log {
   }
 
   append(block: Block): void {
+    this.giveUpMissingSegment?.()
+
     // Read the term now, because the log may have changed by the time the queue writes the block.
     const previousTerm = this.contents.lastTerm
     this.contents.append(block)
@@ -193,6 +205,7 @@ export class SegmentedLog implements Log {
     assert(fromIndex > this.start.index, 'only entries of the log are truncated')
     if (fromIndex > this.lastIndex) return
 
+    this.giveUpMissingSegment?.()
     this.contents.truncate(fromIndex)
     this.queue.add({ type: 'truncate', fromIndex })
   }
@@ -201,7 +214,7 @@ export class SegmentedLog implements Log {
     const { contents, files } = this
     assert(throughIndex <= this.lastIndex, 'a snapshot covers only entries of the log')
     // While a reset is pending, skip compaction: the files still belong to the old log, and the reset removes them anyway.
-    if (contents.isResetAhead) return
+    if (contents.isResetAhead || this.giveUpMissingSegment !== undefined) return
 
     // Stop before entries that a pending truncation will replace: their segments cannot serve as the new start of the log.
     const removal = files.compact(Math.min(throughIndex, contents.filesAgreeThrough))
@@ -213,6 +226,7 @@ export class SegmentedLog implements Log {
 
   reset(start: LogPosition): void {
     assert(start.index >= this.start.index, 'a snapshot does not take entries back')
+    this.giveUpMissingSegment?.()
     this.contents.reset(start)
     this.queue.add({ type: 'reset', start })
   }
@@ -245,5 +259,19 @@ export class SegmentedLog implements Log {
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  /** Postpones the work of opening that changes the files, until a leader changes the log. */
+  private awaitMissingSegment(isBehindSnapshot: boolean): void {
+    this.writer.writesMarks = false
+    this.giveUpMissingSegment = () => {
+      this.giveUpMissingSegment = undefined
+      if (isBehindSnapshot) this.reset(this.start)
+
+      this.wait(async () => {
+        await this.files.markNewest()
+        this.writer.writesMarks = true
+      })
+    }
   }
 }

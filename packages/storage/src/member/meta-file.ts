@@ -5,6 +5,7 @@ import { messageOf, StorageCorruptionError, StorageFailedError, StorageMismatchE
 import type { File, FileSystem } from '../file-system.ts'
 import type { Checksum } from '../checksum.ts'
 import { decodeMetaSlot, encodeMetaSlot, type MetaSlot, slotBytes, slotDistance } from './meta-slot.ts'
+import { missingMetaError } from './required-files.ts'
 
 /** The member whose term and vote are stored, its directory, and the services that are needed to write there. */
 export interface MetaFileOptions {
@@ -47,8 +48,7 @@ export class MetaFile {
     const { fileSystem, directory } = options
     const path = `${directory}/meta`
     const exists = (await fileSystem.list(directory)).includes('meta')
-    if (!exists && !mayBeNew)
-      throw new StorageCorruptionError(path, 0, 0, 'the file is missing, but there is a log, so this member has lost its votes')
+    if (!exists && !mayBeNew) throw missingMetaError(directory)
 
     const file = await fileSystem.open(path, { create: !exists })
     const meta = new MetaFile(file, path, options)

@@ -11,6 +11,7 @@ import { withFormerReserve } from './disk-reserve.ts'
 import { readIdentity, type StoredIdentity, writeIdentity } from './identity-file.ts'
 import type { BootstrapRecord } from './member-storage.ts'
 import { MetaFile, type MetaFileOptions } from './meta-file.ts'
+import { listMarkers } from '../log/newest-segment.ts'
 
 /** The folder for the files of a member's previous incarnation. They keep their names, so it is a complete data directory. */
 export function quarantineFolder(directory: string): string {
@@ -100,6 +101,7 @@ export async function finishQuarantine(options: MetaFileOptions): Promise<void> 
   if ((await fileSystem.list(directory)).includes('identity')) {
     cover('setting-aside.moves')
     for (const folder of folders) await moveFolder(fileSystem, directory, folder)
+    for (const marker of await listMarkers(fileSystem, directory)) await move(fileSystem, directory, marker)
     await move(fileSystem, directory, 'meta')
     await move(fileSystem, directory, 'identity')
   }
@@ -154,7 +156,7 @@ export async function removeQuarantine(options: MetaFileOptions, current: Stored
   }
 
   // `identity` is deleted last, so that an interrupted removal can be finished.
-  for (const name of ['meta', 'identity']) await fileSystem.unlink(`${path}/${name}`)
+  for (const name of [...(await listMarkers(fileSystem, path)), 'meta', 'identity']) await fileSystem.unlink(`${path}/${name}`)
   return true
 }
 

@@ -29,7 +29,7 @@ async function writeLog(cleaned: readonly number[]): Promise<Files> {
   for (const folder of ['data', 'data/log', 'data/snapshots']) {
     for (const name of await fileSystem.list(folder)) {
       const path = `${folder}/${name}`
-      if (/identity|meta|seg|snap/.test(name)) files[path] = Buffer.from(fileSystem.contentOf(path)!).toString('hex')
+      if (/(identity|meta|seg|snap)$/.test(name)) files[path] = Buffer.from(fileSystem.contentOf(path)!).toString('hex')
     }
   }
   return files

@@ -1,5 +1,6 @@
 import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'
+import { listMarkers } from '../../src/log/newest-segment.ts'
 import { openMember, RecordedMember } from '../recorded-member.ts'
 
 /** A stopped member with the entries 1 to 9, three in each segment, and a snapshot. */
@@ -32,6 +33,8 @@ describe('a segment that is put back after the log has restarted from a snapshot
   it('is not taken for the leftover of an interrupted reset', async () => {
     const disk = await stoppedMember(8)
     await disk.rename(`data/log/${lastSegment}`, `elsewhere/${lastSegment}`)
+    // Without a marker, as in a directory of 0.11.3, nothing shows that the segment is missing.
+    for (const marker of await listMarkers(disk, 'data')) await disk.unlink(`data/${marker}`)
     expect(await startAndStop(disk)).toBe(8)
     await disk.rename(`elsewhere/${lastSegment}`, `data/log/${lastSegment}`)
 

@@ -1,6 +1,6 @@
 import type { DiskSnapshot, SeededRandom } from '../../env/index.ts'
 import type { Supervisor } from '../cluster/supervisor.ts'
-import type { SimServer } from '../cluster/sim-server.ts'
+import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
 
 /** The parts of the simulation run that an {@link OldCopy} needs. */
 export interface OldCopyWorld {
@@ -44,15 +44,15 @@ export class OldCopy {
     if (this.situation !== 'leader') supervisor.holdDown(missing)
   }
 
-  /** Restarts the member with the old copy of its disk. */
+  /** Restarts the member with the old copy of its disk, or with a recent one that is incomplete. */
   restartWithCopy(): void {
     const { member, copy, situation } = this
-    const { servers, supervisor, hasLostWrites } = this.world
+    const { servers, supervisor, random, hasLostWrites } = this.world
     if (member === undefined || copy === undefined) return
 
     const leader = servers.find(({ server }) => server?.state === 'leader')
     member.cutPower()
-    member.disk.restore(copy)
+    member.disk.restore(random.chance(1, 3) ? withoutNewestSegment(member.disk.snapshot()) : copy)
 
     hasLostWrites(member)
     if (situation === 'leader' && leader !== undefined && leader !== member) supervisor.holdDown(leader)
@@ -76,4 +76,11 @@ export class OldCopy {
     if (leader !== undefined) supervisor.holdDown(leader)
     supervisor.startAll(servers, 100)
   }
+}
+
+function withoutNewestSegment({ files }: DiskSnapshot): DiskSnapshot {
+  const newest = [...files.keys()]
+    .toSorted()
+    .findLast((path) => path.startsWith(`${dataDirectory}/log/`) && path.endsWith('.seg'))
+  return { files: new Map(files.entries().filter(([path]) => path !== newest)) }
 }
