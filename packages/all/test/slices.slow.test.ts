@@ -65,10 +65,10 @@ class Fixture {
     await turn()
   }
 
-  /** @returns the number of ticks until no timer is left. */
+  /** @returns the number of ticks until no timer is due within a minute. A map's history expires later than that. */
   async finish(): Promise<number> {
     let ticks = 0
-    for (; this.cluster.runtime.nextDue < Infinity; ticks++) await this.tick()
+    for (; this.cluster.runtime.nextDue < this.cluster.time + 60_000; ticks++) await this.tick()
     return ticks
   }
 }
@@ -347,7 +347,7 @@ describe('a large map', () => {
 
     expect((await watched).value).toEqual({ type: 'gap' })
     expect(await map.size()).toBe(1)
-    expect(cluster.runtime.nextDue).toBe(Infinity)
+    expect(cluster.runtime.nextDue).toBeGreaterThan(cluster.time + 60_000)
     expect(received).toEqual(['gap', 'set'])
   })
 
@@ -398,7 +398,7 @@ describe('a transaction', () => {
     await topic.onMessage((message) => received.push(message), { onGap: () => received.push('gap') })
     for (let count = 1; count < sessions; count++) {
       const listening = await connect(cluster).create('/topic', DistributedTopic)
-      await listening.onMessage(() => {})
+      await listening.onMessage(() => {}, { onGap: () => {} })
     }
 
     await greedy.transaction((t) => numbers(1_000).forEach((at) => t.on(topic).publish(at)))

@@ -7,9 +7,10 @@ import {
   sessionKeyBytes,
 } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
-import { CopycatError, type Listener, Listeners } from '@copycat/utils'
+import { CopycatError, type Listener, Listeners, type LogIndex } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import { SessionTracker, type SessionState } from './raft-session.ts'
+import { behindClientError } from './connection/check-cluster.ts'
 import type { ClusterConnection } from './connection/cluster-connection.ts'
 import type { EventReceiver } from './event-receiver.ts'
 import { type ClockReading, readClocks } from './clock-reading.ts'
@@ -25,6 +26,8 @@ export interface SessionManagerPorts {
   serving(): Connection | undefined
   /** Every result up to this sequence number has reached the application. */
   acknowledgedSequence(): number
+  /** The highest log index in any response or event. */
+  seenIndex(): LogIndex
   /** `session` was registered to replace `previous`, which had ended. */
   onRecovered(previous: SessionTracker, session: SessionTracker): void
   /** The cluster has ended the session. */
@@ -56,6 +59,10 @@ export class SessionManager {
   private key: Uint8Array = new Uint8Array(sessionKeyBytes)
   private keepAlive: KeepAlive | undefined
   private current: SessionTracker | undefined
+  /** What the client had seen before it asked for the next session, whose id is a later log index. */
+  private seenBefore: LogIndex = 0
+  /** Whether a cluster was behind this client. Its log grows, so its index says nothing from then on. */
+  private hasMetOldCopy = false
 
   constructor(
     options: ResolvedRaftClientOptions,
@@ -97,6 +104,8 @@ export class SessionManager {
    */
   async register(connection: Connection): Promise<void> {
     const { context, requestTimeout, sessionTimeout, stallThreshold, serializer } = this.options
+    if (this.hasMetOldCopy) await this.checkKnowsSession(connection)
+
     const previous = this.current
     const sentAt = readClocks(context)
     const key = this.nextKey
@@ -111,6 +120,7 @@ export class SessionManager {
     const answer = await connection.request(MessageType.register, [request], { timeout: requestTimeout })
     const response = decodeRegisterResponse(decodeResponse(answer))
     if (this.ports.isStopping()) return
+    if (response.session <= this.seenBefore) throw this.rejectOldCopy(connection)
 
     this.connection.learn(response)
     const events = {
@@ -161,12 +171,14 @@ export class SessionManager {
       eventIndex,
       binding,
       key: this.key,
+      seenIndex: binds && this.connection.revision >= 2 ? this.seenIndex : undefined,
     }
 
     receiver.markAcknowledged(eventIndex)
     try {
       const { answer, sentAt } = await renewSession(connection, request, this.responseTimeoutFor(session, !binds), context)
       this.connection.learn(answer)
+      this.hasMetOldCopy = false
       if (session !== this.current) return
 
       this.recordRenewal(sentAt)
@@ -174,7 +186,7 @@ export class SessionManager {
     } catch (error) {
       receiver.resetAcknowledged()
       if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && session === this.current) this.ports.onExpired(error)
-      throw error
+      throw CopycatError.is(error, 'COPYCAT_LOST_WRITES') ? this.rejectOldCopy(connection) : error
     }
   }
 
@@ -210,6 +222,7 @@ export class SessionManager {
   prepareNext(): void {
     this.keepAlive?.stop()
     this.nextKey = this.newKey()
+    this.seenBefore = this.seenIndex
   }
 
   /** Stops the keep-alives and the stall watch. */
@@ -225,6 +238,29 @@ export class SessionManager {
   private responseTimeoutFor({ timeout }: SessionTracker, withHeartbeat = false): number {
     // A server may delay a keep-alive's answer until its next heartbeat, but only if that is at most a tenth of the timeout.
     return Math.min(this.options.requestTimeout + (withHeartbeat ? timeout / 10 : 0), keepAliveIntervalOf(timeout))
+  }
+
+  /** The entry that a cluster must have to serve this client. */
+  private get seenIndex(): LogIndex {
+    return this.options.followsServer ? 0 : Math.max(this.ports.seenIndex(), this.current?.id ?? 0)
+  }
+
+  private rejectOldCopy(connection: Connection): CopycatError {
+    this.hasMetOldCopy = true
+    return behindClientError(connection)
+  }
+
+  /** The last session has ended in the old copy, if it ever existed there. So a cluster that still has it is the original. */
+  private async checkKnowsSession(connection: Connection): Promise<void> {
+    const { context, requestTimeout } = this.options
+    const request = { session: this.current!.id, acknowledgedSequence: 0, eventIndex: 0, binding: 0, key: this.key }
+    try {
+      await renewSession(connection, request, requestTimeout, context)
+      this.hasMetOldCopy = false
+    } catch (error) {
+      const isUnknown = CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')
+      throw isUnknown ? behindClientError(connection) : error
+    }
   }
 
   private newKey(): Uint8Array {

@@ -55,7 +55,7 @@ export class ScriptedCluster implements Transport {
   /** Results that fit into an answer. */
   maxResults: number = Infinity
   /** Index of the last entry that each answer shows. */
-  appliedIndex: number = 100
+  appliedIndex: number = 15
   /** Index of the last event before each answer. */
   eventIndex: number = 0
   /** What the servers say about their cluster. */

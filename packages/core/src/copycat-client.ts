@@ -135,8 +135,10 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const { session } = this
     // Date the problem from when the last acknowledged message was sent.
     const since = Math.floor(this.options.context.wall() - session.age)
-    const isLive = !terminalCodes.some((code) => CopycatError.is(failure, code))
-    if (failure !== undefined) problems.push({ code: codeOf(failure), message: failure.message, since })
+    const { strandedBy } = this.client
+    const isLive = strandedBy === undefined && !terminalCodes.some((code) => CopycatError.is(failure, code))
+    const problem = strandedBy ?? failure
+    if (problem !== undefined) problems.push({ code: codeOf(problem), message: problem.message, since })
     if (isLive && session.state !== 'CONNECTED')
       problems.push({ code: `COPYCAT_SESSION_${session.state}`, message: `the session is ${session.state}`, since })
     const isReady = problems.length === 0

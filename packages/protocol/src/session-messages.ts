@@ -47,7 +47,7 @@ export interface RegisterResponse extends ClusterView {
 }
 
 /**
- * Renews a session: u64 session, u64 acknowledged sequence, u64 event index, u32 binding, u8[16] key.
+ * Renews a session: u64 session, u64 acknowledged sequence, u64 event index, u32 binding, u8[16] key, optional u64 seen index.
  * @experimental
  */
 export interface KeepAliveRequest {
@@ -64,6 +64,8 @@ export interface KeepAliveRequest {
   readonly binding: number
   /** The key with which the session was registered. */
   readonly key: Uint8Array
+  /** The highest index that the client has seen. A leader that lacks it has lost writes. Only from revision 2 of Copycat on. */
+  readonly seenIndex?: LogIndex | undefined
 }
 
 /**
@@ -164,13 +166,14 @@ export function decodeRevisionNotice(bytes: Uint8Array): number {
  * @experimental
  */
 export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
-  const out = HeapBuffer.allocate(44, 44)
+  const out = HeapBuffer.allocate(52, 52)
   out
     .writeSafeInteger(request.session)
     .writeSafeInteger(request.acknowledgedSequence)
     .writeSafeInteger(request.eventIndex)
     .writeUint32(request.binding)
     .writeBytes(request.key)
+  if (request.seenIndex !== undefined) out.writeSafeInteger(request.seenIndex)
   return written(out)
 }
 
@@ -186,6 +189,7 @@ export function decodeKeepAliveRequest(bytes: Uint8Array): KeepAliveRequest {
     eventIndex: input.readSafeInteger(),
     binding: input.readUint32(),
     key: input.readBytes(sessionKeyBytes),
+    ...(input.remaining === 0 ? {} : { seenIndex: input.readSafeInteger() }),
   }))
 }
 

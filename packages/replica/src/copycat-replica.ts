@@ -32,6 +32,7 @@ import {
   withoutTemporal,
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
+import { tuned } from '@copycat/utils/flow'
 import { CopycatReplicaBuilder } from './copycat-replica-builder.ts'
 import {
   type AnyReplicaOptions,
@@ -336,6 +337,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         members: [ownAddress],
         transport: host.transport,
         strategy: () => [ownAddress],
+        ...tuned({ followsServer: true }),
         context: this.context,
         logger: this.logger,
         signal,

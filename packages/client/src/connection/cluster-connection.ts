@@ -1,10 +1,10 @@
 import { formatAddress, type MemberAddress, parseAddress } from '@copycat/protocol'
 import { type ClusterView, decodeClusterView, decodeRevisionNotice, MessageType } from '@copycat/protocol/wire'
-import type { Address, Connection, Transport } from '@copycat/transport'
+import { type Address, type Connection, type Transport, TransportError } from '@copycat/transport'
 import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
-import { checkCluster } from './check-cluster.ts'
+import { checkCluster, isOtherData } from './check-cluster.ts'
 import { type ConnectionStrategy, isSameAddress, leaderFirst } from './connection-strategy.ts'
 
 /**
@@ -40,6 +40,7 @@ export interface ClusterConnectionOptions {
   readonly strategy: ConnectionStrategy
   readonly connectTimeout: number
   readonly clusterId?: string
+  readonly followsServer?: boolean
   readonly logger?: Logger
 }
 
@@ -67,6 +68,8 @@ export class ClusterConnection {
   private readonly events: ClusterConnectionEvents
   private readonly configured: readonly Address[]
   private view: ClusterView = { leader: 0, members: [] }
+  /** The client stays with this cluster, because another one knows nothing of what it has done. */
+  private firstClusterId: string | undefined
   private connection: Connection | undefined
   private address: Address | undefined
   private round: Address[] = []
@@ -113,6 +116,12 @@ export class ClusterConnection {
     return isLeaderless ? 'no leader is known' : `no server is available: ${this.connectionErrors}`
   }
 
+  /** Set while all servers that answer have other data than the client has seen. Only a restart lets it use them. */
+  get strandedBy(): CopycatError | undefined {
+    const answers = [...this.failures.values()].filter((error) => CopycatError.is(error) && !(error instanceof TransportError))
+    return answers.every(isOtherData) ? answers[0] : undefined
+  }
+
   /** The configured servers and those of the last known configuration. Addresses from older configurations are forgotten. */
   get addresses(): readonly Address[] {
     const discovered = this.view.members.filter((member) => !this.configured.some((address) => isSameAddress(address, member)))
@@ -129,14 +138,7 @@ export class ClusterConnection {
 
   /** Records the members and the leader that a server has reported. */
   learn(view: ClusterView): void {
-    const before = this.view.clusterId
-    const now = view.clusterId
-    if (before !== undefined && now !== undefined && before !== now)
-      this.options.logger?.warn(
-        `this client has reached two clusters: ${before} before, and now ${now} at ${this.connectedTo}. `
-          + 'Unless a backup was restored, this is a split brain or a mistake in the members option: run `copycat status`',
-      )
-
+    if (this.options.followsServer !== true) this.firstClusterId ??= view.clusterId
     this.view = view
   }
 
@@ -171,7 +173,7 @@ export class ClusterConnection {
    * server can still renew the session.
    */
   private handleFailure(connection: Connection, error: unknown): void {
-    if (CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT')) this.giveUp(connection, error)
+    if (CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT') || isOtherData(error)) this.giveUp(connection, error)
     else this.repeatHandshake(connection, error)
   }
 
@@ -282,7 +284,7 @@ export class ClusterConnection {
   }
 
   private dial({ host, port }: Address, signal: AbortSignal): Promise<Connection> {
-    const { transport, connectTimeout, clusterId } = this.options
+    const { transport, connectTimeout, clusterId = this.firstClusterId } = this.options
     const connecting = transport.connect({ host, port }, { timeout: connectTimeout, signal })
     return clusterId === undefined ? connecting : connecting.then((connection) => this.verifyCluster(connection, clusterId))
   }
@@ -290,11 +292,11 @@ export class ClusterConnection {
   /** Verifies the cluster id. Once per connection is enough: a server closes all connections if its cluster changes. */
   private async verifyCluster(connection: Connection, clusterId: string): Promise<Connection> {
     try {
-      if (await checkCluster(connection, clusterId, this.options.connectTimeout)) return connection
+      const isConfigured = this.options.clusterId !== undefined
+      if (await checkCluster(connection, clusterId, this.options.connectTimeout, isConfigured)) return connection
       throw new Error(`the server has not joined cluster ${clusterId} yet`)
     } catch (error) {
       connection.close()
-      if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.options.logger?.warn(error.message)
       throw error
     }
   }
@@ -430,6 +432,8 @@ export class ClusterConnection {
   }
 
   private recordFailure(address: Address, error: unknown): void {
-    this.failures.set(formatAddress(address), error instanceof Error ? error : new Error(String(error)))
+    const place = formatAddress(address)
+    if (isOtherData(error) && error.message !== this.failures.get(place)?.message) this.options.logger?.warn(error.message)
+    this.failures.set(place, error instanceof Error ? error : new Error(String(error)))
   }
 }

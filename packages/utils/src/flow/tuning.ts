@@ -1,6 +1,6 @@
 /**
- * Constants that our tests and the simulator override, so that a short run reaches a limit. They are not options: users cannot
- * set them, and nothing validates them. The package that reads one has its value.
+ * Constants that our own code overrides, mostly so that a short test or simulation reaches a limit. They are not options: users
+ * cannot set them, and nothing validates them. The package that reads one has its value.
  */
 export interface Tuning {
   /** Client: milliseconds in which a server must answer a request, before the client sends it to another one. */
@@ -15,6 +15,8 @@ export interface Tuning {
   readonly maxPendingCommands?: number
   /** Server: milliseconds that no read lease exceeds, and that every follower promises at least. */
   readonly leaseTimeout?: number
+  /** Client: whether it goes wherever its server goes. A replica's server checks for itself which cluster it belongs to. */
+  readonly followsServer?: boolean
   /** Storage: bytes of the log's end that stay in memory. Entries that are not synced yet stay in any case. */
   readonly cacheBytes?: number
 }
