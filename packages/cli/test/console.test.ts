@@ -21,8 +21,7 @@ describe('copycat console', () => {
 
     expect((await fetch(`${origin}/state`)).status).toBe(401)
 
-    const login = await fetch(`${origin}/login`, { method: 'POST', body: hash.slice(1), redirect: 'manual' })
-    const state = await fetch(`${origin}/state`, { headers: { cookie: login.headers.get('set-cookie')! } })
+    const state = await fetch(`${origin}/state`, { headers: { 'x-copycat-token': hash.slice('#token='.length) } })
     expect(await state.json()).toMatchObject({ manageJobs: true })
 
     stop.abort()

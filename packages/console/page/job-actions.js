@@ -67,7 +67,7 @@ export async function act(data) {
   notify(`${subject} …`, Infinity)
   try {
     const signal = timeout === undefined ? null : AbortSignal.timeout(timeout)
-    const options = { method: 'POST', headers: { 'x-copycat-console': 'change' }, signal }
+    const options = { method: 'POST', signal }
     notify(outcome(await request('jobs', { path, action, id }, options)))
   } catch (error) {
     const { message, status } = /** @type {Error & { status?: number }} */ (error)

@@ -4,6 +4,19 @@ import { h, render } from './elements.js'
 /** Milliseconds in which the console must answer. It gives up on the cluster sooner. */
 export const requestTimeout = 15_000
 
+/** An origin may have several consoles. */
+const tokenKey = `copycat-token ${location.pathname}`
+
+/** The token that this tab has logged in with, or ''. */
+export function storedToken() {
+  return sessionStorage.getItem(tokenKey) ?? ''
+}
+
+/** @param {string} token */
+export function storeToken(token) {
+  sessionStorage.setItem(tokenKey, token.trim())
+}
+
 /**
  * Sends a request to the console.
  * @param {string} name
@@ -18,7 +31,8 @@ export async function request(name, parameters, options) {
     throw new Error('The console is not responding.', { cause })
   }
 
-  const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, options).catch(throwSilence)
+  const headers = { 'x-copycat-token': encodeURIComponent(storedToken()) }
+  const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, { ...options, headers }).catch(throwSilence)
   const text = await response.text().catch(throwSilence)
   if (!response.ok) throw Object.assign(new Error(text), { status: response.status })
 

@@ -1,7 +1,7 @@
 /** @import { Content, PageState, Reading, State } from './types.ts' */
 import { h } from './elements.js'
 import { dateAndClock } from './format.js'
-import { request } from './requests.js'
+import { request, storeToken } from './requests.js'
 
 /** Milliseconds between two polls. The console has news once a second. */
 const pollInterval = 500
@@ -119,7 +119,10 @@ export function watchState(onChange) {
       update(news)
     } catch (error) {
       // The console has another token now, and the login page will ask for it.
-      if (/** @type {{ status?: number }} */ (error).status === 401) location.reload()
+      if (/** @type {{ status?: number }} */ (error).status === 401) {
+        storeToken('')
+        location.reload()
+      }
       return disconnect()
     } finally {
       setTimeout(() => void poll(), pollInterval)

@@ -1,26 +1,18 @@
-import { createHmac } from 'node:crypto'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { Access } from '../src/access.ts'
 
-const access = new Access('a token that nobody guesses')
-const cookie = access.setCookie(false).split(';')[0]!
-const wrong = `${cookie.slice(0, -64)}${'0'.repeat(64)}`
+const token = 'ein Schlüssel, den niemand rät'
+const encoded = encodeURIComponent(token)
 
 it.each([
-  ['the cookie among others', `a=1; ${cookie};b=2`, true],
-  ['another value', wrong, false],
-  ['a longer value', `${cookie}0`, false],
-  ['a longer name', `x${cookie}`, false],
-  ['as many characters in more bytes', `${cookie.slice(0, -1)}é`, false],
-  ['thousands of empty cookies', ';'.repeat(15_000), false],
-  ['many guesses under the right name', `${wrong}; `.repeat(180) + cookie, false],
-])('a header with %s is judged without hashing', (_, header, expected) => {
-  const digest = vi.spyOn(Object.getPrototypeOf(createHmac('sha256', '')) as { digest(): unknown }, 'digest')
-  onTestFinished(() => digest.mockRestore())
+  ['the token', { 'x-copycat-token': encoded }, true],
+  ['no header', {}, false],
+  ['a longer token', { 'x-copycat-token': `${encoded}0` }, false],
+  ['the token in a cookie', { cookie: `x-copycat-token=${encoded}` }, false],
+])('a request with %s', (_, headers, isAllowed) => {
+  expect(new Access(token).allows(headers)).toBe(isAllowed)
+})
 
-  expect(access.hasCookie(header)).toBe(expected)
-  expect(digest).not.toHaveBeenCalled()
-
-  access.isToken(header)
-  expect(digest).toHaveBeenCalledOnce()
+it('ignores the line break after a token that was read from a file', () => {
+  expect(new Access(`${token}\n`).allows({ 'x-copycat-token': encoded })).toBe(true)
 })

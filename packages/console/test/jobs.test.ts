@@ -47,19 +47,16 @@ async function open({ manageJobs = true, mayWrite = true } = {}) {
   await Promise.allSettled([mails.result(ids.short), mails.result(ids.long)])
   await worker.close()
 
-  const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
-  const cookie = login.headers.get('set-cookie')!.split(';')[0]!
-  const own = { cookie, 'x-copycat-console': 'change' }
+  const own = { 'x-copycat-token': encodeURIComponent(token) }
 
   return {
     replica,
     mails,
     ids,
-    cookie,
     close: () => served.close(),
-    list: (query = 'path=/mails&state=failed') => fetch(`${served.url}jobs?${query}`, { headers: { cookie } }),
+    list: (query = 'path=/mails&state=failed') => fetch(`${served.url}jobs?${query}`, { headers: own }),
     get: async (address: string): Promise<unknown> => {
-      const response = await fetch(`${served.url}${address}`, { headers: { cookie } })
+      const response = await fetch(`${served.url}${address}`, { headers: own })
       return response.json()
     },
     change: (action: string, id: unknown, headers: Record<string, string> = own) =>
@@ -186,11 +183,10 @@ it('answers null for a job that does not exist', { tags: 'heavy' }, async () => 
 })
 
 it('changes nothing for unauthenticated users, for forms of other pages, and for requests that make no sense', async () => {
-  const { mails, ids, cookie, list, change } = await open()
+  const { mails, ids, list, change } = await open()
 
-  await expectStatus(change('remove', ids.short, { 'x-copycat-console': 'change' }), 401)
-  await expectStatus(change('remove', ids.short, { cookie }), 403)
-  await expectStatus(change('pause', '', { cookie }), 403)
+  await expectStatus(change('remove', ids.short, {}), 401)
+  await expectStatus(change('pause', '', { cookie: `x-copycat-token=${token}` }), 401)
   await expectStatus(change('delete', ids.short), 400)
   await expectStatus(change('remove', 'first'), 400)
   await expectStatus(list('path=/letters&state=failed'), 400)

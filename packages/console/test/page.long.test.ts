@@ -16,7 +16,7 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     // A wrong token is refused, and the visitor can try again.
     await logIn(page, 'not the token')
     await page.getByText('That token is not valid.').waitFor()
-    await page.locator('input').focus()
+    await page.locator('#token').focus()
     await logIn(page, token)
 
     // The application creates resources, one with markup in its path.
@@ -169,7 +169,7 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     onTestFinished(() => browser.close())
     const context = await browser.newContext()
 
-    // The second tab is logged in already.
+    // Each tab logs in by itself.
     for (const page of [await context.newPage(), await context.newPage()]) {
       await page.goto(`${served.url}#token=${encodeURIComponent(token)}`, { waitUntil: 'commit' })
       await page.locator('#members').waitFor()

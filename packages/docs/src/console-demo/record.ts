@@ -86,8 +86,7 @@ async function startInstance(memberId: number): Promise<Instance> {
 const instances = await Promise.all(members.map(({ id }) => startInstance(id)))
 const token = 'only for this recording'
 const served = await serveConsole({ members, transport: new LocalTransport({ network, logger: {} }), token, manageJobs: true })
-const login = await fetch(`${served.url}login`, { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' })
-const headers = { cookie: login.headers.get('set-cookie')!.split(';')[0]! }
+const headers = { 'x-copycat-token': encodeURIComponent(token) }
 
 /** Each is `[milliseconds, name, data]`. The name is the address of a request. */
 const lines: string[] = []

@@ -16,5 +16,6 @@ export function writeConsoleDemo(root: string, directory: string): void {
 
   const file = path.join(directory, 'index.html')
   const page = readFileSync(file, 'utf8')
-  writeFileSync(file, page.replace('src="console.js"', 'src="replay.js"').replace('<main>', `<main>\n${notice}`))
+  const withoutLogin = page.replace(/<form id="login".*?<header hidden>/s, '<header>')
+  writeFileSync(file, withoutLogin.replace('src="login.js"', 'src="replay.js"').replace('<main hidden>', `<main>\n${notice}`))
 }
