@@ -28,13 +28,16 @@ const noAnswer = /^COPYCAT_(TIMEOUT|INDETERMINATE|TRANSPORT_.*)$/
 /** What the commands share: options, output, connections, and the exit code. */
 export class Cli {
   readonly terminal: Terminal
+  /** Writes to standard output without escaping. Only for output that is not a terminal. */
+  readonly writeRaw: Terminal['write']
   /** The exit code of a command that ends without an error. */
   exitCode: number = ExitCode.done
   private readonly program: Command
   private origin: string | undefined
   private hasNamedCluster = false
 
-  constructor(program: Command, terminal: Terminal) {
+  constructor(program: Command, terminal: Terminal, writeRaw: Terminal['write'] = (data) => terminal.write(data)) {
+    this.writeRaw = writeRaw
     this.program = program
     this.terminal = terminal
   }

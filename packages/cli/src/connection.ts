@@ -21,6 +21,7 @@ import type { Transport } from '@copycat/transport'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
 import { definedOptions, silentLogger } from '@copycat/utils'
 import { type Command, Option } from 'commander'
+import { looksLikeSecret, unlessSecret } from '@copycat/utils/internal'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure } from './failure.ts'
 
@@ -174,6 +175,11 @@ export function readText(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch (error) {
-    throw new CommandFailure(`The file ${file} cannot be read: ${(error as Error).message}.`, ExitCode.usage, { cause: error })
+    // The error would repeat the name, which may be the key or the secret itself.
+    const { code, message } = error as NodeJS.ErrnoException
+    throw new CommandFailure(
+      `The file ${unlessSecret(file)} cannot be read: ${looksLikeSecret(file) ? code : message}.`,
+      ExitCode.usage,
+    )
   }
 }

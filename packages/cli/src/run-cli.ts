@@ -48,7 +48,7 @@ Exit codes:
 export async function runCli(args: readonly string[], rawTerminal: Terminal): Promise<number> {
   const terminal = escapingTerminal(rawTerminal)
   const program = new Command('copycat')
-  const cli = new Cli(program, terminal)
+  const cli = new Cli(program, terminal, (data) => rawTerminal.write(data))
 
   program
     .description('Administers a Copycat cluster.')
@@ -64,7 +64,7 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
     .configureOutput({
       writeOut: (text) => terminal.write(text),
       writeErr: (text) => terminal.writeError(text),
-      outputError: (text, write) => write(text.replace(/^error: /, 'copycat: ')),
+      outputError: (text, write) => write(withoutOptionValue(text).replace(/^error: /, 'copycat: ')),
     })
     .showHelpAfterError('Add --help for usage.')
     .addHelpText('after', exitCodesHelp)
@@ -86,4 +86,9 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
     if (cli.options.verbose === true) terminal.writeError(`${inspect(error)}\n`)
     return error instanceof CommandFailure ? error.exitCode : ExitCode.failed
   }
+}
+
+/** The value of a misspelled option may be a secret. */
+function withoutOptionValue(message: string): string {
+  return message.replace(/(unknown option '[^'=]*)=.*?'(\n\(Did you mean.*|\n?)$/s, "$1'$2")
 }

@@ -14,7 +14,7 @@ export interface Terminal {
   /** Fires on SIGINT or SIGTERM. A command that never reads this property is ended by those signals at once. */
   readonly signal: AbortSignal
   /** Writes results to standard output. No newline is added. */
-  write(text: string): void
+  write(text: string | Uint8Array): void
   /** Writes everything else: errors, progress, questions. */
   writeError(text: string): void
   /** Resolves with the line that the person types. */
@@ -37,7 +37,7 @@ export function escapingTerminal(terminal: Terminal): Terminal {
     get signal() {
       return terminal.signal
     },
-    write: (text) => terminal.write(escaped(text)),
+    write: (text) => terminal.write(escaped(String(text))),
     writeError: (text) => terminal.writeError(escaped(text)),
     ask: (question) => terminal.ask(escaped(question)),
     onReload: (reload) => terminal.onReload?.(reload),

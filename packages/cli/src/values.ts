@@ -24,13 +24,13 @@ export function valueText(value: unknown): string {
     : inspect(truncateValue(value), { depth: Infinity, maxArrayLength: Infinity, maxStringLength: Infinity })
 }
 
-/** Formats any stored value as JSON. Bigints become strings, maps and sets become arrays, and bytes become Base64. */
+/** Formats any stored value as JSON. Bigints, `NaN` and infinities become strings, maps and sets arrays, and bytes Base64. */
 export function jsonText(value: unknown, indentation?: number): string {
   return JSON.stringify(truncateValue(value), (_, nested: unknown) => toJsonValue(nested), indentation) ?? 'null'
 }
 
 function toJsonValue(value: unknown): unknown {
-  if (typeof value === 'bigint') return String(value)
+  if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value)
   if (value instanceof Map || value instanceof Set) return [...value]
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')
   return value

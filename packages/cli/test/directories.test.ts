@@ -1,5 +1,5 @@
 // @module-tag heavy
-import { mkdtemp, open, readdir, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, open, readdir, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { allResources, CopycatReplica, DistributedLock, DistributedMap, Storage, TcpTransport } from '@copycat/all'
@@ -233,8 +233,7 @@ describe('the commands for directories', () => {
 describe.each(['backup', 'recover'])('copycat %s', { tags: 'posix' }, (command) => {
   it.each(['-', 'link', '.'])('rejects the target %s, which is not a regular file', async (name) => {
     const folder = await newFolder()
-    await writeFile(join(folder, 'file'), '')
-    await symlink('file', join(folder, 'link'))
+    await symlink('.', join(folder, 'link'))
     const source = command === 'recover' ? [folder, '--yes'] : []
 
     const { code, output, errors } = await run([command, ...source, name === '-' ? name : join(folder, name)])

@@ -16,8 +16,8 @@ export class FakeTerminal implements Terminal {
     this.answer = answer
   }
 
-  write(text: string): void {
-    this.output += text
+  write(text: string | Uint8Array): void {
+    this.output += typeof text === 'string' ? text : Buffer.from(text).toString('latin1')
   }
 
   writeError(text: string): void {

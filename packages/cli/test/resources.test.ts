@@ -214,6 +214,7 @@ describe('the commands for resources', () => {
     expect(await run('limits')).toMatch(/^maxStateBytes +2\.0 GiB$/m)
     expect(await run('limits', 'set', 'maxStateBytes', '4GiB')).toBe('maxStateBytes is now 4294967296.\n')
     expect(JSON.parse(await run('limits', '--json'))).toMatchObject({ maxStateBytes: 2 ** 32, maxSessions: 100_000 })
+    expect(await fail('limits', 'set', 'maxStateBytes', '4')).toContain('would stop writes')
     expect(await fail('limits', 'set', 'maxSize', '1')).toContain('maxSize')
   })
 

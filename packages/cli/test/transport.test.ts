@@ -5,7 +5,7 @@ import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
-import WebSockets from './web-sockets.ts'
+import webSockets from './web-sockets.ts'
 
 describe('--transport', () => {
   it('replaces TCP in the server and in the other commands, and gets their secret', async () => {
@@ -16,7 +16,7 @@ describe('--transport', () => {
     const server = Object.assign(new FakeTerminal(env), { signal: stop.signal })
 
     const running = runCli(['server', '--id', '1', '--members', '127.0.0.1:0', '--data-dir', folder, ...transport], server)
-    const stranger = new WebSockets({ logger: { warn: () => {} }, connectTimeout: 10_000 })
+    const stranger = webSockets({ logger: { warn: () => {} }, connectTimeout: 10_000 })
     onTestFinished(async () => {
       stop.abort()
       await Promise.all([running, stranger.close()])

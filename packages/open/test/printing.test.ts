@@ -82,7 +82,7 @@ describe('no secret shows when printing', () => {
   it.each([
     ['TCP', () => new TcpTransport({ secrets })],
     ['TCP with certificates', () => new TcpTransport({ secrets, tls })],
-    ['WebSockets', () => new WebSocketTransport({ secrets })],
+    ['WebSockets', () => new WebSocketTransport({ tls: false, secrets })],
     ['WebSockets with certificates', () => new WebSocketTransport({ secrets, tls })],
   ])('a transport for %s, its server or its connections', async (_name, create) => {
     const transport = create()
@@ -95,7 +95,7 @@ describe('no secret shows when printing', () => {
   })
 
   it("a browser's transport, a replica for a worker thread, or its builder", async () => {
-    const browser = new WebSocketClient({ secrets, webSocket: Object as never })
+    const browser = new WebSocketClient({ secure: false, secrets, webSocket: Object as never })
     const replica = new CopycatReplica({ ...replicaOptions, thread: 'worker', transport: reference })
     const builder = CopycatReplica.builder().with({ thread: 'worker', transport: reference })
 

@@ -103,6 +103,10 @@ export class LocalTransport implements Transport {
   }
 
   /** @throws (rejects) `TransportError` `…_ADDRESS_IN_USE`; `ClosedError`. */
+  get maxMessageBytes(): number {
+    return this.end.maxFrameBytes
+  }
+
   async listen(address: Address, onConnection: (connection: Connection) => void): Promise<TransportServer> {
     if (this.dialer.isClosed) throw transportClosedError()
 

@@ -9,6 +9,7 @@ import { toTransportError } from './dial-errors.ts'
 import { FrameDecoder } from './framing/frame-decoder.ts'
 import { nonceBytes } from './handshake/authentication.ts'
 import { Handshake } from './handshake/handshake.ts'
+import type { KnownSecret } from './handshake/secrets.ts'
 import { Heartbeat } from './heartbeat.ts'
 import { onRejection, textOf } from './callback-errors.ts'
 import { OutgoingFrames } from './framing/outgoing-frames.ts'
@@ -115,6 +116,11 @@ export class StreamConnection extends BaseConnection {
 
   get identity(): PeerIdentity | undefined {
     return this.#handshake.identity
+  }
+
+  /** The secrets that this connection relies on. */
+  protected get secrets(): readonly KnownSecret[] {
+    return this.#handshake.secrets
   }
 
   /** Whether the peer has asked for this side's member id, and was rejected for its secret. */

@@ -139,7 +139,7 @@ export class StreamServer implements TransportServer {
         load: admitted.load,
       } as const
 
-      const opening = new TrackedConnection(opened, { ...options, ...own }, onEnded)
+      const opening = new TrackedConnection(opened, { ...options, ...own }, access, onEnded)
       connection = opening
       opening.onOpen((error) => {
         if (error === undefined && admitted.opened(opening.identity)) this.handOver(opening)

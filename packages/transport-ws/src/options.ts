@@ -24,10 +24,11 @@ export interface WebSocketTlsOptions {
  */
 export interface WebSocketTransportOptions extends WebSocketDialOptions, AdmissionLimits, AccessOptions {
   /**
-   * Certificates for TLS (`wss`). To connect to a server that Node.js trusts, an empty object is enough.
+   * Certificates for TLS (`wss`). To connect to a server that Node.js trusts, an empty object is enough. With `secrets`, this is
+   * required: `false` says that something else encrypts, such as a proxy.
    * @default no encryption (`ws`)
    */
-  readonly tls?: WebSocketTlsOptions
+  readonly tls?: WebSocketTlsOptions | false
   /**
    * Origins of the web pages that may connect, for example `https://app.example`; `'*'` allows all. Without this check, any page
    * that a user visits could connect to the server from the user's browser. Clients outside of browsers send no origin, so the
@@ -46,7 +47,8 @@ export interface ResolvedWebSocketOptions {
 
 /** @throws {ConfigurationError} for an invalid value. */
 export function resolveWebSocketOptions(options: WebSocketTransportOptions): ResolvedWebSocketOptions {
-  const { tls, origins = [], path } = options
+  const { origins = [], path } = options
+  const tls = options.tls === false ? undefined : options.tls
   checkOptions(tls, { key: true, cert: true, ca: true } satisfies OptionRules<WebSocketTlsOptions>, 'tls')
   if (tls !== undefined && (tls.key === undefined) !== (tls.cert === undefined)) {
     throw new ConfigurationError('tls', '(hidden)', 'must have both key and cert, or neither')

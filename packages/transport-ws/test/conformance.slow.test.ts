@@ -36,13 +36,13 @@ describe('WebSocketClient with a standard WebSocket and a shared secret', () => 
   const secrets = { members: ['a secret of many bytes'] }
   testTransport({
     test: { describe, it },
-    create: () => createSetup(new WebSocketTransport({ logger, secrets }), createClient(secrets), webSocketAccess()),
+    create: () => createSetup(new WebSocketTransport({ tls: false, logger, secrets }), createClient(secrets), webSocketAccess()),
     unsupported: [{ capability: 'cluster', reason: 'a browser cannot listen' }],
   })
 })
 
 function createClient(secrets: Secrets): Transport {
-  return new WebSocketClient({ logger, secrets, webSocket: WebSocket as unknown as StandardWebSocketClass })
+  return new WebSocketClient({ secure: false, logger, secrets, webSocket: WebSocket as unknown as StandardWebSocketClass })
 }
 
 async function createSetup(server: Transport, client: Transport, wire: WireAccess): Promise<TransportSetup> {

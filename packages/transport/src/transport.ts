@@ -149,6 +149,8 @@ export interface TransportServer {
 export interface Transport {
   /** Name and version of the protocol, for example "tcp/1". If the two sides differ, the error names both. */
   readonly name: string
+  /** This side's limit for the size of a message, in bytes. With it, a member can refuse to start if that is too small. */
+  readonly maxMessageBytes?: number
   /** Whether it was given shared secrets. Absent if it does not support them. */
   readonly hasSecrets?: boolean
   /**

@@ -12,6 +12,25 @@ function recordingLogger(): { readonly logger: Logger; readonly lines: string[];
 }
 
 describe('loggerOf, given hostile text,', () => {
+  const text = 'x\nFORGED\u001b[2J'
+  const withStaleStack = (error: Error) => Object.assign(error, { stack: error.stack, message: 'another message' })
+
+  it.each([
+    ['its name', Object.assign(new Error('refused'), { name: text })],
+    ['a message that has changed since', withStaleStack(new Error(text))],
+    ['an aggregated error', new AggregateError([new Error(text)], 'all failed')],
+    ['a suppressed error', new SuppressedError(new Error(text), new Error(text), 'both failed')],
+    ['a frame of a remote stack', Object.assign(new Error('remote'), { stack: `Error: remote\n    at ${text}` })],
+  ])('escapes it in an error: %s', (_, error) => {
+    const { logger, lines } = recordingLogger()
+    loggerOf(logger, '').warn('failed', error)
+    loggerOf({ warn: (_line, details) => lines.push(inspect(details)) }, '').warn('failed', error)
+
+    expect(lines).toHaveLength(2)
+    for (const line of lines) expect(line).not.toMatch(/^\s*FORGED/m)
+    expect(lines.join()).not.toContain('\u001b')
+  })
+
   it('escapes line breaks and control characters, and truncates long messages', () => {
     const lines: string[] = []
     const logger = loggerOf({ warn: (line) => lines.push(line) }, 'member 1')

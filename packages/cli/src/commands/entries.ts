@@ -8,6 +8,7 @@ import { ExitCode } from '../exit-code.ts'
 import { CommandFailure } from '../failure.ts'
 import { throwMissing, openResource } from '../open-resource.ts'
 import { jsonText, parseValue, valueText } from '../values.ts'
+import { shellWord } from '../shell.ts'
 
 /** The option `--parse`: whether keys and values on the command line are JSON instead of plain strings. */
 interface ParseOptions {
@@ -80,6 +81,10 @@ async function get(cli: Cli, path: string, key: string | undefined, parse: boole
     const value = await cli.wait('the value', reading)
     if (value === undefined) throw new CommandFailure(key === undefined ? `${path} has no value.` : `${path} has no key ${key}.`)
 
+    const isPiped = cli.terminal.columns === undefined && cli.options.json !== true
+    if (isPiped && value instanceof Uint8Array) return cli.writeRaw(value)
+    if (isPiped && typeof value === 'string') return cli.writeRaw(`${value}\n`)
+
     // Print a single string with its newlines unescaped: there is no other output that they could be confused with.
     return cli.print(value, `${typeof value === 'string' ? value : valueText(value)}\n`)
   })
@@ -110,7 +115,7 @@ async function put(cli: Cli, path: string, words: string[], { parse, ttl }: Pars
         : copycat.create(path, DistributedAtomicValue<unknown>).then((atomic) => atomic.getAndSet(value, options))
 
     const previous = await cli.change('the write', storing)
-    cli.print({ previous }, type === undefined ? `Stored. ${path} was created.\n` : 'Stored.\n')
+    cli.print({ previous }, type === undefined ? `Stored. ${valueText(path)} was created.\n` : 'Stored.\n')
   })
 }
 
@@ -201,7 +206,9 @@ async function openExisting(copycat: Copycat, path: string): Promise<AnyMap | An
   if (type === DistributedMap.type) return openResource(copycat, path, DistributedMap<unknown, unknown>)
   if (type === DistributedSortedMap.type) return openResource(copycat, path, DistributedSortedMap<unknown>)
   if (type === DistributedAtomicValue.type) return openResource(copycat, path, DistributedAtomicValue<unknown>)
-  throw new CommandFailure(`${path} is a ${type}, not a map or an atomic value. Try \`copycat resources show ${path}\`.`)
+  throw new CommandFailure(
+    `${path} is a ${type}, not a map or an atomic value. Try \`copycat resources show ${shellWord(path)}\`.`,
+  )
 }
 
 function isMap(resource: AnyMap | AnyValue): resource is AnyMap {

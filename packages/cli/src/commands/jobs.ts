@@ -3,6 +3,7 @@ import { DistributedJobQueue, type JobFilter, type JobPage, type JobState } from
 import { containsText } from '@copycat/resources-jobs/internal'
 import { CopycatError, type SessionId } from '@copycat/utils'
 import { Argument, type Command } from 'commander'
+import { escapeControls } from '@copycat/utils/internal'
 import { parseDuration, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { ExitCode } from '../exit-code.ts'
@@ -10,6 +11,7 @@ import { CommandFailure } from '../failure.ts'
 import { jobsText, jobText, type ListedJob, schedulesText } from '../job-texts.ts'
 import { openResource } from '../open-resource.ts'
 import { countText, durationText } from '../quantities.ts'
+import { shellWord } from '../shell.ts'
 
 const examples = `
 Examples:
@@ -231,7 +233,7 @@ function addPausing(jobs: Command, cli: Cli): void {
     .description('Keeps all workers from starting jobs. Active jobs keep running, and jobs can still be added.')
     .action(async (path: string) => {
       await useQueue(cli, path, (queue) => cli.change('the queue', queue.pause()))
-      cli.print({ isPaused: true }, `Paused ${path}. Active jobs keep running.\n${untilResumed(path)}\n`)
+      cli.print({ isPaused: true }, `Paused ${escapeControls(path)}. Active jobs keep running.\n${untilResumed(path)}\n`)
     })
 
   jobs
@@ -239,12 +241,12 @@ function addPausing(jobs: Command, cli: Cli): void {
     .description('Lets the workers of a paused queue start jobs again.')
     .action(async (path: string) => {
       await useQueue(cli, path, (queue) => cli.change('the queue', queue.resume()))
-      cli.print({ isPaused: false }, `Resumed ${path}.\n`)
+      cli.print({ isPaused: false }, `Resumed ${escapeControls(path)}.\n`)
     })
 }
 
 function untilResumed(path: string): string {
-  return `No job starts until you run \`copycat jobs resume ${path}\`.`
+  return `No job starts until you run \`copycat jobs resume ${shellWord(path)}\`.`
 }
 
 function addFilterOptions(command: Command): Command {

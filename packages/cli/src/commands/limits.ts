@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { escapeControls } from '@copycat/utils/internal'
 import { parseAmount } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { ExitCode } from '../exit-code.ts'
@@ -36,6 +37,22 @@ export function withLimitedClient(args: readonly string[]): readonly string[] {
   return args.map((arg, index) => (index === option ? arg.replace('--', '--limited-') : arg))
 }
 
+/** Below these, hardly a write succeeds. Such a value has probably lost its unit. */
+const minBytes: ReadonlyMap<string, number> = new Map([
+  ['maxEntrySize', 1024],
+  ['maxUnacknowledgedBytes', 64 * 1024],
+  ['maxStateBytes', 1024 * 1024],
+])
+
+function checkAllowsWrites(name: string, value: number): void {
+  const min = minBytes.get(name) ?? 0
+  if (value >= min) return
+
+  throw new CommandFailure(
+    `A ${name} of ${value} bytes would stop writes. Set at least ${bytesText(min)}, with a unit such as MiB.`,
+  )
+}
+
 /** Adds `copycat limits` with its commands. */
 export function addLimits(program: Command, cli: Cli): void {
   const limits = program.command('limits').description('Shows and changes the limits of the cluster, or of one client.')
@@ -60,6 +77,7 @@ export function addLimits(program: Command, cli: Cli): void {
     .description('Changes a limit immediately, on all members.')
     .addOption(new Option('--limited-client <name>').hideHelp())
     .action(async (name: string, value: number, { limitedClient }: Target) => {
+      checkAllowsWrites(name, value)
       if (limitedClient !== undefined) return changeClientLimit(cli, limitedClient, name, value)
 
       await cli.useAdmin((admin) => cli.change('the limit change', admin.setLimits({ [name]: value })))
@@ -79,7 +97,7 @@ export function addLimits(program: Command, cli: Cli): void {
 
 async function changeClientLimit(cli: Cli, client: string, name: string, value: number | null): Promise<void> {
   await cli.useAdmin((admin) => cli.change('the limit change', admin.setClientLimits(client, { [name]: value })))
-  cli.print({ client, [name]: value }, `${name} of client '${client}' is now ${value ?? 'not set'}.\n`)
+  cli.print({ client, [name]: value }, `${name} of client '${escapeControls(client)}' is now ${value ?? 'not set'}.\n`)
   if (value !== null) await warnIfUnknown(cli, client)
 }
 

@@ -3,11 +3,13 @@ import { recoverBackup } from '@copycat/raft/recovery'
 import { ResourceManager } from '@copycat/resource-manager'
 import { type DirectoryReport, salvageDirectory } from '@copycat/storage/internal'
 import { CopycatError, silentLogger, SystemContext } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
 import { bytesText } from '../quantities.ts'
 import { type DatedReport, lastEntryText, readDirectory } from './read-directory.ts'
 import { serverResources } from '../server-resources.ts'
+import { shellWord } from '../shell.ts'
 
 /** Makes a backup from the directory of a member whose cluster has lost its majority permanently, even if it is damaged. */
 export async function recover(cli: Cli, directory: string, file: string, isConfirmed: boolean | undefined): Promise<void> {
@@ -30,7 +32,7 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
 
   cli.print(
     { file, index, size },
-    `Wrote ${file} (${bytesText(size)}) with the state as of entry ${index}.\n\`copycat restore ${file}\` explains how to `
+    `Wrote ${escapeControls(file)} (${bytesText(size)}) with the state as of entry ${index}.\n\`copycat restore ${shellWord(file)}\` explains how to `
       + 'restore it.\n',
   )
 }

@@ -15,7 +15,7 @@ export function createMembership(
   { core, driver, state, peers, options, configurations, fail }: FeatureDependencies,
   { disk, upgrades }: Pick<MembershipView, 'disk' | 'upgrades'>,
 ): MembershipFeature {
-  const settings = new SettingsChanges(driver, options)
+  const settings = new SettingsChanges(driver, peers, options)
   const changes = new MembershipChanges(driver, { core, state, disk, peers, upgrades }, options)
   const own = new OwnMembership(core, peers, options, configurations[0].configuration, fail)
   for (const configuration of configurations) own.handleConfiguration(configuration)

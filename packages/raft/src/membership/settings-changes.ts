@@ -3,7 +3,9 @@ import { limitsOf } from '@copycat/replicated-state'
 import type { Address } from '@copycat/transport'
 import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex, type MemberId } from '@copycat/utils'
 import type { ClusterLimits, ClusterSettings } from '@copycat/raft-types'
+import type { Peers } from '../peers/peers.ts'
 import type { Driver } from '../replication/driver.ts'
+import { checkFitsMessages } from '../wire/raft-message.ts'
 import { assignId } from './assigned-ids.ts'
 
 /** The most clients that can have individual limits. The list is repeated in every configuration entry. */
@@ -12,14 +14,16 @@ const maxLimitedClients = 250
 /** Changes cluster-wide settings (limits, lease reads, assigned ids) on the leader. Each change is a configuration entry. */
 export class SettingsChanges {
   private readonly driver: Driver
+  private readonly peers: Pick<Peers, 'maxMessageBytes'>
   /** The limits in this server's options. They are used only if no earlier leader has logged any. */
   private readonly limits: ClusterLimits
   /** Callbacks for the configurations that are logged but not applied, by index. */
   private readonly waiting = new Map<LogIndex, (error?: CopycatError) => void>()
   private isLeading = false
 
-  constructor(driver: Driver, options: ClusterLimits) {
+  constructor(driver: Driver, peers: Pick<Peers, 'maxMessageBytes'>, options: ClusterLimits) {
     this.driver = driver
+    this.peers = peers
     this.limits = limitsOf(options)
   }
 
@@ -54,8 +58,12 @@ export class SettingsChanges {
     return this.change({ leases: isOn })
   }
 
-  /** Changes some of the cluster's limits. Resolves when the new configuration entry is applied here. */
+  /**
+   * Changes some of the cluster's limits. Resolves when the new configuration entry is applied here.
+   * @throws {ConfigurationError}
+   */
   setLimits(limits: Partial<ClusterLimits>): Promise<void> {
+    if (limits.maxEntrySize !== undefined) checkFitsMessages(limits.maxEntrySize, this.peers.maxMessageBytes)
     return this.change({ limits: { ...(this.driver.core.configuration.settings.limits ?? this.limits), ...limits } })
   }
 

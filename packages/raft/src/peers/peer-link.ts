@@ -35,6 +35,8 @@ export interface PeerLinkPorts {
   onClose(): void
   /** Called when an attempt to connect to the member has failed. */
   onDialFailed(error: unknown): void
+  /** The cluster's limit, which an operator may have raised above this server's option. */
+  loggedMaxEntrySize?(): number | undefined
 }
 
 /** What a link needs of its server's options. */
@@ -81,6 +83,11 @@ export class PeerLink {
 
   get isOpen(): boolean {
     return this.connection !== undefined
+  }
+
+  /** The largest message that both sides accept. Infinity while there is no connection. */
+  get maxMessageBytes(): number {
+    return this.connection?.maxMessageBytes ?? Infinity
   }
 
   start(): void {
@@ -230,12 +237,13 @@ export class PeerLink {
     if (this.stopped) connection.close()
 
     try {
-      const needed = maxRaftMessageBytes(this.options.maxEntrySize)
+      const maxEntrySize = Math.max(this.options.maxEntrySize, this.ports.loggedMaxEntrySize?.() ?? 0)
+      const needed = maxRaftMessageBytes(maxEntrySize)
       if (connection.maxMessageBytes < needed) {
         throw new TransportError(
           'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
           `the transport's maxFrameBytes, on this side or the other, is ${connection.maxMessageBytes} bytes; `
-            + `members whose maxEntrySize is ${this.options.maxEntrySize} need ${needed}`,
+            + `members whose maxEntrySize is ${maxEntrySize} need ${needed}`,
         )
       }
 

@@ -2,7 +2,7 @@ import { MalformedBytesError } from '@copycat/buffer'
 import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
 import { ProtocolError } from '@copycat/protocol'
 import type { Block, BlockKind } from '@copycat/raft-types'
-import { InvariantError } from '@copycat/utils'
+import { ConfigurationError, InvariantError } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'
 
@@ -29,6 +29,20 @@ export const maxAppendBytes: number = 1 << 20
 /** The size in bytes, with all headers, of the largest message between members if commands have up to `maxEntrySize` bytes. */
 export function maxRaftMessageBytes(maxEntrySize: number): number {
   return Math.max(maxAppendBytes, maxEntrySize) + 1_024
+}
+
+/** @throws {ConfigurationError} if the largest entry could be logged but not replicated, which would stop all later writes. */
+export function checkFitsMessages(maxEntrySize: number, maxMessageBytes: number = Infinity): void {
+  const needed = maxRaftMessageBytes(maxEntrySize)
+  if (needed <= maxMessageBytes) return
+
+  const rule = `needs a maxFrameBytes of at least ${needed} in each member's transport`
+  throw new ConfigurationError(
+    'maxEntrySize',
+    maxEntrySize,
+    rule,
+    `a maxEntrySize of ${maxEntrySize} ${rule}, but one has ${maxMessageBytes}`,
+  )
 }
 
 const kinds: readonly BlockKind[] = ['commands', 'noop', 'configuration', 'session', 'tick', 'control']

@@ -30,7 +30,10 @@ describe('Somebody who is no member', () => {
       'over WebSocket, with the secret of a client',
       async () => {
         const attacked = await serve()
-        return { ...attacked, connection: await dial(new WebSocketTransport({ secrets: clients, ...quiet }), attacked.webSocket) }
+        return {
+          ...attacked,
+          connection: await dial(new WebSocketTransport({ tls: false, secrets: clients, ...quiet }), attacked.webSocket),
+        }
       },
     ],
     [
@@ -150,7 +153,7 @@ interface Attacked {
 /** A cluster of one server with secrets for both roles, over TCP and WebSocket. */
 async function serve(): Promise<Attacked & { readonly tcp: Address; readonly webSocket: Address }> {
   const server = await open(new TcpTransport({ secrets, ...quiet }))
-  const webSockets = closeAfterTest(new WebSocketTransport({ secrets, ...quiet }))
+  const webSockets = closeAfterTest(new WebSocketTransport({ tls: false, secrets, ...quiet }))
   const listener = await webSockets.listen({ host: '127.0.0.1', port: 0 }, (connection) => server.accept(connection))
   const client = await clientOf(server, new TcpTransport({ secrets: clients, ...quiet }))
   return { server, client, tcp: server.address, webSocket: listener.address }

@@ -34,7 +34,13 @@ it(
 
 it('a proof over a WebSocket counts only for the member that it names', async () => {
   const secrets = { members: ['the secret of members'] }
-  const transport = new WebSocketTransport({ secrets, logger: silentLogger, connectTimeout: 10_000, handshakeTimeout: 10_000 })
+  const transport = new WebSocketTransport({
+    tls: false,
+    secrets,
+    logger: silentLogger,
+    connectTimeout: 10_000,
+    handshakeTimeout: 10_000,
+  })
   onTestFinished(() => transport.close())
   let accepted = 0
 

@@ -42,6 +42,20 @@ describe('the limits of a cluster', () => {
     expect(await newClient.submit(new Add(1))).toBe(31)
   })
 
+  it("never exceed what a member's transport can replicate", async () => {
+    const mebibyte = 1024 * 1024
+    cluster = new Cluster([new MemoryFileSystem(), new MemoryFileSystem()], undefined, { maxEntrySize: mebibyte })
+    const small = () => cluster.transport({ maxFrameBytes: 2 * mebibyte })
+    const refusal = /needs a maxFrameBytes of at least \d+ in each member's transport, but one has 2097152/
+
+    await expect(cluster.open(2, { transport: small(), maxEntrySize: 2 * mebibyte })).rejects.toThrow(refusal)
+    await Promise.all([cluster.open(1), cluster.open(2, { transport: small() })])
+    const leader = await cluster.leader()
+
+    await expect(leader.cluster.setLimits({ maxEntrySize: 2 * mebibyte })).rejects.toThrow(refusal)
+    await leader.cluster.setLimits({ maxEntrySize: 1.5 * mebibyte })
+  })
+
   it('are changed by an operator, while a member with different options only reports the difference', async () => {
     const lines: unknown[] = []
     const options: { maxEntrySize?: number; logger: object } = { logger: { warn: (line: unknown) => lines.push(line) } }

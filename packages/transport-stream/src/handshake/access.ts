@@ -2,7 +2,7 @@ import type { PeerIdentity } from '@copycat/transport'
 import { checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import type { Authentication } from './authentication.ts'
 import type { Mac } from '../mac.ts'
-import { type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
+import { isSameSecret, type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
 
 /** Options that decide who may connect, and as what. */
 export interface AccessOptions {
@@ -27,6 +27,7 @@ export class Access {
   #secrets: readonly KnownSecret[]
   private readonly isInsecure: boolean
   private readonly mac: Mac
+  private readonly replaceCallbacks = new Set<() => void>()
 
   /** @throws {ConfigurationError} */
   constructor(options: AccessOptions, mac: Mac) {
@@ -40,11 +41,23 @@ export class Access {
   }
 
   /**
-   * Uses these secrets for new connections.
+   * Uses these secrets from now on.
    * @throws {ConfigurationError} if they are invalid; nothing has changed then.
    */
   replaceSecrets(secrets: Secrets): void {
     this.#secrets = resolveSecrets(secrets)
+    for (const callback of [...this.replaceCallbacks]) callback()
+  }
+
+  /** Calls `callback` after each {@link replaceSecrets}. Returns a function that unsubscribes. */
+  onReplace(callback: () => void): () => void {
+    this.replaceCallbacks.add(callback)
+    return () => void this.replaceCallbacks.delete(callback)
+  }
+
+  /** Whether this secret is still accepted, and still stands for the same identity. */
+  knows(secret: KnownSecret): boolean {
+    return this.#secrets.some((known) => isSameSecret(known, secret))
   }
 
   /**

@@ -7,6 +7,7 @@ import type { Checksum } from '../framing/frame.ts'
 import { isSameDigest, macBytes } from '../mac.ts'
 import { encodePreface, framingVersions, negotiateVersion, prefaceBytes, PrefaceReader } from './preface.ts'
 import type { Preface } from './preface.ts'
+import type { KnownSecret } from './secrets.ts'
 
 /**
  * Fixed values that the accepting side sends instead of its proof to refuse the peer. They only select the peer's error message.
@@ -46,6 +47,7 @@ export class Handshake {
   private readonly own: Preface
   // Fields that hold secrets are `#private`, so that printing this object does not show them.
   readonly #options: HandshakeOptions
+  #usedSecret: KnownSecret | undefined
   private readonly reader: PrefaceReader
   private peer: Preface | undefined
   private peerNonce: Uint8Array | undefined
@@ -86,6 +88,12 @@ export class Handshake {
   /** Largest body that the peer accepts; 0 until its preface has arrived. */
   get maxPeerFrameBytes(): number {
     return this.peer?.maxFrameBytes ?? 0
+  }
+
+  /** The secret that has authenticated the peer, if any. During the handshake, all that may still do so. */
+  get secrets(): readonly KnownSecret[] {
+    if (!this.isComplete) return this.#options.authentication?.secrets ?? []
+    return this.#usedSecret === undefined ? [] : [this.#usedSecret]
   }
 
   /** Whether the peer has sent anything. */
@@ -186,7 +194,7 @@ export class Handshake {
 
     this.identity = secret.identity
     reply(makeProof(authentication, secret.bytes, 'accepting', this.proofInput()))
-    this.complete(authentication, secret.bytes)
+    this.complete(authentication, secret)
   }
 
   private takeAnswer(authentication: Authentication, answer: Uint8Array): void {
@@ -199,19 +207,20 @@ export class Handshake {
       )
 
     // The answer must use the secret with which this side has made its proof.
-    const secret = authentication.secrets[0]!.bytes
-    if (!isSameDigest(answer, makeProof(authentication, secret, 'accepting', this.proofInput())))
+    const secret = authentication.secrets[0]!
+    if (!isSameDigest(answer, makeProof(authentication, secret.bytes, 'accepting', this.proofInput())))
       throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer does not know the secret')
 
     this.complete(authentication, secret)
   }
 
-  private complete(authentication: Authentication, secret: Uint8Array): void {
+  private complete(authentication: Authentication, secret: KnownSecret): void {
     this.isComplete = true
+    this.#usedSecret = secret
     if (authentication.channelBinding !== undefined) return
 
     const { role } = this.#options
-    const tagsOf = (sender: ConnectionRole): BatchTags => makeTags(authentication, secret, sender, this.proofInput())
+    const tagsOf = (sender: ConnectionRole): BatchTags => makeTags(authentication, secret.bytes, sender, this.proofInput())
     this.tags = { outgoing: tagsOf(role), incoming: tagsOf(role === 'dialing' ? 'accepting' : 'dialing') }
   }
 

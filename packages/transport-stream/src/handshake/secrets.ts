@@ -1,5 +1,6 @@
 import type { PeerIdentity } from '@copycat/transport'
 import { ConfigurationError } from '@copycat/utils'
+import { unlessSecret } from '@copycat/utils/internal'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
@@ -63,6 +64,12 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
   return known
 }
 
+/** Compares two of this side's own secrets, so it needn't take constant time. */
+export function isSameSecret(a: KnownSecret, b: KnownSecret): boolean {
+  const isSameIdentity = a.identity.role === b.identity.role && a.identity.name === b.identity.name
+  return isSameIdentity && a.bytes.length === b.bytes.length && a.bytes.every((byte, at) => byte === b.bytes[at])
+}
+
 function noSecretsError(secrets: Secrets): ConfigurationError {
   const [missing] = Object.entries(secrets).find(([, value]) => value === undefined) ?? []
   if (missing === undefined) return new ConfigurationError('secrets', '(hidden)', 'must have members or clients')
@@ -92,14 +99,20 @@ function readSecret(option: string, secret: Secret): string | Uint8Array | strin
     const text = process?.env[secret.env]
     // A variable can hold a list, so that `COPYCAT_SECRET` means the same here as it does to `openCopycat`.
     if (text !== undefined) return text.trimEnd().split(/\s*,\s*/)
-    throw new ConfigurationError(option, secret, 'must name an environment variable that is set')
+    throw new ConfigurationError(
+      option,
+      { env: unlessSecret(String(secret.env)) },
+      'must name an environment variable that is set',
+    )
   }
 
   if (typeof secret === 'object' && secret !== null && 'file' in secret) {
     try {
       return process.getBuiltinModule('node:fs').readFileSync(secret.file, 'utf8').trimEnd()
     } catch (error) {
-      throw new ConfigurationError(option, secret, `must name a readable file: ${(error as Error).message}`)
+      // The error's message would repeat the name.
+      const rule = `must name a readable file (${(error as NodeJS.ErrnoException).code})`
+      throw new ConfigurationError(option, { file: unlessSecret(String(secret.file)) }, rule)
     }
   }
 

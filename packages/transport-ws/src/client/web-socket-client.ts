@@ -1,4 +1,4 @@
-import { checkBoolean, checkOptions, type OptionRules } from '@copycat/utils'
+import { checkBoolean, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import { TransportError } from '@copycat/transport'
 import type { Address, ConnectOptions, Connection, Transport, TransportServer } from '@copycat/transport'
 import { StreamDialer } from '@copycat/transport-stream'
@@ -15,7 +15,7 @@ import { wsTransportName } from './transport-name.ts'
 export interface WebSocketClientOptions extends WebSocketDialOptions {
   /**
    * Whether to encrypt (`wss`). A page that was loaded over HTTPS must use this.
-   * @default false
+   * @default false, but required with `secrets`
    */
   readonly secure?: boolean
   /**
@@ -50,9 +50,12 @@ export class WebSocketClient implements Transport {
   readonly #dialer: StreamDialer
   readonly #open: (place: string) => StandardSocket
 
-  /** @throws {ConfigurationError}, also if there is no `WebSocket` class. */
+  /** @throws {ConfigurationError} */
   constructor(options: WebSocketClientOptions = {}) {
     checkOptions(options, optionRules, 'new WebSocketClient(options)')
+
+    if (options.secrets !== undefined && options.secure === undefined)
+      throw new ConfigurationError('secure', undefined, "must be true or false with a secret, which doesn't encrypt WebSockets")
 
     const { secure = false, webSocket, path, ...dialOptions } = options
     const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass)

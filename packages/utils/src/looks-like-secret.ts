@@ -1,0 +1,13 @@
+/**
+ * Whether a text that was given as a name may be a key or a secret instead, so that no error should repeat it: PEM data, or a long
+ * word without the punctuation of a host name, a file extension or the name of a variable.
+ */
+export function looksLikeSecret(text: string): boolean {
+  if (text.includes('-----BEGIN')) return true
+  return !/^[A-Z]+(_[A-Z\d]+)+$/.test(text) && /(^|[/\\])[\w+ -]{16,}\s*$|[\w+/-]{16}={1,2}\s*$/.test(text)
+}
+
+/** A name for an error message. */
+export function unlessSecret(name: string): string {
+  return looksLikeSecret(name) ? '(hidden, because it looks like a key or a secret)' : name
+}
