@@ -78,7 +78,7 @@ function shopWith(Machine: new () => StateMachine, revision = 1) {
   }
 }
 
-const outdated = { code: 'COPYCAT_OUTDATED_CODE' }
+const unreadable = { code: 'COPYCAT_RESOURCE_UNREADABLE', message: expect.stringContaining('/shop') }
 
 /** A cluster with a shop that has had one order. */
 async function openShop(Machine: new () => StateMachine) {
@@ -102,17 +102,22 @@ async function takeSnapshots(cluster: TestCluster): Promise<void> {
   for (const id of cluster.members) await cluster.until(cluster.replica(id).server.cluster.backup('backup'))
 }
 
+async function lead(cluster: TestCluster, id: number): Promise<void> {
+  const leader = await cluster.leader()
+  if (leader !== id) await cluster.until(cluster.replica(leader).server.cluster.transferLeadership(id))
+}
+
 async function upgrade(cluster: TestCluster): Promise<void> {
   const leader = cluster.replica(await cluster.leader())
   await cluster.until(leader.server.cluster.upgrade())
 }
 
 describe('renaming a property of the state', () => {
-  it('stops the deploy at its first member even if the resource is idle, and can be rolled back', async () => {
+  it('halts the deploy at its first member even if the resource is idle, and can be rolled back', async () => {
     const { cluster, shop } = await openShop(FirstMachine)
     await takeSnapshots(cluster)
 
-    await expect(deploy(cluster, shopWith(RenamedMachine))).rejects.toMatchObject(outdated)
+    await expect(deploy(cluster, shopWith(RenamedMachine))).rejects.toMatchObject(unreadable)
     expect(await cluster.until(shop.place())).toBe(2)
 
     await cluster.kill(1)
@@ -133,17 +138,82 @@ describe('renaming a property of the state', () => {
     expect(warnings.filter((line) => line.includes('/shop'))).toEqual([])
   })
 
-  it('warns of a resource that has missed that command, which works again once the code is put back', async () => {
+  it('halts the deploy for a resource that has missed that command', async () => {
     const { cluster, shop, warnings } = await openShop(FirstMachine)
 
     await deploy(cluster, shopWith(MovingMachine, 2))
     await upgrade(cluster)
     await takeSnapshots(cluster)
-    await deploy(cluster, shopWith(RenamedMachine, 2))
-    expect(warnings.filter((line) => line.includes('/shop'))).toHaveLength(cluster.members.length)
+    await expect(deploy(cluster, shopWith(RenamedMachine, 2))).rejects.toMatchObject(unreadable)
+    expect(warnings.filter((line) => line.includes('/shop'))).toHaveLength(1)
 
     await deploy(cluster, shopWith(MovingMachine, 2))
     expect(await cluster.until(shop.place())).toBe(2)
+  })
+})
+
+describe('a release that cannot read a resource', () => {
+  class RenamedRemindingMachine extends RenamedMachine {
+    override configure(executor: Executor): void {
+      super.configure(executor)
+      executor.register(Remind, () => {})
+    }
+  }
+
+  const Faulty = shopWith(RenamedRemindingMachine)
+  const stoppedIn = (cluster: TestCluster): number[] => cluster.members.filter((id) => cluster.replica(id).server.status.failure)
+
+  /** Restarts all members at once with the faulty release. */
+  async function openFaulty(hasTimer: boolean) {
+    const opened = await openShop(RemindingMachine)
+    const { cluster, shop } = opened
+    if (hasTimer) await cluster.until(shop.setReminder())
+    await takeSnapshots(cluster)
+
+    await Promise.all(cluster.members.map((id) => cluster.kill(id)))
+    await Promise.all(cluster.members.map((id) => cluster.update(id, [Faulty, DistributedAtomicLong])))
+    await cluster.advance(10_000)
+    return opened
+  }
+
+  it.each([false, true])('gets ready after a full restart, and can delete it (timer: %s)', async (hasTimer) => {
+    const { cluster, client, shop } = await openFaulty(hasTimer)
+
+    for (const id of cluster.members)
+      expect(await cluster.replica(id).health()).toMatchObject({ isReady: true, problems: [unreadable] })
+    await expect(cluster.until(shop.place())).rejects.toMatchObject({ ...unreadable, outcome: 'not-applied' })
+    await expect(cluster.until(client.delete('/shop'))).rejects.toMatchObject(unreadable)
+
+    expect(await cluster.until(client.delete('/shop', { force: true }))).toBe(true)
+    await cluster.advance(2_000)
+    for (const id of cluster.members) expect(await cluster.replica(id).health()).toMatchObject({ isReady: true, problems: [] })
+  })
+
+  it.each([false, true])('is replaced by a fix without stopping a member (timer: %s)', async (hasTimer) => {
+    const { cluster, shop } = await openFaulty(hasTimer)
+    await takeSnapshots(cluster)
+
+    await cluster.update(1, [shopWith(RemindingMachine), DistributedAtomicLong])
+    await lead(cluster, 1)
+    await cluster.advance(3_000)
+    await expect(cluster.until(shop.place())).rejects.toMatchObject(unreadable)
+
+    await deploy(cluster, shopWith(RemindingMachine))
+    await cluster.advance(3_000)
+    expect(await cluster.until(shop.place())).toBe(2)
+    expect(stoppedIn(cluster)).toEqual([])
+  })
+
+  it.each([1, 2, 3])('stops no member if a deploy ignores readiness, and member %i leads', async (leader) => {
+    const { cluster, shop } = await openShop(FirstMachine)
+    await takeSnapshots(cluster)
+
+    await expect(cluster.update(1, [Faulty, DistributedAtomicLong])).rejects.toMatchObject(unreadable)
+    await cluster.update(2, [Faulty, DistributedAtomicLong]).catch(() => {})
+    await lead(cluster, leader)
+
+    await expect(cluster.until(shop.place())).rejects.toMatchObject(unreadable)
+    expect(stoppedIn(cluster)).toEqual([])
   })
 })
 
@@ -189,7 +259,7 @@ describe("removing a command with compaction: 'entries'", () => {
     return { cluster, shop }
   }
 
-  it('stops the first member while an entry of it is live', async () => {
+  it('halts the deploy while an entry of it is live', async () => {
     const { cluster } = await openWithEntry({ isCleaned: false })
 
     await expect(deploy(cluster, shopWith(KeepingMachine))).rejects.toThrow("operation 'setReminder'")

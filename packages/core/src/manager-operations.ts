@@ -22,7 +22,10 @@ export const ManagerTag: Readonly<
     | 'outcome'
     | 'verdict'
     | 'preparedTransaction'
-    | 'preparedCreate',
+    | 'preparedCreate'
+    | 'suspend'
+    | 'resume'
+    | 'discard',
     number
   >
 > = Object.freeze({
@@ -68,6 +71,15 @@ export const ManagerTag: Readonly<
    * leader knows a resource at the path.
    */
   preparedCreate: 35,
+
+  // Only a leader writes the following, from revision 2 on, for resources whose state some members can't read.
+
+  /** u64 resource. Members keep its state as bytes, and no call, timer or hook reaches it. */
+  suspend: 36,
+  /** u64 resource. Ends a suspension. */
+  resume: 37,
+  /** In place of a forced `delete`, with the same fields. The resource's state machine doesn't hear of it. */
+  discard: 38,
 } as const)
 
 /** Bytes before the operation of a resource: tag and resource. */

@@ -13,10 +13,9 @@ import {
 import { UnknownOperationError } from '@copycat/protocol'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
-import { findDroppedField } from './dropped-field.ts'
 import { failureOf } from './errors.ts'
 import { HandlerContext } from './handler-context.ts'
-import { isFinal, receivedInput } from './input.ts'
+import { receivedInput } from './input.ts'
 import { type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
 
 /** A definition as replicas use it: it validates what clients send, and starts the drafts in which handlers run. */
@@ -48,36 +47,19 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
 
   callOf(operation: string, fields: unknown, isQuery: boolean): Call {
     try {
-      const { input, after, isRepeated } = Object(fields) as Partial<DefinedQuery>
-      if (!isQuery)
-        return operation === migrateOperation ? { name: operation, input: undefined } : this.checked(operation, input, false)
+      if (operation === migrateOperation && !isQuery) return { name: operation, input: undefined }
 
-      const hasCommands = operation.endsWith(afterCommands)
+      const sent = Object(fields) as DefinedQuery
+      const hasCommands = isQuery && operation.endsWith(afterCommands)
       const name = hasCommands ? operation.slice(0, -afterCommands.length) : operation
-      if (hasCommands ? !Array.isArray(after) : after !== undefined)
+      const { after, isRepeated } = sent
+      if (hasCommands ? !Array.isArray(after) || !after.every(Array.isArray) : isQuery && after !== undefined)
         throw new UnknownOperationError(`the query '${name}' is malformed`)
 
-      const commands = after?.map(([command, commandInput]) => this.checked(command, commandInput, false))
-      return { ...this.checked(name, input, true), isRepeated: isRepeated === true, ...(commands && { after: commands }) }
+      const input = receivedInput(name, operationOf(this.definition, name, isQuery).schema, sent)
+      return isQuery ? { name, input, isRepeated: isRepeated === true, ...(after && { after }) } : { name, input }
     } catch (error) {
       throw failureOf(error)
-    }
-  }
-
-  findDroppedField({ name, input: output }: Call, fields: unknown): { name: string; isExpected: boolean } | undefined {
-    const schema = this.definition.operations.get(name)?.schema
-    if (schema === undefined) return undefined
-
-    try {
-      const { input } = Object(fields) as Partial<DefinedQuery>
-      const field = findDroppedField(input, output)
-      if (field === undefined) return undefined
-
-      // A caller with this schema sends a final output in place of its input, so it would not have sent the field.
-      return { name: field, isExpected: !isFinal(name, schema, output) }
-    } catch {
-      // A transform may return an object whose getters throw, and the call must not fail because of a warning.
-      return undefined
     }
   }
 
@@ -88,9 +70,5 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
   /** 0, because all resources of the type share this object: it must not count towards the memory of any of them. */
   memoryBytes(): number {
     return 0
-  }
-
-  private checked(name: string, input: unknown, isQuery: boolean): Call {
-    return { name, input: receivedInput(name, operationOf(this.definition, name, isQuery).schema, input) }
   }
 }

@@ -1,40 +1,101 @@
+import { copyOf } from './plain-value.ts'
+
+type Fields = Record<string, unknown>
+
 /**
- * The name of the first field, at any depth, that has a value in a schema's input but none in its output. The way to the field is
- * left out, because it may contain the keys of a record, which are data.
+ * The names of the fields, at any depth, that a schema has dropped from an input. A transform may have turned a missing field
+ * into something else, so the schema runs once more to show which fields it reads. A name is listed as `?name` if the schema
+ * neither reads it nor passes it on, and as `-name` if it is missing from an object that has gained no field in its place.
  * @param input must be plain data.
  */
-export function findDroppedField(input: unknown, output: unknown): string | undefined {
-  if (input === output || !isObject(input) || !isObject(output)) return undefined
+export function findDroppedFields(input: unknown, output: unknown, validate: (input: unknown) => unknown): string[] {
+  const dropped = new Set<string>()
+  if (isKept(input, output, dropped)) return []
 
-  if (Array.isArray(input)) return Array.isArray(output) ? findInItems(input, output) : undefined
-  return ArrayBuffer.isView(input) ? undefined : findInFields(input, output)
+  for (const name of findUnreadFields(input, validate)) dropped.add(`?${name}`)
+  return [...dropped]
 }
 
-function findInItems(input: readonly unknown[], output: readonly unknown[]): string | undefined {
-  // If the schema has removed items, there is no telling which ones belong together.
-  if (input.length !== output.length) return undefined
+/** Whether each field of the input has a value in the output, and not just the promise of one. */
+export function isKept(input: unknown, output: unknown, dropped?: Set<string>): boolean {
+  if (input === output) return true
+  if (output instanceof Promise) return false
+  if (!hasFields(input) || !hasFields(output)) return !hasFields(input)
 
-  for (let index = 0; index < input.length; index++) {
-    const dropped = findDroppedField(input[index], output[index])
-    if (dropped !== undefined) return dropped
+  let isWhole = true
+  if (Array.isArray(input)) {
+    // If the schema has removed items, there is no telling which ones belong together.
+    if (!Array.isArray(output) || input.length !== output.length) return false
+
+    for (let index = 0; index < input.length; index++) isWhole = isKept(input[index], output[index], dropped) && isWhole
+    return isWhole
   }
-  return undefined
-}
 
-function findInFields(input: Record<string, unknown>, output: Record<string, unknown>): string | undefined {
+  let hasNewField: boolean | undefined
   // This runs for every object of every call, and `for…in` is several times as fast as `Object.entries`.
   for (const name in input) {
-    const sent = input[name]
-    const kept = output[name]
-    if (sent === kept || sent === undefined) continue
-    if (kept === undefined || !Object.hasOwn(output, name)) return name
+    if (input[name] === undefined) continue
 
-    const dropped = findDroppedField(sent, kept)
-    if (dropped !== undefined) return dropped
+    const kept = ownValue(output, name)
+    isWhole = kept !== undefined && isKept(input[name], kept, dropped) && isWhole
+    if (kept !== undefined) continue
+
+    hasNewField ??= Object.keys(output).some((other) => !Object.hasOwn(input, other))
+    if (!hasNewField && Object.getPrototypeOf(output) === Object.prototype) dropped?.add(`-${name}`)
   }
-  return undefined
+  return isWhole
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null
+function findUnreadFields(input: unknown, validate: (input: unknown) => unknown): string[] {
+  const copy = copyOf(input)
+  const unread: Set<string>[] = []
+
+  for (const object of objectsIn(copy)) {
+    if (Array.isArray(object)) continue
+
+    const names = new Set(Object.keys(object).filter((name) => object[name] !== undefined))
+    unread.push(names)
+    for (const name of names) {
+      let value = object[name]
+      const get = (): unknown => {
+        names.delete(name)
+        return value
+      }
+      Reflect.defineProperty(object, name, { get, set: (next: unknown) => (value = next), enumerable: true })
+    }
+  }
+
+  try {
+    // Walking the output reads whatever the schema has passed on as it is.
+    objectsIn(validate(copy))
+  } catch {
+    // The schema's first run has changed the input in place.
+    return []
+  }
+  return unread.flatMap((names) => [...names])
+}
+
+/** The objects that can be reached from a value, including the value itself. */
+export function objectsIn(value: unknown): Set<Fields> {
+  const found = new Set(hasFields(value) ? [value] : [])
+  const add = (part: unknown): void => void (hasFields(part) && found.add(part))
+
+  for (const object of found) {
+    if (Array.isArray(object) || object instanceof Map || object instanceof Set) object.forEach(add)
+    else for (const name in object) add(ownValue(object, name))
+  }
+  return found
+}
+
+function ownValue(object: Fields, name: string): unknown {
+  try {
+    return Object.hasOwn(object, name) ? object[name] : undefined
+  } catch {
+    // A transform may return an object whose getters throw.
+    return undefined
+  }
+}
+
+function hasFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)
 }

@@ -109,7 +109,6 @@ describe("a handler gets the output of the leader's schema", () => {
 
   it.each([
     ['with a default that the caller lacks', withCount, plain, { price: 2, count: 1 }],
-    ['without a field that only the caller knows', plain, withCount, { price: 2 }],
     ['transformed only once', inCents, inCents, { price: 200 }],
   ])('%s', (_name, leader, caller, expected) => {
     const machine = new Machine(shop(leader))

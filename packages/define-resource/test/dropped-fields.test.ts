@@ -2,8 +2,9 @@ import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import type { InputSchema } from '../src/definition.ts'
-import { type DefinedResourceType, defineResource } from '../src/index.ts'
-import { Machine } from './machines.ts'
+import { defineResource } from '../src/index.ts'
+import { forged } from './clusters.ts'
+import { Machine, thrownBy } from './machines.ts'
 
 function shopWith(schema: InputSchema) {
   return defineResource({
@@ -15,15 +16,6 @@ function shopWith(schema: InputSchema) {
   })
 }
 
-/** A member with this definition, and the warnings that it logs. */
-function openMember(type: DefinedResourceType) {
-  const machine = new Machine(type)
-  const warnings: string[] = []
-  machine.manager.attach({ publish: () => {}, warn: (message) => void warnings.push(message) })
-
-  return { machine, warnings }
-}
-
 interface Calls {
   readonly member: InputSchema
   /** @default the member's schema */
@@ -31,23 +23,25 @@ interface Calls {
   readonly input: unknown
 }
 
-/** What a member logs for three equal commands, all of which must succeed. */
-function warningsFor({ member, caller = member, input }: Calls): string[] {
-  const { machine, warnings } = openMember(shopWith(member))
+/** The results or errors of a command and a query. */
+function outcomesOf({ member, caller = member, input }: Calls): unknown[] {
+  const machine = new Machine(shopWith(member))
   const Caller = shopWith(caller)
 
-  const results = [1, 2, 3].map(() => machine.submit(Caller.command('place', input)))
-
-  expect(results).toEqual([1, 2, 3])
-  return warnings
+  return [Caller.command('place', input), Caller.query('quote', input)].map((call) => thrownBy(() => machine.submit(call)))
 }
 
 const id = z.string()
+const address = z.string().optional()
 const before = z.object({ id })
-const after = z.object({ id, address: z.string().optional() })
+const after = z.object({ id, address })
 const order = { id: '1', address: 'Elm Street' }
 
-describe("a field that the member's schema drops", () => {
+const numbered = z.object({ id: id.transform(Number) })
+const renaming = before.transform((given) => ({ key: given.id }))
+const other = z.object({ n: z.int(), address })
+
+describe("a field that the member's schema would drop", () => {
   it.each<[string, Calls]>([
     ['at the top', { member: before, caller: after, input: order }],
     ['in an array', { member: z.array(before), caller: z.array(after), input: [{ id: '0' }, order] }],
@@ -55,39 +49,41 @@ describe("a field that the member's schema drops", () => {
     ['in a record', { member: z.record(id, before), caller: z.record(id, after), input: { 'Elm Street': order } }],
     ['whose value is null', { member: before, caller: z.any(), input: { id: '1', address: null } }],
     ['with valibot', { member: v.object({ id: v.string() }), caller: after, input: order }],
-  ])('is reported once, without any data: %s', (_, calls) => {
-    const warnings = warningsFor(calls)
+    ['beside a default', { member: before.extend({ note: id.default('') }), caller: after, input: order }],
+    ['beside a transformed field', { member: numbered, caller: numbered.extend({ address }), input: order }],
+    ['under a transform that only the member has', { member: renaming, caller: after, input: order }],
+    [
+      'under a transform to text',
+      { member: before.transform(({ id }) => id), caller: after.transform((given) => JSON.stringify(given)), input: order },
+    ],
+    ['in a union', { member: z.union([other, numbered]), caller: z.union([other, numbered.extend({ address })]), input: order }],
+  ])('is refused by name, without any data: %s', (_, calls) => {
+    const message = expect.stringMatching(/^(?!.*Elm).* would drop its field "address"/)
+    const refusal = { code: 'COPYCAT_INVALID_INPUT', outcome: 'not-applied', message }
 
-    expect(warnings).toEqual([expect.stringMatching(/^the input of 'place' of shop had the field "address", /)])
-    expect(warnings[0]).not.toContain('Elm Street')
+    expect(outcomesOf(calls)).toMatchObject([refusal, refusal])
   })
 
-  it('is reported even if every object inherits its name', () => {
-    const warnings = warningsFor({ member: before, caller: z.any(), input: { id: '1', valueOf: 7 } })
+  it('is refused even if every object inherits its name', () => {
+    const [error] = outcomesOf({ member: before, caller: z.any(), input: { id: '1', valueOf: 7 } })
 
-    expect(warnings).toEqual([expect.stringContaining('"valueOf"')])
+    expect(String(error)).toContain('"valueOf"')
   })
 
   it('has its name escaped and shortened', () => {
     const name = `\n\u001b\u009b\u202e${'x'.repeat(10_000)}`
 
-    const [warning] = warningsFor({ member: before, caller: z.any(), input: { id: '1', [name]: 1 } })
+    const [error] = outcomesOf({ member: before, caller: z.any(), input: { id: '1', [name]: 1 } })
 
-    expect(warning).toContain(String.raw`"\n\u001b\u009b\u202exxx`)
-    expect(warning!.length).toBeLessThan(500)
+    expect(String(error)).toContain(String.raw`"\n\u001b\u009b\u202exxx`)
+    expect(String(error).length).toBeLessThan(500)
   })
 
-  it('is reported for each operation and by each member, although they share the definition', () => {
-    const Member = shopWith(before)
-    const Caller = shopWith(after)
+  it("is refused from a caller that doesn't say what it drops, unless the same schema would have sent it", () => {
+    const placeWith = (schema: InputSchema): unknown => new Machine(shopWith(schema)).submit(forged('place', { input: order }))
 
-    for (const { machine, warnings } of [openMember(Member), openMember(Member)]) {
-      machine.submit(Caller.command('place', { id: '1' }))
-      machine.submit(Caller.command('place', order))
-      machine.submit(Caller.query('quote', order))
-
-      expect(warnings).toEqual([expect.stringContaining("'place'"), expect.stringContaining("'quote'")])
-    }
+    expect(() => placeWith(before)).toThrow('"address"')
+    expect(placeWith(renaming)).toBe(1)
   })
 })
 
@@ -97,25 +93,44 @@ const withFaultyGetter = {
   },
 }
 
+let ticks = 0
+const trimming = (given: typeof order): object => Object.assign(given, { id: given.id.trim() })
+
 it.each<[string, Calls]>([
   ['a new field that is not sent', { member: before, caller: after, input: { id: '1', address: undefined } }],
   ['an older caller', { member: z.object({ id, note: z.string().default('') }), caller: before, input: { id: '1' } }],
   ['a schema that keeps unknown fields', { member: z.looseObject({ id }), caller: after, input: order }],
   ['a field that both schemas drop', { member: before, input: order }],
-  ['a transform that renames', { member: after.transform((given) => ({ key: given.id })), input: order }],
+  ['a transform that renames', { member: renaming, input: order }],
+  ['a new transform that renames', { member: renaming, caller: before, input: order }],
+  ['a new transform that wraps', { member: z.any().transform((given: unknown) => [given]), caller: after, input: order }],
   ['a transform that picks', { member: after.transform((given) => ({ id: given.id })), input: order }],
+  ['a transform that stamps the time', { member: before.transform((given) => ({ ...given, at: ++ticks >> 1 })), input: order }],
+  ['a transform that changes its input', { member: z.preprocess(trimming, numbered), input: { ...order } }],
   ['a transform that removes items', { member: z.array(after).transform((all) => all.slice(1)), input: [order, { id: '2' }] }],
   ['a transform to an object that throws', { member: after.transform(() => withFaultyGetter), input: order }],
   ['dates and bytes', { member: z.tuple([z.date(), z.instanceof(Uint8Array)]), input: [new Date(0), new Uint8Array(3)] }],
-])('nothing is reported for %s', (_, calls) => {
-  expect(warningsFor(calls)).toEqual([])
+])('nothing is refused for %s', (_, calls) => {
+  expect(outcomesOf(calls)).toEqual([{ returned: 1 }, { returned: 10 }])
 })
 
-it('a transform that drops fields runs one extra time in all, not for each call', () => {
-  let runs = 0
-  const countingSchema = z.any().transform((given: unknown) => ({ given, runs: ++runs }))
+describe('a schema whose output contains a promise', () => {
+  const validate = (given: unknown) => ({ value: { ...(given as object), id: Promise.reject(new Error('no such id')) } })
+  const morphing: InputSchema = { '~standard': { validate } }
 
-  warningsFor({ member: countingSchema, caller: z.any(), input: order })
+  it('is refused by the caller', () => {
+    expect(() => shopWith(morphing).command('place', order)).toThrow('its schema is asynchronous')
+  })
 
-  expect(runs).toBe(4)
+  it('is refused by the member', () => {
+    const [error] = outcomesOf({ member: morphing, caller: after, input: order })
+
+    expect(error).toMatchObject({ code: 'COPYCAT_INVALID_INPUT', message: expect.stringContaining('asynchronous') })
+  })
+})
+
+it('an input of more than 100,000 parts is too large, and not worth a retry', () => {
+  const [error] = outcomesOf({ member: z.any(), input: Array(100_001).fill(0) })
+
+  expect(error).toMatchObject({ code: 'COPYCAT_TOO_LARGE', retryable: false, message: expect.stringContaining('100000 parts') })
 })

@@ -7,6 +7,7 @@ import { z } from 'zod'
 import type { InputSchema } from '../src/definition.ts'
 import { defineResource, table } from '../src/index.ts'
 import { lead, openCluster } from './clusters.ts'
+import { Machine, thrownBy } from './machines.ts'
 
 /** Updates the members with the leader last, and calls `use` after each of them. */
 async function deploy(cluster: TestCluster, type: ResourceType, use: () => Promise<unknown> = async () => {}): Promise<void> {
@@ -28,9 +29,9 @@ describe('changing an input', () => {
       queries: { orders: (c) => c.state.orders },
     })
 
-  const First = shopWith(z.strictObject({ id: z.int() }))
-  const Accepting = shopWith(z.strictObject({ id: z.int(), address: z.string().optional() }))
-  const Sending = shopWith(z.strictObject({ id: z.int(), address: z.string().default('Elm Street') }))
+  const First = shopWith(z.object({ id: z.int() }))
+  const Accepting = shopWith(z.object({ id: z.int(), address: z.string().optional() }))
+  const Sending = shopWith(z.object({ id: z.int(), address: z.string().default('Elm Street') }))
 
   it('loses nothing and rejects nothing if one release accepts it and the next sends it', async () => {
     const { cluster } = await openCluster(First)
@@ -61,7 +62,7 @@ describe('changing an input', () => {
     await expect(cluster.until(sending.place({ id: 4 }))).rejects.toMatchObject({ code: 'COPYCAT_INVALID_INPUT' })
   })
 
-  it('is rejected by an old leader with a strict schema, even if the field is only a default', async () => {
+  it('is rejected by an old leader, even if the field is only a default', async () => {
     const { cluster } = await openCluster(First)
     const client = await cluster.client()
     const sending = await client.create('/shop', Sending)
@@ -108,6 +109,61 @@ describe('adding to the state', () => {
     await deploy(cluster, Next)
 
     expect(await cluster.until(hall.read())).toEqual({ rows: 10, seats: 4 })
+  })
+})
+
+describe('replacing a field', () => {
+  const ticketsWith = (field: string, initial: unknown = 0, more: object = {}) =>
+    defineResource({
+      name: 'tickets',
+      state: { [field]: initial },
+      commands: { set: (c, value: unknown) => void (c.state[field] = value) },
+      queries: { get: (c) => c.state[field] },
+      ...more,
+    })
+
+  function machineWith(value: unknown): Machine {
+    const machine = new Machine(ticketsWith('old'))
+    machine.command('set', value)
+    return machine
+  }
+
+  it.each([
+    ['has data', 7, 0],
+    ['is empty, but the new one is not', 0, 100],
+    ['becomes a table', 7, table()],
+  ])('is refused until the old code is back, if the field %s', (_, value, initial) => {
+    const machine = machineWith(value)
+
+    machine.restart(ticketsWith('fresh', initial))
+    expect(() => machine.command('set', 1)).toThrow(/data in the field old, .* new field fresh/)
+    expect(thrownBy(() => machine.query('get'))).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied' })
+
+    machine.restart(ticketsWith('old'))
+    expect(machine.query('get')).toBe(value)
+  })
+
+  it('is refused for a table with rows', () => {
+    const machine = new Machine(
+      defineResource({ name: 'tickets', state: { sold: table() }, commands: { sell: (c) => c.state.sold.set('1', true) } }),
+    )
+    machine.command('sell')
+
+    machine.restart(ticketsWith('taken', table()))
+
+    expect(() => machine.command('set', 1)).toThrow('data in the field sold')
+  })
+
+  it.each([
+    ['was cleared', 0, {}],
+    ['has a new version', 7, { version: 2, migrations: { 2() {} } }],
+  ])('is accepted if it %s', (_, value, more) => {
+    const machine = machineWith(value)
+
+    machine.restart(ticketsWith('fresh', 'new', more))
+    machine.command('set', 'newer')
+
+    expect(machine.query('get')).toBe('newer')
   })
 })
 

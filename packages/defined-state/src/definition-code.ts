@@ -10,12 +10,15 @@ export const migrateOperation = 'defined.migrate'
 /** The suffix of a query that first runs the earlier commands of its transaction on trial. It needs the permission to write. */
 export const afterCommands = '.after'
 
+/** A command that a transaction has written before a query, with its input as the caller sent it. */
+export type EarlierCommand = readonly [name: string, input: unknown, dropped?: readonly string[] | undefined]
+
 /** A command or query whose input has been validated. */
 export interface Call {
   readonly name: string
   readonly input: unknown
   /** For a query: the commands to run on trial first. */
-  readonly after?: readonly Call[]
+  readonly after?: readonly EarlierCommand[]
   /** For a query: whether its caller has already asked for the migrations. */
   readonly isRepeated?: boolean
 }
@@ -71,11 +74,5 @@ export interface DefinitionCode {
    * @throws {CopycatError}
    */
   callOf(operation: string, fields: unknown, isQuery: boolean): Call
-  /**
-   * Finds a field of the input that the schema has dropped. Never throws.
-   * @param call what {@link callOf} has returned for these `fields`.
-   * @returns `isExpected` says that the schema transforms its input, so that a caller with the same schema sends the field too.
-   */
-  findDroppedField?(call: Call, fields: unknown): { readonly name: string; readonly isExpected: boolean } | undefined
   draft(origin: DraftOrigin): Draft
 }

@@ -11,7 +11,7 @@ export { readRestored, Restore } from './restore.ts'
 
 // How the leader runs an application's handlers.
 export { afterCommands, migrateOperation } from './definition-code.ts'
-export type { Call, DefinitionCode, Draft, DraftOrigin } from './definition-code.ts'
+export type { Call, DefinitionCode, Draft, DraftOrigin, EarlierCommand } from './definition-code.ts'
 export { Layer } from './layer.ts'
 export type { StateView } from './layer.ts'
 export { HandlerTimeoutError } from './errors.ts'
@@ -30,6 +30,8 @@ export {
   encodeState,
   encodeValue,
   failedSliceKey,
+  fieldOf,
+  firstFieldKey,
   isTimerKey,
   migrationTimerKeys,
   nextSliceKey,

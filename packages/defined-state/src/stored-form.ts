@@ -62,6 +62,12 @@ export function rowCountKey(table: string): string {
   return `${table}\x01`
 }
 
+/** The field or table to which a key belongs. */
+export function fieldOf(key: string): string {
+  const [name] = key.split('\0', 1) as [string]
+  return name.endsWith(rowCountKey('')) ? name.slice(0, -1) : name
+}
+
 /** The key that exists while a timer is set. `onSessionEnd` is the timer with the name `''`, and the session as its key. */
 // Decides replicated state.
 export function timerKey(name: string, key: string): string {

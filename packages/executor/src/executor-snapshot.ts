@@ -113,13 +113,13 @@ export function machineChunks(chunks: Iterable<Uint8Array>, serializer: Serializ
   return [...readWithoutCode(chunks, serializer).machineChunks]
 }
 
-/** The code revision that a state machine had reached when this snapshot of it was taken. */
-export function snapshotRevision(chunks: Iterable<Uint8Array>, serializer: Serializer): number {
-  return readWithoutCode(chunks, serializer).revision
+/** Reads a snapshot without decoding the operations of its timers. */
+export function readWithoutCode(chunks: Iterable<Uint8Array>, serializer: Serializer): ExecutorSnapshot {
+  return runToEnd(readSnapshot(chunks, serializer, (bytes) => new UndecodedOperation('', bytes)))
 }
 
-function readWithoutCode(chunks: Iterable<Uint8Array>, serializer: Serializer): ExecutorSnapshot {
-  return runToEnd(readSnapshot(chunks, serializer, (bytes) => new UnmatchedOperation('', bytes)))
+class UndecodedOperation extends UnmatchedOperation {
+  static readonly operation = ''
 }
 
 type TimerFields = [due: number, interval: number, order: number, operation: Uint8Array]

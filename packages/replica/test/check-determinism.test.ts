@@ -11,6 +11,8 @@ class Next extends Command<number> {
 function ticketsWith(initial: () => unknown) {
   class Tickets extends StateMachine {
     readonly state = { openedAt: initial() }
+    // The declaration is wrong, which only the copy can show.
+    static readonly privateFieldsAreCaches = true
     #last = 0
 
     configure(executor: Executor): void {

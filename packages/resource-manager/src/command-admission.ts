@@ -5,8 +5,9 @@ import { partsOf } from './transaction-parts.ts'
 import { CopycatError } from '@copycat/utils'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import type { KnownTypes } from './known-types.ts'
-import { readCreate } from './manager-fields.ts'
+import { readCreate, readDeletion } from './manager-fields.ts'
 import type { ResourceTable } from './table/resource-table.ts'
+import type { UnreadableResources } from './unreadable-resources.ts'
 
 /** See `StateMachineRuntime.admit`. */
 export type Admission = ReturnType<StateMachineRuntime['admit']>
@@ -18,21 +19,23 @@ export class CommandAdmission {
   private readonly resources: ResourceTable
   private readonly types: KnownTypes
   private readonly defined: DefinedResources
+  private readonly unreadable: UnreadableResources
 
-  constructor(resources: ResourceTable, types: KnownTypes, defined: DefinedResources) {
+  constructor(resources: ResourceTable, types: KnownTypes, defined: DefinedResources, unreadable: UnreadableResources) {
     this.resources = resources
     this.types = types
     this.defined = defined
+    this.unreadable = unreadable
   }
 
   admit(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
     const tag = start < end ? bytes[start] : undefined
     if (tag === ManagerTag.command) return this.admitOperation(bytes, start, end, host, false)
-    if (tag === ManagerTag.delete) return undefined
 
     try {
       if (tag === ManagerTag.transaction) return this.admitTransaction(bytes, partsOf(bytes, start, end), host)
       if (tag === ManagerTag.create) return this.admitCreate(bytes, start, end, host)
+      if (tag === ManagerTag.delete) return this.admitDelete(bytes, start, end)
     } catch (error) {
       if (CopycatError.is(error)) return error
       throw error
@@ -54,6 +57,13 @@ export class CommandAdmission {
     return this.types.refusal(type, host?.unavailableReasons?.())
   }
 
+  private admitDelete(bytes: Uint8Array, start: number, end: number): Admission {
+    const { path, force } = readDeletion(bytes, start, end)
+    const resource = this.resources.at(path)
+    if (resource === undefined) return undefined
+    return force && this.unreadable.mustDiscard(resource) ? 'prepare' : this.unreadable.refusal(resource)
+  }
+
   private admitTransaction(bytes: Uint8Array, parts: readonly Part[], host: Host): Admission {
     let admission: Admission
     for (const { start, end } of parts) {
@@ -73,6 +83,10 @@ export class CommandAdmission {
     if (resource === undefined) return undefined
 
     if (resource.isDefined && (isPart || needsHandler(resource, bytes, offset, end))) return 'prepare'
-    return this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, offset, end, isPart)
+    return (
+      this.types.faults.get(resource.type)
+      ?? this.unreadable.refusal(resource)
+      ?? this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, offset, end, isPart)
+    )
   }
 }

@@ -48,7 +48,12 @@ export class CommandNames {
         this.paths.set(index, path)
         return `create ${path} as ${type}`
       }
+      case ManagerTag.suspend:
+        return `suspend ${this.pathOf(operationResource(command, 0))}`
+      case ManagerTag.resume:
+        return `resume ${this.pathOf(operationResource(command, 0))}`
       case ManagerTag.delete:
+      case ManagerTag.discard:
         return `delete ${readDeletion(command, 0, length).path}`
       case ManagerTag.transaction:
       case ManagerTag.preparedTransaction: {

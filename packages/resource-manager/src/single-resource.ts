@@ -18,7 +18,9 @@ export class SingleResource extends ResourceManager {
 
   /** What `recreate` of its state machine returns. Undefined: it has no such method. */
   recreate(time: number): Iterable<Command<unknown>> | undefined {
-    return this.resources.load(this.resources.at(this.path)!).recreate(time)
+    const resource = this.resources.at(this.path)!
+    if (resource.isSuspended) this.resources.resume(resource)
+    return this.resources.load(resource).recreate(time)
   }
 
   protected override keeps(path: string): boolean {

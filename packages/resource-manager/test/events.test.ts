@@ -327,6 +327,7 @@ describe('events of a resource', () => {
     await settled()
 
     expect(received).toEqual(['back'])
+    expect(takeWarnings()).toEqual([expect.stringContaining('may have missed events')])
   })
 
   it('are not subscribed again when the listener is closed while the cluster is overloaded', async () => {

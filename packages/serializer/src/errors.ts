@@ -12,6 +12,11 @@ export class SerializationError extends CopycatError {
   }
 }
 
+/** An operation has more array items and fields than a server reads. */
+export class TooManyPartsError extends SerializationError {
+  static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TooManyPartsError')
+}
+
 /**
  * A type cannot be registered, because its class, id or name is already registered, the id is reserved or invalid, or the class
  * cannot be written. Also thrown for a manifest with modules that cannot be loaded.

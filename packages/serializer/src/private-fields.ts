@@ -4,15 +4,18 @@ const commentsAndStrings = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"
 /** The declaration of a private instance field: not a use after a dot, not static, and not a method or an accessor. */
 const declarations = /(?<!\.\s*|\bstatic\s*)#[\p{ID_Continue}$]+(?=[ \t]*[=;}\r\n])/gu
 
+type FieldTest = (name: string, code: string) => boolean
+
 /**
  * Finds a `#private` field that a class or one of its base classes declares and uses. No reflection shows such fields, so this
  * reads the source text, and misses fields that a compiler has turned into `WeakMap`s.
+ * @param counts gets each field with the source of its class, without comments and strings.
  * @returns the name of the field, with its `#`.
  */
-export function findPrivateField(type: unknown): string | undefined {
+export function findPrivateField(type: unknown, counts: FieldTest = () => true): string | undefined {
   let current = type
   while (typeof current === 'function' && !countsReferences(current.prototype)) {
-    const field = findInSource(Function.prototype.toString.call(current))
+    const field = findInSource(Function.prototype.toString.call(current), counts)
     if (field !== undefined) return field
 
     current = Object.getPrototypeOf(current)
@@ -21,11 +24,11 @@ export function findPrivateField(type: unknown): string | undefined {
   return undefined
 }
 
-function findInSource(source: string): string | undefined {
+function findInSource(source: string, counts: FieldTest): string | undefined {
   if (!source.includes('.#')) return undefined
 
-  const declaredFields = source.replace(commentsAndStrings, '').match(declarations)
-  return declaredFields?.find((name) => source.includes(`.${name}`))
+  const code = source.replace(commentsAndStrings, '')
+  return code.match(declarations)?.find((name) => source.includes(`.${name}`) && counts(name, code))
 }
 
 /** The private fields of a class such as `PooledObject` belong to the pool, and are no part of the value. */

@@ -32,3 +32,4 @@ export type { AccountVisitor, MemoryAccount, QuotaTarget } from './quota.ts'
 // Commands that the leader runs before it logs their outcome.
 export { DeferredQueryError, definitionPrefix, VoidEntryError } from './preparation.ts'
 export type { CommandId, LeaderView, NeededVersions, PreparedCommand, Preparer, StoredVersions } from './preparation.ts'
+export type { MemberReports, ResourceCheck } from './resource-check.ts'

@@ -7,6 +7,7 @@ import {
   checkDuration,
   checkInteger,
   ConfigurationError,
+  CopycatError,
   type Duration,
   type LoggerTarget,
   type MemberId,
@@ -242,7 +243,7 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * One step of a rolling update or rollback: drains the member if it is running, and starts it with different code on the same
-   * disk. Resolves when it may vote again, so that the next member can follow.
+   * disk. Resolves when it is ready, so that the next member can follow.
    * @throws (rejects) as {@link restart} does, or with the reason why the member cannot run this code.
    */
   async update(id: MemberId, resources: readonly ResourceType[]): Promise<void> {
@@ -256,10 +257,19 @@ export class TestCluster implements AsyncDisposable {
     if (upgradeAfter < Infinity) this.settlingTime = Math.max(this.settlingTime, upgradeAfter + minSettlingTime)
     await this.restart(id)
 
-    const { server } = this.replica(id)
-    for (let waited = 0; waited < defaultTimeout && !server.status.mayVote && server.state !== 'failed'; waited += 100)
+    const replica = this.replica(id)
+    const { server } = replica
+    const messageOf = async (code: string): Promise<string | undefined> =>
+      (await this.until(replica.health())).problems.find((problem) => problem.code === code)?.message
+
+    for (let waited = 0; waited < defaultTimeout && server.state !== 'failed'; waited += 100) {
+      if (server.status.mayVote && (await messageOf('COPYCAT_STARTING')) === undefined) return
       await this.advance(100)
+    }
     if (server.status.failure !== undefined) throw server.status.failure
+
+    const unreadable = await messageOf('COPYCAT_RESOURCE_UNREADABLE')
+    if (unreadable !== undefined) throw new CopycatError('COPYCAT_RESOURCE_UNREADABLE', unreadable, { outcome: 'not-applied' })
   }
 
   /**

@@ -73,7 +73,8 @@ export class OtherFields {
 }
 
 function remedy(machine: string): string {
-  return `Move it into ${machine}.state, or make it #private if it is only a cache. ${timerAdvice}`
+  const forCache = 'make it #private and declare `static privateFieldsAreCaches = true`'
+  return `Move it into ${machine}.state, or if it is only a cache, ${forCache}. ${timerAdvice}`
 }
 
 function outlineOf(value: unknown): readonly unknown[] {

@@ -151,5 +151,6 @@ it('messages keep their type numbers', () => {
     membership: 79,
     removed: 80,
     stopped: 91,
+    unreadable: 92,
   })
 })

@@ -10,6 +10,7 @@ export interface CapturedResource {
   readonly oldestRevision: number
   readonly owners: readonly SessionId[]
   readonly isIdle: boolean
+  readonly isSuspended: boolean
   /**
    * The packed state of a passivated resource, or of a small idle one; otherwise its snapshot chunks, which are encoded lazily.
    */
@@ -81,9 +82,9 @@ export class ResourceCapture {
   }
 
   private capture(resource: ManagedResource): CapturedResource {
-    const { isIdle, oldestRevision } = resource
-    const state = resource.passivated ?? captureChunks(resource)
-    return { resource, hash: this.events.hashOf(resource), oldestRevision, owners: resource.owners(), isIdle, state }
+    const { isIdle, isSuspended, oldestRevision } = resource
+    const state = resource.passivated ?? resource.shelved?.chunks.values() ?? captureChunks(resource)
+    return { resource, hash: this.events.hashOf(resource), oldestRevision, owners: resource.owners(), isIdle, isSuspended, state }
   }
 }
 

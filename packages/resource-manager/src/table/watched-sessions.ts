@@ -30,7 +30,7 @@ export class WatchedSessions {
     if (this.isListed(session)) return true
 
     // A resource without a list hears of the sessions that have used it.
-    return this.uses.candidates(session).some((resource) => resource.executor!.watchesConnection() && !this.lists.has(resource))
+    return this.uses.candidates(session).some((resource) => resource.listener!.watchesConnection() && !this.lists.has(resource))
   }
 
   /** The resource is new, or about to change. */

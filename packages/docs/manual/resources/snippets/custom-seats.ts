@@ -10,8 +10,8 @@ const Seats = defineResource({
   events: { freed: event<{ seat: string }>() },
   errors: ['TAKEN', 'NOT_YOURS'],
   input: {
-    hold: z.strictObject({ seats: z.array(z.string()), ms: z.int().min(1).max(600_000) }),
-    book: z.strictObject({ seat: z.string(), name: z.string() }),
+    hold: z.object({ seats: z.array(z.string()), ms: z.int().min(1).max(600_000) }),
+    book: z.object({ seat: z.string(), name: z.string() }),
     owner: z.string(),
   },
   timers: {

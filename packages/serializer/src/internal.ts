@@ -1,0 +1,4 @@
+// For Copycat's own packages. Anything here may change in any release.
+
+export { TooManyPartsError } from './errors.ts'
+export { findPrivateField } from './private-fields.ts'
