@@ -1,3 +1,4 @@
+import { ResourceManager } from '@copycat/resource-manager'
 import { createFixture } from '@copycat/resource-manager/testing'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
@@ -186,15 +187,34 @@ describe("a map's history", () => {
     expect(isKept()).toBe(false)
   })
 
-  it('forgets what revision 1 has recorded', async () => {
-    const { cluster, map, isKept } = await deleteSecret(1)
+  it('forgets what revision 1 has recorded, although nobody writes the map', async () => {
+    const { cluster, isKept } = await deleteSecret(1)
     cluster.advance(20 * minute)
     expect(isKept()).toBe(true)
 
     cluster.activate(2)
-    await map.delete('none')
+    cluster.advance(0)
     cluster.advance(11 * minute)
     expect(isKept()).toBe(false)
+  })
+
+  it('is upgraded in slices that are the same after a restart', async () => {
+    const { cluster, parties } = await createFixture(DistributedMap<string, string>)
+    cluster.activate(1)
+    for (let n = 0; n < 120; n++) await parties[0]!.copycat.create(`/maps/${n}`, DistributedMap)
+    cluster.activate(2)
+    const { runtime, index, time } = cluster
+
+    runtime.advance(time, index + 1)
+    cluster.restart(new ResourceManager([DistributedMap]))
+    expect(cluster.runtime.oldestRevision!('map')).toBe(1)
+
+    for (const each of [runtime, cluster.runtime]) each.advance(time, index + 2)
+    expect(cluster.runtime.stateHash()).toBe(runtime.stateHash())
+
+    cluster.runtime.advance(time, index + 3)
+    expect(cluster.runtime.oldestRevision!('map')).toBe(2)
+    expect(cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it('expires on time after the clocks are set back', async () => {
