@@ -171,6 +171,8 @@ export type {
   JobCounts,
   JobError,
   JobFilter,
+  JobGroup,
+  JobGroupPage,
   JobHandler,
   JobInfo,
   JobOptions,

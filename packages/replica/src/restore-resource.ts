@@ -69,8 +69,7 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
   if (type === undefined)
     throw new ConfigurationError('path', path, 'must name a resource in the backup', `the backup has no resource at '${path}'`)
 
-  const commands = single.recreate(time + Math.max(0, context.wall() - timeOfDay))
-  if (commands === undefined)
+  if (!single.canRecreate)
     throw new ConfigurationError(
       'path',
       path,
@@ -95,6 +94,7 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
     )
 
   const resource = await copycat.create(to, type)
-  const count = await submitAll(resource, commands)
+  const now = time + Math.max(0, context.wall() - timeOfDay)
+  const count = await submitAll(resource, single.recreate(now, resource['~context'].client.revision)!)
   return { type: type.type, commands: count, timeOfDay }
 }

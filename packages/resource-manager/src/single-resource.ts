@@ -1,4 +1,5 @@
 import type { ResourceType } from '@copycat/core'
+import type { StateMachineExecutor } from '@copycat/executor'
 import type { Command } from '@copycat/protocol'
 import { ResourceManager, type ResourceManagerOptions } from './resource-manager.ts'
 
@@ -16,14 +17,23 @@ export class SingleResource extends ResourceManager {
     return this.resources.at(this.path)?.type
   }
 
+  /** Whether its state machine has the method `recreate`. */
+  get canRecreate(): boolean {
+    return this.executor.machine.recreate !== undefined
+  }
+
   /** What `recreate` of its state machine returns. Undefined: it has no such method. */
-  recreate(time: number): Iterable<Command<unknown>> | undefined {
-    const resource = this.resources.at(this.path)!
-    if (resource.isSuspended) this.resources.resume(resource)
-    return this.resources.load(resource).recreate(time)
+  recreate(time: number, revision: number): Iterable<Command<unknown>> | undefined {
+    return this.executor.recreate(time, revision)
   }
 
   protected override keeps(path: string): boolean {
     return path === this.path
+  }
+
+  private get executor(): StateMachineExecutor {
+    const resource = this.resources.at(this.path)!
+    if (resource.isSuspended) this.resources.resume(resource)
+    return this.resources.load(resource)
   }
 }

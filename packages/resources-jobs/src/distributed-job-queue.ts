@@ -4,30 +4,36 @@ import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
 import { changeAll } from './client/bulk-change.ts'
+import { groupChangeOf, pausingOf, publicGroupOf } from './client/groups.ts'
 import {
   addRules,
   checkAddArguments,
   checkName,
   filterRules,
+  groupListRules,
   inputOf,
+  iterationRules,
   jobRules,
   listRules,
   newJobRules,
   oneOf,
   publicSettingsOf,
   runRules,
+  scheduleListRules,
   selectorOf,
   selectorOfId,
   settingsChangeOf,
   specOf,
 } from './client/job-options.ts'
-import { decodeValue, encodeValue, infoOf } from './client/job-values.ts'
+import { defaultPageLength, JobReader } from './client/job-reader.ts'
+import { decodeValue, encodeValue } from './client/job-values.ts'
 import { withSlot } from './client/schedule-slots.ts'
 import { scheduleInfoOf, setSchedule } from './client/set-schedule.ts'
 import { startWorker } from './client/start-worker.ts'
 import { Tracing } from './client/tracing.ts'
 import { JobFailedError, JobNotFoundError } from './errors.ts'
 import { limits } from './formats/fields.ts'
+import { ConfigureGroup, CountGroup, ListGroups } from './formats/group-operations.ts'
 import { type JobEnd, jobEndField, type JobInput, jobStates } from './formats/job-records.ts'
 import {
   Add,
@@ -37,9 +43,7 @@ import {
   CountJobs,
   ended,
   FindKey,
-  GetJob,
   largeResultEnd,
-  ListJobs,
   ReadResult,
   ReadSettings,
   Remove,
@@ -48,17 +52,23 @@ import {
   Withdraw,
 } from './formats/operations.ts'
 import { ListSchedules, ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operations.ts'
+import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from './formats/selection-operations.ts'
 import { decodeError } from './formats/stored-error.ts'
 import type {
   AddedJob,
   JobCleanFilter,
+  JobCountOptions,
   JobCounts,
   JobFilter,
+  JobGroupListOptions,
+  JobGroupPage,
+  JobGroupSettingsChange,
   JobHandler,
   JobInfo,
   JobListOptions,
   JobOptions,
   JobPage,
+  JobPauseOptions,
   JobQueueSettings,
   JobQueueSettingsChange,
   JobQueueView,
@@ -69,11 +79,10 @@ import type {
   NewJob,
   Schedule,
   ScheduleInfo,
+  ScheduleListOptions,
   WorkOptions,
 } from './job-types.ts'
 import { JobQueueStateMachine } from './server/job-queue-state-machine.ts'
-
-const defaultPageLength = 100
 
 const checkState = /* @__PURE__ */ oneOf(jobStates)
 
@@ -204,8 +213,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async get(job: JobReference, options?: ReadOptions): Promise<JobInfo<T, R> | undefined> {
     checkOptions(options, readRules, 'get(options)')
 
-    const stored = await this.submit(new GetJob(selectorOf('get', job)), options)
-    return stored && infoOf(this['~context'], stored)
+    return this.reader(options).get(selectorOf('get', job))
   }
 
   /** Returns a page of the jobs in one state, in the order in which they entered it. A retried job keeps its waiting position. */
@@ -213,9 +221,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkState('list(state)', state)
     checkOptions(options, listRules, 'list(options)')
 
-    const { after = 0, limit = defaultPageLength, reverse = false, ...readOptions } = options
-    const { jobs, hasMore } = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
-    return { jobs: jobs.map((job) => infoOf(this['~context'], job)), next: hasMore ? jobs.at(-1)!.job.position : undefined }
+    const { after, limit, reverse, group, search, ...readOptions } = options
+    return this.reader(readOptions).page(state, { after, limit, reverse, group, search })
   }
 
   /**
@@ -224,27 +231,27 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async *jobs(state: JobState, options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
     checkState('jobs(state)', state)
-    checkOptions(options, listRules, 'jobs(options)')
+    checkOptions(options, iterationRules, 'jobs(options)')
 
-    const { after: start = 0, limit = defaultPageLength, reverse = false, ...readOptions } = options
-    const newest = await this.submit(new ListJobs({ state, after: 0, limit: 1, reverse: true, isBrief: true }), readOptions)
-    const last = newest.jobs[0]?.job.position ?? 0
-
-    let after = start
-    while (reverse || after < last) {
-      const page = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
-      const included = page.jobs.filter(({ job }) => job.position <= last)
-      yield* included.map((job) => infoOf<T, R>(this['~context'], job))
-
-      if (!page.hasMore) return
-      after = page.jobs.at(-1)!.job.position
-    }
+    const { after, limit, reverse, group, search, ...readOptions } = options
+    yield* this.reader(readOptions).iterate<T, R>(state, { after, limit, reverse, group, search })
   }
 
-  /** Returns the number of jobs in each state, and the age of the first waiting one. */
-  async counts(options?: ReadOptions): Promise<JobCounts> {
-    checkOptions(options, readRules, 'counts(options)')
-    return this.submit(new CountJobs(), options)
+  /** Returns the number of jobs in each state, and the age of the first waiting one, for the queue or for one group. */
+  async counts(options: JobCountOptions = {}): Promise<JobCounts> {
+    checkOptions(options, { ...readRules, group: checkName }, 'counts(options)')
+
+    const { group, ...readOptions } = options
+    return this.submit(group === undefined ? new CountJobs() : new CountGroup(group), readOptions)
+  }
+
+  /** Returns a page of the groups that have jobs, are paused or have settings of their own, in the order of their names. */
+  async groups(options: JobGroupListOptions = {}): Promise<JobGroupPage> {
+    checkOptions(options, groupListRules, 'groups(options)')
+
+    const { after = '', limit = defaultPageLength, ...readOptions } = options
+    const { groups, hasMore } = await this.submit(new ListGroups({ after, limit }), readOptions)
+    return { groups: groups.map(publicGroupOf), next: hasMore ? groups.at(-1)!.name : undefined }
   }
 
   /**
@@ -293,7 +300,28 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async retryAll(filter: JobFilter = {}, options?: CallOptions): Promise<number> {
     checkOptions(filter, filterRules, 'retryAll(filter)')
     checkOptions(options, callRules, 'retryAll(options)')
-    return this.changeAll('failed', filter, Retry, options)
+    return this.changeAll(['failed'], filter, { bulk: RetryJobs, single: Retry }, options)
+  }
+
+  /**
+   * Ends a job's delay, backoff, snooze or sleep, as if its time had come. A job that blocks an ordered group stays first in it.
+   * Returns false if the job is neither `delayed` nor `retrying`.
+   */
+  async promote(id: number, options?: CallOptions): Promise<boolean> {
+    checkOptions(options, callRules, 'promote(options)')
+
+    const [isPromoted] = await this.submit(new PromoteJobs([selectorOfId('promote', id)]), options)
+    return isPromoted!
+  }
+
+  /**
+   * Promotes the retrying and delayed jobs that match, and returns how many. It makes multiple calls, as {@link retryAll} does.
+   * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
+   */
+  async promoteAll(filter: JobFilter = {}, options?: CallOptions): Promise<number> {
+    checkOptions(filter, filterRules, 'promoteAll(filter)')
+    checkOptions(options, callRules, 'promoteAll(options)')
+    return this.changeAll(['retrying', 'delayed'], filter, { bulk: PromoteJobs }, options)
   }
 
   /**
@@ -308,19 +336,18 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkState('state', state)
 
     const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
-    return this.changeAll(state, filter, hasFinished ? Remove : Cancel, options)
+    const commands = hasFinished ? { bulk: RemoveJobs, single: Remove } : { bulk: CancelJobs, single: Cancel }
+    return this.changeAll([state], filter, commands, options)
   }
 
-  /** No job starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
-  async pause(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules, 'pause(options)')
-    return this.submit(new Configure({ isPaused: true }), options)
+  /** No job of the queue, or of one group, starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
+  async pause(options: JobPauseOptions = {}): Promise<void> {
+    return this.submit(...pausingOf('pause', options))
   }
 
-  /** Lets jobs start again after {@link pause}, on all workers. */
-  async resume(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules, 'resume(options)')
-    return this.submit(new Configure({ isPaused: false }), options)
+  /** Lets jobs start again after {@link pause}, on all workers. Resuming the queue leaves paused groups paused. */
+  async resume(options: JobPauseOptions = {}): Promise<void> {
+    return this.submit(...pausingOf('resume', options))
   }
 
   /**
@@ -330,6 +357,12 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async configure(settings: JobQueueSettingsChange, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'configure(options)')
     return this.submit(new Configure(settingsChangeOf(settings)), options)
+  }
+
+  /** Gives one group its own limits, as {@link configure} does for all. They stay until they are set to `null`. */
+  async configureGroup(group: string, settings: JobGroupSettingsChange, options?: CallOptions): Promise<void> {
+    checkOptions(options, callRules, 'configureGroup(options)')
+    return this.submit(new ConfigureGroup(groupChangeOf(group, settings)), options)
   }
 
   /** Returns the settings of the queue. */
@@ -373,16 +406,18 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return this.submit(new Unschedule(name), options)
   }
 
-  /** Returns all schedules, in the order of their names. */
-  async schedules(options?: ReadOptions): Promise<ScheduleInfo<T>[]> {
-    checkOptions(options, readRules, 'schedules(options)')
+  /** Returns the schedules, in the order of their names. */
+  async schedules(options: ScheduleListOptions = {}): Promise<ScheduleInfo<T>[]> {
+    checkOptions(options, scheduleListRules, 'schedules(options)')
 
+    const { after = '', limit = Infinity, ...readOptions } = options
     const all: ScheduleInfo<T>[] = []
-    for (;;) {
-      const page = await this.submit(new ListSchedules(all.at(-1)?.name ?? ''), options)
-      if (page.length === 0) return all
-      for (const stored of page) all.push(scheduleInfoOf(this['~context'], stored))
+    while (all.length < limit) {
+      const page = await this.submit(new ListSchedules(all.at(-1)?.name ?? after), readOptions)
+      if (page.length === 0) break
+      for (const stored of page.slice(0, limit - all.length)) all.push(scheduleInfoOf(this['~context'], stored))
     }
+    return all
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
@@ -460,16 +495,24 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return call
   }
 
-  private changeAll(state: JobState, filter: JobFilter, commandType: typeof Cancel, options?: CallOptions): Promise<number> {
+  private reader(options: ReadOptions | undefined): JobReader {
+    return new JobReader(this['~context'], (query) => this.submit(query, options))
+  }
+
+  /** @param single changes one job, for a cluster that is still at revision 1. */
+  private changeAll(
+    states: readonly JobState[],
+    filter: JobFilter,
+    { bulk, single }: { bulk: BulkCommand; single?: typeof Cancel },
+    options: CallOptions | undefined,
+  ): Promise<number> {
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
 
-    return changeAll(
-      state,
-      filter,
-      (request) => this.submit(new ListJobs(request), { ...options, consistency: 'LINEARIZABLE' }),
-      (selector) => this.submit(new commandType(selector), options),
-    )
+    return changeAll(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, (selectors) => {
+      if (single === undefined || this['~context'].client.revision >= 2) return this.submit(new bulk(selectors), options)
+      return Promise.all(selectors.map((selector) => this.submit(new single(selector), options)))
+    })
   }
 }
 

@@ -16,6 +16,8 @@ export type {
   JobCounts,
   JobError,
   JobFilter,
+  JobGroup,
+  JobGroupPage,
   JobHandler,
   JobInfo,
   JobOptions,

@@ -4,8 +4,10 @@ import type { JobError, JobInfo } from './job-types.ts'
 /** A search scans at most this many characters of a job's data, and of its result. */
 const maxSearchedLength = 4_000
 
+type SearchedJob = Pick<JobInfo<unknown, unknown>, 'id' | 'name' | 'key' | 'group' | 'error' | 'data' | 'result'>
+
 /** Whether the id (also as `#7`), name, key, group, error, data or result of a job contains `text`, in any case. */
-export function containsText({ id, name, key, group, error, data, result }: JobInfo<unknown, unknown>, text: string): boolean {
+export function containsText({ id, name, key, group, error, data, result }: SearchedJob, text: string): boolean {
   const values = [data, result].map((value) => (value === undefined ? undefined : formatValue(value, maxSearchedLength)))
   const wanted = text.toLowerCase()
   return [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf), ...values].some(

@@ -1,9 +1,11 @@
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { checkMalformedOperations } from '@copycat/resource-manager/testing'
 import { describe, it } from 'vitest'
+import * as groups from '../src/formats/group-operations.ts'
 import { jobStates } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
@@ -48,6 +50,14 @@ testStateMachine({
       new jobs.Configure({ completedCount: random.integer(4), failedCount: random.integer(3), failedAge: 300 }),
       new jobs.Configure(random.chance(0.5) ? { rateLimit: limit } : { groupRateLimit: limit }),
     ])
+    const { CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } = selections
+    const changeInBulk = new (random.pick([CancelJobs, PromoteJobs, RemoveJobs, RetryJobs]))([byId(id), byId(id + 1)])
+    const configureGroup = new groups.ConfigureGroup({
+      group: 'a',
+      isPaused: random.chance(0.3),
+      concurrency: random.integer(3),
+      rateLimit: { max: random.integer(3), duration: random.pick([100, 250]) },
+    })
     const waitOrWithdraw = random.pick([new jobs.AwaitEnd({ request: index, id }), new jobs.Withdraw(id)])
     const changeSchedule = random.pick([
       new SetSchedule(schedule('s', { every: 1000 })),
@@ -63,6 +73,8 @@ testStateMachine({
       interrupt,
       retryOrRemove,
       configure,
+      changeInBulk,
+      configureGroup,
       waitOrWithdraw,
       changeSchedule,
     ])
@@ -70,6 +82,7 @@ testStateMachine({
   probes: [
     new jobs.CountJobs(),
     new ListSchedules(''),
+    new groups.ListGroups({ after: '', limit: 10 }),
     ...jobStates.map((state) => new jobs.ListJobs({ ...page(state), reverse: true })),
   ],
   logs: 3,
@@ -106,6 +119,7 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       'a result in a command that is always allowed': new workers.Finish(report({ ...active, result: 'r' })),
       'too long an error': new workers.Finish(report({ ...active, error: 'e'.repeat(max.errorLength + 1) })),
       'a group without places': new jobs.Configure({ groupConcurrency: 0 }),
+      'a group without a name': new groups.ConfigureGroup({ group: '', isPaused: true }),
       'a window without length': new jobs.Configure({ rateLimit: { max: 1, duration: 0 } }),
       'a schedule for each millisecond': new SetSchedule(schedule('s', { every: 1 })),
       'a schedule without hours': new SetSchedule(schedule('s', { hours: [] })),
@@ -122,6 +136,7 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       new jobs.Retry(byId(active.id)),
       new jobs.Remove(byId(waitingId)),
       new jobs.Requeue(byId(waitingId)),
+      new selections.PromoteJobs([byId(waitingId), byId(active.id), byId(unknown)]),
       // A worker, jobs, a wait and a schedule that do not exist.
       new workers.StopWorker({ origin: 1, number: 2, stage: 'closed' }),
       new jobs.Cancel(byId(unknown)),

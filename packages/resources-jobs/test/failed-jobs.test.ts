@@ -15,22 +15,20 @@ async function openWithFailures(revision?: number) {
   return { shop, queue }
 }
 
-it.each([
-  [false, 'abcde'],
-  [true, 'edcba'],
-])('an iteration that retries failed jobs ends although they fail again (reverse: %s)', async (reverse, expected) => {
+it.each([false, true])('an iteration that retries failed jobs ends although they fail again (reverse: %s)', async (reverse) => {
   const { queue } = await openWithFailures()
-  let seen = ''
+  const more = Array.from({ length: 150 }, (_, n) => String(n))
+  await queue.addBulk(more.map((data) => ({ data, attempts: 1 })))
+  await expect.poll(() => queue.counts()).toMatchObject({ failed: 155 })
+  const seen = []
 
-  for await (const job of queue.jobs('failed', { limit: 2, reverse })) {
-    seen += job.data
-    if (seen.length > 20) break
-
+  for await (const job of queue.jobs('failed', { reverse, limit: 200 })) {
+    seen.push(job.data)
     await queue.retry(job.id)
     await settled()
   }
 
-  expect(seen).toBe(expected)
+  expect(reverse ? seen.reverse() : seen).toEqual([...'abcde', ...more])
 })
 
 it('a queue that is over quota reports its failed jobs until they are removed', async () => {

@@ -1,9 +1,12 @@
 import type { Operation } from '@copycat/protocol'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { describeFormats } from '@copycat/resource-manager/test/format'
+import * as groups from '../src/formats/group-operations.ts'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
+import * as selections from '../src/formats/selection-operations.ts'
 import { defaultSettings } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
@@ -19,6 +22,18 @@ const full = input(
 )
 
 const rateLimit = { max: 5, duration: 1_000 }
+
+const spec = { ...full.spec, schedule: 's', scheduledAt: 9 }
+
+const job: JobRecord = {
+  ...attempt,
+  ...{ spec, addedAt: 1, state: 'active', position: 2, since: 3, place: 4, attempts: 5, interruptions: 6, worker: 7 },
+  ...{ stop: 'cancel', keepsGroup: true, due: 8, stepBytes: 9, error: 'e', output: 'o' },
+}
+
+const stored = { job, steps: [step], session: 10 }
+const detailed = { ...stored, failures: [{ attempt: 1, startedAt: 2, duration: 3, session: 4, error: 'é' }] }
+const conditions = { name: 'n', group: 'g', enteredBy: 300, text: 'é' }
 
 const operations = {
   add: new jobs.Add([input(), input({ priority: 300 }), full]),
@@ -52,17 +67,19 @@ const operations = {
   runSchedules: new RunSchedules(),
   getSchedule: new ReadSchedule('s'),
   schedules: new ListSchedules('s'),
+  cancelJobs: new selections.CancelJobs([byId(300), { id: 1, key: '', position: 2 }]),
+  promoteJobs: new selections.PromoteJobs([byId(300)]),
+  retryJobs: new selections.RetryJobs([byId(300)]),
+  removeJobs: new selections.RemoveJobs([byId(300)]),
+  job: new selections.ReadJob(byId(300)),
+  find: new selections.FindJobs({ ...page('failed'), ...conditions }),
+  restoreJob: new RestoreJob({ stored: detailed, keyTtl: 300 }),
+  restoreKey: new RestoreKey({ key: 'ké', keyTtl: 300 }),
+  configureGroup: new groups.ConfigureGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
+  groupCounts: new groups.CountGroup('g'),
+  groups: new groups.ListGroups({ after: 'g', limit: 300 }),
 }
 
-const spec = { ...full.spec, schedule: 's', scheduledAt: 9 }
-
-const job: JobRecord = {
-  ...attempt,
-  ...{ spec, addedAt: 1, state: 'active', position: 2, since: 3, place: 4, attempts: 5, interruptions: 6, worker: 7 },
-  ...{ stop: 'cancel', keepsGroup: true, due: 8, stepBytes: 9, error: 'e', output: 'o' },
-}
-
-const stored = { job, steps: [step], session: 10 }
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
 const byState = { waiting: 1, delayed: 2, retrying: 11, active: 3, completed: 4, failed: 5, cancelled: 6 }
 
@@ -79,6 +96,18 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   settings: [operations.settings, { ...defaultSettings, rateLimit }],
   assignment: [operations.assignment, { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [step] }],
   attempts: [operations.attempts, [{ ...attempt, stop: 'timeout' }]],
+  promoteJobs: [operations.promoteJobs, [true, false]],
+  job: [operations.job, detailed],
+  find: [operations.find, { jobs: [detailed], next: 300 }],
+  groups: [
+    operations.groups,
+    {
+      groups: [
+        { name: 'g', ...byState, oldestAge: 7, oldestWaitingAge: 8, settings: { isPaused: true, concurrency: 2, rateLimit } },
+      ],
+      hasMore: true,
+    },
+  ],
   getSchedule: [operations.getSchedule, { spec: schedule('s'), timeOfDay: 300 }],
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],
 }

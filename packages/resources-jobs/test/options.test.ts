@@ -6,6 +6,8 @@ describeOptions(import.meta.url, exported, {
     list: ['failed'],
     jobs: ['failed'],
     retryAll: [{}],
+    promoteAll: [{}],
+    configureGroup: ['group', {}],
     clean: [{ state: 'failed' }],
     schedule: ['name', { every: 1000 }, 1],
     unschedule: ['name'],

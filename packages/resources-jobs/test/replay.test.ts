@@ -2,9 +2,12 @@ import type { Command } from '@copycat/protocol'
 import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
 import type { Calendar } from '../src/calendar/calendar.ts'
 import { endOfDelay } from '../src/formats/clock-skew.ts'
+import * as groups from '../src/formats/group-operations.ts'
 import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
+import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
@@ -448,6 +451,41 @@ describeReplay(
   },
   1,
 )
+
+describeReplay(url, 'tenants', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const inGroup = (group: string, count: number, others: Partial<JobInput> = {}): JobInput[] =>
+    range(count).map(() => input({ group, maxAttempts: 20, backoffDelay: hour, backoffMaxDelay: hour }, others))
+  const selectors = (state: JobState): jobs.JobSelector[] => listJobs(log, queue, state).map(({ id }) => byId(id))
+
+  log.send(queue, new groups.ConfigureGroup({ group: 'large', isPaused: true }))
+  log.send(queue, new groups.ConfigureGroup({ group: 'a', concurrency: 2, rateLimit: { max: 7, duration: 1_234 } }))
+  log.send(queue, new jobs.Add([...inGroup('a', 3), ...inGroup('large', 201)]))
+  log.send(queue, new jobs.Add(inGroup('b', 1, { delay: day, steps: [{ name: 'sleep', value: 'v', next: '' }] })))
+  log.send(queue, startWorker(1, 3))
+
+  for (let round = 0; round < 22; round++) {
+    log.setOverQuota(round === 4)
+    for (const { id, token } of listJobs(log, queue, 'active'))
+      log.send(queue, new workers.Finish(report({ id, token, outcome: 'failed', error: `E\n{"message":"${'m'.repeat(199)}"}` })))
+    log.setOverQuota(false)
+    log.send(queue, new selections.PromoteJobs([...selectors('retrying'), ...selectors('delayed')]))
+    log.advance(311)
+  }
+
+  log.send(queue, new groups.ConfigureGroup({ group: 'large', isPaused: false }))
+  log.takeSnapshot()
+  log.advance(1)
+
+  for (const state of ['active', 'waiting', 'failed'] as const)
+    for (const selector of selectors(state).slice(0, 2))
+      log.send(queue, new RestoreJob({ stored: log.ask(queue, new selections.ReadJob(selector))!, keyTtl: 77 }))
+  log.send(queue, new RestoreKey({ key: 'k', keyTtl: 77 }))
+  log.send(queue, new selections.RetryJobs(selectors('failed')))
+  log.send(queue, new selections.CancelJobs(selectors('waiting')))
+  log.send(queue, new selections.RemoveJobs(selectors('cancelled')))
+  log.advance(2_000)
+})
 
 describeReplay(url, 'result-limits', types, (log) => {
   const queue = log.create(DistributedJobQueue)

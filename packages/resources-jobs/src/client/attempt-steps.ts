@@ -2,7 +2,7 @@ import { LockLostError } from '@copycat/core'
 import { checkCallback, ConfigurationError, CopycatError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
-import type { Step } from '../formats/job-records.ts'
+import { type Step, wakeUpStep } from '../formats/job-records.ts'
 import { type AttemptId, SaveSteps } from '../formats/worker-operations.ts'
 import { checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
@@ -44,6 +44,8 @@ export class AttemptSteps {
   private readonly log: WorkerLog
   private readonly scopes: StepScopes
   private readonly stored: ReadonlyMap<string, Step>
+  /** The names of the steps that were stored before the job was last promoted. */
+  private readonly awakened: ReadonlySet<string>
   private readonly names = new Set<string>()
   /** The steps that the job will have once those of this attempt are stored. */
   private count: number
@@ -69,6 +71,14 @@ export class AttemptSteps {
     this.scopes = scopes
     this.stored = new Map(stored.map((step) => [step.name, step]))
     this.count = stored.length
+
+    const lastWakeUp = stored.findLastIndex(({ name }) => name === wakeUpStep.name)
+    this.awakened = new Set(stored.slice(0, lastWakeUp + 1).map(({ name }) => name))
+  }
+
+  /** Whether `promote` has ended the sleep with this name. */
+  isAwakened(name: string): boolean {
+    return this.awakened.has(name)
   }
 
   /** Whether any step has started and not yet settled. */

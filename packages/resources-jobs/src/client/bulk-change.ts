@@ -1,38 +1,44 @@
 import { toMilliseconds } from '@copycat/utils'
-import type { JobRecord } from '../formats/job-records.ts'
-import type { JobSelector, PageRequest, StoredPage } from '../formats/operations.ts'
+import type { JobSelector } from '../formats/operations.ts'
 import type { JobFilter, JobState } from '../job-types.ts'
+import type { JobReader } from './job-reader.ts'
 
-/** Jobs changed per page. Their commands are sent concurrently, and delay the client's other calls, so pages are small. */
+/** Jobs changed per command. Other calls wait for it, so pages are small. */
 const pageLength = 250
 
+/** Changes some or all of the jobs, beginning with the first, and says for each of those whether it did. */
+export type Change = (selectors: readonly JobSelector[]) => Promise<readonly boolean[]>
+
 /**
- * Changes the jobs of one state that match a filter, page by page. It stops at the job that was last at the start, so it also
+ * Changes the jobs in some states that match a filter, page by page. It stops at the jobs that were last at the start, so it also
  * ends if retried jobs fail again at once, or if new ones keep coming.
- * @returns how often `change` has returned true.
+ * @returns how many it has changed.
  */
 export async function changeAll(
-  state: JobState,
-  { name, group, age = 0 }: JobFilter,
-  list: (request: PageRequest) => Promise<StoredPage>,
-  change: (selector: JobSelector) => Promise<boolean>,
+  reader: JobReader,
+  states: readonly JobState[],
+  { name = '', group = '', age = 0 }: JobFilter,
+  change: Change,
 ): Promise<number> {
-  const { jobs: newest, timeOfDay } = await list({ state, after: 0, limit: 1, reverse: true, isBrief: true })
-  const last = newest[0]?.job.position ?? 0
   const minAge = toMilliseconds('age', age)
-  const matches = ({ position, since, spec }: JobRecord): boolean =>
-    position <= last
-    && (minAge === 0 || since <= timeOfDay - minAge)
-    && spec.name === (name ?? spec.name)
-    && spec.group === (group ?? spec.group)
+  const ends = await Promise.all(states.map(async (state) => ({ state, ...(await reader.endOf(state)) })))
 
   let count = 0
-  for (let after = 0; after < last;) {
-    const page = await list({ state, after, limit: pageLength, reverse: false, isBrief: true })
-    const jobs = page.jobs.map(({ job }) => job)
-    const changed = await Promise.all(jobs.filter(matches).map(({ id, position }) => change({ id, key: '', position })))
-    count += changed.filter(Boolean).length
-    after = page.hasMore ? jobs.at(-1)!.position : last
+  for (const { state, last, timeOfDay } of ends) {
+    const enteredBy = minAge === 0 ? 0 : Math.max(1, Math.floor(timeOfDay - minAge))
+    const request = { state, limit: pageLength, reverse: false, isBrief: true, name, group, enteredBy, text: '' }
+
+    for (let after = 0; after < last;) {
+      const { jobs, next } = await reader.find({ ...request, after })
+      let selectors = jobs.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
+
+      while (selectors.length > 0) {
+        const answers = await change(selectors)
+        count += answers.filter(Boolean).length
+        selectors = selectors.slice(answers.length)
+      }
+      after = next === 0 ? last : next
+    }
   }
 
   return count

@@ -1,6 +1,7 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
 import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
+import type { DetailedJob } from '../formats/failures.ts'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
 import { decodeError, parseError } from '../formats/stored-error.ts'
@@ -56,7 +57,8 @@ export function occurrenceOf({ schedule, scheduledAt }: JobSpec): JobMetadata['s
 /**
  * Converts a stored job to its public form. Undecodable values set `decodeFailure` instead of throwing, so the job stays visible.
  */
-export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: StoredJob): JobInfo<T, R> {
+export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | DetailedJob): JobInfo<T, R> {
+  const { job, steps, session } = stored
   const { id, spec, state, error, output } = job
   let decodeFailure: DecodeFailure | undefined
   const decoded = <V>(encoded: string): V | undefined =>
@@ -86,6 +88,7 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
       next === '' ? { name, value: decoded(value) } : { name, value: undefined, error: parseError(String(decoded(value))) },
     ),
     error: error === '' ? undefined : decodeError(error),
+    failures: 'failures' in stored ? stored.failures : [],
     result: state === 'completed' ? decoded<R>(output) : undefined,
   }
 

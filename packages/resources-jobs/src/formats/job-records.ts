@@ -102,6 +102,10 @@ export interface Step {
 export const stepField: FieldCodec<Step> = recordField<Step>({ name: nameField, value: opaqueField, next: nameField })
 export const noSteps: readonly Step[] = Object.freeze([])
 
+/** Stored by `promote`, and ends the sleeps before it. No handler can use its name. */
+// Decides replicated state.
+export const wakeUpStep: Step = Object.freeze({ name: '', value: '', next: '' })
+
 /** The size that a step counts toward `limits.stepBytes`. At least 1. */
 export function sizeOfStep({ name, value, next }: Step): number {
   return Math.max(1, name.length + value.length) + next.length

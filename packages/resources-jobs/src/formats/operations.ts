@@ -8,6 +8,7 @@ import {
   defineQuery,
   defineScheduledCommand,
   type FieldCodec,
+  type Fields,
   flagField,
   listField,
   noField,
@@ -57,7 +58,11 @@ export interface JobSelector {
   readonly position: number
 }
 
-const selectorField = recordField<JobSelector>({ id: countField, key: nameField, position: countField })
+export const selectorField: FieldCodec<JobSelector> = recordField<JobSelector>({
+  id: countField,
+  key: nameField,
+  position: countField,
+})
 
 /** Cancels a job. Returns false if the job is unknown or had already ended. */
 export const Cancel: CommandType<JobSelector, boolean> = defineCommand('cancel', selectorField, booleanResult, {
@@ -176,23 +181,25 @@ export const ListJobs: QueryType<PageRequest, StoredPage> = defineQuery(
   recordField<StoredPage>({ jobs: jobsField(storedJobField), hasMore: flagField, timeOfDay: countField }),
 )
 
-export const CountJobs: QueryType<void, JobCounts> = defineQuery(
-  'counts',
-  noField,
-  recordField<JobCounts>({
-    waiting: countField,
-    delayed: countField,
-    retrying: countField,
-    active: countField,
-    completed: countField,
-    failed: countField,
-    cancelled: countField,
-    dropped: countField,
-    workers: countField,
-    abandoned: countField,
-    oldestWaitingAge: countField,
-    isPaused: flagField,
-  }),
-)
+export const stateCountFields: Fields<Record<JobState, number>> = {
+  waiting: countField,
+  delayed: countField,
+  retrying: countField,
+  active: countField,
+  completed: countField,
+  failed: countField,
+  cancelled: countField,
+}
+
+export const countsField: FieldCodec<JobCounts> = recordField<JobCounts>({
+  ...stateCountFields,
+  dropped: countField,
+  workers: countField,
+  abandoned: countField,
+  oldestWaitingAge: countField,
+  isPaused: flagField,
+})
+
+export const CountJobs: QueryType<void, JobCounts> = defineQuery('counts', noField, countsField)
 
 export const ReadSettings: QueryType<void, Settings> = defineQuery('settings', noField, settingsField)

@@ -30,6 +30,27 @@ export class JobKeys {
     return this.expiries.firstKey
   }
 
+  /** Logged time at which the last `keyTtl` ends, or 0. */
+  get lastDue(): number {
+    return this.expiries.lower(Infinity)?.key ?? 0
+  }
+
+  /** The keys whose `keyTtl` is running. */
+  *reserved(): Generator<{ key: string; id: number; until: number }, void, undefined> {
+    for (const { key: until, subkey: id, value: key } of this.expiries.entries()) yield { key, id, until }
+  }
+
+  /** Logged time until which a job that has ended keeps its key, or 0. */
+  reservedUntil({ id, spec }: JobRecord): number {
+    const entry = this.entryOf(spec.key)
+    return entry.id === id ? entry.until : 0
+  }
+
+  /** Gives a key to a job that has ended, unless the key is in use. */
+  reserve(key: string, id: number, until: number): void {
+    if (key !== '' && this.entryOf(key) === unused) this.change(key, { id, until })
+  }
+
   /** The id of the job that has a key, or 0. */
   ownerOf(key: string): number {
     return this.entryOf(key).id

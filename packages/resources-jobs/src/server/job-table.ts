@@ -12,6 +12,8 @@ import {
   stepField,
 } from '../formats/job-records.ts'
 import type { JobState } from '../job-types.ts'
+import { FailureHistory } from './failure-history.ts'
+import { GroupIndex } from './group-index.ts'
 import { idMap, recordMap } from './tables.ts'
 
 /** Estimated bytes of memory for a job record, not counting its strings. */
@@ -50,6 +52,8 @@ export class JobTable {
   readonly oftenFailed: NumberMap<number> = idMap()
   /** The stored steps of all jobs, keyed by job id and step number. */
   private readonly steps = recordMap(stepField)
+  readonly failures: FailureHistory = new FailureHistory()
+  readonly groups: GroupIndex = new GroupIndex()
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
   private readonly consumeStep: () => void
@@ -71,12 +75,15 @@ export class JobTable {
     ]
   }
 
-  *countResultBytes(): SnapshotInstallation {
+  /** Derives what snapshots don't have from the installed jobs. */
+  *rebuild(): SnapshotInstallation {
     this.resultBytes = 0
+    this.groups.clear()
 
     let count = 0
-    for (const job of this.inState('completed')) {
+    for (const { value: job } of this.jobs.entries()) {
       this.resultBytes += resultBytesOf(job)
+      this.groups.add(job)
       if (++count % jobsPerSlice === 0) yield
     }
   }
@@ -95,8 +102,21 @@ export class JobTable {
     return id === undefined ? undefined : this.jobs.get(id)
   }
 
-  /** The jobs in a state whose `position` comes after `after`. 0: all of them. */
-  *inState(state: JobState, after: number = 0, reverse: boolean = false): Generator<JobRecord, void, undefined> {
+  /**
+   * The jobs in a state whose `position` comes after `after`. 0: all of them.
+   * @param group `''` for the jobs of the whole queue.
+   */
+  *inState(
+    state: JobState,
+    after: number = 0,
+    reverse: boolean = false,
+    group: string = '',
+  ): Generator<JobRecord, void, undefined> {
+    if (group !== '') {
+      for (const id of this.groups.idsOf(group, state, after, reverse)) yield this.jobs.get(id)!
+      return
+    }
+
     const ids = this.states[state]
     for (const { value } of reverse ? ids.entriesBefore(after === 0 ? Infinity : after) : ids.entries(after + 1))
       yield this.jobs.get(value)!
@@ -116,6 +136,10 @@ export class JobTable {
     if (before?.position !== position || before.state !== state) {
       if (before !== undefined) this.states[before.state].delete(before.position)
       this.states[state].set(position, id)
+
+      // Add first, so that a group with a single job isn't dropped and created again.
+      this.groups.add(job)
+      if (before !== undefined) this.groups.delete(before)
     }
 
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before)?.delete(before.due, id)
@@ -131,7 +155,9 @@ export class JobTable {
     this.jobs.delete(job.id)
     this.resultBytes -= resultBytesOf(job)
     this.states[job.state].delete(job.position)
+    this.groups.delete(job)
     this.removeSteps(job)
+    this.failures.remove(job.id)
   }
 
   stepsOf({ id, stepBytes }: JobRecord): readonly Step[] {

@@ -1,8 +1,17 @@
 import type { DatedPosition } from '@copycat/state-machine'
 import { byBothClocks } from '../formats/clock-skew.ts'
 import { limits } from '../formats/fields.ts'
-import { hasEnded, type JobInput, type JobRecord, type JobSpec } from '../formats/job-records.ts'
+import {
+  hasEnded,
+  isPostponed,
+  type JobInput,
+  type JobRecord,
+  type JobSpec,
+  type Step,
+  wakeUpStep,
+} from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
+import type { RestoredJob } from '../formats/restore-operations.ts'
 import { withNameOnly } from '../formats/stored-error.ts'
 import { stopped } from '../formats/worker-operations.ts'
 import type { AddedJob } from '../job-types.ts'
@@ -28,7 +37,7 @@ export class JobTransitions {
   }
 
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
-    const { jobs, keys, counters } = this.state
+    const { jobs, keys } = this.state
     const { key } = input.spec
     const owner = keys.ownerOf(key)
     if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
@@ -46,11 +55,49 @@ export class JobTransitions {
     if (old?.state === 'active') keys.free(key, owner)
     else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, logEntry)
 
-    // Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it.
-    const id = Math.max(counters.lastId + 1, logEntry.index)
-    counters.lastId = id
+    const id = this.nextId(logEntry)
     this.begin(id, input, logEntry)
     return { id, isNew: true }
+  }
+
+  /** Adds a job from a backup. An attempt that was active doesn't count, and its job waits at the front of its group. */
+  restore({ stored, keyTtl }: RestoredJob, logEntry: DatedPosition): void {
+    const { jobs, keys, ready, settings, nextNumber } = this.state
+    const { spec, state, attempts, token, place, due } = stored.job
+    if (!hasEnded(stored.job) && keys.ownerOf(spec.key) !== 0) return
+
+    const id = this.nextId(logEntry)
+    const job: JobRecord = { ...stored.job, id, worker: 0, stop: '', due: 0, stepBytes: this.addSteps(id, stored.steps) }
+    for (const failure of stored.failures) jobs.failures.add(id, failure)
+
+    if (hasEnded(job)) {
+      // With a token of 0, a replacement would take the job for one that is yet to start.
+      jobs.set({ ...job, position: nextNumber(), keepsGroup: false, token: Math.max(1, token) })
+      if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
+      return
+    }
+
+    const wasActive = state === 'active'
+    const keepsGroup = spec.group !== '' && (job.keepsGroup || (wasActive && settings.orderedGroups))
+    if (keepsGroup) ready.enter(spec.group)
+    keys.take(spec.key, id)
+    this.countOpen(id, spec, true)
+
+    const changes = { keepsGroup, place: place === 0 ? 0 : nextNumber(), attempts: Math.max(0, attempts - Number(wasActive)) }
+    this.enqueue({ ...job, ...changes }, isPostponed(job) ? Math.min(due, limits.date) : 0, logEntry)
+  }
+
+  restoreKey(key: string, keyTtl: number, logEntry: DatedPosition): void {
+    this.state.keys.reserve(key, this.nextId(logEntry), logEntry.time + keyTtl)
+  }
+
+  /** Ends a delay, a backoff or a sleep, as if its time had come. */
+  promote(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const job = this.state.select(selector)
+    if (job === undefined || !isPostponed(job)) return false
+
+    this.moveToWaiting(job.state === 'delayed' ? this.awakened(job) : job, logEntry)
+    return true
   }
 
   cancel(selector: JobSelector, logEntry: DatedPosition): boolean {
@@ -186,12 +233,33 @@ export class JobTransitions {
     return error !== '' && this.state.executor.isOverQuota ? withNameOnly(error) : error
   }
 
-  private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
-    const { jobs, keys } = this.state
-    let stepBytes = 0
-    for (let number = 0; number < steps.length; number++) stepBytes += jobs.addStep(id, number, steps[number]!)
+  /** Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it. */
+  private nextId({ index }: DatedPosition): number {
+    const { counters } = this.state
+    counters.lastId = Math.max(counters.lastId + 1, index)
+    return counters.lastId
+  }
 
-    keys.take(spec.key, id)
+  /** @returns their size. */
+  private addSteps(id: number, steps: readonly Step[]): number {
+    let bytes = 0
+    for (let number = 0; number < steps.length; number++) bytes += this.state.jobs.addStep(id, number, steps[number]!)
+    return bytes
+  }
+
+  /** A sleep has stored its end as a step, which would send the job back to sleep. A snooze looks the same here. */
+  private awakened(job: JobRecord): JobRecord {
+    const { jobs } = this.state
+    const steps = jobs.stepsOf(job)
+    const isFull = steps.length >= limits.steps || job.stepBytes >= limits.stepBytes
+    if (steps.length === 0 || steps.at(-1)!.name === wakeUpStep.name || isFull) return job
+
+    return { ...job, stepBytes: job.stepBytes + jobs.addStep(job.id, steps.length, wakeUpStep) }
+  }
+
+  private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
+    const stepBytes = this.addSteps(id, steps)
+    this.state.keys.take(spec.key, id)
     this.countOpen(id, spec, true)
 
     // The fields have the order of `jobField`, so that all jobs have one shape in V8.

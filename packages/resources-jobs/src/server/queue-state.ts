@@ -3,6 +3,7 @@ import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import { defaultSettings, type Settings, settingsAtRevision2 } from '../formats/settings.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
+import { GroupLimits } from './group-limits.ts'
 import { HeldResults } from './held-results.ts'
 import { JobKeys } from './job-keys.ts'
 import { JobTable } from './job-table.ts'
@@ -47,7 +48,8 @@ export class QueueState {
   readonly nextNumber = (): number => ++this.counters.lastNumber
   readonly jobs: JobTable = new JobTable(() => void this.executor.consumeStep())
   readonly keys: JobKeys = new JobKeys()
-  readonly ready: ReadyQueue = new ReadyQueue(() => this.settings, this.nextNumber)
+  readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this.nextNumber)
+  readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)
   /** Counts job starts for the queue-wide `rateLimit`, under the single name `''`. */
   readonly window: RateWindows = new RateWindows(this.nextNumber)
   readonly workers: WorkerTable = new WorkerTable(this.nextNumber)
@@ -75,6 +77,18 @@ export class QueueState {
 
     const tables = [this.jobs, this.keys, this.ready, this.window, this.workers, this.waiters, this.scheduledJobs]
     return [small, ...tables.flatMap(({ parts }) => parts)]
+  }
+
+  /** The parts that revision 2 adds. */
+  get laterParts(): Snapshottable[] {
+    return [...this.heldResults.parts, ...this.ready.laterParts, ...this.jobs.failures.parts]
+  }
+
+  /** The first waiting job. If its group is paused, its wait is intended, so the next job to start stands in for it. */
+  get firstWaiting(): JobRecord | undefined {
+    const first = this.jobs.first('waiting')
+    if (first === undefined || !this.groupLimits.of(first.spec.group).isPaused) return first
+    return this.jobs.get(this.ready.first ?? 0)
   }
 
   select({ id, key, position }: JobSelector): JobRecord | undefined {

@@ -1,11 +1,15 @@
-import type { AddedJob, JobInfo, JobState } from '@copycat/resources-jobs'
-import type { JobCleanFilter } from '@copycat/resources-jobs/test/white-box'
+import type { AddedJob, JobFilter, JobInfo, JobState } from '@copycat/resources-jobs'
 import type { Chore, Result } from './client-process.ts'
 import { describe, type Fail, isOpen, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 
-/** A call of `clean` or `retryAll` that may still change jobs. */
+/** Which jobs `clean`, `retryAll` or `promoteAll` changes. */
+export interface BulkFilter extends JobFilter {
+  readonly states: readonly JobState[]
+}
+
+/** Such a call that may still change jobs. */
 interface BulkCall {
-  readonly filter: JobCleanFilter
+  readonly filter: BulkFilter
   changed: number
 }
 
@@ -66,7 +70,7 @@ export class CallOracle {
   }
 
   /** @returns a function to call with what `clean` or `retryAll` returns. */
-  beginBulk(filter: JobCleanFilter, isRetry: boolean): (count: number) => void {
+  beginBulk(filter: BulkFilter, isRetry: boolean): (count: number) => void {
     const call = { filter, changed: 0 }
     const matching = [...this.state.jobs.values()].filter((job) => this.matches(job, filter))
     const changes = matching.map((job) => job.changes)
@@ -129,9 +133,11 @@ export class CallOracle {
     }
   }
 
-  private matches(job: ModelJob, { state, name, group, age = 0 }: JobCleanFilter): boolean {
+  private matches(job: ModelJob, { states, name, group, age = 0 }: BulkFilter): boolean {
     const { options, since } = job
     const isOld = since + Number(age) <= this.state.timeOfDay
-    return job.state === state && isOld && options.name === (name ?? options.name) && options.group === (group ?? options.group)
+    return (
+      states.includes(job.state) && isOld && options.name === (name ?? options.name) && options.group === (group ?? options.group)
+    )
   }
 }

@@ -40,7 +40,8 @@ export class JobCalls {
   act(client: JobClient): Promise<void> {
     const { add, change, transact, changeInBulk, configure, readByKey, readRetention, schedule } = this
     const actions = [add, add, add, add, add, change, change, change, transact, transact, changeInBulk, configure, configure]
-    return client.random.pick([...actions, readByKey, readRetention, schedule]).call(this, client)
+    const later = this.calls.ports.revision() === 2 ? [this.promote, this.configureGroup, this.configureGroup] : []
+    return client.random.pick([...actions, ...later, readByKey, readRetention, schedule]).call(this, client)
   }
 
   plan(random: SeededRandom): PlannedJob {
@@ -85,6 +86,12 @@ export class JobCalls {
     const unlimited = { globalConcurrency: Infinity, rateLimit: null, groupRateLimit: null, retention }
 
     if (isPaused) await this.calls.attempt('resume', client, () => queue.resume(limits))
+    for (const group of [...this.model.state.groups.keys()]) {
+      await this.calls.attempt('resume', client, () => queue.resume({ ...limits, group }))
+      await this.calls.attempt('configure', client, () =>
+        queue.configureGroup(group, { concurrency: null, rateLimit: null }, limits),
+      )
+    }
     if (this.model.hasSchedule) await this.calls.attempt('unschedule', client, () => queue.unschedule('schedule', limits))
     if (Math.min(globalConcurrency, rateLimit.max, groupRateLimit.max, failedAge, completedAge) < Number.MAX_SAFE_INTEGER)
       await this.calls.attempt('configure', client, () => queue.configure(unlimited, limits))
@@ -257,11 +264,37 @@ export class JobCalls {
     }
 
     const filter: JobCleanFilter = { ...selection, state: isRetry ? 'failed' : random.pick(jobStates) }
-    const ended = this.oracle.beginBulk(filter, isRetry)
+    const ended = this.oracle.beginBulk({ ...selection, states: [filter.state] }, isRetry)
     const count = await this.calls.attempt('bulk', client, () =>
       isRetry ? queue.retryAll(selection, limits) : queue.clean(filter, limits),
     )
     if (count !== undefined) ended(count)
+  }
+
+  private async promote(client: JobClient): Promise<void> {
+    const { queue, random } = client
+    if (random.chance(1, 2)) {
+      const id = this.pick(random, random.pick(['delayed', 'retrying'] as const))
+      await this.calls.attempt('change', client, () => queue.promote(id, limits))
+      return
+    }
+
+    const selection = { group: random.pick(groups) }
+    const ended = this.oracle.beginBulk({ ...selection, states: ['delayed', 'retrying'] }, false)
+    const count = await this.calls.attempt('bulk', client, () => queue.promoteAll(selection, limits))
+    if (count !== undefined) ended(count)
+  }
+
+  private async configureGroup(client: JobClient): Promise<void> {
+    const { queue, random } = client
+    const group = random.pick(groups)
+    const rateLimit = random.chance(1, 3) ? null : { max: random.between(1, 4), duration: rateWindows.ownRateLimit }
+    const change = random.pick([{ concurrency: random.pick([1, 2, Infinity, null]) }, { rateLimit }, undefined])
+
+    await this.calls.attempt('configure', client, () => {
+      if (this.model.state.settingsOf(group).isPaused) return queue.resume({ ...limits, group })
+      return change === undefined ? queue.pause({ ...limits, group }) : queue.configureGroup(group, change, limits)
+    })
   }
 
   private async configure(client: JobClient): Promise<void> {

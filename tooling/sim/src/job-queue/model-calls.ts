@@ -25,6 +25,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
+    failures: [],
   }
   state.jobs.set(id, job)
   state.takeKey(job)
@@ -57,6 +58,12 @@ export function retry(state: ModelState, job: ModelJob): boolean {
   return true
 }
 
+export function promote(state: ModelState, job: ModelJob): boolean {
+  if (job.state !== 'delayed' && job.state !== 'retrying') return false
+  state.enqueue(job)
+  return true
+}
+
 export function remove(state: ModelState, job: ModelJob): boolean {
   return !isOpen(job) && state.jobs.delete(job.id)
 }
@@ -78,6 +85,8 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   }
 
   const failAttempt = (isFinal: boolean): void => {
+    if (state.revision >= 2) job.failures.push(attempt)
+
     const pause = backoff.delay * 2 ** (job.attempts - 1)
     if (isFinal || job.attempts >= attempts) state.end(job, 'failed')
     else runAgain(pause / 2, pause)

@@ -1,7 +1,7 @@
 import type { JobOptions, JobState } from '@copycat/resources-jobs'
 import type { WithoutTemporal } from '@copycat/utils'
 import type { Invariant } from '../simulator/index.ts'
-import type { Settings } from './queue-observer.ts'
+import type { GroupSettings, Settings } from './queue-observer.ts'
 
 /** Milliseconds by which a client's clock may differ from the cluster's, and still count for the start of a job. */
 export const maxSkew = 1_000
@@ -78,6 +78,8 @@ export interface ModelJob {
   isSuperseded: boolean
   /** The token of the attempt that has stored each step. */
   readonly steps: Map<string, number>
+  /** All attempts that have failed at revision 2. */
+  readonly failures: ModelAttempt[]
 }
 
 export function isOpen({ state }: ModelJob): boolean {
@@ -89,6 +91,8 @@ export function describe({ id, options }: ModelJob): string {
 }
 
 const noRateLimit = { max: Number.MAX_SAFE_INTEGER, duration: 1 }
+
+const noGroupSettings: GroupSettings = { isPaused: false, concurrency: 0, rateLimit: { max: 0, duration: 1 } }
 
 /** A job queue as the manual describes it, in plain collections. */
 export class ModelState {
@@ -105,6 +109,8 @@ export class ModelState {
     failedAge: 30 * 86_400_000,
   }
   readonly jobs: Map<number, ModelJob> = new Map()
+  /** Only the groups that are paused or have limits of their own. */
+  readonly groups: Map<string, GroupSettings> = new Map()
   /** By origin and number. */
   readonly workers: Map<string, ModelWorker> = new Map()
   /** All that there ever were, by token. */
@@ -114,6 +120,7 @@ export class ModelState {
   /** The logged time and the time of day of the present change. */
   time = 0
   timeOfDay = 0
+  revision = 1
   /** The time of day at which a job of the schedule has last changed its state. */
   scheduledJobChangedAt = 0
   private readonly keys = new Map<string, { readonly id: number; readonly until: number }>()
@@ -121,6 +128,16 @@ export class ModelState {
 
   inState(...states: JobState[]): ModelJob[] {
     return [...this.jobs.values()].filter((job) => states.includes(job.state))
+  }
+
+  settingsOf(group: string | undefined): GroupSettings {
+    return this.groups.get(group ?? '') ?? noGroupSettings
+  }
+
+  configureGroup(group: string, change: Partial<GroupSettings>): void {
+    const settings = { ...this.settingsOf(group), ...change }
+    if (settings.isPaused || settings.concurrency > 0 || settings.rateLimit.max > 0) this.groups.set(group, settings)
+    else this.groups.delete(group)
   }
 
   /** The id of the job that has a key, or 0. */

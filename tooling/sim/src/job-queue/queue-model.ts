@@ -11,7 +11,16 @@ import {
   type ModelWorker,
   type TaggedOptions,
 } from './model-state.ts'
-import { type ObservedJob, type Outcome, type QueueChange, type Selector, type Settings, sharedKeys } from './queue-observer.ts'
+import {
+  type GroupSettings,
+  jobStates,
+  type ObservedJob,
+  type Outcome,
+  type QueueChange,
+  type Selector,
+  type Settings,
+  sharedKeys,
+} from './queue-observer.ts'
 import { StartRules } from './start-rules.ts'
 
 /** Milliseconds between the occurrences of the schedule. */
@@ -22,6 +31,8 @@ const tolerance = 20
 
 /** Whatever the retention says, completed jobs stay for so many milliseconds. */
 const minCompletedAge = 60_000
+
+const bulkCalls = { cancelJobs: 'cancel', promoteJobs: 'promote', retryJobs: 'retry', removeJobs: 'remove' } as const
 
 /** What the model asks and tells the checks of clients. */
 export interface ModelPorts {
@@ -73,6 +84,7 @@ export class QueueModel {
     state.time = change.time
 
     state.timeOfDay = change.timeOfDay
+    state.revision = change.revision
     this.apply(change)
     for (const job of state.inState('active')) this.followAttempt(job.attempt!, change.jobs.get(job.id), isTimer)
     for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id)) this.followSchedule(seen)
@@ -81,6 +93,7 @@ export class QueueModel {
     const started = [...change.jobs.values()].filter(({ id, token }) => token !== (state.jobs.get(id)?.attempt?.token ?? 0))
     for (const seen of started.sort((a, b) => a.token - b.token)) this.followStart(seen, change)
     this.compare(change)
+    this.compareGroups(change)
   }
 
   private apply({ operation, session }: QueueChange): void {
@@ -94,6 +107,17 @@ export class QueueModel {
       case 'retry':
       case 'remove':
         return this.change(operation.name, operation.input, operation.result)
+      case 'cancelJobs':
+      case 'promoteJobs':
+      case 'retryJobs':
+      case 'removeJobs':
+        for (const [at, answer] of operation.result.entries())
+          this.change(bulkCalls[operation.name], operation.input[at]!, answer)
+        return
+      case 'configureGroup': {
+        const { group, ...change } = operation.input
+        return state.configureGroup(group, definedOptions<Partial<GroupSettings>>(change))
+      }
       case 'finish':
       case 'finishWithResult':
       case 'finishWithLargeResult': {
@@ -151,7 +175,11 @@ export class QueueModel {
     if (job.state === 'waiting' && this.ports.revision() === 2) job.notBefore = due
   }
 
-  private change(call: 'cancel' | 'requeue' | 'retry' | 'remove', { id, key, position }: Selector, answer: boolean): void {
+  private change(
+    call: 'cancel' | 'promote' | 'requeue' | 'retry' | 'remove',
+    { id, key, position }: Selector,
+    answer: boolean,
+  ): void {
     const { state } = this
 
     // The job may have changed since it was listed. The caller checks that none was left out.
@@ -282,6 +310,14 @@ export class QueueModel {
       if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
         this.fail('attempt-accounting', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
       if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('job-steps', `${describe(job)} must have ${job.steps.size} steps`)
+
+      const remembered = seen.failures.map(({ attempt }) => attempt).join()
+      const failed = job.failures
+        .slice(-10)
+        .map(({ number }) => number)
+        .join()
+      if (remembered !== failed)
+        this.fail('attempt-accounting', `${describe(job)} remembers the failed attempts [${remembered}], not [${failed}]`)
     }
 
     // Several timers may run in one entry, and only one of them frees keys.
@@ -289,6 +325,20 @@ export class QueueModel {
       if (ownerOf(key) !== state.ownerOf(key))
         this.fail('job-calls', `job ${ownerOf(key)} has the key ${key}, instead of job ${state.ownerOf(key)}`)
     }
+  }
+
+  private compareGroups({ groups }: QueueChange): void {
+    const jobs = [...this.state.jobs.values()]
+    const names = new Set([...jobs.flatMap(({ options }) => options.group ?? []), ...this.state.groups.keys()])
+    const countsOf = (name: string): number[] =>
+      jobStates.map((state) => jobs.filter((job) => job.options.group === name && job.state === state).length)
+
+    const expected = [...names]
+      .sort()
+      .map((name) => `${name}: ${countsOf(name).join()}`)
+      .join('; ')
+    const listed = groups.map((group) => `${group.name}: ${jobStates.map((state) => group[state]).join()}`).join('; ')
+    if (listed !== expected) this.fail('job-calls', `the groups are [${listed}], but must be [${expected}]`)
   }
 
   /** The time of day at which the retention removes a job that has ended. */

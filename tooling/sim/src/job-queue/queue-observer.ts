@@ -24,6 +24,18 @@ export interface Settings {
   readonly failedAge: number
 }
 
+/** What is special about a group, as the log has it. A limit of 0 means the queue's. */
+export interface GroupSettings {
+  readonly isPaused: boolean
+  readonly concurrency: number
+  readonly rateLimit: JobRateLimit
+}
+
+/** A group as the queue lists it. */
+export interface ObservedGroup extends Readonly<Record<JobState, number>> {
+  readonly name: string
+}
+
 /** How a worker says that an attempt has ended. `returned`: its handler has not begun. */
 export type Outcome = 'completed' | 'failed' | 'unrecoverable' | 'snoozed' | 'returned' | 'stopped' | 'stalled'
 
@@ -54,6 +66,8 @@ interface Applied<Name, Input, Result = unknown> {
 export type QueueOperation =
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
   | Applied<'cancel' | 'requeue' | 'retry' | 'remove', Selector, boolean>
+  | Applied<'cancelJobs' | 'promoteJobs' | 'retryJobs' | 'removeJobs', readonly Selector[], readonly boolean[]>
+  | Applied<'configureGroup', Partial<GroupSettings> & { group: string }>
   | Applied<'finish' | 'finishWithResult' | 'finishWithLargeResult', AttemptId & { outcome: Outcome; delay: number }>
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
@@ -78,18 +92,21 @@ export interface ObservedJob {
   /** The time of day at which a delayed job may start. */
   readonly due: number
   readonly stepBytes: number
+  readonly failures: readonly { readonly attempt: number; readonly startedAt: number }[]
 }
 
 interface ObservedPage {
-  readonly jobs: readonly { readonly job: ObservedJob }[]
-  readonly hasMore: boolean
+  readonly jobs: readonly { readonly job: ObservedJob; readonly failures: ObservedJob['failures'] }[]
+  readonly next: number
 }
 
 /** One command, part of a transaction, timer or end of a session, and the queue after it. */
 export interface QueueChange extends DatedPosition {
   readonly operation: QueueOperation
   readonly session: number
+  readonly revision: number
   readonly jobs: ReadonlyMap<number, ObservedJob>
+  readonly groups: readonly ObservedGroup[]
   /** The id of the job that has a key, or 0. */
   ownerOf(key: string): number
   /** The worker to which the attempt with this token was handed over. */
@@ -150,6 +167,7 @@ export class QueueObserver {
 
   private observed(machine: StateMachine): StateMachine {
     const queries = new Map<string, AnyHandler>()
+    let revisionOf = (): number => 1
     let own = { index: 0, number: 0 }
     const applied = (operation: QueueOperation, session: number, { index, time, timeOfDay }: DatedPosition): void => {
       own = { index, number: index === own.index ? own.number + 1 : 0 }
@@ -157,7 +175,8 @@ export class QueueObserver {
 
       this.last = own
       const receiverOf: QueueChange['receiverOf'] = (token) => this.receivers.get(token)
-      this.unreported.push({ operation, session, index, time, timeOfDay, receiverOf, ...stateOf(queries, timeOfDay) })
+      const revision = revisionOf()
+      this.unreported.push({ operation, session, index, time, timeOfDay, revision, receiverOf, ...stateOf(queries, timeOfDay) })
     }
 
     const configure = machine.configure.bind(machine)
@@ -174,6 +193,7 @@ export class QueueObserver {
     }
 
     machine.configure = (executor) => {
+      revisionOf = () => executor.revision
       wrapHandlers(executor, ({ operation: name, prototype }, handler) => {
         if (prototype instanceof Query) return queries.set(name, handler).get(name)!
         return (commit) => {
@@ -209,19 +229,20 @@ function wrapHandlers(
 /** The keys that several jobs use. */
 export const sharedKeys: readonly string[] = ['k1', 'k2', 'k3']
 
-function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): Pick<QueueChange, 'jobs' | 'ownerOf'> {
+function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): Pick<QueueChange, 'jobs' | 'groups' | 'ownerOf'> {
   const ask = (name: string, input: unknown): unknown => queries.get(name)!({ operation: { input }, timeOfDay })
   const jobs = new Map<number, ObservedJob>()
   for (const state of jobStates) {
-    for (let after = 0, hasMore = true; hasMore;) {
-      const page = ask('list', { state, after, limit: Infinity, reverse: false, isBrief: false }) as ObservedPage
-      for (const { job } of page.jobs) jobs.set(job.id, job)
-
-      after = page.jobs.at(-1)?.job.position ?? 0
-      hasMore = page.hasMore
-    }
+    const request = { state, limit: Infinity, reverse: false, isBrief: false, name: '', group: '', enteredBy: 0, text: '' }
+    let after = 0
+    do {
+      const page = ask('find', { ...request, after }) as ObservedPage
+      for (const { job, failures } of page.jobs) jobs.set(job.id, { ...job, failures })
+      after = page.next
+    } while (after !== 0)
   }
 
   const owners = new Map(sharedKeys.map((key) => [key, ask('findKey', key) as number]))
-  return { jobs, ownerOf: (key) => owners.get(key)! }
+  const { groups } = ask('groups', { after: '', limit: Infinity }) as { groups: ObservedGroup[] }
+  return { jobs, groups, ownerOf: (key) => owners.get(key)! }
 }

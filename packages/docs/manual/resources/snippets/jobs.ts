@@ -75,6 +75,15 @@ await mails.configure({
 await mails.add({ to: 'edsger@example.org' }, { group: 'customer 17' })
 // #endregion limits
 
+// #region groups
+await mails.configureGroup('customer 17', { concurrency: 10 }) // Pass null to return to the queue's limit.
+await mails.pause({ group: 'customer 17' })
+
+// The customer is back, so deliver now.
+await mails.resume({ group: 'customer 17' })
+await mails.promoteAll({ group: 'customer 17' })
+// #endregion groups
+
 await mails.add({ to: 'nobody' }, { name: 'welcome' })
 await cluster.advance(1_000)
 assert.equal((await mails.counts()).failed, 1)

@@ -1,0 +1,82 @@
+import type { ResourceContext } from '@copycat/core'
+import type { Query, ResultOf } from '@copycat/protocol'
+import { meets } from '../formats/job-filter.ts'
+import { GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
+import { FindJobs, type FoundJobs, ReadJob, type SearchRequest } from '../formats/selection-operations.ts'
+import { containsText } from '../job-search.ts'
+import type { JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
+import { infoOf } from './job-values.ts'
+
+export const defaultPageLength = 100
+
+type Submit = <Q extends Query<unknown>>(query: Q) => Promise<ResultOf<Q>>
+type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'search'>
+
+/** Reads the jobs of a queue. Members filter them from revision 2 on, and until then this class does. */
+export class JobReader {
+  private readonly context: ResourceContext
+  private readonly submit: Submit
+
+  constructor(context: ResourceContext, submit: Submit) {
+    this.context = context
+    this.submit = submit
+  }
+
+  async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
+    const stored = await this.submit(this.context.client.revision < 2 ? new GetJob(selector) : new ReadJob(selector))
+    return stored && infoOf(this.context, stored)
+  }
+
+  /** The position of the last job in a state, or 0, and the cluster's time of day. */
+  async endOf(state: JobState): Promise<{ last: number; timeOfDay: number }> {
+    const { jobs, timeOfDay } = await this.submit(new ListJobs({ state, after: 0, limit: 1, reverse: true, isBrief: true }))
+    return { last: jobs[0]?.job.position ?? 0, timeOfDay }
+  }
+
+  async find(request: SearchRequest): Promise<FoundJobs> {
+    if (this.context.client.revision >= 2) return this.submit(new FindJobs(request))
+
+    const { jobs, hasMore } = await this.submit(new ListJobs(request))
+    return {
+      jobs: jobs.filter(({ job }) => meets(job, request)).map((stored) => ({ ...stored, failures: [] })),
+      next: hasMore ? jobs.at(-1)!.job.position : 0,
+    }
+  }
+
+  /**
+   * A page that is empty only if it is the last one.
+   * @param last jobs behind this position are left out.
+   */
+  async page<T, R>(state: JobState, selection: Selection, last: number = Infinity): Promise<JobPage<T, R>> {
+    const { limit = defaultPageLength, reverse = false, group = '', search: text = '' } = selection
+    const request = { state, limit, reverse, isBrief: false, name: '', group, enteredBy: 0, text }
+
+    for (let { after = 0 } = selection; ;) {
+      const found = await this.find({ ...request, after })
+      const jobs = found.jobs
+        .filter(({ job }) => job.position <= last)
+        .map((stored) => infoOf<T, R>(this.context, stored))
+        .filter((job) => text === '' || containsText(job, text))
+
+      const isLast = found.next === 0 || (!reverse && found.next >= last)
+      if (isLast || jobs.length > 0) return { jobs, next: isLast ? undefined : found.next }
+      after = found.next
+    }
+  }
+
+  /** Implements `DistributedJobQueue.jobs`. */
+  async *iterate<T, R>(state: JobState, selection: Selection): AsyncGenerator<JobInfo<T, R>, void, undefined> {
+    const { last } = await this.endOf(state)
+    let { after, limit: left = Infinity } = selection
+
+    while (left > 0) {
+      const limit = Math.min(left, defaultPageLength)
+      const { jobs, next } = await this.page<T, R>(state, { ...selection, after, limit }, last)
+      yield* jobs
+
+      if (next === undefined) return
+      left -= jobs.length
+      after = next
+    }
+  }
+}

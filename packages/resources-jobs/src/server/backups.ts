@@ -1,0 +1,73 @@
+import type { Command } from '@copycat/protocol'
+import { ConfigurationError } from '@copycat/utils'
+import { limits } from '../formats/fields.ts'
+import { ConfigureGroup } from '../formats/group-operations.ts'
+import { isPostponed, type JobRecord } from '../formats/job-records.ts'
+import { Add, Configure } from '../formats/operations.ts'
+import { RestoreJob, RestoreKey } from '../formats/restore-operations.ts'
+import { settingsAtRevision2 } from '../formats/settings.ts'
+import type { QueueState } from './queue-state.ts'
+import type { Schedules } from './schedules.ts'
+
+/**
+ * The commands that write a queue into another one.
+ * @param time the logged time that the queue would have now.
+ * @param revision of the cluster that gets the commands.
+ * @throws {ConfigurationError} at once, if that revision can't take all that matters.
+ */
+export function recreate(state: QueueState, schedules: Schedules, time: number, revision: number): Iterable<Command<unknown>> {
+  const { jobs, keys, groupLimits, settings, executor } = state
+  const needsRevision2 = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
+  if (revision < 2 && needsRevision2) {
+    const message =
+      'the queue has failed jobs, reserved keys or settings of groups, which can be restored only after the cluster has '
+      + 'switched to revision 2. The target queue exists now, but nothing was added. Finish the upgrade, and restore again with merge'
+    throw new ConfigurationError('path', undefined, 'must name a queue that this cluster can restore', message)
+  }
+
+  function* commands(): Generator<Command<unknown>, void, undefined> {
+    yield new Configure(executor.revision < 2 ? settingsAtRevision2(settings) : settings)
+    for (const [group, own] of groupLimits.entries()) yield new ConfigureGroup({ group, ...own })
+    yield* schedules.recreate()
+    yield* revision < 2 ? additionsOf(state) : restorationsOf(state, time)
+  }
+  return commands()
+}
+
+/** The unfinished jobs in the order of the line, beginning with those that block their groups. */
+function unfinishedJobs({ jobs }: QueueState): JobRecord[] {
+  const started = [...jobs.inState('active'), ...jobs.inState('waiting'), ...jobs.inState('retrying')]
+  const all = [...started.sort((a, b) => a.place - b.place), ...jobs.inState('delayed')]
+  const isBlocking = (job: JobRecord): boolean => job.keepsGroup || job.state === 'active'
+  return [...all.filter(isBlocking), ...all.filter((job) => !isBlocking(job))]
+}
+
+function willBeCancelled({ keys }: QueueState, job: JobRecord): boolean {
+  return job.stop === 'cancel' || keys.isSuperseded(job)
+}
+
+function* restorationsOf(state: QueueState, time: number): Generator<Command<unknown>, void, undefined> {
+  const { jobs, keys } = state
+  const remaining = (until: number): number => Math.min(Math.max(0, Math.ceil(until - time)), limits.duration)
+  const restoration = (job: JobRecord): Command<unknown> => {
+    const stored = { job, steps: jobs.stepsOf(job), session: 0, failures: jobs.failures.of(job.id) }
+    return new RestoreJob({ stored, keyTtl: remaining(keys.reservedUntil(job)) })
+  }
+
+  // Keys go first, so that producers which are already running add no duplicates.
+  for (const { key, id, until } of keys.reserved())
+    if (jobs.get(id) === undefined && until > time) yield new RestoreKey({ key, keyTtl: remaining(until) })
+  for (const name of ['completed', 'failed', 'cancelled'] as const) for (const job of jobs.inState(name)) yield restoration(job)
+
+  for (const job of unfinishedJobs(state)) yield restoration(willBeCancelled(state, job) ? { ...job, state: 'cancelled' } : job)
+}
+
+/** At revision 1, a job can block its group only by starting, so it is due at once. Its stored step sends it back to sleep. */
+function* additionsOf(state: QueueState): Generator<Command<unknown>, void, undefined> {
+  for (const job of unfinishedJobs(state)) {
+    if (willBeCancelled(state, job)) continue
+
+    const runAt = isPostponed(job) && !job.keepsGroup ? job.due : 0
+    yield new Add([{ spec: job.spec, delay: 0, runAt, replaces: false, steps: state.jobs.stepsOf(job) }])
+  }
+}
