@@ -1,5 +1,5 @@
 import type { SessionOrigin } from '@copycat/protocol'
-import type { JobError, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import type { JobError, JobGroup, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
 import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
 import { formatValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
@@ -75,6 +75,10 @@ export function jobText(job: ListedJob): string {
         `${shortened(step.name)}: ${step.error ? 'failed with ' : ''}${formatValue(step.error ?? step.value, maxLength.step)}`,
     ),
     Result: value(job.result),
+    'Failed attempts': job.failures.map(
+      (each) =>
+        `${each.attempt}. ${timeText(each.startedAt)} for ${durationText(each.duration)} in session ${each.session}: ${each.error}`,
+    ),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
   }
 
@@ -107,6 +111,25 @@ export function schedulesText(schedules: readonly ScheduleInfo<unknown>[], now: 
     ]
   })
   return `${table(['NAME', 'SCHEDULE', 'NEXT', 'LAST JOB', 'SKIPPED', 'DATA'], rows)}${countText(rows.length, 'schedule')}\n`
+}
+
+/** A table of groups, and their number. */
+export function groupsText(groups: readonly JobGroup[]): string {
+  const states = ['waiting', 'delayed', 'retrying', 'active', 'failed'] as const
+  const rows = groups.map((group) => {
+    const { name, oldestAge, isPaused, concurrency, rateLimit } = group
+    return [
+      shortened(name),
+      ...states.map((state) => group[state]),
+      oldestAge === 0 ? '' : durationText(oldestAge),
+      isPaused ? 'yes' : '',
+      concurrency === Infinity ? 'unlimited' : String(concurrency ?? ''),
+      rateLimit === null ? '' : `${rateLimit.max} in ${durationText(rateLimit.duration)}`,
+    ]
+  })
+
+  const heads = ['GROUP', ...states.map((state) => state.toUpperCase()), 'OLDEST', 'PAUSED', 'CONCURRENCY', 'RATE LIMIT']
+  return `${table(heads, rows)}${countText(rows.length, 'group')}\n`
 }
 
 function stackOf(thrown: JobError): string {

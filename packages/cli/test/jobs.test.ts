@@ -55,6 +55,37 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'waiting', '/mails')).not.toContain('paused')
   })
 
+  it('list, limit, pause and promote one group', async () => {
+    const { run, mails } = await openFailed()
+    await mails.addBulk(["o'neil\u001b", 'b', 'b'].map((group) => ({ data: { to: group }, group, delay: 3_600_000 })))
+
+    expect(await run('jobs', 'pause', '/mails', '--group', 'b')).toContain('`copycat jobs resume /mails --group b`')
+    await run('jobs', 'configure-group', '/mails', 'b', '--concurrency', '4', '--rate-limit', '10/1min')
+    expect(await run('jobs', 'promote', '/mails', '--all', '--group', 'b')).toBe('Promoted 2 jobs.\n')
+
+    expect(await run('jobs', 'groups', '/mails', '--limit', '1')).toMatch(
+      /^b +2 +0 +0 +0 +0 .* yes +4 +10 in .*\n1 group\n.*--after b\n$/m,
+    )
+    expect(await run('jobs', 'groups', '/mails', '--after', 'b')).toMatch(/^o'neil\\u001b +0 +1 /m)
+    expect(await run('jobs', 'waiting', '/mails', '--group', 'b')).toContain('2 waiting jobs\nThe group is paused.')
+    expect(await mails.counts()).toMatchObject({ isPaused: false, delayed: 1 })
+
+    await run('jobs', 'resume', '/mails', '--group', 'b')
+    await run('jobs', 'configure-group', '/mails', 'b', '--concurrency', 'default', '--rate-limit', 'default')
+    expect((await mails.groups()).groups[0]).toMatchObject({ isPaused: false, concurrency: null, rateLimit: null })
+  })
+
+  it('show the failed attempts of a job', async () => {
+    const { run, ids } = await openFailed()
+
+    expect(await run('jobs', 'show', '/mails', ids.ada)).toMatch(
+      new RegExp(
+        String.raw`^Failed attempts\n  1\. ${time} for .+ in session \d+: UnrecoverableError.*mailbox\\u001b of ada$`,
+        'm',
+      ),
+    )
+  })
+
   it('name a queue or a job that does not exist', async () => {
     const { fail } = await openFailed()
 

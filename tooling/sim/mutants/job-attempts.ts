@@ -18,8 +18,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.interrupt(job, false, logEntry)',
-        by: 'this.interrupt({ ...job, attempts: job.attempts + 1 }, false, logEntry)',
+        replace: 'this.interrupt(job, worker, false, logEntry)',
+        by: 'this.interrupt({ ...job, attempts: job.attempts + 1 }, worker, false, logEntry)',
       },
     ],
   },
@@ -38,8 +38,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.interrupt(job, false, logEntry)',
-        by: 'this.interrupt({ ...job, place: 0 }, false, logEntry)',
+        replace: 'this.interrupt(job, worker, false, logEntry)',
+        by: 'this.interrupt({ ...job, place: 0 }, worker, false, logEntry)',
       },
     ],
   },
@@ -179,14 +179,22 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'A job that makes its process drain is retried at once, for ever.',
     caughtBy: ['attempt-accounting'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: "if (job.stop !== 'requeue') return this.interrupt(job, false, logEntry)", by: '' }],
+    edits: [
+      { file: attempts, replace: "if (job.stop !== 'requeue') return this.interrupt(job, worker, false, logEntry)", by: '' },
+    ],
   },
   {
     name: 'drain-fails-interrupted-job',
     bug: 'Drains fail a job that has reached its maxInterruptions.',
     caughtBy: ['attempt-accounting'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: 'this.interrupt(job, false, logEntry)', by: 'this.interrupt(job, true, logEntry)' }],
+    edits: [
+      {
+        file: attempts,
+        replace: 'this.interrupt(job, worker, false, logEntry)',
+        by: 'this.interrupt(job, worker, true, logEntry)',
+      },
+    ],
   },
   {
     name: 'crash-fails-interrupted-jobs',

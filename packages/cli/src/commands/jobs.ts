@@ -1,17 +1,14 @@
 import type { SessionOrigin } from '@copycat/protocol'
-import { DistributedJobQueue, type JobFilter, type JobPage, type JobState } from '@copycat/resources-jobs'
-import { containsText } from '@copycat/resources-jobs/internal'
+import type { DistributedJobQueue, JobFilter, JobPage, JobState } from '@copycat/resources-jobs'
 import { CopycatError, type SessionId } from '@copycat/utils'
 import { Argument, type Command } from 'commander'
-import { escapeControls } from '@copycat/utils/internal'
 import { parseDuration, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { ExitCode } from '../exit-code.ts'
 import { CommandFailure } from '../failure.ts'
 import { jobsText, jobText, type ListedJob, schedulesText } from '../job-texts.ts'
-import { openResource } from '../open-resource.ts'
 import { countText, durationText } from '../quantities.ts'
-import { shellWord } from '../shell.ts'
+import { addJobGroups, untilResumed, useQueue } from './job-groups.ts'
 
 const examples = `
 Examples:
@@ -21,7 +18,10 @@ Examples:
   copycat jobs retry /mails --all --name receipt
   copycat jobs requeue /mails 4713
   copycat jobs clean /mails failed --age 7d
-  copycat jobs pause /mails
+  copycat jobs promote /mails --all --group acme
+  copycat jobs groups /mails
+  copycat jobs configure-group /mails acme --concurrency 10
+  copycat jobs pause /mails --group acme
   copycat jobs resume /mails
   copycat jobs schedules /mails
 
@@ -42,6 +42,7 @@ const lists: Readonly<Record<JobState, string>> = {
 
 interface ListOptions {
   readonly search?: string
+  readonly group?: string
   readonly oldestFirst?: boolean
   readonly after?: number
   readonly limit: number
@@ -49,11 +50,13 @@ interface ListOptions {
 
 /** A subcommand that changes jobs: the queue method that it calls, and its help and result messages. */
 interface Change {
-  readonly method: 'retry' | 'requeue' | 'remove' | 'cancel'
+  readonly method: 'retry' | 'promote' | 'requeue' | 'remove' | 'cancel'
   readonly description: string
   readonly done: string
   /** The reason to print when the queue leaves a job unchanged. */
   readonly refusal: string
+  /** The method for `--all`, and the jobs that it changes. */
+  readonly bulk?: { readonly method: 'retryAll' | 'promoteAll'; readonly jobs: string }
 }
 
 const changes: readonly Change[] = [
@@ -62,6 +65,14 @@ const changes: readonly Change[] = [
     description: 'Requeues failed jobs and resets their attempt counts.',
     done: 'Retried',
     refusal: 'it is not a failed job, or another job now has its key',
+    bulk: { method: 'retryAll', jobs: 'failed' },
+  },
+  {
+    method: 'promote',
+    description: 'Ends the delay, backoff or sleep of jobs, so that they can start now.',
+    done: 'Promoted',
+    refusal: 'it is neither delayed nor retrying',
+    bulk: { method: 'promoteAll', jobs: 'delayed and retrying' },
   },
   {
     method: 'requeue',
@@ -92,14 +103,14 @@ const batchSize = 100
 export function addJobs(program: Command, cli: Cli): void {
   const jobs = program
     .command('jobs')
-    .description('Shows the jobs and schedules of a job queue, retries, stops or removes jobs, and pauses the queue.')
+    .description('Shows the jobs, groups and schedules of a job queue, changes jobs, and pauses the queue or a group.')
   jobs.addHelpText('after', examples)
 
   for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
 
   jobs
     .command('show <path>')
-    .description('Shows a job with its data, its steps, and the stack trace of its last error.')
+    .description('Shows a job with its data, its steps, its failed attempts, and the stack trace of its last error.')
     .argument('<id>', 'the job', parseId)
     .action(async (path: string, id: number) => {
       const job = await useQueue(cli, path, (queue) => cli.wait('the job', queue.get(id)))
@@ -119,7 +130,7 @@ export function addJobs(program: Command, cli: Cli): void {
 
   for (const change of changes) addChange(jobs, cli, change)
   addClean(jobs, cli)
-  addPausing(jobs, cli)
+  addJobGroups(jobs, cli)
 }
 
 function addList(jobs: Command, cli: Cli, state: JobState): void {
@@ -127,45 +138,50 @@ function addList(jobs: Command, cli: Cli, state: JobState): void {
     .command(`${state} <path>`)
     .description(`${lists[state]} Newest first.`)
     .option('--search <text>', 'only jobs whose id, name, key, group, error, data or result contains the text')
+    .option('--group <group>', 'only jobs in this group')
     .option('--oldest-first', 'reverse the order')
     .option('--after <position>', 'continue where an earlier list stopped', parseId)
-    .option(
-      '--limit <count>',
-      'maximum number to list, up to 1000; a search stops after the page on which it reaches this number',
-      parseId,
-      100,
-    )
+    .option('--limit <count>', 'maximum number to list, up to 1000', parseId, 100)
     .action(async (path: string, options: ListOptions) => {
-      const [{ jobs: listed, next }, { isPaused }] = await useQueue(cli, path, (queue) =>
-        cli.wait('the jobs', Promise.all([find(queue, state, options), queue.counts()])),
+      const [{ jobs: listed, next }, paused] = await useQueue(cli, path, (queue) =>
+        cli.wait('the jobs', Promise.all([find(queue, state, options), pauseNotes(queue, options.group)])),
       )
       const found = await withWorkers(cli, listed)
 
       const verb = options.search === undefined ? 'are' : 'may be'
       const more = next === undefined ? '' : `There ${verb} more: add --after ${next}\n`
-      const paused = isPaused ? `The queue is paused. ${untilResumed(path)}\n` : ''
+      const isPaused = paused !== ''
       cli.print({ jobs: found, next, ...(isPaused && { isPaused }) }, `${jobsText(state, found)}${more}${paused}`)
     })
 }
 
 /** Reads one page of jobs. With `--search`, reads further pages until `limit` jobs match. */
 async function find(queue: DistributedJobQueue, state: JobState, options: ListOptions): Promise<JobPage<unknown, unknown>> {
-  const { search, oldestFirst = false, limit } = options
+  const { search, group, oldestFirst = false, limit } = options
   const jobs: ListedJob[] = []
   let next = options.after
   do {
-    const page = await queue.list(state, { after: next, limit, reverse: !oldestFirst })
-    jobs.push(...page.jobs.filter((job) => search === undefined || containsText(job, search)))
+    const page = await queue.list(state, { after: next, limit: limit - jobs.length, reverse: !oldestFirst, group, search })
+    jobs.push(...page.jobs)
     next = page.next
   } while (search !== undefined && next !== undefined && jobs.length < limit)
   return { jobs, next }
 }
 
+/** Says whether the queue or the group is paused, and how to resume it. */
+async function pauseNotes(queue: DistributedJobQueue, group: string | undefined): Promise<string> {
+  const [ofQueue, ofGroup] = await Promise.all([queue.counts(), group === undefined ? undefined : queue.counts({ group })])
+  const queueNote = ofQueue.isPaused ? `The queue is paused. ${untilResumed(queue.path)}\n` : ''
+  const groupNote = ofGroup?.isPaused === true ? `The group is paused. ${untilResumed(queue.path, group)}\n` : ''
+  return queueNote + groupNote
+}
+
 function addChange(jobs: Command, cli: Cli, change: Change): void {
-  const canBeAll = change.method === 'retry'
+  const { bulk, done } = change
+  const canBeAll = bulk !== undefined
   const command = jobs.command(`${change.method} <path>`).description(change.description)
   command.argument('[ids...]', 'the jobs', (text, earlier: number[]) => [...earlier, parseId(text)], [])
-  if (canBeAll) addFilterOptions(command.option('--all', 'all failed jobs that match the following options'))
+  if (canBeAll) addFilterOptions(command.option('--all', `all ${bulk.jobs} jobs that match the following options`))
 
   command.action(async (path: string, ids: number[], { all = false, ...filter }: JobFilter & { all?: boolean }) => {
     const hasIds = ids.length > 0
@@ -174,8 +190,8 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
       throw new CommandFailure('--name, --group and --age require --all.', ExitCode.usage)
 
     if (!all) return useQueue(cli, path, (queue) => changeEach(cli, queue, change, [...new Set(ids)]))
-    const count = await useQueue(cli, path, (queue) => cli.change('the queue', queue.retryAll(filter)))
-    cli.print({ count }, `Retried ${countText(count, 'job')}.\n`)
+    const count = await useQueue(cli, path, (queue) => cli.change('the queue', queue[bulk!.method](filter)))
+    cli.print({ count }, `${done} ${countText(count, 'job')}.\n`)
   })
 }
 
@@ -227,28 +243,6 @@ function addClean(jobs: Command, cli: Cli): void {
     })
 }
 
-function addPausing(jobs: Command, cli: Cli): void {
-  jobs
-    .command('pause <path>')
-    .description('Keeps all workers from starting jobs. Active jobs keep running, and jobs can still be added.')
-    .action(async (path: string) => {
-      await useQueue(cli, path, (queue) => cli.change('the queue', queue.pause()))
-      cli.print({ isPaused: true }, `Paused ${escapeControls(path)}. Active jobs keep running.\n${untilResumed(path)}\n`)
-    })
-
-  jobs
-    .command('resume <path>')
-    .description('Lets the workers of a paused queue start jobs again.')
-    .action(async (path: string) => {
-      await useQueue(cli, path, (queue) => cli.change('the queue', queue.resume()))
-      cli.print({ isPaused: false }, `Resumed ${escapeControls(path)}.\n`)
-    })
-}
-
-function untilResumed(path: string): string {
-  return `No job starts until you run \`copycat jobs resume ${shellWord(path)}\`.`
-}
-
 function addFilterOptions(command: Command): Command {
   return command
     .option('--name <name>', 'only jobs with this name')
@@ -267,10 +261,6 @@ function selectionText(all: string, path: string, { name, group, age }: JobFilte
     ...(age === undefined ? [] : [`an age of at least ${durationText(Number(age))}`]),
   ]
   return conditions.length === 0 ? `${all} in ${path}` : `those of the ${all} in ${path} that have ${conditions.join(' and ')}`
-}
-
-function useQueue<T>(cli: Cli, path: string, use: (queue: DistributedJobQueue) => Promise<T>): Promise<T> {
-  return cli.useResources(async (copycat) => use(await openResource(copycat, path, DistributedJobQueue)))
 }
 
 /** Adds each active job's worker client. That needs the `admin` permission; without it, the jobs are returned unchanged. */
