@@ -33,8 +33,8 @@ type Handle = all.JobWorker | all.Job<string> | all.LockHandle | all.Leadership 
 /** A logger's methods are not options. */
 type LoggerMethod = keyof all.Logger
 
-/** In a `JobFilter`, `undefined` is an error, because it would select more jobs than intended. */
-type JobQueue = Omit<all.DistributedJobQueue<string>, 'clean' | 'retryAll'>
+/** In a `JobFilter` and as a paused group, `undefined` is an error, because it would select more jobs than intended. */
+type JobQueue = Omit<all.DistributedJobQueue<string>, 'clean' | 'retryAll' | 'promoteAll' | 'pause' | 'resume'>
 type Callee = all.CopycatInstance | all.Cluster | Exclude<BuiltIn, { retryAll: unknown }> | JobQueue | Handle
 
 // If this fails, the compiler's message names the options.

@@ -75,10 +75,7 @@ export function jobText(job: ListedJob): string {
         `${shortened(step.name)}: ${step.error ? 'failed with ' : ''}${formatValue(step.error ?? step.value, maxLength.step)}`,
     ),
     Result: value(job.result),
-    'Failed attempts': job.failures.map(
-      (each) =>
-        `${each.attempt}. ${timeText(each.startedAt)} for ${durationText(each.duration)} in session ${each.session}: ${each.error}`,
-    ),
+    'Failed attempts': job.failures.map(failureText),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
   }
 
@@ -130,6 +127,11 @@ export function groupsText(groups: readonly JobGroup[]): string {
 
   const heads = ['GROUP', ...states.map((state) => state.toUpperCase()), 'OLDEST', 'PAUSED', 'CONCURRENCY', 'RATE LIMIT']
   return `${table(heads, rows)}${countText(rows.length, 'group')}\n`
+}
+
+function failureText(failure: ListedJob['failures'][number]): string {
+  const when = `${timeText(failure.startedAt)} for ${durationText(failure.duration)}`
+  return `${failure.attempt}. ${when} in session ${failure.session}: ${failure.error}`
 }
 
 function stackOf(thrown: JobError): string {

@@ -21,7 +21,8 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   if (revision < 2 && needsRevision2) {
     const message =
       'the queue has failed jobs, reserved keys or settings of groups, which can be restored only after the cluster has '
-      + 'switched to revision 2. The target queue exists now, but nothing was added. Finish the upgrade, and restore again with merge'
+      + 'switched to revision 2. The target queue exists now, but nothing was added. '
+      + 'Finish the upgrade, and restore again with merge'
     throw new ConfigurationError('path', undefined, 'must name a queue that this cluster can restore', message)
   }
 
