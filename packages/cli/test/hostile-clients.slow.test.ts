@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtemp, readFile, stat, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, open, stat, symlink, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -64,10 +64,11 @@ it(
     await symlink(trap, backup)
     const source = await openReplica()
 
-    await expect(source.run('backup', backup)).rejects.toThrow(/not\s+a\s+regular\s+file/)
-    expect(await readFile(trap, 'utf8')).toBe('')
+    await using prepared = await open(trap)
 
-    await source.run('backup', trap)
+    await source.run('backup', backup)
+
+    expect(await prepared.readFile('utf8')).toBe('')
     expect((await stat(trap)).mode & 0o777).toBe(0o600)
   },
 )

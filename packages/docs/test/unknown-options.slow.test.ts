@@ -22,6 +22,7 @@ const exempt = new Set([
   'StreamDialer',
   'definedOptions',
   'withTuning',
+  'withoutTemporal',
   'checkOptions',
   'checkListening',
   'limitsOf',

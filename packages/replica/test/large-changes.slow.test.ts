@@ -8,7 +8,7 @@ import { CopycatReplica } from '../src/index.ts'
 
 const bytes = (megabytes: number): Uint8Array => new Uint8Array(megabytes * 1_000_000)
 
-it('listeners get changes of large values, without the previous value if that is too large, or else a gap', async () => {
+it('listeners get changes of large values, without the previous value if that is too large', async () => {
   const members = [{ id: 1, host: 'one', port: 1 }]
   const transport = new LocalTransport({ network: new LocalNetwork() })
   const storage = new Storage({ level: 'MEMORY' })
@@ -46,9 +46,9 @@ it('listeners get changes of large values, without the previous value if that is
 
   expect(received).toEqual([...changes('map'), ['map', 'delete', undefined, undefined, true], ...changes('value')])
 
-  // The entry is as large as it may be, so its event is larger than what is kept for a client.
+  // The entry is as large as it may be, so its event is larger than a client's usual share.
   await map.set('k', new Uint8Array(8 * 1024 * 1024 - 50))
-  await expect.poll(() => received).toContainEqual(['map', 'gap'])
+  await expect.poll(() => received).toContainEqual(['map', 'set', 8 * 1024 * 1024 - 50, undefined, false])
 })
 
 interface Change {

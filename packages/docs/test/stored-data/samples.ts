@@ -151,7 +151,8 @@ const bullmq: Sample = {
 }
 
 async function openKeyv(copycat: all.Copycat, path: string): Promise<Keyv> {
-  return new Keyv({ store: new KeyvCopycat(await copycat.create(path, all.DistributedMap)), namespace: 'shop' })
+  // The keys carry their namespace, because Keyv 5 and 6 separate it differently.
+  return new Keyv({ store: new KeyvCopycat(await copycat.create(path, all.DistributedMap)) })
 }
 
 async function openSessions(copycat: all.Copycat, path: string): Promise<CopycatStore> {
@@ -203,12 +204,12 @@ export const samples: Readonly<Record<string, Sample>> = {
   keyv: {
     async write(copycat, path) {
       const keyv = await openKeyv(copycat, path)
-      await keyv.set('lasting', { price: 3 })
-      await keyv.set('expiring', 'soon', century)
+      await keyv.set('shop:lasting', { price: 3 })
+      await keyv.set('shop:expiring', 'soon', century)
     },
     async check(copycat, path) {
       const keyv = await openKeyv(copycat, path)
-      expect(await keyv.getMany(['lasting', 'expiring'])).toEqual([{ price: 3 }, 'soon'])
+      expect(await keyv.getMany(['shop:lasting', 'shop:expiring'])).toEqual([{ price: 3 }, 'soon'])
     },
   },
 
