@@ -19,9 +19,9 @@ import {
 import { formatAddress, type MemberAddress } from '@copycat/protocol'
 import type { Transport } from '@copycat/transport'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
-import { definedOptions, silentLogger } from '@copycat/utils'
+import { definedOptions, silentLogger, unlessSecret } from '@copycat/utils'
 import { type Command, Option } from 'commander'
-import { looksLikeSecret, unlessSecret } from '@copycat/utils/internal'
+import { looksLikeSecret } from '@copycat/utils/internal'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure } from './failure.ts'
 

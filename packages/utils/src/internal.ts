@@ -9,7 +9,7 @@ export { raftChannel } from './raft-channel.ts'
 export { bytesText } from './bytes-text.ts'
 export { truncateValue } from './format-value.ts'
 export { escapeControls } from './logger.ts'
-export { looksLikeSecret, unlessSecret } from './looks-like-secret.ts'
+export { looksLikeSecret } from './looks-like-secret.ts'
 
 // How clients and servers open and notify listeners.
 export { AbortListeners } from './abort-listeners.ts'

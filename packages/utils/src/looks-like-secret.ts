@@ -7,7 +7,10 @@ export function looksLikeSecret(text: string): boolean {
   return !/^[A-Z]+(_[A-Z\d]+)+$/.test(text) && /(^|[/\\])[\w+ -]{16,}\s*$|[\w+/-]{16}={1,2}\s*$/.test(text)
 }
 
-/** A name for an error message. */
+/**
+ * Returns the name of a file or a variable for an error message, unless it looks like a key or a secret that was given in its place.
+ * @experimental
+ */
 export function unlessSecret(name: string): string {
   return looksLikeSecret(name) ? '(hidden, because it looks like a key or a secret)' : name
 }

@@ -3,6 +3,7 @@ import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
 import { parseSegmentFileName } from '../log/segment-format.ts'
 import { parseSnapshotFileName } from '../snapshot/snapshot-format.ts'
+import { readSignature } from '../file-signature.ts'
 
 // Which files a member's directory must have, and which it must not. A member and `copycat log` share these checks.
 
@@ -64,11 +65,4 @@ export async function checkNoForeignFiles(fileSystem: FileSystem, directory: str
     throw new StorageMismatchError(
       `${directory} has files that Copycat did not write and would overwrite: ${foreign.join(', ')}. Use a directory of its own`,
     )
-}
-
-/** The first four bytes of a file, as text. */
-export async function readSignature(fileSystem: Pick<FileSystem, 'open'>, path: string): Promise<string> {
-  const file = await fileSystem.open(path)
-  const bytes = await file.read(0, 4).finally(() => file.close())
-  return String.fromCharCode(...bytes)
 }

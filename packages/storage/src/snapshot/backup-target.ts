@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path'
 import { StorageFailedError } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
-import { readSignature } from '../member/required-files.ts'
+import { readSignature } from '../file-signature.ts'
 
 /** The first bytes of an empty file, and of a backup. */
 const replaceable: ReadonlySet<string> = new Set(['', 'CSNP'])

@@ -1,6 +1,5 @@
 import type { PeerIdentity } from '@copycat/transport'
-import { ConfigurationError } from '@copycat/utils'
-import { unlessSecret } from '@copycat/utils/internal'
+import { ConfigurationError, unlessSecret } from '@copycat/utils'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
