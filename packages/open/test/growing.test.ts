@@ -1,5 +1,5 @@
 // @module-tag heavy
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAddress } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
@@ -60,7 +60,8 @@ describe('a member with an address', () => {
     async () => {
       const both = await boxes(2)
       const { founder, token } = await grow(both)
-      await founder.server!.cluster.backup(join(both[0].dataDir, 'backup'))
+      mkdirSync(join(both[0].dataDir, 'copies'))
+      await founder.server!.cluster.backup(join(both[0].dataDir, 'copies/backup'))
 
       for (const { dataDir, file, lines } of both) {
         const secret = file.secrets[0]!
@@ -315,7 +316,7 @@ describe('a member with an address', () => {
   it('founds a new cluster from a backup, for which the old tokens are worthless', { tags: 'heavy' }, async () => {
     const [first, second] = await boxes(2)
     const { founder, token } = await grow([first])
-    const restore = join(first.dataDir, 'backup')
+    const restore = join(new Box(first.address).dataDir, 'backup')
     await founder.server!.cluster.backup(restore)
     await founder.close()
 

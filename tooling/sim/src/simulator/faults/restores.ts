@@ -1,11 +1,11 @@
 import { SeededRandom } from '../../env/index.ts'
-import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
+import type { SimServer } from '../cluster/sim-server.ts'
 import type { FaultClass, PlannedFault } from './fault-classes.ts'
 import type { RunOptions } from './run-options.ts'
 
 /** Where a server writes the backups that an operator asks for. */
 export function backupFile({ at, target }: PlannedFault): string {
-  return `${dataDirectory}/${at}-${target}.backup`
+  return `./${at}-${target}.backup`
 }
 
 /** Where the initial members of a restored cluster find their backup. */
