@@ -54,6 +54,10 @@ describe('a private field', () => {
     '#x = new Map(); add(key) { this.#x.set(key, 1) }',
     '#x; constructor() { this.#x = [] }',
     '#x; configure(e) { e.register(A, () => { this.#x = e.schedule(1, b) }) }',
+    '#x = 0; take() { return `T-${++this.#x}` }',
+    '#x = ITEMS; add(item) { this.#x.push(item) }',
+    '#x = this.state; get() { return this.#x }',
+    "#name = 'a'\n#x = []\nadd(item) { this.#x.push(this.#name) }",
   ])('holds data in: %s', (body) => {
     expect(findPrivateData(classWith(body))).toBe('#x')
   })
@@ -66,6 +70,13 @@ describe('a private field', () => {
     "#x = 'text'; get() { return this.#x }",
     '#x = ({ operation }) => operation; configure(e) { e.register(A, this.#x) }',
     '#x() {} run() { this.#x() }',
+    "#x = 'text'\nget() { return this.#x }",
+    '#x = `${PREFIX}-`\nget() { return `${this.#x}1` }',
+    '#x = 5 * limits.MINUTE; get() { return this.#x }',
+    '#x = /^[a-z]+$/; check(name) { return this.#x.test(name) }',
+    '#x = this.put.bind(this); configure(e) { e.register(A, this.#x) }',
+    // This is how tsx compiles a function.
+    '#x=__name(commit=>1,"#x");configure(e){e.register(A,this.#x)}',
   ])('holds none in: %s', (body) => {
     expect(findPrivateData(classWith(body))).toBeUndefined()
   })

@@ -9,7 +9,7 @@ type FieldTest = (name: string, code: string) => boolean
 /**
  * Finds a `#private` field that a class or one of its base classes declares and uses. No reflection shows such fields, so this
  * reads the source text, and misses fields that a compiler has turned into `WeakMap`s.
- * @param counts gets each field with the source of its class, without comments and strings.
+ * @param counts gets each field with the source of its class, without comments and the text of strings.
  * @returns the name of the field, with its `#`.
  */
 export function findPrivateField(type: unknown, counts: FieldTest = () => true): string | undefined {
@@ -27,8 +27,16 @@ export function findPrivateField(type: unknown, counts: FieldTest = () => true):
 function findInSource(source: string, counts: FieldTest): string | undefined {
   if (!source.includes('.#')) return undefined
 
-  const code = source.replace(commentsAndStrings, '')
+  const code = source.replace(commentsAndStrings, withoutText)
   return code.match(declarations)?.find((name) => source.includes(`.${name}`) && counts(name, code))
+}
+
+/** Drops a comment, and empties a string. The substitutions of a template stay, because they are code. */
+function withoutText(token: string): string {
+  if (token.startsWith('/')) return ''
+
+  const substitutions = token.startsWith('`') ? token.match(/\$\{[^}]*\}/g) : null
+  return `"${substitutions?.join('') ?? ''}"`
 }
 
 /** The private fields of a class such as `PooledObject` belong to the pool, and are no part of the value. */

@@ -2,11 +2,14 @@ import { findPrivateField } from '@copycat/serializer/internal'
 
 const assignmentOperator = String.raw`(?:\*\*|<<|>>>?|&&|\|\||\?\?|[-+*/%&|^])?=(?![=>])`
 
-/** The start of a function, or a whole literal. Strings have been removed from the code. */
-const constant = /^(?:(?:\([^()]*\)|[\w$]+)\s*=>|function\b|(?:[-+*/ \d_.en]*|true|false|![01]|null)\s*(?:[;}\r\n]|$))/
+/** The start of a function, a string or a regular expression. tsx wraps each function in `__name`. */
+const constantStart = /^(?:(?:\([^()]*\)|[\w$]+)\s*=>|function\b|__name\(|[\w$.#]+\.bind\(|["/])/
+
+/** A whole expression of numbers and names, such as `5 * minute`. */
+const arithmetic = /^(?!this\b)[-+*/! \w$.]+\s*(?:[;}\r\n]|$)/
 
 /**
- * Finds a `#private` field in which a class may keep data. Those that it only sets to a literal or a function in their
+ * Finds a `#private` field in which a class may keep data. Those that it only sets to a constant or a function in their
  * declaration, or to a parameter of its constructor or of `configure`, such as the executor, hold none.
  */
 export function findPrivateData(type: unknown): string | undefined {
@@ -19,8 +22,13 @@ export function findPrivateData(type: unknown): string | undefined {
       .split(/[^\w$]+/)
     const isParameter = (value: string): boolean => parameters.includes(/^=\s*([\w$]+)[\w$.]*\s*$/.exec(value)?.[1] ?? ' ')
 
+    // A name may stand for an object, which is then changed through the field.
+    const isUsedAsObject = matches(String.raw`\.${field}\s*(?:\??\.|\[)`).length > 0
+    const isConstant = (value: string): boolean =>
+      constantStart.test(value) || (arithmetic.test(value) && (!isUsedAsObject || /^(?:[-\d]|null\b|undefined\b)/.test(value)))
+
     const initializers = matches(String.raw`(?<!\.)${field}\s*=\s*(?=([^]{0,200}))`)
     const changes = matches(String.raw`\.${field}\s*(\+\+|--|${assignmentOperator}[^;,}\r\n]*)|(?:\+\+|--)\s*[\w$]+\.${field}`)
-    return !initializers.every((value) => constant.test(value)) || !changes.every(isParameter) || changes.length > 1
+    return !initializers.every(isConstant) || !changes.every(isParameter) || changes.length > 1
   })
 }
