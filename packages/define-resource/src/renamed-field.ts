@@ -22,7 +22,7 @@ export function refuseRenamedField(type: string, { writes: declared }: Changes, 
     const isEmpty = emptyValues.some((empty) => areEqual(value, empty))
     const isTable = key === rowCountKey(fieldOf(key))
     // An empty value is data too if it would start again as another one, such as no seats left of 100.
-    const wouldReset = (initial: unknown): boolean => !isTable && typeof initial === typeof value && !areEqual(initial, value)
+    const wouldReset = (initial: unknown): boolean => !isTable && kindOf(initial) === kindOf(value) && !areEqual(initial, value)
     const successor = added.find(([, initial]) => !isEmpty || wouldReset(decodeState(initial!)))
     if (successor === undefined) continue
 
@@ -32,4 +32,8 @@ export function refuseRenamedField(type: string, { writes: declared }: Changes, 
       + 'move the data in a migration. If they are unrelated, an empty migration will do'
     throw new CopycatError('COPYCAT_MIGRATION_FAILED', message, { outcome: 'not-applied' })
   }
+}
+
+function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value)
 }

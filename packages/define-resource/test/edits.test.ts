@@ -131,6 +131,7 @@ describe('replacing a field', () => {
   it.each([
     ['has data', 7, 0],
     ['is empty, but the new one is not', 0, 100],
+    ['is an empty list, but the new one is not', [], ['seat']],
     ['becomes a table', 7, table()],
   ])('is refused until the old code is back, if the field %s', (_, value, initial) => {
     const machine = machineWith(value)
@@ -140,7 +141,7 @@ describe('replacing a field', () => {
     expect(thrownBy(() => machine.query('get'))).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied' })
 
     machine.restart(ticketsWith('old'))
-    expect(machine.query('get')).toBe(value)
+    expect(machine.query('get')).toEqual(value)
   })
 
   it('is refused for a table with rows', () => {
@@ -152,6 +153,20 @@ describe('replacing a field', () => {
     machine.restart(ticketsWith('taken', table()))
 
     expect(() => machine.command('set', 1)).toThrow('data in the field sold')
+  })
+
+  it.each([
+    [{}, []],
+    [null, []],
+    [[], null],
+    [null, { open: true }],
+    [[], { open: true }],
+  ])('is accepted if it was cleared to %j, and the new one starts as %j', (value, initial) => {
+    const machine = machineWith(value)
+
+    machine.restart(ticketsWith('fresh', initial))
+
+    expect(machine.query('get')).toEqual(initial)
   })
 
   it.each([
