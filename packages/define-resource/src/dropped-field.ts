@@ -16,11 +16,12 @@ export function findDroppedFields(input: unknown, output: unknown, validate: (in
   return [...dropped]
 }
 
-/** Whether each field of the input has a value in the output, and not just the promise of one. */
+/** Whether each field of the input has a value in the output, and the output contains no promise. */
 export function isKept(input: unknown, output: unknown, dropped?: Set<string>): boolean {
   if (input === output) return true
   if (output instanceof Promise) return false
-  if (!hasFields(input) || !hasFields(output)) return !hasFields(input)
+  if (!hasFields(input)) return promisesIn(output).length === 0
+  if (!hasFields(output)) return false
 
   let isWhole = true
   if (Array.isArray(input)) {
@@ -43,7 +44,13 @@ export function isKept(input: unknown, output: unknown, dropped?: Set<string>): 
     hasNewField ??= Object.keys(output).some((other) => !Object.hasOwn(input, other))
     if (!hasNewField && Object.getPrototypeOf(output) === Object.prototype) dropped?.add(`-${name}`)
   }
+
+  for (const name in output) if (input[name] === undefined) isWhole &&= isKept(undefined, ownValue(output, name))
   return isWhole
+}
+
+export function promisesIn(value: unknown): Promise<unknown>[] {
+  return hasFields(value) ? [...objectsIn(value)].filter((object) => object instanceof Promise) : []
 }
 
 function findUnreadFields(input: unknown, validate: (input: unknown) => unknown): string[] {
@@ -76,7 +83,7 @@ function findUnreadFields(input: unknown, validate: (input: unknown) => unknown)
 }
 
 /** The objects that can be reached from a value, including the value itself. */
-export function objectsIn(value: unknown): Set<Fields> {
+function objectsIn(value: unknown): Set<Fields> {
   const found = new Set(hasFields(value) ? [value] : [])
   const add = (part: unknown): void => void (hasFields(part) && found.add(part))
 

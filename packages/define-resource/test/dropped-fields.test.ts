@@ -84,6 +84,7 @@ describe("a field that the member's schema would drop", () => {
 
     expect(() => placeWith(before)).toThrow('"address"')
     expect(placeWith(renaming)).toBe(1)
+    expect(placeWith(z.object({ id: z.any().transform(() => new Temporal.Instant(0n)) }))).toBe(1)
   })
 })
 
@@ -124,6 +125,17 @@ describe('a schema whose output contains a promise', () => {
 
   it('is refused by the member', () => {
     const [error] = outcomesOf({ member: morphing, caller: after, input: order })
+
+    expect(error).toMatchObject({ code: 'COPYCAT_INVALID_INPUT', message: expect.stringContaining('asynchronous') })
+  })
+
+  it.each([
+    ['in a field that it adds', order, (given: unknown) => ({ ...(given as object), user: Promise.resolve('Ada') })],
+    ['in an object that it makes of a string', 'Ada', (given: unknown) => ({ user: Promise.resolve(given) })],
+  ])('is refused by the member %s', (_, input, morph) => {
+    const member: InputSchema = { '~standard': { validate: (given) => ({ value: morph(given) }) } }
+
+    const [error] = outcomesOf({ member, caller: z.any(), input })
 
     expect(error).toMatchObject({ code: 'COPYCAT_INVALID_INPUT', message: expect.stringContaining('asynchronous') })
   })
