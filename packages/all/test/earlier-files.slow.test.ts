@@ -167,6 +167,7 @@ describe('with the files of 0.5.0', { timeout: 60_000 }, () => {
       memberId: 1,
       members: [{ id: 1, host: 'golden', port: 5001 }],
       transport: site.createTransport(),
+      bootstrap: 'all',
       storage: new all.Storage({ directory: path.join(site.directory, 'data') }),
       resources: all.allResources,
       logger: silentLogger,

@@ -99,7 +99,7 @@ export class Cli {
    * Waits for a change of the cluster.
    * @throws {CommandFailure} with `ExitCode.unknown` if the call failed but the change may have taken effect.
    */
-  async change<T>(what: string, change: Promise<T>): Promise<T> {
+  async change<T>(what: string | (() => string), change: Promise<T>): Promise<T> {
     try {
       return await this.wait(what, change)
     } catch (error) {

@@ -49,7 +49,7 @@ export function addConnectionOptions(command: Command): void {
   command
     .option(
       '--members <list>',
-      `one or more members, as host:port,... (or COPYCAT_MEMBERS; default: the local cluster in .copycat, or ${defaultMember})`,
+      `one or more members, as host:port,... (or COPYCAT_MEMBERS; default: the development cluster, or ${defaultMember})`,
     )
     .option('--data-dir <path>', 'data directory of the member on this machine (or COPYCAT_DATA_DIR)')
     .option('--cluster-id <id>', 'connect only to the cluster with this id (or COPYCAT_CLUSTER_ID)')
@@ -89,7 +89,8 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   const isChosenByDirectory = options.dataDir !== undefined && options.members === undefined
   const variables = isChosenByDirectory ? await environmentFor(options.dataDir, env) : env
   const given = clientSettings(readSettings(connectionSettings(options), variables))
-  const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
+  const isLocal = given.dataDir === undefined && given.members === undefined
+  const path = isLocal ? await findLocalDirectory() : resolve(given.dataDir ?? '')
   const local = given.members === undefined ? readLocalCluster(path) : undefined
   const directory = local && new SharedDirectory(path)
 

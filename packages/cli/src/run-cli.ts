@@ -6,7 +6,9 @@ import { addBackup } from './commands/backup.ts'
 import { addClients } from './commands/clients.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addConsole } from './commands/console.ts'
+import { addDev } from './commands/dev.ts'
 import { addEntries } from './commands/entries.ts'
+import { addInit } from './commands/init.ts'
 import { addJobs } from './commands/jobs.ts'
 import { addLimits, withLimitedClient } from './commands/limits.ts'
 import { addLog } from './commands/log.ts'
@@ -27,6 +29,7 @@ import { escapingTerminal, type Terminal } from './terminal.ts'
 
 /** The functions that add the subcommands, grouped and ordered as in the help. */
 const commands = {
+  'A new cluster:': [addDev, addInit],
   'The cluster:': [addStatus, addConsole, addMembers, addToken, addClients, addSessions, addResources, addLimits, addUpgrade],
   'Stored data:': [addEntries, addJobs],
   'Servers and their files:': [addServer, addBackup, addRestore, addRecover, addLog],

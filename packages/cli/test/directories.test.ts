@@ -34,6 +34,7 @@ async function openMember(directory: string, { restore, days = 0 }: MemberOption
     context: Object.assign(new SystemContext(), { wall: () => Date.now() + days * day }),
     members: [{ id: 1, host: '127.0.0.1', port: 0 }],
     transport: new TcpTransport({ logger: silentLogger }),
+    bootstrap: 'all',
     storage: new Storage({ directory, maxSegmentSize: 1 << 20 }),
     resources: allResources,
     logger: silentLogger,

@@ -21,6 +21,14 @@ async function newFolder(): Promise<string> {
   return folder
 }
 
+/** The variables of a sole member whose cluster has been created. */
+async function newMember(): Promise<Record<string, string>> {
+  const place = { COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: await newFolder() }
+  const env = { ...place, COPYCAT_SECRET: 'the secret of the member' }
+  await runCli(['init'], new FakeTerminal(env))
+  return env
+}
+
 /** Runs a command until the test ends. */
 function start(args: readonly string[], env: Readonly<Record<string, string>>): FakeTerminal {
   const ending = new AbortController()
@@ -80,7 +88,7 @@ it('the probes listen only where the member does', { tags: 'linux' }, async () =
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.2', resolve))
   onTestFinished(() => void other.close())
   const { port } = other.address() as AddressInfo
-  const env = { COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: await newFolder() }
+  const env = await newMember()
   const server = start(['server', '--probe-port', String(port)], env)
 
   await expect.poll(() => server.errors, { timeout: 20_000 }).toContain('is open at')
@@ -93,7 +101,7 @@ it('metrics have a port of their own, and an idle connection to it does not outl
 
   await Promise.all(taken.map((other) => once(other, 'listening')))
   const [probes, metrics] = taken.map((other) => String((other.address() as AddressInfo).port))
-  const env = { COPYCAT_ID: '1', COPYCAT_MEMBERS: '1=127.0.0.1:0', COPYCAT_DATA_DIR: await newFolder() }
+  const env = await newMember()
 
   const ending = new AbortController()
   const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })

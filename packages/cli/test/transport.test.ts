@@ -15,7 +15,9 @@ describe('--transport', () => {
     const stop = new AbortController()
     const server = Object.assign(new FakeTerminal(env), { signal: stop.signal })
 
-    const running = runCli(['server', '--id', '1', '--members', '127.0.0.1:0', '--data-dir', folder, ...transport], server)
+    const member = ['--id', '1', '--members', '127.0.0.1:0', '--data-dir', folder, ...transport]
+    await runCli(['init', ...member], new FakeTerminal(env))
+    const running = runCli(['server', ...member], server)
     const stranger = webSockets({ logger: { warn: () => {} }, connectTimeout: 10_000 })
     onTestFinished(async () => {
       stop.abort()

@@ -39,6 +39,7 @@ export class Cluster implements AsyncDisposable {
           memberId: id,
           members,
           transport: transports[id - 1]!,
+          bootstrap: 'all',
           storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: path.join(directory, String(id)) }),
           resources: [DistributedMap, DistributedLock, DistributedJobQueue],
           electionTimeout: 300,

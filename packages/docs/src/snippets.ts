@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import path from 'node:path'
 import ts from 'typescript'
 
@@ -74,20 +75,24 @@ export interface SnippetRun {
 
 /** Runs a file in a process of its own, with the sources of all packages. The process is killed after `timeout` ms. */
 export function runSnippet(root: string, file: string, timeout: number): Promise<SnippetRun> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'copycat-snippet-'))
+
   return new Promise((resolve, reject) => {
     const child = spawn(
       process.execPath,
       ['--import', 'tsx', '--conditions=@copycat/source', '--unhandled-rejections=strict', file],
-      // A snippet of a README lies in a scratch folder. What it stores, such as `.copycat`, must go away with that folder.
+      // A snippet of a README lies in a scratch folder. What it stores must go away with that folder.
       {
         cwd: file.includes('.readme-') ? path.dirname(file) : root,
-        // A snippet stands for a user's program, which does not run under a test runner.
-        env: { ...process.env, VITEST: '' },
+        // With these, `openCopycat` runs a development cluster on disk, as for a user who has run `copycat dev`.
+        env: { ...process.env, VITEST: 'true', COPYCAT_DATA_DIR: path.join(folder, 'data') },
         stdio: ['ignore', 'pipe', 'pipe'],
         timeout,
         killSignal: 'SIGKILL',
       },
     )
+
+    child.on('close', () => rmSync(folder, { recursive: true, force: true }))
 
     let output = ''
     child.stdout.on('data', (chunk: Buffer) => {

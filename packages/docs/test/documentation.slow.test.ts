@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { namedPrograms } from '../src/named-programs.ts'
@@ -57,13 +57,8 @@ describe('documentation', () => {
     for (const file of files) {
       expect(messages.get(file) ?? []).toEqual([])
 
-      // Otherwise `openCopycat` would look upwards, and all pages would share the cluster of this workspace.
-      mkdirSync(path.join(path.dirname(file), '.copycat'), { recursive: true })
       const { exitCode, output } = await runSnippet(root, file, 60_000)
       expect(exitCode, output).toBe(0)
-
-      // The next snippet may lack a type of resource that this one has stored.
-      rmSync(path.join(path.dirname(file), '.copycat'), { recursive: true, force: true })
     }
   })
 })

@@ -131,11 +131,20 @@ read_cluster_id() {
     copycat log "$COPYCAT_DATA_DIR" --json | node --print "JSON.parse(fs.readFileSync(0)).identity.bootstrap.clusterId"'
 }
 
-# From now on, a pod that loses its volume must join the restored cluster, instead of looking for the backup.
-set_cluster_id() {
+is_running() { is_scheduled && kubectl exec "$pod" --container "$container" -- sh -c : 2> /dev/null; }
+
+# A standalone server has its secrets in its configuration file, and the service template in its variables.
+create_cluster() {
+  wait_for_pods is_running start
+  config=$(field '.spec.template.spec.containers[0].args[*]' | sed -n 's/.*--config[ =]\([^ ]*\).*/\1/p')
+  kubectl exec "$name-0" --container "$container" -- copycat init --restore ${config:+--config "$config"}
+}
+
+# The variable also tells this script that a restore is unfinished.
+finish_restore() {
   echo 'Reading the new cluster id'
   id=$(read_cluster_id)
-  kubectl set env statefulset "$name" COPYCAT_RESTORE- "COPYCAT_CLUSTER_ID=$id"
+  kubectl set env statefulset "$name" COPYCAT_RESTORE-
 }
 
 # A restore can complete after its script was interrupted. Once its members were stopped, nobody could tell that any more,
@@ -145,7 +154,7 @@ finish_earlier_restore() {
   for pod in $pods; do is_ready || return 0; done
 
   echo 'An earlier restore has completed, but COPYCAT_RESTORE is still set'
-  set_cluster_id
+  finish_restore
   unfinished=
 }
 
@@ -246,13 +255,14 @@ restore_backup() {
   stop_members
   upload_backup
 
-  # The variables come first, so that members can't start an empty cluster after an interruption.
+  # The variables come first, so that --start is rejected after an interruption.
   advice=$unfinished_advice
-  kubectl set env statefulset "$name" COPYCAT_RESTORE=$copy COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-
+  kubectl set env statefulset "$name" COPYCAT_RESTORE=$copy COPYCAT_CLUSTER_ID- COPYCAT_JOIN-
   move_data_aside
   release_members
+  create_cluster
   wait_until_ready
-  set_cluster_id
+  finish_restore
 
   echo "Restored $file. The new cluster id is $id."
 }

@@ -1,5 +1,6 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { DistributedMap } from '@copycat/resources-collections'
 import { expect, it } from 'vitest'
 import type { CopycatInstance } from '../src/index.ts'
@@ -9,17 +10,18 @@ const holdings = ['nothing', 'a lone founder', 'a member of three', 'a removed m
 
 /**
  * What each start does with each of the {@link holdings}. A box that opens has the data of its `own` cluster, of the `other` one,
- * of the `backup`, or a `new`, empty one. Otherwise the cell has the code of its error, or the option that the error names.
+ * of the `backup`, or a `new`, empty one. It `waits` if it needs `copycat init`.
+ * Otherwise the cell has the code of its error, or the option that the error names.
  * A lone founder's token names its old address. The two tokens are values of one option, so they make no pair.
  */
 // prettier-ignore
 const outcomes = {
-  'no setting':            ['bootstrap?', 'own',      'own',      'REMOVED'],
+  'no setting':            ['waits',      'own',      'own',      'REMOVED'],
   'bootstrap':             ['new',        'own',      'own',      'REMOVED'],
   'token':                 ['own',        'own',      'own',      'REMOVED'],
   'foreign':               ['other',      'IDENTITY', 'IDENTITY', 'IDENTITY'],
-  'restore':               ['bootstrap?', 'own',      'own',      'REMOVED'],
-  'address':               ['bootstrap?', 'own',      'address?', 'address?'],
+  'restore':               ['waits',      'own',      'own',      'REMOVED'],
+  'address':               ['waits',      'own',      'address?', 'address?'],
   'bootstrap and token':   ['own',        'own',      'own',      'REMOVED'],
   'bootstrap and foreign': ['other',      'IDENTITY', 'IDENTITY', 'IDENTITY'],
   'bootstrap and restore': ['backup',     'own',      'own',      'REMOVED'],
@@ -28,7 +30,7 @@ const outcomes = {
   'token and address':     ['own',        'IDENTITY', 'address?', 'address?'],
   'foreign and restore':   ['restore?',   'IDENTITY', 'IDENTITY', 'IDENTITY'],
   'foreign and address':   ['other',      'IDENTITY', 'IDENTITY', 'IDENTITY'],
-  'restore and address':   ['bootstrap?', 'own',      'address?', 'address?'],
+  'restore and address':   ['waits',      'own',      'address?', 'address?'],
 }
 
 type Options = NonNullable<Parameters<Box['open']>[0]>
@@ -46,7 +48,13 @@ function holdsOwnData({ dataDir }: Box): boolean {
 
 async function outcomeOf(box: Box, options: Options): Promise<string> {
   try {
-    await using copycat = await box.open({ ...options, openTimeout: 20_000 })
+    await using copycat = await box.open({ ...options, openTimeout: 20_000, waitForCluster: false })
+    for (let isOver = false; !copycat.isOpen && !isOver; await delay(20)) {
+      const { isLive, problems } = await copycat.health()
+      if (problems.some(({ message }) => message.includes('`copycat init` has not been run'))) return 'waits'
+      isOver = !isLive
+    }
+
     const map = await copycat.create('/data', DistributedMap<string, string>)
     return (await map.get('key'))?.replace('the data of ', '') ?? 'new'
   } catch (error) {

@@ -43,7 +43,14 @@ const counterWithFlippedBit = counterAdding(1 + 1_024)
 async function addAndStop(dataDir: string, type: ResourceType<Counter>): Promise<{ value: number; warnings: string[] }> {
   const lines: string[] = []
   const logger = { ...silentLogger, warn: (line: string) => void lines.push(line) }
-  const copycat = await openCopycat({ dataDir, resources: [type], logger, handleSignals: false, sessionTimeout: 60_000 })
+  const copycat = await openCopycat({
+    dataDir,
+    bootstrap: 'single',
+    resources: [type],
+    logger,
+    handleSignals: false,
+    sessionTimeout: 60_000,
+  })
 
   const counter = await copycat.create('/counter', type)
   const value = await counter.add()

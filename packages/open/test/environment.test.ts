@@ -7,7 +7,6 @@ import { parseMembers } from '../src/environment/member-list.ts'
 import {
   ensureLocalCluster,
   type Environment,
-  findLocalDirectory,
   type GivenSettings,
   placementOf,
   readSettings,
@@ -16,7 +15,7 @@ import {
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 
-function place(env: Environment, hostname = 'laptop', options: GivenSettings = {}): ReturnType<typeof placementOf> {
+async function place(env: Environment, hostname = 'laptop', options: GivenSettings = {}): ReturnType<typeof placementOf> {
   return placementOf(readSettings(options, env), { env, hostname })
 }
 
@@ -53,33 +52,22 @@ describe('a list of members', () => {
     '1=a,1=b',
     '0=a',
     'a,A',
-  ])('%s is refused', (list) => expect(() => place({ ...shop, COPYCAT_MEMBERS: list })).toThrow(/^variable COPYCAT_MEMBERS must/))
+  ])('%s is refused', (list) =>
+    expect(place({ ...shop, COPYCAT_MEMBERS: list })).rejects.toThrow(/^variable COPYCAT_MEMBERS must/),
+  )
 })
 
 describe('a process', () => {
   it.each([
-    {},
-    { NODE_ENV: 'development', KUBERNETES_SERVICE_HOST: '10.0.0.1' },
-    { NODE_ENV: 'test', DYNO: 'web.1' },
-    { COPYCAT_MEMBERS: '', COPYCAT_CLUSTER_ID: '' },
-    { npm_lifecycle_event: 'start' },
-  ])('runs the local cluster with %j', (env) => {
-    expect(place(env)).toEqual({ kind: 'local', dataDir: findLocalDirectory() })
-  })
-
-  it.each([
     { NODE_ENV: 'production' },
-    { KUBERNETES_SERVICE_HOST: '10.0.0.1' },
-    { FLY_APP_NAME: 'shop', NODE_ENV: 'staging' },
     { COPYCAT_SECRET: shop.COPYCAT_SECRET, NODE_ENV: 'development' },
     { COPYCAT_DATA_DIR: '/nowhere' },
     { COPYCAT_ID: '1' },
     { COPYCAT_CLUSTER_ID: 'a'.repeat(32) },
-    { COPYCAT_BOOTSTRAP: 'single' },
-  ])('refuses to run alone with %j', (env) => {
+  ])('refuses to run a development cluster with %j', async (env) => {
     const [reason] = Object.keys(env)
 
-    expect(() => place(env)).toThrow(new RegExp(`because ${reason} is .*COPYCAT_SECRET and COPYCAT_DATA_DIR`))
+    await expect(place(env)).rejects.toThrow(new RegExp(`because ${reason} is .*COPYCAT_SECRET and COPYCAT_DATA_DIR`))
   })
 
   it.each([
@@ -88,8 +76,8 @@ describe('a process', () => {
     ['anything', { COPYCAT_ID: '2' }, 2],
     ['shop-0', { COPYCAT_ID: '2' }, 2],
     ['db.us', { COPYCAT_MEMBERS: 'db.eu,db.us' }, 2],
-  ])('on %s with %j is member %i', (hostname, env, memberId) => {
-    expect(place({ ...shop, ...env }, hostname)).toMatchObject({ kind: 'member', memberId, dataDir: resolve('/nowhere') })
+  ])('on %s with %j is member %i', async (hostname, env, memberId) => {
+    expect(await place({ ...shop, ...env }, hostname)).toMatchObject({ kind: 'member', memberId, dataDir: resolve('/nowhere') })
   })
 
   it.each([
@@ -98,49 +86,47 @@ describe('a process', () => {
     ['shop', {}],
     ['shop-0.other', {}],
     ['10', { COPYCAT_MEMBERS: '10.0.0.1' }],
-  ])('on %s with %j is a client', (hostname, env) => {
-    expect(place({ ...shop, ...env }, hostname).kind).toBe('client')
+  ])('on %s with %j is a client', async (hostname, env) => {
+    expect((await place({ ...shop, ...env }, hostname)).kind).toBe('client')
   })
 
-  it("is a client with the role 'client', whatever its name and id are", () => {
+  it("is a client with the role 'client', whatever its name and id are", async () => {
     const env = { ...shop, COPYCAT_ID: '1' }
 
-    const { kind } = placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' })
+    const { kind } = await placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' })
 
     expect(kind).toBe('client')
   })
 
-  it('takes an option before its variable, and names the option in errors', () => {
-    expect(place({ ...shop, COPYCAT_ID: '1' }, 'a', { memberId: 3 })).toMatchObject({ memberId: 3 })
-    expect(() => place(shop, 'a', { memberId: 9 })).toThrow('option memberId must be one of the ids in COPYCAT_MEMBERS (1, 2, 3)')
+  it('takes an option before its variable, and names the option in errors', async () => {
+    expect(await place({ ...shop, COPYCAT_ID: '1' }, 'a', { memberId: 3 })).toMatchObject({ memberId: 3 })
+    await expect(place(shop, 'a', { memberId: 9 })).rejects.toThrow(
+      'option memberId must be one of the ids in COPYCAT_MEMBERS (1, 2, 3)',
+    )
   })
 
-  it('takes a part of listen that is undefined as absent', () => {
-    const placement = place(shop, 'shop-0', { listen: { host: undefined, port: undefined } })
+  it('takes a part of listen that is undefined as absent', async () => {
+    const placement = await place(shop, 'shop-0', { listen: { host: undefined, port: undefined } })
 
-    expect(placement).toStrictEqual(place(shop, 'shop-0'))
+    expect(placement).toStrictEqual(await place(shop, 'shop-0'))
   })
 
-  it('rejects a data directory in build output, but not for a client, which stores nothing', () => {
+  it('rejects a data directory in build output, but not for a client, which stores nothing', async () => {
     const env = { ...shop, COPYCAT_DATA_DIR: '/app/.output/data' }
 
-    expect(() => place(env, 'shop-0')).toThrow('Set COPYCAT_DATA_DIR to an absolute path elsewhere')
-    expect(place(env, 'web-0')).toMatchObject({ kind: 'client' })
-    expect(place({ ...env, COPYCAT_DATA_DIR: '/app/.output-data' }, 'shop-0')).toMatchObject({ kind: 'member' })
+    await expect(place(env, 'shop-0')).rejects.toThrow('Set COPYCAT_DATA_DIR to an absolute path elsewhere')
+    expect(await place(env, 'web-0')).toMatchObject({ kind: 'client' })
+    expect(await place({ ...env, COPYCAT_DATA_DIR: '/app/.output-data' }, 'shop-0')).toMatchObject({ kind: 'member' })
   })
 
-  it('tells a build not to open Copycat, when it asks for the members', () => {
-    expect(() => place({ NODE_ENV: 'production' })).toThrow('If this is a build, set nothing')
+  it('tells a build not to open Copycat, when it asks for the members', async () => {
+    await expect(place({ NODE_ENV: 'production' })).rejects.toThrow('If this is a build, set nothing')
   })
 
-  it('hears nothing of Turborepo if it does not run under it', () => {
-    expect(() => place({ NODE_ENV: 'production' })).toThrow(/^variable COPYCAT_MEMBERS must/)
-  })
-
-  it('listens at all addresses if its entry is a name, and otherwise at that entry', () => {
-    expect(place(shop, 'shop-0')).toMatchObject({ listen: { host: expect.stringMatching(/^(::|0\.0\.0\.0)$/) as string } })
-    expect(place({ ...shop, COPYCAT_MEMBERS: '10.0.0.1', COPYCAT_ID: '1' })).toHaveProperty('listen', {})
-    expect(place({ ...shop, COPYCAT_LISTEN: '10.0.0.9' }, 'shop-0')).toHaveProperty('listen', { host: '10.0.0.9' })
+  it('listens at all addresses if its entry is a name, and otherwise at that entry', async () => {
+    expect(await place(shop, 'shop-0')).toMatchObject({ listen: { host: expect.stringMatching(/^(::|0\.0\.0\.0)$/) as string } })
+    expect(await place({ ...shop, COPYCAT_MEMBERS: '10.0.0.1', COPYCAT_ID: '1' })).toHaveProperty('listen', {})
+    expect(await place({ ...shop, COPYCAT_LISTEN: '10.0.0.9' }, 'shop-0')).toHaveProperty('listen', { host: '10.0.0.9' })
   })
 
   it.each([
@@ -151,60 +137,19 @@ describe('a process', () => {
     [{ COPYCAT_SECRET: 'hunter2' }, /^(?!.*hunter2).*COPYCAT_SECRET must be at least 16 bytes/],
     [{ COPYCAT_CLIENT: 'web' }, /COPYCAT_CLIENT must not be set/],
     [{ COPYCAT_CLUSTER_ID: 'shop' }, /COPYCAT_CLUSTER_ID must be the 32 hexadecimal digits/],
-    [{ COPYCAT_BOOTSTRAP: 'true' }, /COPYCAT_BOOTSTRAP must be 'all', 'majority' or 'single'/],
     [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be a join token/],
     [{ COPYCAT_LISTEN: 'a:b' }, /COPYCAT_LISTEN must be 'host:port'/],
-  ])('gets an error that explains %j', (env, message) => {
-    expect(() => place({ ...shop, ...env }, 'shop-0')).toThrow(message)
+  ])('gets an error that explains %j', async (env, message) => {
+    await expect(place({ ...shop, ...env }, 'shop-0')).rejects.toThrow(message)
   })
 
-  it("does not become a client while it has a member's data", () => {
+  it("does not become a client while it has a member's data", async () => {
     const directory = newFolder()
     const env = { ...shop, COPYCAT_DATA_DIR: directory }
-    expect(place(env).kind).toBe('client')
+    expect((await place(env)).kind).toBe('client')
 
     writeFileSync(join(directory, 'identity'), '')
-    expect(() => place(env)).toThrow(/COPYCAT_ID must say which member this is .* holds a member/)
-  })
-})
-
-describe('under Turborepo, a process', () => {
-  const turborepo = { TURBO_HASH: '5c1f0b2a9d3e4f67' }
-  const advice = /^Turborepo hides .* COPYCAT_\* and NODE_ENV .* passThroughEnv\./
-
-  it.each([
-    { npm_lifecycle_event: 'start' },
-    { npm_lifecycle_event: 'start:prod' },
-    { npm_lifecycle_event: 'start:production' },
-    { npm_lifecycle_event: 'start', NODE_ENV: 'staging' },
-  ])('refuses to run alone with %j', (env) => {
-    expect(() => place({ ...turborepo, ...env })).toThrow(`because Turborepo runs the script '${env.npm_lifecycle_event}'`)
-  })
-
-  it.each([
-    {},
-    { npm_lifecycle_event: 'dev' },
-    { npm_lifecycle_event: 'start:dev' },
-    { npm_lifecycle_event: 'seed' },
-    { npm_lifecycle_event: 'start', NODE_ENV: 'development' },
-    { npm_lifecycle_event: 'start', NODE_ENV: 'test' },
-  ])('runs the local cluster with %j', (env) => {
-    expect(place({ ...turborepo, ...env }).kind).toBe('local')
-  })
-
-  it('is a member if its variables arrive', () => {
-    expect(place({ ...turborepo, ...shop, npm_lifecycle_event: 'start' }, 'shop-0').kind).toBe('member')
-  })
-
-  it.each([{ npm_lifecycle_event: 'start' }, { NODE_ENV: 'production' }, { COPYCAT_ID: '1' }])(
-    'is first told about passThroughEnv, with %j',
-    (env) => expect(() => place({ ...turborepo, ...env })).toThrow(advice),
-  )
-
-  it('is first told about passThroughEnv as a client with a data directory, too', () => {
-    const env = { ...turborepo, NODE_ENV: 'production' }
-
-    expect(() => placementOf(readSettings({ dataDir: '/nowhere' }, env), { env, role: 'client' })).toThrow(advice)
+    await expect(place(env)).rejects.toThrow(/COPYCAT_ID must say which member this is .* holds a member/)
   })
 })
 
@@ -217,15 +162,6 @@ describe('the local cluster', () => {
 
     expect(others).toEqual([first, first, first])
     expect(later).toEqual(first)
-    expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
-  })
-
-  it('also hides from git in a folder that the user has committed', async () => {
-    const directory = newFolder()
-    writeFileSync(join(directory, '.keep'), '')
-
-    await ensureLocalCluster(directory)
-
     expect(readFileSync(join(directory, '.gitignore'), 'utf8')).toBe('*\n')
   })
 
@@ -246,14 +182,6 @@ describe('the local cluster', () => {
     expect(statSync(join(directory, 'local.json')).mode & groupAndOthers).toBe(0)
   })
 
-  it('is recognized in a directory that COPYCAT_DATA_DIR names', async () => {
-    const directory = join(newFolder(), '.copycat')
-
-    await ensureLocalCluster(directory)
-
-    expect(place({ COPYCAT_DATA_DIR: directory }).kind).toBe('local')
-  })
-
   it('does not take the directory of a configured member', async () => {
     const directory = newFolder()
     writeFileSync(join(directory, 'identity'), '')
@@ -272,10 +200,10 @@ describe('a variable with a mistake in its name', () => {
     expect(() => readSettings({}, { [wrong]: '1' })).toThrow(`variable ${wrong} is unknown: did you mean ${right}?`)
   })
 
-  it('is not assumed for the variables that Kubernetes sets, or if the setting has a value', () => {
+  it('is not assumed for the variables that Kubernetes sets, or if the setting has a value', async () => {
     const env = { ...shop, COPYCAT_PORT: 'tcp://10.0.0.1:5001', COPYCAT_SERVICE_HOST: '10.0.0.1', COPYCAT_SECRETS: 'of the app' }
 
-    expect(place(env)).toMatchObject({ kind: 'client' })
+    expect(await place(env)).toMatchObject({ kind: 'client' })
   })
 })
 
@@ -318,8 +246,9 @@ describe('the data directory', () => {
     '/data # see /etc/fstab',
     '/data #volume',
     '/data   #1',
-  ])('is refused if its variable is %j', (path) => {
-    expect(() => readSettings({}, { COPYCAT_DATA_DIR: path })).toThrow('variable COPYCAT_DATA_DIR contains')
+  ])('is refused if its variable or option is %j', (path) => {
+    expect(() => readSettings({}, { COPYCAT_DATA_DIR: path })).toThrow('COPYCAT_DATA_DIR contains')
+    expect(() => readSettings({ dataDir: path }, {})).toThrow('dataDir contains')
   })
 
   it.each(['/my disk #2', '/my #disk/data', '/c#', "/ada's data", 'data/1', 'C:\\PROGRA~1\\shop', '\\\\box\\d$\\shop'])(
@@ -328,8 +257,4 @@ describe('the data directory', () => {
       expect(readSettings({}, { COPYCAT_DATA_DIR: path }).dataDir).toBe(path)
     },
   )
-
-  it('may have any name if it is given as an option', () => {
-    expect(readSettings({ dataDir: '~data # 2' }, {}).dataDir).toBe('~data # 2')
-  })
 })

@@ -1,6 +1,7 @@
 // @module-tag heavy
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { AdminClient } from '@copycat/client'
 import { parseAddress } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { NodeFileSystem } from '@copycat/storage'
@@ -40,7 +41,27 @@ async function grow([first, ...others]: readonly Box[]) {
   return { founder, joiner: joined[0]!, all: [founder, ...joined], token }
 }
 
+async function waitForInit(box: Box): Promise<CopycatInstance> {
+  const copycat = await box.open({ waitForCluster: false })
+  await expect.poll(async () => (await copycat.health()).problems[0]?.message).toContain('`copycat init` has not been run')
+  return copycat
+}
+
 describe('a member with an address', () => {
+  it('waits until its cluster is created, whatever its variables say', async () => {
+    const [box] = await boxes(1)
+    vi.stubEnv('COPYCAT_BOOTSTRAP', 'single')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const copycat = await waitForInit(box)
+    await expect(box.open({ bootstrap: 'single' })).rejects.toMatchObject({ option: 'bootstrap' })
+
+    await using admin = new AdminClient(copycat.connection)
+    const clusterId = await admin.init()
+
+    await expect.poll(() => box.file.clusterId).toBe(clusterId)
+    expect(box.warnings).toEqual([])
+  })
+
   it('starts a cluster without a warning, and later needs only its address and directory', async () => {
     const [box] = await boxes(1)
     const { founder } = await grow([box])
@@ -77,8 +98,6 @@ describe('a member with an address', () => {
   )
 
   it.each([
-    ['bootstrap', {}],
-    ['bootstrap', { bootstrap: 'majority' }],
     ['join', { join: true }],
     ['memberId', { bootstrap: 'single', memberId: 1 }],
     ['clusterId', { bootstrap: 'single', clusterId: 'a'.repeat(32) }],
@@ -101,7 +120,7 @@ describe('a member with an address', () => {
     const unfinishedFile = JSON.stringify({ ...box.file, clusterId: undefined })
     for (const { dataDir } of [box, other]) writeFileSync(join(dataDir, 'member.json'), unfinishedFile)
 
-    await expect(other.open()).rejects.toMatchObject({ option: 'bootstrap' })
+    await expect(other.open({ openTimeout: 1_000 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
 
     const reopened = await box.open()
     expect(await read(reopened)).toBe('stored')
@@ -146,7 +165,7 @@ describe('a member with an address', () => {
 
     await expect(box.open()).rejects.toThrow(new RegExp(`development cluster.* also set COPYCAT_MEMBERS to ${box.address}\\.`))
 
-    const member = await box.open({ members: box.address })
+    const member = await box.open({ members: box.address, secret: newSecret })
     expect(await read(member)).toBe('from development')
   })
 
@@ -168,7 +187,7 @@ describe('a member with an address', () => {
 
   it('does not write its file again for a second process, because the first may be completing it', async () => {
     const [box] = await boxes(1)
-    const given = readSettings({ address: box.address, dataDir: box.dataDir, bootstrap: 'single' }, {})
+    const given = readSettings({ address: box.address, dataDir: box.dataDir }, {})
     const ports = { secrets: undefined, createTransport: () => expect.unreachable() }
     const fileId = (): bigint => statSync(join(box.dataDir, 'member.json'), { bigint: true }).ino
 
@@ -441,16 +460,14 @@ describe('joining with a token', () => {
     expect(await read(joined)).toBe('stored')
   })
 
-  it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
+  it('takes a directory in which a member has only waited for its cluster', async () => {
     const [first, second] = await boxes(2)
     const { token } = await grow([first])
-    const onBusyPort = second.open({ bootstrap: 'single', address: first.address })
-    await expect(onBusyPort).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE' })
+    await waitForInit(second).then((waiting) => waiting.close())
 
-    await expect(second.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    const joiner = await second.open({ join: token })
 
-    const bootstrapped = await second.open({ bootstrap: 'single' })
-    expect(membersOf(bootstrapped)).toBe('1 voter')
+    expect({ id: joiner.server!.memberId, value: await read(joiner) }).toEqual({ id: 2, value: 'stored' })
   })
 
   it('says that a majority is missing', { tags: 'heavy' }, async () => {

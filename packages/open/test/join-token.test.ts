@@ -44,13 +44,10 @@ describe('a join token', () => {
     }
   })
 
-  it.each(['COPYCAT_ADDRESS', 'COPYCAT_SECRET', 'COPYCAT_MEMBERS', 'COPYCAT_BOOTSTRAP'])(
-    'is rejected and hidden in %s',
-    (name) => {
-      const error = errorOf(() => readSettings({}, { [name]: token }))
+  it.each(['COPYCAT_ADDRESS', 'COPYCAT_SECRET', 'COPYCAT_MEMBERS', 'COPYCAT_RESTORE'])('is rejected and hidden in %s', (name) => {
+    const error = errorOf(() => readSettings({}, { [name]: token }))
 
-      expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: name })
-      expect(inspect(error)).not.toContain(token.slice(0, 20))
-    },
-  )
+    expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: name })
+    expect(inspect(error)).not.toContain(token.slice(0, 20))
+  })
 })

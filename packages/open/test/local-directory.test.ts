@@ -1,22 +1,34 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findLocalDirectory } from '../src/environment/local-directory.ts'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { findLocalDirectory, localDirectoryOf } from '../src/environment/local-directory.ts'
 
 type Files = Readonly<Record<string, string>>
 
 const newPath = temporaryFiles()
 
+beforeEach(() => {
+  vi.stubEnv('XDG_DATA_HOME', newPath())
+  return () => void vi.unstubAllEnvs()
+})
+
+/** Stands for a folder in which `copycat dev` has run. */
+const cluster = 'has a cluster'
+
 /** A new folder with these files. A name that ends with a slash is a folder. */
-function folderWith(files: Files): string {
-  const root = newPath()
+async function folderWith(files: Files): Promise<string> {
+  const path = newPath()
+  mkdirSync(path)
+  const root = realpathSync.native(path)
+
   for (const [name, text] of Object.entries(files)) {
     const path = join(root, name)
     mkdirSync(name.endsWith('/') ? path : dirname(path), { recursive: true })
     if (!name.endsWith('/')) writeFileSync(path, text)
+    if (text === cluster) mkdirSync(await localDirectoryOf(resolve(path)), { recursive: true })
   }
 
   return root
@@ -36,37 +48,37 @@ const web = { 'apps/web/package.json': '{}', 'apps/web/scripts/': '' }
 const npmWorkspace = { 'package.json': '{ "workspaces": ["apps/*"] }' }
 const pnpmWorkspace = { 'package.json': '{}', 'pnpm-workspace.yaml': 'packages: [apps/*]' }
 
-describe('outside of a workspace', () => {
+describe('outside of a workspace', { tags: 'linux' }, () => {
   it.each<[string, Files, string]>([
     ['beside the nearest package.json', { 'shop/package.json': '{}' }, 'shop'],
-    ['in a subfolder that has one', { 'shop/package.json': '{}', 'shop/scripts/.copycat/': '' }, 'shop/scripts'],
-    ['in the inner of two projects', { 'shop/package.json': '{}', 'package.json': '{}', '.copycat/': '' }, 'shop'],
-  ])('a script finds the cluster %s', (_where, files, expected) => {
-    const root = folderWith({ ...files, 'shop/scripts/old/': '' })
+    ['in a subfolder that has one', { 'shop/package.json': '{}', 'shop/scripts/': cluster }, 'shop/scripts'],
+    ['in the inner of two projects', { 'shop/package.json': '{}', 'package.json': '{}', './': cluster }, 'shop'],
+  ])('a script finds the cluster %s', async (_where, files, expected) => {
+    const root = await folderWith({ ...files, 'shop/scripts/old/': '' })
 
-    expect(findLocalDirectory(join(root, 'shop/scripts/old'))).toBe(join(root, expected, '.copycat'))
+    expect(await findLocalDirectory(join(root, 'shop/scripts/old'))).toBe(await localDirectoryOf(join(root, expected)))
   })
 })
 
-describe('in a workspace', () => {
+describe('in a workspace', { tags: 'linux' }, () => {
   it.each<[string, Files]>([
     ['npm', npmWorkspace],
     ['pnpm', pnpmWorkspace],
     ['pnpm, without a package.json', { 'pnpm-workspace.yaml': '' }],
     ['Yarn or Bun, with an object', { 'package.json': '{ "workspaces": { "packages": ["apps/*"] } }' }],
     ['npm, with a byte order mark', { 'package.json': '\uFEFF{ "workspaces": ["apps/*"] }' }],
-  ])('of %s, every folder has the cluster at the root', (_manager, files) => {
-    const root = folderWith({ ...files, ...web, '.git/': '' })
+  ])('of %s, every folder has the cluster at the root', async (_manager, files) => {
+    const root = await folderWith({ ...files, ...web, '.git/': '' })
 
     for (const folder of ['.', 'apps', 'apps/web', 'apps/web/scripts'])
-      expect(findLocalDirectory(join(root, folder)), folder).toBe(join(root, '.copycat'))
+      expect(await findLocalDirectory(join(root, folder)), folder).toBe(await localDirectoryOf(root))
   })
 
   it.each<[string, Files, string]>([
-    ['keeps the cluster that it has', { 'apps/web/.copycat/': '', '.copycat/': '' }, 'apps/web'],
+    ['keeps the cluster that it has', { 'apps/web/': cluster, './': cluster }, 'apps/web'],
     [
       'shares its own cluster with a package inside it',
-      { 'apps/web/.copycat/': '', 'apps/web/scripts/package.json': '{}' },
+      { 'apps/web/': cluster, 'apps/web/scripts/package.json': '{}' },
       'apps/web',
     ],
     ['belongs to the nearest workspace', { 'apps/pnpm-workspace.yaml': '' }, 'apps'],
@@ -76,36 +88,36 @@ describe('in a workspace', () => {
     ['looks past a manifest that is not JSON', { 'apps/package.json': '{ "workspaces": [' }, '.'],
     ['looks past a manifest that is null', { 'apps/package.json': 'null' }, '.'],
     ['looks past a manifest that cannot be read', { 'apps/package.json/': '' }, '.'],
-  ])('a package %s', (_claim, files, expected) => {
-    const root = folderWith({ ...npmWorkspace, ...web, ...files })
+  ])('a package %s', async (_claim, files, expected) => {
+    const root = await folderWith({ ...npmWorkspace, ...web, ...files })
 
-    expect(findLocalDirectory(join(root, 'apps/web/scripts'))).toBe(join(root, expected, '.copycat'))
+    expect(await findLocalDirectory(join(root, 'apps/web/scripts'))).toBe(await localDirectoryOf(join(root, expected)))
   })
 })
 
-describe('the home directory', () => {
-  it.each(['.', 'apps'])('at %j ends the search for a workspace', (home) => {
-    const root = folderWith({ ...pnpmWorkspace, ...web, '.copycat/': '' })
+describe('the home directory', { tags: 'linux' }, () => {
+  it.each(['.', 'apps'])('at %j ends the search for a workspace', async (home) => {
+    const root = await folderWith({ ...pnpmWorkspace, ...web, './': cluster })
     stubHome(() => join(root, home))
 
-    expect(findLocalDirectory(join(root, 'apps/web'))).toBe(join(root, 'apps/web/.copycat'))
+    expect(await findLocalDirectory(join(root, 'apps/web'))).toBe(await localDirectoryOf(join(root, 'apps/web')))
   })
 
-  it('is recognized behind a link', { tags: 'posix' }, () => {
-    const root = folderWith({ ...npmWorkspace, ...web })
+  it('is recognized behind a link', async () => {
+    const root = await folderWith({ ...npmWorkspace, ...web })
     const link = newPath()
     symlinkSync(root, link)
     stubHome(() => link)
 
-    expect(findLocalDirectory(join(root, 'apps/web'))).toBe(join(root, 'apps/web/.copycat'))
+    expect(await findLocalDirectory(join(root, 'apps/web'))).toBe(await localDirectoryOf(join(root, 'apps/web')))
   })
 
-  it('may be missing', () => {
-    const root = folderWith({ ...npmWorkspace, ...web })
+  it('may be missing', async () => {
+    const root = await folderWith({ ...npmWorkspace, ...web })
     stubHome(() => {
       throw new Error('A system error occurred: uv_os_homedir returned ENOENT (no such file or directory)')
     })
 
-    expect(findLocalDirectory(join(root, 'apps/web'))).toBe(join(root, '.copycat'))
+    expect(await findLocalDirectory(join(root, 'apps/web'))).toBe(await localDirectoryOf(root))
   })
 })

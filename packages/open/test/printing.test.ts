@@ -23,7 +23,7 @@ const replicaOptions = { memberId: 1, members, storage: new Storage({ level: 'ME
 const reference = { module: '@copycat/transport-tcp', export: 'TcpTransport', options: { secrets, tls } }
 
 /** How a secret would look: as text, as the bytes of an array or a buffer, inside a token, or as a private key. */
-const traces = [secret, Buffer.from(secret).join(), Buffer.from(secret).toString('hex'), 'copycat_WyI', 'PRIVATEKEY']
+const traces = [secret, Buffer.from(secret).join(), Buffer.from(secret).toString('hex'), 'copycat_Wy', 'PRIVATEKEY']
 
 /** Like the serializers of loggers, this skips cycles instead of throwing. */
 function jsonOf(value: unknown): string {

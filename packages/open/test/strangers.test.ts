@@ -43,7 +43,7 @@ function newTransport(secret?: Uint8Array): TcpTransport {
 describe('A program on the same machine without the secret', () => {
   it.each<[string, OpenCopycatOptions]>([
     ['the local cluster', {}],
-    ['a member with a secret', { members: '127.0.0.1:0', memberId: 1, secret: 'the secret of the members' }],
+    ['a member with a secret', { members: '127.0.0.1:0', memberId: 1, bootstrap: 'single', secret: 'the secret of the members' }],
   ])('gets no session from %s', async (_, options) => {
     const { server } = await open(newFolder(), options)
     const stranger = { members: [server!.address], transport: newTransport(), logger: silentLogger, openTimeout: 500 }
@@ -54,7 +54,12 @@ describe('A program on the same machine without the secret', () => {
 
   it('does not get in with zeros after the application has wiped its secret', async () => {
     const secret = Buffer.alloc(32, 'x')
-    const opening = open(newFolder(), { members: '127.0.0.1:0', memberId: 1, secrets: { members: [secret] } })
+    const opening = open(newFolder(), {
+      members: '127.0.0.1:0',
+      memberId: 1,
+      bootstrap: 'single',
+      secrets: { members: [secret] },
+    })
 
     secret.fill(0)
     const { server } = await opening
@@ -70,7 +75,7 @@ describe('A program on the same machine without the secret', () => {
     writeFileSync(file, 'x'.repeat(32))
     const secrets = { members: [{ file: file as never }] }
 
-    const { server } = await open(newFolder(), { members: '127.0.0.1:0', memberId: 1, secrets })
+    const { server } = await open(newFolder(), { members: '127.0.0.1:0', memberId: 1, bootstrap: 'single', secrets })
 
     await expect(newTransport().connect(server!.address)).rejects.toThrow('the peer requires a secret')
     await expect(newTransport(Buffer.alloc(32, 'x')).connect(server!.address)).resolves.toBeDefined()
@@ -89,14 +94,37 @@ describe('A program on the same machine without the secret', () => {
   })
 })
 
+describe('A member on 127.0.0.1', () => {
+  const member = { members: '127.0.0.1:0', memberId: 1, bootstrap: 'single' } as const
+
+  it.each<[string, OpenCopycatOptions]>([
+    ['no secret', {}],
+    ['an empty set of secrets', { secrets: { clients: {} } }],
+    ['a certificate that it asks of nobody else', { tls: {} }],
+    ['a transport of its own', { transport: (settings) => new TcpTransport(settings) }],
+  ])('does not start with %s', async (_, options) => {
+    vi.stubEnv('COPYCAT_SECRET', '')
+    onTestFinished(() => void vi.unstubAllEnvs())
+
+    await expect(open(newFolder(), { ...member, ...options })).rejects.toMatchObject({ option: 'COPYCAT_SECRET' })
+  })
+
+  it('starts without a secret if it is insecure', async () => {
+    const copycat = await open(newFolder(), { ...member, insecure: true })
+
+    expect(copycat.isOpen).toBe(true)
+  })
+})
+
 describe('The local directory', { tags: 'posix' }, () => {
   it.each(['auto', 'client'] as const)('is refused in the role %s if it belongs to another user', async (role) => {
     const dataDir = newFolder()
+    writeFileSync(join(dataDir, 'local.json'), JSON.stringify({ secret: 'known to the other user' }))
     const user = vi.spyOn(process, 'geteuid').mockReturnValue(process.geteuid!() + 1)
     onTestFinished(() => user.mockRestore())
 
     await expect(open(dataDir, { role })).rejects.toThrow(`${dataDir} belongs to another user`)
-    expect(readdirSync(dataDir)).toEqual([])
+    expect(readdirSync(dataDir)).toEqual(['local.json'])
   })
 
   it.skipIf(process.geteuid?.() !== 0)('is refused if another user has put a secret into it (needs root)', async () => {

@@ -175,8 +175,8 @@ export abstract class ClusterAdmin {
 }
 
 /**
- * What an operator can ask of a server over the network, by name: the methods of {@link ClusterAdmin}, plus `report`,
- * `snapshot` and `assignId`.
+ * What an operator can ask of a server over the network, by name: the methods of {@link ClusterAdmin}, plus those
+ * that `AdminClient` builds on.
  */
 export type AdminMethods = {
   [Name in keyof ClusterAdmin]: (...args: Parameters<ClusterAdmin[Name]>) => Awaited<ReturnType<ClusterAdmin[Name]>>
@@ -190,4 +190,33 @@ export type AdminMethods = {
    * @returns the id, and the current members.
    */
   assignId(address: Omit<Member, 'id'>): { readonly id: MemberId; readonly members: readonly Member[] }
+  /** Asks whether the server could become an initial member of a new cluster. It changes nothing. */
+  initStatus(): InitStatus
+  /**
+   * Lets an empty server bootstrap a cluster, which it does once all others in its list may do so too. The permission ends with
+   * its process. It is only for the incarnation and the backup that `initStatus` has named, and otherwise has no effect.
+   */
+  init(incarnation: string, backup: string): void
 }
+
+/** What `copycat init` needs to know of a server. */
+export type InitStatus =
+  /** The server is still opening its directory. */
+  | { readonly kind: 'starting' }
+  | {
+      readonly kind: 'empty'
+      readonly memberId: MemberId
+      readonly incarnation: string
+      /** The members in its options. */
+      readonly members: readonly Member[]
+      /** The id of the backup in its option `restore`, or empty. */
+      readonly backup: string
+    }
+  | {
+      readonly kind: 'member'
+      readonly memberId: MemberId
+      readonly clusterId: string
+      /** The incarnations with which the cluster was bootstrapped. */
+      readonly founders: readonly string[]
+      readonly hasLeader: boolean
+    }

@@ -210,3 +210,8 @@ export function unreadableResult(error: unknown): unknown {
   if (!CopycatError.is(error) || error.outcome !== 'not-applied') return error
   return copyError(error, { outcome: 'applied', cause: error })
 }
+
+/** `copycat init` has found a reason not to create a cluster. */
+export function initRefused(reason: string): CopycatError {
+  return new CopycatError('COPYCAT_INIT_REFUSED', `no cluster was created: ${reason}`, { outcome: 'not-applied' })
+}

@@ -13,5 +13,8 @@ export { onDialingMember } from './peers/dialing-member.ts'
 // The `copycat` command connects only to the cluster of the directory that it is given.
 export { uniqueIdOf } from './peers/handshake.ts'
 
+// `copycat init` creates the cluster of a sole member that is not running.
+export { initDirectory } from './server/init.ts'
+
 // The `copycat` command reads snapshots in order to describe the entries around them.
 export { readSnapshotParts } from './recovery/read-snapshot-parts.ts'

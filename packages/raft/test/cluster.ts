@@ -53,6 +53,7 @@ export class Cluster {
       context: this.time.context,
       logger: silentLogger,
       openTimeout: 10_000,
+      bootstrap: 'all',
       storage: new Storage({ directory: 'data', fileSystem: this.fileSystems.get(id)!, maxSegmentSize: 64 * 1024 }),
       stateMachine: this.machine(),
       ...this.options,

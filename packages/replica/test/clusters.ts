@@ -37,6 +37,7 @@ export function replicaOptions(
     members,
     context,
     transport: transportOn(network, context),
+    bootstrap: 'all',
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedMap],
     electionTimeout: 300,

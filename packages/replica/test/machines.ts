@@ -46,7 +46,15 @@ export class Machines implements AsyncDisposable {
     process.context.suspended = () => 0
 
     const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 64 * 1024 })
-    const replica = new CopycatReplica({ memberId, members, storage, resources: this.resources, ...process, ...options })
+    const replica = new CopycatReplica({
+      memberId,
+      members,
+      storage,
+      bootstrap: 'all',
+      resources: this.resources,
+      ...process,
+      ...options,
+    })
     this.opened.push(replica)
     this.running.set(memberId, { replica, transport: process.transport })
     return replica.open().then(() => replica)

@@ -24,6 +24,7 @@ async function open(writable: string) {
       memberId: 1,
       members: [{ id: 1, host: '127.0.0.1', port }],
       transport: new TcpTransport({ secrets: { members: ['the secret of all members'], clients }, logger: silentLogger }),
+      bootstrap: 'all',
       storage: new Storage({ directory }),
       resources: [DistributedCountDownLatch, DistributedTopic, DistributedJobQueue, DistributedMap, DistributedQueue],
       permissions: [{ access: ['create'] }, { path, access: ['write'] }],

@@ -320,6 +320,7 @@ export class TestCluster implements AsyncDisposable {
       const life = this.begin(hostOf(id))
       const replica = new CopycatReplica({
         checkDeterminism: true,
+        bootstrap: 'all',
         ...settings,
         resources: this.updated.get(id) ?? settings.resources,
         memberId: id,

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { ExitCode, runCli } from '@copycat/cli'
@@ -22,6 +22,7 @@ export class CommandCluster implements AsyncDisposable {
   readonly ports: readonly number[]
   readonly servers: Map<number, ChildProcess> = new Map()
   private readonly initialMembers: number
+  private init: ChildProcess | undefined
 
   private constructor(directory: string, ports: readonly number[], initialMembers: number) {
     this.directory = directory
@@ -32,6 +33,7 @@ export class CommandCluster implements AsyncDisposable {
   /** @param others ports for members that join later. */
   static async create(initialMembers: number, others: number = 0): Promise<CommandCluster> {
     const directory = await mkdtemp(path.join(tmpdir(), 'copycat-command-'))
+    await writeFile(path.join(directory, 'insecure.json'), JSON.stringify({ insecure: true }))
     return new CommandCluster(directory, await freePorts(initialMembers + others), initialMembers)
   }
 
@@ -48,7 +50,7 @@ export class CommandCluster implements AsyncDisposable {
     return `${id}=127.0.0.1:${this.ports[id - 1]!}`
   }
 
-  /** Starts the server of a member. */
+  /** Starts the server of a member, which is insecure unless it has a `--config`. The first call also starts `copycat init`. */
   start(
     id: number,
     options: readonly string[] = [],
@@ -56,7 +58,11 @@ export class CommandCluster implements AsyncDisposable {
     stdio: 'ignore' | 'pipe' = 'ignore',
   ): ChildProcess {
     const args = ['server', '--id', String(id), '--data-dir', path.join(this.directory, String(id)), '--members', members]
-    const child = spawn(process.execPath, [program, ...args, ...options], { stdio })
+    const config = options.includes('--config')
+      ? options[options.indexOf('--config') + 1]!
+      : path.join(this.directory, 'insecure.json')
+    const child = spawn(process.execPath, [program, ...args, '--config', config, ...options], { stdio })
+    this.init ??= spawn(process.execPath, [program, 'init', '--members', this.members, '--config', config], { stdio: 'ignore' })
     this.servers.set(id, child)
     return child
   }
@@ -81,6 +87,7 @@ export class CommandCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.init?.kill('SIGKILL')
     for (const server of this.servers.values()) {
       if (server.exitCode !== null || server.signalCode !== null) continue
 

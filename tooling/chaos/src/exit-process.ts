@@ -34,6 +34,7 @@ async function replicasOf({ directory }: ExitConfiguration): Promise<CopycatRepl
         memberId: id,
         members,
         transport: new TcpTransport(),
+        bootstrap: 'all',
         storage: new Storage({ directory: `${directory}/${id}` }),
         resources,
         logger,
@@ -122,6 +123,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
         memberId: 1,
         members,
         transport: new TcpTransport(),
+        bootstrap: 'all',
         storage: new Storage({ directory: `${directory}/1` }),
         resources,
         openTimeout: 500,
@@ -153,6 +155,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
       transport: tcp,
       logger,
       threadOptions: { execArgv: [] },
+      bootstrap: 'all',
       storage: { module: import.meta.resolve('@copycat/storage'), export: 'Storage', options: { directory } },
       resources: [{ module: import.meta.resolve('@copycat/resources-collections'), export: 'DistributedMap' }],
     })

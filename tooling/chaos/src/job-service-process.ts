@@ -38,6 +38,7 @@ const replica = new CopycatReplica({
   memberId,
   members,
   transport: new TcpTransport(),
+  bootstrap: 'all',
   storage: new Storage({ directory }),
   resources: [DistributedJobQueue],
 })

@@ -62,6 +62,7 @@ function published(type: 'installing' | 'installed'): Promise<number> {
 async function main({ directory, ...options }: LaggingOptions): Promise<void> {
   const fileSystem = new HangingFileSystem()
   const replica = await CopycatReplica.open({
+    bootstrap: 'all',
     ...options,
     transport: new TcpTransport(),
     storage: new Storage({ directory, fileSystem }),

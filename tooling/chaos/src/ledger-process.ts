@@ -17,6 +17,7 @@ subscribe(raftChannel, (message) => {
   if (event.type === 'failed') tell({ type: 'stopped', reason: event.error.message })
 })
 const replica = new CopycatReplica({
+  bootstrap: 'all',
   ...options,
   resources: [ledgerReleases[release]],
   transport: new TcpTransport({ logger: silentLogger }),

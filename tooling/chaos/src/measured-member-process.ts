@@ -43,6 +43,7 @@ createServer((_request, response) => {
   void register.metrics().then((text) => response.setHeader('content-type', register.contentType).end(text))
 }).listen(metricsPort, '127.0.0.1')
 await CopycatReplica.open({
+  bootstrap: 'all',
   ...options,
   openTimeout: Infinity,
   transport: new TcpTransport(),

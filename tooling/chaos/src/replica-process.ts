@@ -40,7 +40,7 @@ async function main(configuration: ReplicaConfiguration): Promise<void> {
 
   const logger = { trace() {}, debug() {}, info() {}, warn: log, error: log }
   const transport = new DetourTransport(detours, secrets === undefined ? {} : { secrets })
-  const here = { ...options, transport, storage: new Storage({ directory, ...storage }), logger }
+  const here = { bootstrap: 'all' as const, ...options, transport, storage: new Storage({ directory, ...storage }), logger }
 
   const replica =
     stateMachine === 'resources'
@@ -119,6 +119,7 @@ function openInWorker(
   logger: Logger,
 ): Promise<CopycatReplica> {
   return CopycatReplica.open({
+    bootstrap: 'all',
     ...options,
     logger,
     thread: 'worker',

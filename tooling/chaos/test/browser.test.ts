@@ -68,6 +68,7 @@ async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket:
         memberId: id,
         members,
         transport: new TcpTransport(),
+        bootstrap: 'all',
         storage: new Storage({ directory: path.join(directory, String(id)) }),
         resources: [DistributedMap],
       }),

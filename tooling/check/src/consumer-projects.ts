@@ -20,6 +20,7 @@ const replicas = await Promise.all(members.map(({ id }) => CopycatReplica.open({
   memberId: id,
   members,
   transport: new TcpTransport({ secrets: { members: ['the secret of the members'] } }),
+  bootstrap: 'all',
   storage: new Storage({ directory: 'data/' + id }),
   resources: [DistributedMap],
 })))

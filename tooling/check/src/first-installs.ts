@@ -31,7 +31,10 @@ async function tryQuickStart(project: string): Promise<void> {
   if (!version.includes(versionOf(root))) throw new Error(`the command printed ${version}`)
 
   writeFileSync(path.join(project, 'mails.mjs'), /### A job queue[^]*?```js\n([^]*?)```/.exec(readme)![1]!)
-  const program = run({ cwd: project, timeout: 30_000, reject: false })`node mails.mjs`
+  const env = { XDG_DATA_HOME: path.join(scratch, 'data') }
+  await run({ cwd: project, env })`npx --no copycat dev`
+
+  const program = run({ cwd: project, env, timeout: 30_000, reject: false })`node mails.mjs`
   for await (const line of program) if (line.includes('the newsletter')) program.kill()
 
   const { stdout, stderr } = await program

@@ -32,7 +32,7 @@ class Site {
     return this.running.get(box)!
   }
 
-  fileOf(box: number): { memberId: number; secrets: string[] } | undefined {
+  fileOf(box: number): { memberId: number; clusterId?: string; secrets: string[] } | undefined {
     try {
       return JSON.parse(readFileSync(join(this.project.folder, `data-${box}/member.json`), 'utf8')) as never
     } catch {
@@ -48,8 +48,8 @@ class Site {
     return program
   }
 
-  async start(box: number, env: Env = {}): Promise<void> {
-    const program = this.spawn(box, env)
+  async start(box: number, env: Env = {}, options: object = {}): Promise<void> {
+    const program = this.spawn(box, env, options)
     await program.prints(/^ready$/m)
     this.clusterIds.add(await program.ask('clusterId'))
     await program.ask('startWriting')
@@ -71,7 +71,7 @@ class Site {
   async crashWhileJoining(box: number, token: string): Promise<void> {
     const program = this.spawn(box, { COPYCAT_JOIN: token })
 
-    await expect.poll(() => this.fileOf(box), { ...patiently, interval: 2 }).toBeDefined()
+    await expect.poll(() => this.fileOf(box)?.clusterId, { ...patiently, interval: 2 }).toBeDefined()
     await program.kill('SIGKILL')
   }
 
@@ -102,7 +102,7 @@ it(
   async () => {
     const project = newProject()
     const site = new Site(project, await freePorts(3))
-    await site.start(1, { COPYCAT_BOOTSTRAP: 'single' })
+    await site.start(1, {}, { bootstrap: 'single' })
     await site.killLeader(1)
     const token = await site.box(1).ask<string>('token')
 
@@ -129,7 +129,8 @@ it(
     // The founder loses its disk. It starts no second cluster, and replaces itself with the old token.
     await site.box(1).kill('SIGKILL')
     project.loseDisk(1)
-    expect(await site.spawn(1).ended).toBe(1)
+    await site.spawn(1).prints(/`copycat init` has not been run/)
+    await site.box(1).kill('SIGKILL')
 
     await site.writes(2)
     await site.crashWhileJoining(1, token)
@@ -161,7 +162,7 @@ it(
 it('a member in a worker thread removes a lost voter by force while it is still opening', { timeout: 120_000 }, async () => {
   const site = new Site(newProject(), await freePorts(2))
 
-  await site.start(1, { COPYCAT_BOOTSTRAP: 'single' })
+  await site.start(1, {}, { bootstrap: 'single' })
   await site.start(2, { COPYCAT_JOIN: await site.box(1).ask<string>('token') })
   await site.box(1).ask('promote', 2)
   await Promise.all([1, 2].map((box) => site.box(box).kill('SIGKILL')))

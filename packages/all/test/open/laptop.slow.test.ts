@@ -28,7 +28,7 @@ describe('on a laptop', { timeout }, () => {
     const first = await original.open()
     await first.ask('put', 'who', 'original')
     const filter = (path: string): boolean => !/lock\.\w+$/.test(path)
-    cpSync(join(original.folder, '.copycat'), join(copy.folder, '.copycat'), { recursive: true, filter })
+    cpSync(original.dataDir, copy.dataDir, { recursive: true, filter })
 
     const script = copy.start({}, { role: 'client' })
     expect(await script.ended).toBe(1)
@@ -68,12 +68,11 @@ describe('on a laptop', { timeout }, () => {
     writeFileSync(join(project.folder, 'package.json'), '{}')
     const server = await project.open({}, { hasTickets: true })
 
-    const script = new Program(subfolder, '../remote.mjs', { OPTIONS: '{ "hasTickets": true }' })
+    const script = new Program(subfolder, '../remote.mjs', { ...project.home, OPTIONS: '{ "hasTickets": true }' })
     await script.prints(/^ready$/m)
 
     expect(await server.ask('ticket')).toBe(1)
     expect(await script.ask('ticket')).toBe(2)
-    expect(existsSync(join(subfolder, '.copycat'))).toBe(false)
     expect(script.stderr).toContain(`handlers run in process ${server.child.pid} (remote.mjs), so edits`)
   })
 
@@ -85,11 +84,12 @@ describe('on a laptop', { timeout }, () => {
       mkdirSync(folder, { recursive: true })
       writeFileSync(join(folder, 'package.json'), '{}')
 
-      const program = new Program(folder, '../remote.mjs', { OPTIONS: '{ "sessionTimeout": 30000 }' })
+      const program = new Program(folder, '../remote.mjs', { ...project.home, OPTIONS: '{ "sessionTimeout": 30000 }' })
       await program.prints(/^ready$/m)
       return program
     }
 
+    const { dataDir } = project
     const web = await openApplication('web')
     const worker = await openApplication('worker')
     await web.ask('put', 'who', 'web')
@@ -99,26 +99,20 @@ describe('on a laptop', { timeout }, () => {
     const restarted = await openApplication('web')
 
     expect(await restarted.ask('get', 'who')).toBe('web')
-    expect(existsSync(join(project.folder, '.copycat'))).toBe(true)
+    expect(existsSync(join(dataDir, 'log'))).toBe(true)
   })
 
   it('a second container on the same folder fails instead of waiting', { tags: 'linux' }, async () => {
     const project = newProject()
     const server = await project.open()
-    project.moveToOtherContainer(server, '.copycat')
+    project.moveToOtherContainer(server, project.dataDir)
 
     const second = project.start()
 
     expect(await second.ended).toBe(1)
-    expect(second.stderr).toContain(`process ${server.child.pid} is running the local cluster in ${project.folder}`)
+    expect(second.stderr).toContain(`process ${server.child.pid} is running the local cluster in ${project.dataDir}`)
     expect(second.stderr).toContain('from another container or machine')
-    expect(second.stderr).toContain('create a .copycat folder in its package')
-  })
-
-  it('a process warns if it gets its variables after it has opened', async () => {
-    const program = newProject().run('late-variables.mjs')
-
-    await program.prints(/CopycatWarning: .*set after it opened \(COPYCAT_MEMBERS is set\)/)
+    expect(second.stderr).toContain('run `npx copycat dev .` in its package')
   })
 })
 
@@ -141,7 +135,7 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
     await program.ask('resumeJobs')
     expect(await program.ended).toEqual(end)
     expect(program.stdout).toBe('ready\njob began\njob ended\n')
-    expect(existsSync(join(project.folder, '.copycat/lock'))).toBe(false)
+    expect(existsSync(join(project.dataDir, 'lock'))).toBe(false)
   })
 
   it('is left to an application that listens for it', async () => {

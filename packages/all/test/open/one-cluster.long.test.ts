@@ -29,26 +29,23 @@ async function expectRefused(
 }
 
 describe('a cluster of one grows to three by a longer list', { timeout }, () => {
-  // As on a network: the first member waits for others before it bootstraps, and the variable stays set afterwards.
-  const single = { COPYCAT_BOOTSTRAP: 'single' }
-
   it.each(['the new members first', 'the old member first', 'the new members while the old one is down'])('%s', async (order) => {
     const project = newProject()
     const ports = await freePorts(3)
-    const [alone] = await openAll(project, ports.slice(0, 1), [1], single)
+    const [alone] = await openAll(project, ports.slice(0, 1), [1])
 
     await alone!.ask('put', 'order', 'paid')
     const clusterId = await alone!.ask('clusterId')
-    const add = (): Promise<Program[]> => openAll(project, ports, [2, 3], single)
+    const add = (): Promise<Program[]> => openAll(project, ports, [2, 3])
     let added = order === 'the new members first' ? await add() : undefined
     await alone!.kill('SIGTERM')
 
     if (order === 'the new members while the old one is down') {
-      added = [2, 3].map((id) => project.start({ ...deployed(ports, id), ...single }))
+      added = [2, 3].map((id) => project.start(deployed(ports, id)))
       for (const program of added) await program.prints(/Copycat is member/)
     }
 
-    const [first] = await openAll(project, ports, [1], single)
+    const [first] = await openAll(project, ports, [1])
     added ??= await add()
     for (const program of added) await program.prints(/^ready$/m)
     await expect.poll(() => first!.ask('voters')).toEqual([1, 2, 3])
@@ -61,7 +58,7 @@ describe('a cluster of one grows to three by a longer list', { timeout }, () => 
   })
 })
 
-describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
+describe('COPYCAT_CLUSTER_ID refuses a second cluster despite the option bootstrap', { timeout }, () => {
   it('when all three volumes are missing, which without it begins one', async () => {
     const project = newProject()
     const ports = await freePorts(3)
@@ -88,7 +85,7 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const later = await openAll(project, ports, [4, 5, 6, 7], pinned)
 
     await later[0]!.ask('put', 'order', 'paid')
-    await expect.poll(async () => JSON.stringify(await initial[0]!.ask('health'))).toContain('set COPYCAT_CLUSTER_ID')
+    await expect.poll(async () => JSON.stringify(await initial[0]!.ask('health'))).toContain('remove the bootstrap option')
 
     // Stopped processes neither dial nor answer.
     for (const { child } of later) child.kill('SIGSTOP')
@@ -108,7 +105,7 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const project = newProject()
     const [newPort, ...ports] = await freePorts(4)
     const [first] = await openAll(project, ports.slice(0, 1), [1])
-    const pinned = { COPYCAT_CLUSTER_ID: await first!.ask<string>('clusterId'), COPYCAT_BOOTSTRAP: 'single' }
+    const pinned = { COPYCAT_CLUSTER_ID: await first!.ask<string>('clusterId') }
     await openAll(project, ports, [2, 3], pinned)
 
     await first!.ask('put', 'order', 'paid')

@@ -1,5 +1,6 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { afterAll, beforeAll } from 'vitest'
@@ -10,19 +11,31 @@ type Env = Readonly<Record<string, string>>
 /** A folder with the files of `programs`, in which `@copycat/all` is installed. */
 export class Project {
   readonly folder: string
+  /** The variables that lead to this project's own home folder. */
+  readonly home: Env
+  private developmentDirectory: string | undefined
 
   constructor(root: string) {
     this.folder = mkdtempSync(join(root, 'project-'))
     cpSync(join(import.meta.dirname, 'programs'), this.folder, { recursive: true })
+    this.home = homeIn(this.folder)
+  }
+
+  /** The directory of the project's development cluster, which is created on first use. */
+  get dataDir(): string {
+    this.developmentDirectory ??= allowDevelopment(this.folder, 'remote.mjs')
+    return this.developmentDirectory
   }
 
   run(file: string, env: Env = {}): Program {
-    return new Program(this.folder, file, env)
+    if (env['NODE_ENV'] === undefined) void this.dataDir
+    return new Program(this.folder, file, { ...this.home, ...env })
   }
 
-  /** Starts `remote.mjs`. Sessions last long, because the machine may be busy. */
+  /** Starts `remote.mjs`. Listed members need no `copycat init`. Sessions last long, because the machine may be busy. */
   start(env: Env = {}, options: object = {}): Program {
-    return this.run('remote.mjs', { ...env, OPTIONS: JSON.stringify({ sessionTimeout: 30_000, ...options }) })
+    const bootstrap = env['COPYCAT_ID'] === undefined ? undefined : 'all'
+    return this.run('remote.mjs', { ...env, OPTIONS: JSON.stringify({ sessionTimeout: 30_000, bootstrap, ...options }) })
   }
 
   /** Starts `remote.mjs`, and waits until it has opened Copycat. */
@@ -36,7 +49,7 @@ export class Project {
   moveToOtherContainer(owner: Program, dataDir: string): void {
     owner.child.kill('SIGSTOP')
 
-    const lock = join(this.folder, dataDir, 'lock')
+    const lock = resolve(this.folder, dataDir, 'lock')
     const withoutChecksum = readFileSync(lock, 'utf8').slice(0, -' 00000000'.length)
     const record = JSON.stringify({ ...(JSON.parse(withoutChecksum) as object), networkNamespace: 'other' })
     writeFileSync(lock, `${record} ${crc32(record).toString(16).padStart(8, '0')}`)
@@ -45,6 +58,18 @@ export class Project {
   loseDisk(id: number): void {
     rmSync(join(this.folder, `data-${id}`), { recursive: true })
   }
+}
+
+export function homeIn(folder: string): Env {
+  return { HOME: join(folder, 'home'), LOCALAPPDATA: join(folder, 'home') }
+}
+
+/** Follows the advice of the program's error for a project that lacks the command `copycat`. @returns the new directory. */
+export function allowDevelopment(cwd: string, program: string): string {
+  const { stderr } = spawnSync(process.execPath, [program], { cwd, env: homeIn(cwd), encoding: 'utf8', timeout: 60_000 })
+  const directory = /^\w*Error: .*create the folder (.+), or move/m.exec(stderr)![1]!
+  mkdirSync(directory, { recursive: true })
+  return directory
 }
 
 /** Installs the package once for the tests of a file. @returns a function that makes a new project. */

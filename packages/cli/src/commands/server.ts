@@ -5,22 +5,23 @@ import type { ServerFlags } from '../server/settings.ts'
 
 const examples = `
 Examples:
-  copycat server      the local cluster in .copycat, as openCopycat() runs it
+  copycat server      the development cluster, as openCopycat() runs it
   copycat server --members 'db-{0..2}.db' --data-dir /var/lib/copycat
   copycat server --id 1 --data-dir data/1 \\
     --members 127.0.0.1:5001,127.0.0.1:5002,127.0.0.1:5003
-  copycat server --address box1 --data-dir data --bootstrap single
+  copycat server --address box1 --data-dir data
   COPYCAT_JOIN=<token> copycat server --address box2 --data-dir data
   copycat server --config /etc/copycat.json
 
-With --members, a server with an empty directory joins the cluster if one
-responds. To add a member, append it to the list and start it.
+A server with an empty directory joins the cluster if one responds, and
+otherwise waits for \`copycat init\`. With --members, it needs COPYCAT_SECRET. To
+add a member, append it to the list and start it.
 
-With --address, the first start needs --bootstrap single or a token from
-\`copycat token\`. Prefer COPYCAT_JOIN to --join, because other users of the
-machine can see a command's arguments.
+With --address, a server joins with a token from \`copycat token\`. Prefer
+COPYCAT_JOIN to --join, because other users of the machine can see a command's
+arguments.
 
-The configuration file is JSON with any plain option of CopycatReplica, and
+The configuration file is JSON with the plain options of CopycatReplica, and
 \`dataDir\`, \`address\`, \`secrets\`, \`tls\`, \`probePort\` and \`metricsPort\`.
 Command-line options and environment variables override it. Secrets and
 certificates are reloaded when their files change, and on SIGHUP.`
@@ -34,12 +35,8 @@ export function addServer(program: Command, cli: Cli): void {
     .option('--id <number>', 'which member this is (or COPYCAT_ID; default: based on the host name)', parseId)
     .option('--address <address>', 'where the others reach it, instead of --members (or COPYCAT_ADDRESS)')
     .option('--listen <address>', 'where it listens, if not at its own address (or COPYCAT_LISTEN)')
-    .option('--join [token]', 'join with this token; without one, never bootstrap, and rejoin if removed (or COPYCAT_JOIN)')
-    .option(
-      '--bootstrap <who>',
-      'which members must be up to bootstrap: all (default), majority, or single (or COPYCAT_BOOTSTRAP)',
-    )
-    .option('--restore <file>', 'bootstrap from this backup; use the same file on all members (or COPYCAT_RESTORE)')
+    .option('--join [token]', 'join with this token; without one, only join, and rejoin if removed (or COPYCAT_JOIN)')
+    .option('--restore <file>', 'the backup for `copycat init --restore`, the same on all members (or COPYCAT_RESTORE)')
     .option('--probe-port <port>', 'serve the HTTP probes /live and /ready on this port', parseCount)
     .option('--metrics-port <port>', 'serve Prometheus /metrics on this port; they include client and queue names', parseCount)
     .addHelpText('after', examples)

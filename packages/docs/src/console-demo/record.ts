@@ -48,7 +48,16 @@ async function startInstance(memberId: number): Promise<Instance> {
   const transport = new LocalTransport({ network, logger: {} })
   const storage = new Storage({ directory: path.join(directory, String(memberId)) })
   const name = `shop-${memberId}`
-  const replica = await CopycatReplica.open({ memberId, members, transport, storage, resources: allResources, name, logger: {} })
+  const replica = await CopycatReplica.open({
+    memberId,
+    members,
+    bootstrap: 'all',
+    transport,
+    storage,
+    resources: allResources,
+    name,
+    logger: {},
+  })
 
   const settings = await replica.create('/settings', DistributedMap<string, number>)
   await settings.setAll([['free shipping from', 50]])

@@ -12,6 +12,7 @@ interface InstancesOptions {
   /** The folder to index. */
   readonly folder: string
   readonly members: readonly string[]
+  readonly secret: string
   readonly onOutput: (id: number, line: string) => void
   readonly onRestart: (id: number) => void
 }
@@ -56,7 +57,7 @@ export class Instances {
     })
     createInterface(child.stdout!).on('line', (line) => onOutput(id, line))
 
-    // Warnings about a new cluster or a lost member are expected here, so the log is only shown after a crash.
+    // Warnings about a lost member are expected here, so the log is only shown after a crash.
     let log = ''
     child.stderr!.on('data', (chunk) => (log = `${log}${chunk}`.slice(-4_000)))
     child.once('close', () => {
@@ -97,13 +98,14 @@ export class Instances {
   }
 
   private environmentOf(id: number): NodeJS.ProcessEnv {
-    const { directory, members } = this.options
+    const { directory, members, secret } = this.options
     // The shell may have the settings of a real cluster.
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('COPYCAT_'))
 
     return {
       ...Object.fromEntries(inherited),
       COPYCAT_MEMBERS: members.join(','),
+      COPYCAT_SECRET: secret,
       COPYCAT_ID: String(id),
       COPYCAT_DATA_DIR: path.join(directory, 'data', String(id)),
     }

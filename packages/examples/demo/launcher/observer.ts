@@ -32,10 +32,11 @@ export class Observer {
     this.resources = resources
   }
 
-  static async connect(members: readonly string[]): Promise<Observer> {
-    const transport = new TcpTransport({ logger: {} })
+  /** Creates the cluster, as `copycat init` does, and connects to it. */
+  static async connect(members: readonly string[], secret: string): Promise<Observer> {
+    const transport = new TcpTransport({ secrets: { members: [secret] }, logger: {} })
     const admin = new AdminClient({ members, transport })
-    await waitForLeader(admin)
+    await admin.init()
 
     return Observer.open(admin, (options) => CopycatClient.open({ ...options, members, transport, logger: {} }))
   }

@@ -16,7 +16,7 @@ function startFailing({ code, failures }: { code: string; failures: number }) {
   cpSync(path.join(import.meta.dirname, '../launcher/instance.mjs'), path.join(directory, 'bin/instance.mjs'))
 
   const onRestart = vi.fn()
-  const instances = new Instances({ directory, folder: directory, members: [], onOutput() {}, onRestart })
+  const instances = new Instances({ directory, folder: directory, members: [], secret: '', onOutput() {}, onRestart })
   onTestFinished(async () => {
     await instances.stop()
     rmSync(directory, { recursive: true })

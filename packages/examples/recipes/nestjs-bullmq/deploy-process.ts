@@ -20,7 +20,7 @@ app.enableShutdownHooks()
 const job = await mails.getJob('welcome')
 if (process.argv[2] === 'fail') {
   web.listen(0, '127.0.0.1')
-  rmSync('.copycat/lock')
+  rmSync('data/lock')
 } else if (job === undefined) await mails.add('welcome', { to: 'ada@example.org' }, { jobId: 'welcome' })
 else {
   console.log(`${await job.getState()} in attempt ${job.attemptsStarted}`)

@@ -33,6 +33,7 @@ async function main(args: readonly string[]): Promise<void> {
 
   // #region glue
   const { dataDir, address, join = false } = config
+  if (action === 'start' && join === false && !existsSync(dataDir)) throw new Error('Run `notes setup`, or check the volume')
   if (action === 'setup') {
     const member = await openCopycat({ dataDir, address, join, bootstrap: 'single' })
     return member.close()

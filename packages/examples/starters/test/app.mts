@@ -6,6 +6,7 @@ import UnixTransport from 'copycat-transport-unix'
 
 const urlOf = (name: string): URL => new URL(import.meta.resolve(name))
 const copycat = await openCopycat({
+  bootstrap: 'all',
   sessionTimeout: 60_000,
   ...(process.env['COPYCAT_ID'] === '3'
     ? { thread: 'worker', resources: [urlOf('copycat-resource-gate')], transport: urlOf('copycat-transport-unix') }

@@ -30,7 +30,7 @@ spec:
   serviceName: copycat
   # As many as COPYCAT_MEMBERS lists.
   replicas: 3
-  # All initial members must connect before there is a cluster.
+  # No pod of a new cluster is ready before `copycat init`, which needs all of them.
   podManagementPolicy: Parallel
   # An updated member runs commands for a while before the next one is restarted. If its state then differs, the update stops here.
   minReadySeconds: 30
@@ -71,9 +71,6 @@ spec:
             # The members, by the names of their pods: copycat-0 is member 1. The list may only grow at its end.
             - name: COPYCAT_MEMBERS
               value: copycat-{0..2}.copycat
-            # After the first start, set the id that it has logged. Then lost volumes cannot begin a second cluster.
-            - name: COPYCAT_CLUSTER_ID
-              value: ''
             # The probes and the metrics listen here too.
             - name: COPYCAT_LISTEN
               value: 0.0.0.0

@@ -1,6 +1,7 @@
-# Three instances on one machine. The first start: docker compose up --build --detach
+# Three instances on one machine. The first start:
+#   docker compose up --build --detach && docker compose exec shop-1 copycat init
 #
-# That command would replace all three at once, and their running jobs would run twice. So update them one at a time:
+# Later, `up` would replace all three at once, and their running jobs would run twice. So update them one at a time:
 #   for id in 1 2 3; do docker compose up --build --wait shop-$id || break; done
 x-container: &container
   build: .
@@ -13,8 +14,6 @@ x-container: &container
   environment:
     COPYCAT_MEMBERS: shop-{1..3}
     COPYCAT_SECRET: ${COPYCAT_SECRET:?write it to the file .env}
-    # After the first start, write the id that it has logged to the file .env. Then lost volumes cannot begin a second cluster.
-    COPYCAT_CLUSTER_ID: ${COPYCAT_CLUSTER_ID:-}
     # Normally empty. See "A member has diverged" in the manual.
     COPYCAT_IGNORE_HASHES_BEFORE: ${COPYCAT_IGNORE_HASHES_BEFORE:-}
     # Only for a restore: a file in /backups.
@@ -32,7 +31,7 @@ x-instance: &instance
     # Loading a large state takes time. Without this, `up --wait` would give up after 30 seconds.
     start_period: 5m
 
-# No `depends_on`: the first time, each instance waits until it has met the other two.
+# No `depends_on`: the first time, all instances wait for `copycat init`.
 services:
   shop-1:
     <<: *instance

@@ -29,7 +29,7 @@ spec:
   serviceName: shop-members
   # Exactly as many as COPYCAT_MEMBERS lists. For more instances, scale the Deployment below.
   replicas: 3
-  # The first time, all instances must meet.
+  # No pod of a new cluster is ready before `copycat init`, which needs all of them.
   podManagementPolicy: Parallel
   # An updated instance works for a while before the next one is restarted.
   minReadySeconds: 30
@@ -67,9 +67,6 @@ spec:
             # The voters, by the names of their pods. The list may only grow at its end.
             - name: COPYCAT_MEMBERS
               value: shop-{0..2}.shop-members
-            # After the first start, set the id that it has logged. Then lost volumes cannot begin a second cluster.
-            - name: COPYCAT_CLUSTER_ID
-              value: ''
             - name: COPYCAT_SECRET
               valueFrom:
                 secretKeyRef: { name: shop, key: members }
@@ -159,8 +156,6 @@ spec:
           env:
             - name: COPYCAT_MEMBERS
               value: shop-{0..2}.shop-members
-            - name: COPYCAT_CLUSTER_ID
-              value: ''
             - name: COPYCAT_SECRET
               valueFrom:
                 secretKeyRef: { name: shop, key: members }

@@ -25,6 +25,7 @@ const replica = new CopycatReplica({
   memberId: Number(process.env['COPYCAT_ID']),
   members: readSettings({}, process.env).members!,
   transport: new TcpTransport({ secrets }),
+  bootstrap: 'all',
   storage: new Storage({ directory: process.env['COPYCAT_DATA_DIR']! }),
   resources: [DistributedMap],
   permissions,

@@ -1,6 +1,6 @@
 import { exec, execFile, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -115,6 +115,7 @@ async function startProject(): Promise<Project> {
   const variables = `COPYCAT_SECRET=${randomBytes(32).toString('hex')}\nBACKUP_CRON='*/20 * * * * *'\n`
   writeFileSync(path.join(project.folder, '.env'), variables)
   await project.docker('compose up --build --detach')
+  await project.docker('compose exec -T shop-1 copycat init')
   return project
 }
 
@@ -124,7 +125,6 @@ it.skipIf(!hasDocker)(
   async () => {
     const project = await startProject()
     const { clusterId, leader } = await project.whole()
-    appendFileSync(path.join(project.folder, '.env'), `COPYCAT_CLUSTER_ID=${clusterId}\n`)
     expect(await ask(8001, 'PUT /greeting?text=Ahoy')).toBe('200 changed')
 
     // Kill the leader. The other two take writes and run jobs.
@@ -164,7 +164,7 @@ it.skipIf(!hasDocker)(
     for (const id of ids) await expectAnswer(id, 'GET /', `200 Saved from member ${id}`)
     for (const id of ids) expect(await project.docker(`compose exec -T shop-${id} ls /data`)).toContain('copycat.old-')
 
-    // Until the new id is in `.env`, the console's container finds the cluster, and `up` leaves the instances alone.
+    // While `.env` names the backup, the console's container finds the cluster, and `up` leaves the instances alone.
     const containers = await project.docker('compose ps --quiet')
     expect(await project.docker('compose run --rm -T console copycat status --timeout 20000')).toContain(replaced.clusterId)
     await project.docker('compose up --wait')

@@ -17,7 +17,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     expect(() => new StatefulSet(broken).validate()).toThrow('replicas')
   })
 
-  it('lets the members meet before they are ready, and lists them by the names of their pods', () => {
+  it('lets the members meet before they are ready, and lists them by the names of their pods', async () => {
     const selector = spec.selector.matchLabels
     expect(service.spec).toMatchObject({ publishNotReadyAddresses: true, clusterIP: 'None', selector })
     expect(spec).toMatchObject({ podManagementPolicy: 'Parallel', serviceName: service.metadata!.name })
@@ -25,11 +25,10 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     const env = Object.fromEntries(manifest.container.env!.map(({ name, value }) => [name, value ?? '']))
     const pods = Array.from({ length: spec.replicas! + 1 }, (_, at) => `${manifest.set.metadata!.name}-${at}`)
     const members = pods.slice(0, -1).map((pod, at) => ({ id: at + 1, host: `${pod}.${spec.serviceName}`, port: 5001 }))
-    expect(pods.map((pod) => placeOn(pod, { COPYCAT_DATA_DIR: '/nowhere', ...env }))).toMatchObject([
+    expect(await Promise.all(pods.map((pod) => placeOn(pod, { COPYCAT_DATA_DIR: '/nowhere', ...env })))).toMatchObject([
       ...members.map(({ id }) => ({ kind: 'member', memberId: id, members })),
       { kind: 'client' },
     ])
-    expect(env).toHaveProperty('COPYCAT_CLUSTER_ID', '')
   })
 
   it('sets what the pod security level `restricted` requires, in every pod', () => {
@@ -58,12 +57,12 @@ describe('The Deployment of service/kubernetes.yaml', () => {
   const { set: members, container, clients, fourth, service, budget } = manifestOf('service')
   const { metadata, spec } = clients!.spec!.template
 
-  it('runs the image of the members with their settings, and its pods become clients', () => {
+  it('runs the image of the members with their settings, and its pods become clients', async () => {
     const { image, env, lifecycle, readinessProbe } = container
     expect(spec!.containers).toMatchObject([{ image, env, lifecycle, readinessProbe }])
 
     const variables = Object.fromEntries(env!.map(({ name, value }) => [name, value ?? '']))
-    expect(placeOn(`${clients!.metadata!.name}-5d9c7b6f4-x2x7k`, variables)).toMatchObject({ kind: 'client' })
+    expect(await placeOn(`${clients!.metadata!.name}-5d9c7b6f4-x2x7k`, variables)).toMatchObject({ kind: 'client' })
   })
 
   it('gets requests as the members do, but is outside their name service and their disruption budget', () => {

@@ -17,7 +17,7 @@ const patiently = { timeout: 240_000, interval: 250 } as const
 function copySources(): void {
   const isSource = (file: string): boolean => installed === undefined || path.basename(file) !== 'package.json'
   cpSync(template, project, { recursive: true, filter: isSource })
-  for (const made of ['.copycat', 'data']) rmSync(path.join(project, made), { recursive: true, force: true })
+  for (const made of ['.local', 'Library', 'data']) rmSync(path.join(project, made), { recursive: true, force: true })
 }
 
 /** Takes the steps of the README. */
@@ -54,6 +54,11 @@ function run(script: string, variables: object = {}): { child: ChildProcess; out
   return { child, output: () => output, ended }
 }
 
+async function copycat(command: string, variables: object = {}): Promise<void> {
+  const env = { PATH: process.env['PATH'], HOME: project, ...variables }
+  await promisify(execFile)(path.join(project, 'node_modules/.bin/copycat'), [command], { cwd: project, env })
+}
+
 async function ask(port: number, request: string): Promise<string> {
   const [method, url] = request.split(' ') as [string, string]
   const response = await fetch(`http://127.0.0.1:${port}${url}`, { method })
@@ -69,6 +74,7 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
   it('keeps one Copycat through the edits of `next dev`, and asks for a restart when a resource changes', async () => {
     onTestFinished(copySources)
     const [port] = (await freePorts(1)) as [number]
+    await copycat('dev')
     const { output } = run('dev', { PORT: port })
     await expect.poll(() => ask(port, 'GET /mails'), patiently).toMatch(/^200/)
     expect(await ask(port, 'GET /')).toMatch(/^200 .*Hello, visitor 1</s)
@@ -78,7 +84,9 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     await expect.poll(() => ask(port, 'GET /'), patiently).toMatch(/^200 .*Ahoy, visitor (?!1<)\d+</s)
     expect(await ask(port, 'POST /mails?to=ada')).toMatch(/^202/)
     await expect.poll(output, patiently).toMatch(/reloaded.*sent a mail to ada/s)
-    expect(output().match(/^.*(Copycat|Warning|Error| 500 ).*/gm)).toEqual([expect.stringContaining('Copycat is running alone')])
+    expect(output().match(/^.*(Copycat|Warning|Error| 500 ).*/gm)).toEqual([
+      expect.stringContaining('Copycat is running the development cluster'),
+    ])
 
     edit('shop.js', '+= 1', '+= 2')
     await expect.poll(() => ask(port, 'GET /').then(output), patiently).toMatch(/visits has changed.*restart the process/)
@@ -87,12 +95,19 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
 
   it('is built without a cluster, and completes the running job when `next start` gets SIGTERM', async () => {
     const [port, memberPort] = (await freePorts(2)) as [number, number]
-    const deployed = { PORT: port, COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`, COPYCAT_ID: '1', COPYCAT_DATA_DIR: 'data' }
+    const deployed = {
+      PORT: port,
+      COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`,
+      COPYCAT_ID: '1',
+      COPYCAT_DATA_DIR: 'data',
+      COPYCAT_SECRET: 'the secret of the member',
+    }
     const build = run('build', deployed)
     expect(await build.ended).toBe(0)
     expect(build.output()).not.toMatch(/warning|Copycat is/i)
-    expect(['.copycat', 'data'].filter((made) => existsSync(path.join(project, made)))).toEqual([])
+    expect(existsSync(path.join(project, 'data'))).toBe(false)
 
+    await copycat('init', deployed)
     const first = run('start', deployed)
     await expect.poll(() => ask(port, 'GET /'), patiently).toMatch(/^200 .*Hello, visitor 1</s)
     expect(await ask(port, 'POST /mails?to=ada')).toMatch(/^202/)

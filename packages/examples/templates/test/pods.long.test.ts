@@ -83,7 +83,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
     const voters = async (): Promise<number | undefined> =>
       (await copycat(pods[0]!, 'members --json')).match(/"type": "voter"/g)?.length
 
-    await Promise.all(initialMembers.map((pod) => pod.start()))
+    await Promise.all([...initialMembers.map((pod) => pod.start()), copycat(pods[0]!, 'init')])
     const { finish } = await application(initialMembers)
     const five = { COPYCAT_MEMBERS: 'copycat-{0..4}.copycat' }
     await Promise.all(added.map((pod) => pod.start('current', five)))
@@ -110,7 +110,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
   it('change all secrets, although a pod restarts in the middle of each step', async () => {
     const pods = await Pod.create(3, secretData({ first: 1, spare: 0 }))
 
-    await Promise.all(pods.map((pod) => pod.start()))
+    await Promise.all([...pods.map((pod) => pod.start()), copycat(pods[0]!, 'init')])
     const { transport, finish } = await application(pods)
     for (const [step, secret] of [
       secretData({ first: 1, spare: 2 }),

@@ -45,6 +45,8 @@ case "$*" in
     step "verify in running $3"
     sh -c "$(echo "$9" | sed s,/tmp/,,g)" "\${10}" "\${11}" ;;
   *'copycat restore'*) step "verify $3" ;;
+  *'args[*]}') echo "$ARGUMENTS" ;;
+  *'copycat init'*) shift 6; step "$*" ;;
   *'copycat log'*) echo new-id ;;
   *'mv -v'*) step "move $2" ;;
   'set env'*RESTORE=*) touch restoring; shift 4; step "set $*" ;;
@@ -109,22 +111,32 @@ const steps = [
   'verify in running shop-0',
   'stop pods',
   ...['verify shop-0', 'verify shop-1', 'verify shop-2'],
-  'set COPYCAT_RESTORE=/data/restore.backup COPYCAT_CLUSTER_ID= COPYCAT_JOIN- COPYCAT_BOOTSTRAP-',
+  'set COPYCAT_RESTORE=/data/restore.backup COPYCAT_CLUSTER_ID- COPYCAT_JOIN-',
   ...['move shop-0', 'move shop-1', 'move shop-2'],
   ...startSteps,
-  'set COPYCAT_RESTORE- COPYCAT_CLUSTER_ID=new-id',
+  'init --restore',
+  'set COPYCAT_RESTORE-',
 ]
 
 describe('restore.sh', options, () => {
-  it('verifies every copy before it moves any data, and ends by setting the new cluster id', () => {
-    expect(restore()).toMatchObject({ status: 0, steps })
+  it('verifies every copy before it moves any data, and then creates the cluster', () => {
+    expect(restore()).toMatchObject({ status: 0, steps, output: expect.stringContaining('new-id') })
   })
 
-  it.each(['verify shop-0', 'verify shop-2', 'move shop-1'])('goes no further if the step "%s" fails', (step) => {
-    const untilFailure = steps.slice(0, steps.indexOf(step) + 1)
+  it("gives `copycat init` a standalone server's configuration file", () => {
+    const run = restore({ ARGUMENTS: 'server --config /etc/copycat.json --probe-port 8080' })
 
-    expect(restore({ FAILING: step })).toMatchObject({ status: 1, steps: untilFailure })
+    expect(run.steps).toContain('init --restore --config /etc/copycat.json')
   })
+
+  it.each(['verify shop-0', 'verify shop-2', 'move shop-1', 'init --restore'])(
+    'goes no further if the step "%s" fails',
+    (step) => {
+      const untilFailure = steps.slice(0, steps.indexOf(step) + 1)
+
+      expect(restore({ FAILING: step })).toMatchObject({ status: 1, steps: untilFailure })
+    },
+  )
 
   it('leaves the members running if the file is missing', () => {
     expect(createCluster()('missing.backup')).toMatchObject({ status: 1, steps: [] })
@@ -152,7 +164,7 @@ describe('restore.sh', options, () => {
   })
 
   it('warns after Ctrl+C that another run would restore again', () => {
-    const run = restore({ INTERRUPTED: 'start shop-2' })
+    const run = restore({ INTERRUPTED: 'init --restore' })
 
     expect(run).toMatchObject({ status: 130, steps: steps.slice(0, -1) })
     expect(run.output).toContain('This restores the file again')
@@ -232,7 +244,7 @@ describe('restore.sh --start', options, () => {
 
   it('starts the members of a restore that completed after it was interrupted', () => {
     const run = createCluster()
-    run('monday.backup', { INTERRUPTED: 'start shop-2' })
+    run('monday.backup', { INTERRUPTED: 'init --restore' })
 
     expect(run('--stop')).toMatchObject({ status: 0, steps: [steps.at(-1), 'stop pods'] })
     expect(run('--start')).toMatchObject({ status: 0, steps: startSteps })

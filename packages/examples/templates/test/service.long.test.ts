@@ -30,9 +30,16 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(scratch, { recursive: true }))
 
+const COPYCAT_SECRET = 'the secret of the members'
+
+async function copycat(args: readonly string[], variables: object = {}): Promise<void> {
+  const env = { PATH: process.env['PATH'], HOME: scratch, ...variables }
+  await run(path.join(image, 'node_modules/.bin/copycat'), args, { cwd: image, env })
+}
+
 /** Starts a process in the image. What it prints is added to `lines`. */
 function launch([program, ...args]: readonly string[], variables: object, lines: string[]): ChildProcess {
-  const env = { PATH: process.env['PATH'], ...variables }
+  const env = { PATH: process.env['PATH'], HOME: scratch, ...variables }
   const child = spawn(program!, args, { cwd: image, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => lines.push(...String(chunk).split('\n')))
   onTestFinished(({ task }) => {
@@ -70,6 +77,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     expect(await ask(ports[0]!, 'GET /ready')).toMatch(/^503/)
 
     const others = [1, 2].map((at) => start(instances[at]!, at))
+    await copycat(['init', '--members', `127.0.0.1:${ports[3]}`], { COPYCAT_SECRET: instances[0]!.variables['COPYCAT_SECRET'] })
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /ready', /^200/)
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /', `200 Hello from member ${at + 1}`)
     expect(await ask(ports[0]!, 'PUT /greeting?text=Ahoy')).toBe('200 changed')
@@ -94,7 +102,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const [port, ...others] = await freePorts(4)
     const lines: string[] = []
     const members = others.map((other) => `127.0.0.1:${other}`).join()
-    const child = launch(['node', 'service.mjs'], { ...variables, COPYCAT_MEMBERS: members, PORT: port }, lines)
+    const child = launch(['node', 'service.mjs'], { ...variables, COPYCAT_MEMBERS: members, COPYCAT_SECRET, PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /live'), patiently).toMatch(/^200/)
 
     child.kill('SIGTERM')
@@ -113,6 +121,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     const variables = {
       COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`,
       COPYCAT_ID: 1,
+      COPYCAT_SECRET,
       COPYCAT_DATA_DIR: path.join(scratch, 'backed-up'),
       PORT: port,
       METRICS_PORT: metricsPort,
@@ -129,6 +138,7 @@ describe('The template of a service', { timeout: 300_000 }, () => {
       expect(await once(child, 'close')).toEqual([0, null])
     }
 
+    await copycat(['init'], variables)
     await runUntil('0 0 29 2 *', /^\+Inf$/)
     await runUntil('* * * * * *', /^\d\d?(\.|$)/)
     const names = readdirSync(backups)
@@ -143,6 +153,8 @@ describe('The template of a service', { timeout: 300_000 }, () => {
   it('runs alone with `npm start`, and prints no warning', async () => {
     const [port] = await freePorts(1)
     const lines: string[] = []
+    await copycat(['dev'])
+
     // npm's own warnings are about the user's configuration, and say nothing about the template.
     const npm = launch(['npm', 'start', '--loglevel=error'], { PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /'), patiently).toBe('200 Hello from member 1')
@@ -162,6 +174,8 @@ describe('The template of a service', { timeout: 300_000 }, () => {
       program.replaceAll(/:500(\d)/g, (_, id) => `:${ports[Number(id) - 1]}`),
     )
     const npm = launch(['npm', 'run', 'three'], {}, [])
+    await expect.poll(() => ask(ports[3]!, 'GET /live'), patiently).toMatch(/^200/)
+    await copycat(['init', '--members', `127.0.0.1:${ports[0]}`, '--secret-file', 'data/secret'])
 
     for (const id of [1, 2, 3])
       await expect.poll(() => ask(ports[id + 2]!, 'GET /'), patiently).toBe(`200 Hello from member ${id}`)

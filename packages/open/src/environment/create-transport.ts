@@ -35,6 +35,21 @@ export async function createTransport(
   throw new ConfigurationError('transport', name, 'must pass its settings on to the transport, because they contain the secrets')
 }
 
+/**
+ * A member lets in whoever can connect, unless it has a secret or asks for certificates. On 127.0.0.1, that is every local user.
+ * @throws {ConfigurationError}
+ */
+export function checkIsProtected({ secrets, tls, insecure }: TransportSettings): void {
+  // A field that is undefined counts, because the transport rejects it with a better message.
+  const { clients, ...others } = secrets ?? { clients: {} }
+  const hasSecrets = Object.keys(others).length > 0 || Object.keys(clients ?? secrets ?? {}).length > 0
+  const asksForCertificates = tls !== undefined && 'requestCert' in tls && tls.requestCert !== false
+  if (hasSecrets || asksForCertificates || insecure === true) return
+
+  const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
+  throw new ConfigurationError('COPYCAT_SECRET', undefined, rule)
+}
+
 function isTransport(value: unknown): value is Transport {
   return (['connect', 'listen', 'close'] as const).every(
     (name) => typeof (value as Partial<Transport> | undefined)?.[name] === 'function',

@@ -40,7 +40,7 @@ export function decodeJoinToken(text: string, source: string): JoinToken {
 /** Whether the value is a token, or the beginning of one. */
 export function looksLikeJoinToken(value: unknown): boolean {
   // Every body starts with `["`, so a name such as `copycat_data` is not mistaken for a token.
-  return typeof value === 'string' && value.includes(`${prefix}WyI`)
+  return typeof value === 'string' && ['WyI', 'WyJ'].some((start) => value.includes(`${prefix}${start}`))
 }
 
 function checksumOf(body: string): string {

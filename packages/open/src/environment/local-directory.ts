@@ -1,20 +1,31 @@
+import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
-
-/** The directory of the local cluster: the single-member cluster that a process runs when nothing is configured. */
-const localDirectory = '.copycat'
+import { basename, dirname, join, resolve } from 'node:path'
 
 /**
- * The directory of the local cluster, which may not exist yet. A new one belongs at the root of the workspace, or else beside the
- * nearest `package.json`. One that exists on the way there is used instead. Outside of a project, this only looks in `start`.
+ * Where the development cluster of a project keeps its data. It is outside of the project, so that no copy carries it along and
+ * no web server serves it. `copycat dev` creates the directory, and its existence is the permission to run such a cluster.
+ * @param folder a real path.
  */
-export function findLocalDirectory(start: string = resolve()): string {
-  const folders = foldersUpFrom(start)
-  const root = findWorkspace(folders) ?? folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? start
+export async function localDirectoryOf(folder: string): Promise<string> {
+  // The library throws when it is imported by a user without a home directory, as in many production containers.
+  const { default: envPaths } = await import('env-paths')
+  const hash = createHash('sha256').update(folder).digest('hex').slice(0, 16)
+  return join(envPaths('copycat', { suffix: '' }).data, `${basename(folder).slice(0, 40)}-${hash}`)
+}
 
-  const chosen = folders.find((folder) => folder === root || existsSync(join(folder, localDirectory)))!
-  return join(chosen, localDirectory)
+/** The directory of the development cluster: the nearest one that exists, or else the one for the root of the project. */
+export async function findLocalDirectory(start: string = resolve()): Promise<string> {
+  const directories = await Promise.all(projectFolders(start).map(localDirectoryOf))
+  return directories.find((directory) => existsSync(directory)) ?? directories.at(-1)!
+}
+
+/** The real paths from `start` up to the root of its workspace, or else up to the nearest `package.json`, if there is one. */
+export function projectFolders(start: string): string[] {
+  const folders = foldersUpFrom(realpathSync.native(start))
+  const root = findWorkspace(folders) ?? folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? folders[0]!
+  return folders.slice(0, folders.indexOf(root) + 1)
 }
 
 function foldersUpFrom(folder: string): string[] {

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { ConfigurationError } from '@copycat/utils'
 
 /**
- * Checks that nobody else has prepared the directory of a local cluster. Unlike a configured directory, it is picked up from
- * wherever a program happens to run, such as `/tmp`. Whoever made it would know its secret and choose its jobs, and a link inside
- * it would redirect our writes to any file of this user. A directory that does not exist passes.
+ * Checks that nobody else has prepared the directory of a local cluster. Whoever made it would know its secret and
+ * choose its jobs, and a link inside it would redirect our writes to any file of this user.
+ * A directory that does not exist passes.
  * @throws {ConfigurationError} if the directory or something in it belongs to another user, or if it contains a symbolic link.
  */
 export function checkOwnDirectory(directory: string): void {
@@ -44,7 +44,7 @@ function checkOwner(directory: string, path: string, stats: Stats | BigIntStats 
   refuse(
     directory,
     `${path} belongs to another user (uid ${stats.uid}, while this process has uid ${user}), so the cluster in it cannot be `
-      + 'trusted. Run as that user, start in another folder, or change the owner if the data is yours',
+      + 'trusted. Run as that user, or change the owner if the data is yours',
   )
 }
 

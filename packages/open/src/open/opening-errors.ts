@@ -19,7 +19,7 @@ export function explainOpeningError(error: unknown, { placement, settings }: Req
     const rule = `must include the code that wrote the data in ${placement.dataDir}`
     const advice =
       'If other applications share that directory, give them all the same resources. '
-      + `Otherwise, restore that code, or delete ${placement.dataDir} to start over without its data`
+      + `Otherwise, restore that code, or empty that directory to start over, as \`npx copycat dev --reset\` does`
     return new ConfigurationError('resources', undefined, rule, `option resources ${rule}. ${advice}. Cause: ${error.message}`)
   }
 

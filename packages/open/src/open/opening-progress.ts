@@ -49,7 +49,7 @@ export class OpeningProgress {
     const { message = '' } = health?.problems[0] ?? {}
 
     // While the others are simply not started yet, the errors of connecting to them are noise.
-    const bootstrapWait = /member \d+ is waiting for [^;]* to bootstrap the cluster/.exec(message)?.[0]
+    const bootstrapWait = /member \d+ (has no data: [^;]*|is waiting for [^;]* to bootstrap the cluster)/.exec(message)?.[0]
     const reason = bootstrapWait ?? message.replace(/^.*?: /, '')
     const kind = reason.replace(/\d+/g, '')
     if (reason === '' || replica.isOpen || this.announcedKinds.has(kind)) return

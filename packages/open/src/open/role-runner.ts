@@ -36,7 +36,7 @@ type MemberOpening =
 /** What a {@link RoleRunner} tells its owner. */
 export interface RoleEvents {
   /** Receives the log line that says whether the process has become a member or a client, and why, or whom it waits for. */
-  announce(line: string, level: 'info' | 'warn'): void
+  announce(line: string): void
   /** The client or the member has failed permanently, after the opening. */
   onFailure(failure: Error): void
 }
@@ -183,9 +183,7 @@ export class RoleRunner {
     const owner = await directory?.owner({ wait: false })
     if (owner !== undefined) return { kind: 'locked', pid: owner.pid }
 
-    // If a deployment's variables never arrive, the line about running alone is the only sign, and many loggers drop `info`.
-    const level = this.#request.placement.kind === 'local' ? 'warn' : 'info'
-    const progress = new OpeningProgress(this.#request, replica, (line) => this.events.announce(line, level))
+    const progress = new OpeningProgress(this.#request, replica, (line) => this.events.announce(line))
     try {
       await replica.open(() => {
         this.server = replica.server
@@ -262,7 +260,7 @@ export class RoleRunner {
     const plan = this.#plan
     const mayWait = plan.member !== undefined || request.options.waitForCluster === false
     const { openTimeout = mayWait ? Infinity : clientOpenTimeout } = request.options
-    this.events.announce(describePlace(request, owner), 'info')
+    this.events.announce(describePlace(request, owner))
 
     for (let left = openTimeout; ; left -= clientOpenTimeout) {
       if (this.isClosing) throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })

@@ -2,7 +2,7 @@ import type { HealthProblem } from '@copycat/protocol'
 import type { BootstrapRecord } from '@copycat/storage'
 import type { MemberId } from '@copycat/utils'
 import type { Configuration, Server } from '@copycat/raft-types'
-import type { ResolvedRaftServerOptions } from '../base/options.ts'
+import { bootstrapsAtStart, type ResolvedRaftServerOptions } from '../base/options.ts'
 import { uniqueIdOf } from '../peers/handshake.ts'
 
 /** Milliseconds after the bootstrap from which the health report warns that the option `clusterId` is not set. */
@@ -55,13 +55,13 @@ export class SplitBrainWarnings {
     return this.warnings.has('COPYCAT_UNSAFE_BOOTSTRAP') ? problems : [...problems, ...this.missingClusterId()]
   }
 
-  /** Logs a warning at bootstrap. A second such warning means that a data directory was lost. */
+  /** Logs the bootstrap. It warns if a start has caused it, because a data directory may have been lost. */
   reportBootstrap(bootstrap: BootstrapRecord): void {
     const { logger, bootstrap: option, hasStoredMembers } = this.options
     const id = uniqueIdOf(bootstrap)
     const initialMembers = membersText(bootstrap.members.map((member) => member.id))
     const what = `bootstrapped the new cluster ${id ?? bootstrap.clusterId} with ${initialMembers}`
-    if (option === 'local' || hasStoredMembers) return logger.info(what)
+    if (option === 'local' || hasStoredMembers || !bootstrapsAtStart(this.options)) return logger.info(what)
 
     const advice = id === undefined ? '' : `. To prevent a second bootstrap, set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
     const caution = 'If this is not the first start of this cluster, stop it now, because its data may have been lost'
@@ -78,9 +78,9 @@ export class SplitBrainWarnings {
   /** A stored cluster id is lost with the disk, so it cannot keep a member with the option `bootstrap` from starting afresh. */
   private riskOfBootstrap(servers: readonly Server[]): string | undefined {
     const { memberId, bootstrap } = this.options
-    if (bootstrap !== 'single' || servers.every(({ id }) => id === memberId)) return undefined
+    if (bootstrap === undefined || servers.every(({ id }) => id === memberId)) return undefined
 
-    const remedy = 'restart it without the bootstrap option (COPYCAT_BOOTSTRAP)'
+    const remedy = 'restart it without the bootstrap option'
     return `if member ${memberId} loses its disk, it will start a second cluster: ${remedy}`
   }
 
@@ -101,16 +101,16 @@ export class SplitBrainWarnings {
       members.length === 1
         ? `member ${memberId} loses its disk, it will start`
         : `${membersText(members.map(({ id }) => id))} lose their disks, they will start`
-    const remedy = `add ${membersText(others)} to its options, or set COPYCAT_CLUSTER_ID (option clusterId)`
+    const remedy = `remove the bootstrap option, or add ${membersText(others)} to its options`
     return `if ${risk} a second cluster: ${remedy}`
   }
 
   private get mayBootstrap(): boolean {
-    const { clusterId, join, hasStoredMembers } = this.options
-    return clusterId === undefined && !join && !hasStoredMembers
+    const { bootstrap, clusterId, join, hasStoredMembers } = this.options
+    return bootstrap !== undefined && clusterId === undefined && !join && !hasStoredMembers
   }
 
-  /** Warns that the option `clusterId` is not set. The id is known only after the first start, so the warning waits a day. */
+  /** Warns that the option `bootstrap` was left in place. It is needed for the first start, so the warning waits a day. */
   private missingClusterId(): HealthProblem[] {
     if (!this.mayBootstrap || this.options.bootstrap === 'local') return []
 
@@ -123,7 +123,8 @@ export class SplitBrainWarnings {
     const id = uniqueIdOf(bootstrap)
     if (id === undefined) return []
 
-    const message = `if the volumes go missing, a new cluster will be started: set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
+    const remedy = `remove the bootstrap option, or set COPYCAT_CLUSTER_ID=${id}`
+    const message = `if the volumes go missing, a new cluster will be started: ${remedy}`
     return [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP', message, since }]
   }
 

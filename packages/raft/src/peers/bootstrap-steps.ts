@@ -12,7 +12,7 @@ const discoveryMillis = 2_000
  * Milliseconds that a restore waits. Its start index is derived from the current second. If the cluster served within that
  * second, another restore could get the same index, and issue the same fencing tokens again.
  */
-const restoreTime = 1_000
+export const restoreTime: number = 1_000
 
 /** What {@link BootstrapSteps} needs of its server. */
 export interface BootstrapPorts {
@@ -38,10 +38,11 @@ export class BootstrapSteps {
 
   /**
    * Bootstraps a single-member cluster at an address that other machines can reach. The server may be a wiped member of a cluster
-   * that has grown since. So it first waits for that cluster to connect, and then requires `bootstrap: 'single'`.
+   * that has grown since. So it first waits for that cluster to connect, and then requires `copycat init` or
+   * `bootstrap: 'single'`.
    * @param formerPeers notices that cluster if the server has lost the secret too.
    */
-  beginSingleMember(bootstrap: BootstrapRecord, formerPeers: FormerPeers): void {
+  beginSingleMember(bootstrap: BootstrapRecord, formerPeers: FormerPeers, isInit: boolean): void {
     const { memberId, bootstrap: option, restore } = this.options
     const rule =
       `must be 'single' to start a new cluster with member ${memberId} only, at an address that other machines can reach. `
@@ -51,7 +52,7 @@ export class BootstrapSteps {
       const { refusal } = formerPeers
       if (refusal !== undefined) return this.ports.onRefused(refusal)
 
-      if (option === 'single' || option === 'local' || restore !== undefined) this.begin(bootstrap)
+      if (isInit || option === 'single' || option === 'local' || restore !== undefined) this.begin(bootstrap)
       else this.ports.onRefused(new ConfigurationError('bootstrap', option, rule))
     })
   }

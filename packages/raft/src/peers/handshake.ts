@@ -119,24 +119,25 @@ export function unknownInitialMembers(bootstrap: BootstrapRecord, hello: Hello):
   return named.filter(({ id, incarnation }) => incarnation !== '' && isNew(id))
 }
 
+/** A cluster is created either at the start, as the options allow, or by `copycat init`. */
+export type BootstrapPermission = 'options' | 'init'
+
 type BootstrapperOptions = Pick<ResolvedRaftServerOptions, 'members' | 'join' | 'clusterId' | 'bootstrap' | 'context'>
 
 /**
  * Collects the incarnations of the initial members from their hellos. The cluster is bootstrapped when all of them have sent one,
  * or a majority with `bootstrap: 'majority'`, or any member that has a bootstrap record already. A joining server never
- * bootstraps a cluster, and waits for such a member.
+ * bootstraps a cluster, and waits for such a member. So does any other until {@link permit} is called.
  */
 export class Bootstrapper {
   readonly identity: Identity
   private readonly members: BootstrapperOptions['members']
   private readonly context: BootstrapperOptions['context']
-  /** The id of the backup to restore, or empty. */
-  readonly backup: string
-  private readonly backupIndex: LogIndex
+  private restoring: Pick<Backup, 'id' | 'index'> | undefined
+  /** What has allowed this server to bootstrap, if anything. It is never stored, so that it can't outlast a lost volume. */
+  private permittedBy: BootstrapPermission | undefined
   /** Whether this server only joins a cluster that exists, and never bootstraps one. */
   readonly isJoining: boolean
-  /** The ids with which this server would bootstrap a cluster, in ascending order. Empty: it never does. */
-  readonly initialMembers: readonly MemberId[]
   /** The only cluster that this server may join, if its options name one. */
   private readonly clusterId: string | undefined
   /** How many initial members, including this server, must have sent a hello before the cluster is bootstrapped. */
@@ -145,19 +146,41 @@ export class Bootstrapper {
   /** The latest wall clock in the hello of another initial member. */
   private latestWall = 0
 
-  constructor(identity: Identity, { members, join, clusterId, bootstrap, context }: BootstrapperOptions, backup?: Backup) {
+  constructor(identity: Identity, { members, join, clusterId, bootstrap, context }: BootstrapperOptions) {
     this.identity = identity
     this.members = members
     this.context = context
-    this.backup = backup?.id ?? ''
-    this.backupIndex = backup?.index ?? 0
     this.clusterId = clusterId
     this.isJoining = join || clusterId !== undefined
-    this.initialMembers = this.isJoining ? [] : members.map(({ id }) => id).sort((a, b) => a - b)
 
     const quorum = bootstrap === 'majority' ? Math.floor(members.length / 2) + 1 : members.length
     this.needed = this.isJoining ? Infinity : quorum
     this.heard.set(identity.memberId, identity.incarnation)
+  }
+
+  /** Allows this server to bootstrap a cluster, from `backup` if there is one. */
+  permit(by: BootstrapPermission, backup?: Pick<Backup, 'id' | 'index'>): void {
+    this.permittedBy = by
+    this.restoring = backup
+
+    // Earlier hellos were not checked for the same list and backup.
+    this.heard.clear()
+    this.heard.set(this.identity.memberId, this.identity.incarnation)
+  }
+
+  get permission(): BootstrapPermission | undefined {
+    return this.permittedBy
+  }
+
+  /** The id of the backup to restore, or empty. */
+  get backup(): string {
+    return this.restoring?.id ?? ''
+  }
+
+  /** The ids with which this server would bootstrap a cluster, in ascending order. Empty: it may not. */
+  get initialMembers(): readonly MemberId[] {
+    if (this.isJoining || this.permittedBy === undefined) return []
+    return this.members.map(({ id }) => id).sort((a, b) => a - b)
   }
 
   /** The clock of this server, in integer milliseconds since 1970. */
@@ -172,7 +195,7 @@ export class Bootstrapper {
 
   /** The bootstrap record, once enough initial members have sent a hello. */
   get bootstrap(): BootstrapRecord | undefined {
-    if (this.heard.size < this.needed) return undefined
+    if (this.permittedBy === undefined || this.heard.size < this.needed) return undefined
 
     const members = this.members.map(({ id }) => ({ id, incarnation: this.heard.get(id) ?? '' }))
     const bootstrap = { ...createBootstrap(members, this.backup), bootstrappedAt: Math.max(this.latestWall, this.wall) }
@@ -181,7 +204,7 @@ export class Bootstrapper {
     // In a restore, each initial member would compute a different start index. So only the member with the lowest id creates the
     // bootstrap record, and the others adopt it.
     if (bootstrap.members[0]!.id !== this.identity.memberId) return undefined
-    return { ...bootstrap, restoredAtIndex: restoreIndexAfter(this.backupIndex, bootstrap.bootstrappedAt) }
+    return { ...bootstrap, restoredAtIndex: restoreIndexAfter(this.restoring!.index, bootstrap.bootstrappedAt) }
   }
 
   /**
@@ -198,6 +221,7 @@ export class Bootstrapper {
       return bootstrapWith(hello.bootstrap, met)
     }
 
+    if (this.awaitsSameInit(hello)) this.heard.delete(hello.memberId)
     return this.bootstrap
   }
 
@@ -209,7 +233,8 @@ export class Bootstrapper {
    * @throws {IdentityError} when the sender has another cluster than `clusterId`, or a different option `restore`.
    * @throws {BootstrapMismatchError} when it has another list, or never bootstraps.
    */
-  check({ memberId, bootstrap, backup, initialMembers }: Hello): void {
+  check(hello: Hello): void {
+    const { memberId, bootstrap, backup, initialMembers } = hello
     const own = `member ${this.identity.memberId}`
     const theirs = bootstrap && uniqueIdOf(bootstrap)
     if (bootstrap !== undefined && this.clusterId !== undefined && theirs !== this.clusterId)
@@ -217,12 +242,12 @@ export class Bootstrapper {
         `member ${memberId} belongs to cluster ${theirs ?? 'without an id'}, but ${own} expects ${this.clusterId}`,
       )
 
-    if (this.isJoining || bootstrap !== undefined) return
+    if (this.isJoining || this.permittedBy === undefined || bootstrap !== undefined || this.awaitsSameInit(hello)) return
     if (initialMembers.join() !== this.initialMembers.join()) {
       const other = initialMembers.length === 0 ? 'only joins an existing cluster' : `lists ${initialMembers.join(', ')}`
       throw new BootstrapMismatchError(
         `${own} lists the members ${this.initialMembers.join(', ')}, but member ${memberId} ${other}. `
-          + 'To bootstrap a cluster, all need the same list, and none may have the clusterId or join option',
+          + 'To bootstrap a cluster, all need the same list and bootstrap option, and none may have clusterId or join',
       )
     }
 
@@ -231,6 +256,11 @@ export class Bootstrapper {
       `member ${memberId} and member ${this.identity.memberId} cannot bootstrap a cluster: `
         + 'only one of them is restoring a backup, or they are restoring different backups (check the restore option)',
     )
+  }
+
+  /** `copycat init` reaches the members one after another, so a sender that may not bootstrap yet is no error. */
+  private awaitsSameInit({ initialMembers }: Hello): boolean {
+    return this.permittedBy === 'init' && initialMembers.length === 0
   }
 
   /** What this server waits for, as text. */
@@ -243,6 +273,8 @@ export class Bootstrapper {
         + 'and restore a backup'
       )
     if (this.isJoining) return `member ${identity.memberId} is waiting to reach a member of the cluster it should join`
+    if (this.permittedBy === undefined)
+      return `member ${identity.memberId} has no data: either its volume is missing, or \`copycat init\` has not been run`
     if (missing.length === 0)
       return `member ${identity.memberId} has reached all initial members and is waiting for the bootstrap`
 

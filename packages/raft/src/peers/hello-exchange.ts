@@ -11,7 +11,7 @@ import type { OldCopyCheck } from './old-copy-check.ts'
 
 /** Writes this server's hello, checks the hellos of other servers, and remembers the latest one of each member. */
 export class HelloExchange {
-  private readonly bootstrapper: Bootstrapper
+  readonly bootstrapper: Bootstrapper
   private readonly capabilities: Capabilities
   private readonly memoryBytes: number
   private readonly processId: number

@@ -15,7 +15,7 @@ export interface WatchdogOptions {
    * The option `bootstrap`. With `local`, a single development server, event loop stalls are tolerated: compilers and debuggers
    * cause them, and no other member could take over.
    */
-  readonly bootstrap?: string
+  readonly bootstrap?: string | undefined
   /** Returns the total milliseconds that this server has spent applying entries since its start. */
   readonly applyingMillis: () => number
 }

@@ -35,6 +35,7 @@ it('the runbook rebuilds a working cluster although every member computes a diff
       members.map(({ id }) => {
         const storage = new Storage({ directory: join(folder, `${name}-${id}`), maxSegmentSize: 64 * 1024 })
         return RaftServer.open({
+          bootstrap: 'all',
           ...shared,
           memberId: id,
           storage,

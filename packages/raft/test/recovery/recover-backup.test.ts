@@ -24,6 +24,7 @@ async function open(directory: string, restore?: string): Promise<Alone> {
     memberId: 1,
     members: [member],
     transport,
+    bootstrap: 'all',
     storage: new Storage({ directory, maxSegmentSize: 64 * 1024 }),
     stateMachine: new Diary(),
     logger: silentLogger,

@@ -21,6 +21,7 @@ export interface Member {
 /** Opens a replica with a secret and otherwise default options. Resolves when it knows a leader. */
 export async function openMember({ directory, ...options }: MemberOptions): Promise<Member> {
   const replica = await CopycatReplica.open({
+    bootstrap: 'all',
     ...options,
     transport: new TcpTransport({ secrets }),
     storage: new Storage({ directory }),

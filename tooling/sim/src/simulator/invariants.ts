@@ -100,6 +100,7 @@ export const invariants = {
   'quota-isolation': 'A resource that does not grow accepts writes while another one is flooded.',
 
   // Liveness
+  'created-on-purpose': 'Only `copycat init` creates a cluster, and never a start on empty disks.',
   'eventual-leader': 'Once a majority is healthy, the cluster elects a leader and keeps it.',
   'operations-succeed': 'After the faults, every operation settles, and new ones succeed.',
   convergence: 'After the faults, all servers have the same entries, and no promotion waits without a reason.',

@@ -18,6 +18,7 @@ import { highestCommit, notConverged } from './checks/convergence.ts'
 import { Replay } from './checks/replay.ts'
 import { checkSpace } from './checks/space.ts'
 import { Violation } from './checks/violation.ts'
+import { startOperator } from './cluster/operator.ts'
 import { SimClient } from './cluster/sim-client.ts'
 import { dataDirectory, hostOf, serverPort, SimServer } from './cluster/sim-server.ts'
 import { Supervisor } from './cluster/supervisor.ts'
@@ -41,6 +42,9 @@ import type { Workload } from './workload/workload.ts'
 
 /** Operations must succeed if they start at least this many milliseconds after everything was healed. */
 const graceMillis = 8_000
+
+/** Servers without their volumes run for this many milliseconds, which is enough for a bootstrap and an election. */
+const emptyStartMillis = 5_000
 
 /** Clients stop this many milliseconds before the end of the run. */
 const settleMillis = 7_000
@@ -77,6 +81,8 @@ export class Run {
   /** The highest term at the time from which the cluster must be stable. A higher term later means an unnecessary election. */
   private settledTerm = Infinity
   private mayStart = true
+  /** How many operators run `copycat init` at about the same time. With none, the servers have the option `bootstrap`. */
+  private readonly operators: number
 
   /** @param origin set if this cluster is restored from a backup of an earlier one. */
   constructor(options: RunOptions, hooks: RunHooks, plan: readonly PlannedFault[], origin?: Restore) {
@@ -86,6 +92,7 @@ export class Run {
 
     const { seed } = options
     this.random = SeededRandom.of(seed, 'run')
+    this.operators = SeededRandom.of(seed, 'operators').pick([0, 0, 1, 2])
     this.places = new MarkedPlaces(seed, options.always, () =>
       this.nemesis.counts.set('buggify', (this.nemesis.counts.get('buggify') ?? 0) + 1),
     )
@@ -194,6 +201,7 @@ export class Run {
     // The cluster works under faults.
     this.supervisor.startAll(this.servers, 300)
     this.supervisor.startAll(this.clients, 1_000)
+    this.startOperators()
     this.drawPriorities()
     this.nemesis.start(this.plan)
     const usual = await this.goodput(warmUpMillis, this.options.overload?.fromMillis ?? 0)
@@ -389,6 +397,7 @@ export class Run {
     if (isSpaceKnown) checkSpace(this.servers, this.options.maxSegmentSize, (text) => this.fail('bounded-disk-usage', text))
     if (this.violation === undefined) this.checkReplay()
     if (this.violation === undefined) this.workload.end()
+    if (this.violation === undefined && this.operators > 0) await this.checkEmptyStart()
   }
 
   /**
@@ -455,7 +464,8 @@ export class Run {
       disk,
       {
         memberIds,
-        initialIds: memberIds.slice(0, Math.max(1, memberIds.length - this.options.joiners)),
+        initialIds: this.initialIdsOf(memberIds),
+        ...(this.operators === 0 && { bootstrap: 'all' }),
         electionTimeout,
         heartbeatInterval,
         sessionTimeout,
@@ -475,6 +485,49 @@ export class Run {
         clusterId: () => this.servers.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
       },
     )
+  }
+
+  private initialIdsOf(memberIds: readonly number[]): number[] {
+    return memberIds.slice(0, Math.max(1, memberIds.length - this.options.joiners))
+  }
+
+  private startOperators(): void {
+    const random = SeededRandom.of(this.options.seed, 'init')
+    const initialIds = this.initialIdsOf(this.servers.map(({ id }) => id))
+    const hasCluster = (): boolean => this.servers.some(({ id }) => this.checks.view(id).hasRun)
+    let hasBegun = false
+
+    for (let number = 1; number <= this.operators; number++) {
+      this.scheduler.at(this.scheduler.now + random.integer(800) * 1_000, 'timer', undefined, () => {
+        if (!hasBegun && hasCluster())
+          this.fail('created-on-purpose', 'the servers have created a cluster without `copycat init`')
+        hasBegun = true
+
+        const context = SimContext.start(this.makeProcess(`operator-${number}`, 90 + number, false), this.logger('operator'))
+        startOperator({
+          context,
+          transport: this.network.transport(context, { depth: this.options.depth }),
+          members: initialIds.map((id) => `${hostOf(id)}:${serverPort}`),
+          restore: this.servers.some(({ restore }) => restore !== undefined),
+          hasCluster,
+          fail: (text) => this.fail('created-on-purpose', text),
+        })
+      })
+    }
+  }
+
+  /** Checks `created-on-purpose` by restarting all servers on empty disks. It ends the cluster, so it must be the last check. */
+  private async checkEmptyStart(): Promise<void> {
+    const { scheduler, random } = this
+    scheduler.onStep = () => {}
+
+    for (const server of this.servers) this.supervisor.holdDown(server)
+    const servers = this.servers.map((server) => server.withoutVolume(new SimDisk(server.process.name, scheduler, random)))
+    for (const server of servers) server.start()
+
+    await this.until(scheduler.now / 1_000 + emptyStartMillis)
+    if (servers.some(({ server }) => server !== undefined))
+      this.fail('created-on-purpose', 'servers without their volumes have created a new cluster')
   }
 
   private makeClient(number: number, memberIds: readonly number[]): SimClient {

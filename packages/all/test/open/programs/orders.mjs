@@ -30,7 +30,7 @@ const Orders = defineResource({
   },
 })
 
-const copycat = await openCopycat({ resources: [Orders] })
+const copycat = await openCopycat({ bootstrap: 'all', resources: [Orders] })
 const orders = await copycat.create('/orders', Orders, { timeout: 120_000 })
 let isPlacing = true
 

@@ -15,6 +15,7 @@ function open(memberId: number): Promise<RaftServer> {
     memberId,
     members,
     transport: new LocalTransport({ network }),
+    bootstrap: 'all',
     storage: new Storage({ directory: join(folder, `${memberId}`), maxSegmentSize: 1024 * 1024 }),
     stateMachine: new Seats(),
     // A long timeout prevents unwanted elections on a busy machine.

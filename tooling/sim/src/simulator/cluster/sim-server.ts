@@ -25,6 +25,8 @@ export interface SimServerSettings {
   readonly memberIds: readonly MemberId[]
   /** The members with which the cluster is bootstrapped: all of `memberIds`, or a prefix of them. */
   readonly initialIds: readonly MemberId[]
+  /** Absent if an operator creates the cluster with `copycat init`. */
+  readonly bootstrap?: 'all'
   readonly electionTimeout: number
   readonly heartbeatInterval: number
   readonly sessionTimeout: number
@@ -142,6 +144,13 @@ export class SimServer {
     const clone = new SimServer(this.id, process, disk, this.settings, { ...this.events, machine, stopped() {} })
     clone.library = this.library
     return clone
+  }
+
+  /** The same server after its volume has failed to mount. The run is not told when it stops. */
+  withoutVolume(disk: SimDisk): SimServer {
+    const server = new SimServer(this.id, this.process, disk, this.settings, { ...this.events, stopped() {} })
+    server.library = this.library
+    return server
   }
 
   /** Kills the process, like SIGKILL. Unsynced writes survive in the cache of the system. */
