@@ -26,6 +26,7 @@ export class CopycatStore extends Store {
   private readonly map: DistributedMap<string, string>
   private readonly ttl: number
   private readonly clock = new SystemContext()
+  private readonly loadedIds = new WeakMap<SessionData, string>()
 
   /**
    * @param map holds nothing but the sessions of one application.
@@ -48,9 +49,18 @@ export class CopycatStore extends Store {
   override set(sid: string, session: SessionData, callback?: Callback): void {
     answer(async () => {
       const ttl = this.ttlOf(session)
-      if (ttl > 0) await this.map.set(sid, this.encode(session), { ttl })
-      else await this.map.delete(sid)
+      if (ttl <= 0) await this.map.delete(sid)
+      // A slow request must not bring back a session that a logout has destroyed since it was loaded.
+      else if (this.loadedIds.get(session) === sid) await this.map.replace(sid, this.encode(session), { ttl })
+      else await this.map.set(sid, this.encode(session), { ttl })
     }, callback)
+  }
+
+  /** Express calls this for a session that it has loaded, and not for a new one. */
+  override createSession(...parameters: Parameters<Store['createSession']>): ReturnType<Store['createSession']> {
+    const session = super.createSession(...parameters)
+    this.loadedIds.set(session, session.id)
+    return session
   }
 
   override destroy(sid: string, callback?: Callback): void {
@@ -63,8 +73,10 @@ export class CopycatStore extends Store {
   override touch(sid: string, session: SessionData, callback?: Callback): void {
     answer(async () => {
       const ttl = this.ttlOf(session)
+      if (ttl <= 0) return void (await this.map.delete(sid))
+
       const text = this.encode(session)
-      if (ttl <= 0 || (await this.map.compareAndSet(sid, text, text, { ttl }))) return
+      if (await this.map.compareAndSet(sid, text, text, { ttl })) return
 
       // The stored session differs or is gone. Update only its cookie, so that changes by a concurrent request are kept.
       const stored = await this.map.getVersioned(sid, { consistency: 'LINEARIZABLE' })

@@ -37,6 +37,29 @@ describe('the methods of a store', () => {
     expect(() => new CopycatStore(map, { maxAge: 1_000 } as never)).toThrow('maxAge')
   })
 
+  it('ends a session whose lifetime was set to nothing, although it is only touched', async () => {
+    const store = promised(new CopycatStore(map))
+    await store.set('kiosk', sessionOf(60_000, { name: 'ada' }))
+
+    await store.touch('kiosk', sessionOf(0, { name: 'ada' }))
+
+    expect(await store.get('kiosk')).toBeUndefined()
+  })
+
+  it('saves a loaded session only while it exists', async () => {
+    const plain = new CopycatStore(map)
+    const store = promised(plain)
+    await store.set('ada', sessionOf(60_000))
+    const loaded = plain.createSession({ sessionID: 'ada' } as never, (await store.get('ada'))!)
+
+    await store.set('ada', Object.assign(loaded, { visits: 1 }))
+    expect(await store.get('ada')).toMatchObject({ visits: 1 })
+
+    await store.destroy('ada')
+    await store.set('ada', loaded)
+    expect(await store.get('ada')).toBeUndefined()
+  })
+
   /** The methods of a store as promises. */
   function promised(store: CopycatStore) {
     const whileTimePasses =

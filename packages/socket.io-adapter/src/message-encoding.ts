@@ -1,27 +1,40 @@
+import { types } from 'node:util'
 import { type Serializer, SerializationError } from '@copycat/serializer'
+import { type ClusterMessage, MessageType } from 'socket.io-adapter'
 
 /**
- * Encodes a message for the other servers. Applications may send anything that Socket.IO can send, also objects of their own
- * classes. The serializer knows only plain ones, so these are sent as JSON would show them.
+ * Encodes a message for the other servers. A packet for clients is sent as JSON would show it, so that remote clients get what
+ * local ones do. Other messages keep their types, unless the serializer doesn't know one.
  * @throws {SerializationError}
  */
 export function encodeMessage(serializer: Serializer, message: unknown): Uint8Array {
+  if ((message as ClusterMessage).type === MessageType.BROADCAST) return serializer.encode(plain(message, ''))
+
   try {
     return serializer.encode(message)
   } catch (error) {
     if (!(error instanceof SerializationError)) throw error
-    return serializer.encode(plain(message))
+    return serializer.encode(plain(message, ''))
   }
 }
 
 interface Jsonable {
-  toJSON(): unknown
+  toJSON?(key: string): unknown
 }
 
-function plain(value: unknown): unknown {
+/** Follows `JSON.stringify`, but keeps bytes and dates, which Socket.IO's parsers treat in their own ways. */
+function plain(given: unknown, key: string): unknown {
+  if (isBinary(given) || (given instanceof Date && given.toJSON === Date.prototype.toJSON)) return given
+
+  const value = typeof (given as Jsonable | null)?.toJSON === 'function' ? (given as Required<Jsonable>).toJSON(key) : given
   if (typeof value === 'function' || typeof value === 'symbol') return undefined
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return value
-  if ('toJSON' in value && typeof value.toJSON === 'function') return plain((value as Jsonable).toJSON())
-  if (Array.isArray(value)) return value.map(plain)
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field)]))
+  if (typeof value !== 'object' || value === null || isBinary(value)) return value
+  if (JSON.isRawJSON(value)) return JSON.parse(value.rawJSON)
+  if (types.isBoxedPrimitive(value) && !types.isSymbolObject(value)) return value.valueOf()
+  if (Array.isArray(value)) return value.map((item, index) => plain(item, String(index)))
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field, name)]))
+}
+
+function isBinary(value: unknown): boolean {
+  return ArrayBuffer.isView(value) || value instanceof ArrayBuffer
 }

@@ -107,3 +107,29 @@ it('a clean shutdown delivers the queued broadcasts to the other servers, in ord
   await expect.poll(() => received.length, { timeout: 10_000 }).toBe(numbers.length)
   expect(received).toEqual(numbers.map((number) => ['number', number]))
 })
+
+it('sends the clients of another server what JSON shows of a value, as it does local ones', async () => {
+  const [here, there] = await Promise.all([openAdapter(), openAdapter()])
+  const local = await openSite({ adapter: here.adapter })
+  const remote = await openSite({ adapter: there.adapter })
+  const user = Object.defineProperty({ name: 'ada', password: 'secret' }, 'toJSON', { value: () => ({ name: 'ada' }) })
+
+  local.server.emit(
+    'values',
+    user,
+    { total: JSON.rawJSON('12'), price: { toJSON: (key: string) => key } },
+    Object('ab'),
+    new Date(0),
+  )
+
+  const expected = [['values', { name: 'ada' }, { total: 12, price: 'price' }, 'ab', '1970-01-01T00:00:00.000Z']]
+  await expect.poll(() => [local.received, remote.received]).toEqual([expected, expected])
+})
+
+it('announces a server whose Socket.IO does not call init(), as before 4.8.2', async () => {
+  const [here, there] = await Promise.all([openAdapter(), openAdapter()])
+  const adapters = [here, there].map(({ adapter }) => adapter({ name: '/old', server: { encoder: {} } }))
+  onTestFinished(() => adapters.forEach((adapter) => adapter.close()))
+
+  await expect.poll(() => Promise.all(adapters.map((adapter) => adapter.serverCount()))).toEqual([2, 2])
+})

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { JobJson, JobsOptions, KeepJobs, ParentKeyOpts } from 'bullmq'
+import { ConfigurationError } from '@copycat/utils'
 import type { Iteration } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'
 import { type FailureRule, jsonOf, type NewJob, type StoredJob } from '../formats/records.ts'
@@ -19,6 +20,9 @@ const defaultRemovalLimit = 1_000
 
 export function newJobOf(queue: string, job: JobJson, id: string | undefined, parentOptions: ParentKeyOpts = {}): NewJob {
   const { opts, parent } = job
+  if (Number.isNaN(opts.delay)) throw new ConfigurationError('delay', opts.delay, 'must be a number of milliseconds')
+  if ((opts.priority ?? 0) < 0) throw new ConfigurationError('priority', opts.priority, 'must not be negative')
+
   const rule = (opts.deduplication ?? undefined) as (JobsOptions['deduplication'] & { reschedule?: boolean }) | undefined
   const rules = Object.keys(failureFlags) as (keyof typeof failureFlags)[]
   const onFailure: FailureRule = (parent && rules.find((name) => parent[failureFlags[name]])) ?? 'wait'
