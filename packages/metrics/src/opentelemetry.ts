@@ -10,6 +10,7 @@
 import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import type { DurationMetrics } from '@copycat/utils/internal'
 import { type Histogram, type Meter, type MetricOptions, metrics, type ObservableResult } from '@opentelemetry/api'
+import { BoundedSeries } from './bounded-series.ts'
 import { JobMetrics } from './job-metrics.ts'
 import {
   attemptBucketBounds,
@@ -64,11 +65,11 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   const jobs = new JobMetrics((seconds, attributes) => attempts.record(seconds, attributes))
 
   const ends = gauges.map((gauge) => {
+    const series = new BoundedSeries()
     const observed = new Map<string, Attributes>()
     const observe = (result: ObservableResult): void => {
       const gone = new Map(observed)
-      for (const { value, attributes } of servers.read(gauge)) {
-        const key = JSON.stringify(attributes)
+      for (const [key, { value, attributes }] of series.merge(servers.read(gauge))) {
         observed.set(key, attributes)
         gone.delete(key)
         result.observe(value, attributes)

@@ -31,7 +31,9 @@ function labelsOfSeries(): Map<string, string[]> {
 const series = labelsOfSeries()
 
 /** What is wrong with a query. @param shown labels that a legend or a summary takes from its result. */
-function mistakesOf(query: string, shown: readonly string[] = []): string[] {
+function mistakesOf(given: string, shown: readonly string[] = []): string[] {
+  // A name with an optional unit stands for the name with that unit.
+  const query = given.replaceAll(/\{__name__=~"(\w+)\((\w+)\)\?(\w*)"(?:, )?/g, '$1$2$3{')
   const mistakes: string[] = []
   const names: string[] = []
   const labels = [...shown]
@@ -87,7 +89,11 @@ it('every code that health() can report is matched by an alert, and so is a futu
     COPYCAT_CERTIFICATE: 'copycat_certificate_validity_days < 14',
   }
   const isMatched = (code: string): boolean =>
-    rules.some(({ expr }) => selectsProblem(expr, code) || (code in byGauge && expr.startsWith(byGauge[code]!)))
+    rules.some(
+      ({ expr }) =>
+        selectsProblem(expr, code)
+        || (code in byGauge && expr.replace(/^\{__name__=~"(\w+)\((\w+)\)\?"\}/, '$1$2').startsWith(byGauge[code]!)),
+    )
 
   const codes = [...codesInSources(), 'COPYCAT_FUTURE']
 
@@ -107,6 +113,13 @@ it.each(['alerts.example.yml', 'dashboard.example.json'])('%s selects job queues
   const types = captured(packageFile(name), /copycat_resource_type\W+([^"\\]+)/g)
 
   expect(types).toEqual([DistributedJobQueue.type])
+})
+
+// OpenTelemetry's Prometheus exporter for Node.js adds no unit to a name, but its Collector does.
+it('no example query depends on the unit in a name', () => {
+  const queries = [...rules.map(({ expr }) => expr), ...captured(packageFile('dashboard.example.json'), /"expr": (.*)/g)]
+
+  expect(queries.filter((query) => /\w_(bytes|seconds|days)/.test(query))).toEqual([])
 })
 
 describe('the dashboard', () => {
