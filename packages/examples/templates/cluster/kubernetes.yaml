@@ -19,6 +19,8 @@ metadata:
 spec:
   # A cluster of three survives the loss of one. Drained nodes and rollout.sh take a pod only while all others are ready.
   maxUnavailable: 1
+  # A pod that isn't ready may always be replaced. Otherwise a release that crashes on every pod could not be rolled back.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: { app: copycat }
 ---

@@ -18,6 +18,8 @@ metadata:
 spec:
   # Three instances survive the loss of one. Drained nodes and rollout.sh take a pod only while all others are ready.
   maxUnavailable: 1
+  # A pod that isn't ready may always be replaced. Otherwise a release that crashes on every pod could not be rolled back.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: { app: shop }
 ---
@@ -70,7 +72,7 @@ spec:
             - name: COPYCAT_SECRET
               valueFrom:
                 secretKeyRef: { name: shop, key: members }
-            # Half of the container's memory. The shared state may take half of the heap.
+            # Each of the two threads gets such a heap, so they take half of the memory. The shared state may take half of one.
             - name: NODE_OPTIONS
               # This replaces the image's value, so it repeats the option against long garbage collection pauses.
               value: --max-old-space-size=512 --max-semi-space-size=8
@@ -91,8 +93,8 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
-            requests: { cpu: 250m, memory: 1Gi }
-            limits: { memory: 1Gi }
+            requests: { cpu: 250m, memory: 2Gi }
+            limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

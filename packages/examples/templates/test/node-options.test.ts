@@ -57,3 +57,14 @@ describe(`the other templates pass ${mainThreadOption}`, () => {
     expect(optionsOfNpmStart('nextjs')).toContain(mainThreadOption)
   })
 })
+
+it.each([
+  ['service', 2],
+  ['cluster', 1],
+] as const)("the %s's heaps take at most half of its container, and crashing pods can be evicted", (template, threads) => {
+  const { container, budget } = manifestOf(template)
+  const heap = Number(/--max-old-space-size=(\d+)/.exec(optionsOfContainer(container).join(' '))![1])
+
+  expect(threads * heap).toBeLessThanOrEqual((1024 * parseInt(String(container.resources!.limits!['memory']))) / 2)
+  expect(budget.spec!.unhealthyPodEvictionPolicy).toBe('AlwaysAllow')
+})
