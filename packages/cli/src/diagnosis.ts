@@ -1,6 +1,7 @@
 import type { MemberReportResult } from '@copycat/client'
 import { type ClusterMember, formatAddress, type HealthProblem, type MemberReport, type RevisionStatus } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
+import { isSameAddress } from '@copycat/protocol/internal'
 import { adviceFor, lostDataAdvice } from './advice.ts'
 
 type Address = MemberReportResult['address']
@@ -335,5 +336,5 @@ function withAdvice(problem: Omit<ClusterProblem, 'advice'>): ClusterProblem {
 }
 
 function memberAt({ host, port }: Address, members: readonly ClusterMember[]): ClusterMember | undefined {
-  return members.find((member) => member.host === host && member.port === port)
+  return members.find((member) => isSameAddress(member, { host, port }))
 }

@@ -11,10 +11,25 @@ export function parseValue(text: string, isJson: boolean | undefined): unknown {
   if (isJson !== true) return text
 
   try {
-    return JSON.parse(text)
+    return JSON.parse(text, refuseRounded)
   } catch (error) {
+    if (error instanceof CommandFailure) throw error
     throw new CommandFailure(`${text} is not JSON: strings need quotes, as in '"blue"'.`, ExitCode.usage, { cause: error })
   }
+}
+
+/** Refuses a number that would be stored as another. A fraction may differ in its last digits, as it does in any program. */
+function refuseRounded(_key: string, value: unknown, { source = '' }: { readonly source?: string } = {}): unknown {
+  if (typeof value !== 'number') return value
+
+  const isRounded = /^-?\d+$/.test(source) && !Number.isSafeInteger(value)
+  const isOutOfRange = !Number.isFinite(value) || (value === 0 && /^[^e]*[1-9]/i.test(source))
+  if (!isRounded && !isOutOfRange) return value
+
+  throw new CommandFailure(
+    `The number ${source} cannot be stored exactly. Put it in quotes to store it as a string.`,
+    ExitCode.usage,
+  )
 }
 
 /** Formats a stored value for display. Strings are printed without quotes, and with control characters escaped. */

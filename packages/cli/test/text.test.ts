@@ -42,6 +42,13 @@ describe("users' text", () => {
     expect([await piped('csv'), await piped('bytes')]).toEqual(['id\r\n1\u001b\n', '\0\xff'])
   })
 
+  it.each(['1234567890123456789', '1e999', '1e-999'])('is refused if the number %s would be rounded', async (number) => {
+    const terminal = new FakeTerminal()
+
+    expect(await runCli(['put', '/billing', `[0.1, 2.50, 1e3, ${number}]`, '--parse'], terminal)).toBe(2)
+    expect(terminal.errors).toContain(`The number ${number} cannot`)
+  })
+
   it('keeps numbers that JSON lacks apart from null', async () => {
     const { replica, run } = await openReplica()
     const map = await replica.create('/odd', DistributedMap)

@@ -258,3 +258,7 @@ describe('the data directory', () => {
     },
   )
 })
+
+it('does not take a port for the name of a host', () => {
+  expect(() => readSettings({}, { COPYCAT_ADDRESS: '5001' })).toThrow('must be the host or host:port')
+})

@@ -35,6 +35,11 @@ export function formatAddress({ host, port }: { readonly host: string; readonly 
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
+/** Whether two addresses have the same host and port. Case doesn't matter, and names are not resolved. */
+export function isSameAddress(a: Pick<Member, 'host' | 'port'>, b: Pick<Member, 'host' | 'port'> | undefined): boolean {
+  return b !== undefined && a.port === b.port && a.host.toLowerCase() === b.host.toLowerCase()
+}
+
 function splitAddress(text: string): { host: string; port: number } {
   const match = /^(?:\[([^\]]+)\]|([^:]*))(?::(\d+))?$/.exec(text)
   if (match === null) return { host: '', port: 0 }

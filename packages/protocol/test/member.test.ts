@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { formatAddress, parseAddress } from '../src/member.ts'
+import { formatAddress, isSameAddress, parseAddress } from '../src/member.ts'
 
 it.each([
   ['db', 'db', 5001],
@@ -19,3 +19,8 @@ it.each(['', ':80', 'db:', 'db:65536', '::1', 'tcp://db:80', { host: 'db', port:
     expect(() => parseAddress(address, 'listen')).toThrow(expect.objectContaining({ option: 'listen' }))
   },
 )
+
+it('compares hosts without their case, as DNS does', () => {
+  expect(isSameAddress(parseAddress('Box1:5001'), parseAddress('box1'))).toBe(true)
+  expect(isSameAddress(parseAddress('box1:5002'), parseAddress('box1'))).toBe(false)
+})

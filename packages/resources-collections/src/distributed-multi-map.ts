@@ -25,7 +25,8 @@ import {
   writeRules,
 } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkIterable, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
+import { checkList, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
+import { maxListLength } from '@copycat/protocol/codecs'
 import { Clear, Size } from './map/map-operations.ts'
 import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
 import {
@@ -129,10 +130,11 @@ export class DistributedMultiMap<K, V> extends Resource {
    */
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
     checkOptions(options, writeRules, 'replaceValues(options)')
-    checkIterable('replaceValues(values)', values)
 
     const bytes = this.keyBytes(key)
-    const pairs = Array.from(values, (value) => pairOf(bytes, this.serializer.encode(value)))
+    const pairs = checkList('replaceValues(values)', values, maxListLength).map((value) =>
+      pairOf(bytes, this.serializer.encode(value)),
+    )
     return this.submitDecoded(
       new ReplaceAllOf({ key: bytes, pairs, retention: retentionOf(this.callDefaults, options) }),
       this.decodeValues,

@@ -1,7 +1,7 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
 import { callRules, decodeField, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkIterable, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
+import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
 import { changeAll } from './client/bulk-change.ts'
 import { groupChangeOf, pausingOf, publicGroupOf } from './client/groups.ts'
@@ -133,14 +133,11 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Adds up to 1,000 jobs in one step: all or none. The result has an entry for each job, in the same order. */
   async addBulk(jobs: Iterable<NewJob<T>>, options?: CallOptions): Promise<AddedJob[]> {
     checkOptions(options, callRules, 'addBulk(options)')
-    checkIterable('addBulk(jobs)', jobs)
 
-    const all = Array.from(jobs)
-    if (all.length > limits.jobs)
-      throw new ConfigurationError('addBulk(jobs)', all.length, `must be at most ${limits.jobs} in one call`)
-
-    const inputs = all.map((job) => {
+    const inputs = checkList('addBulk(jobs)', jobs, limits.jobs).map((job) => {
       checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
+      if (!('data' in job)) throw new ConfigurationError('addBulk(jobs)', job, 'must each have data, as in { data, ...options }')
+
       return this.inputOf(job.data, job)
     })
 

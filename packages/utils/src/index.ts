@@ -42,6 +42,7 @@ export {
   checkDuration,
   checkInteger,
   checkIterable,
+  checkList,
   checkOptions,
   checkSignal,
   definedOptions,

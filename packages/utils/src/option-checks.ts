@@ -92,6 +92,28 @@ export function checkIterable(option: string, value: unknown): void {
     throw new ConfigurationError(option, value, 'must be a list, or another iterable object')
 }
 
+/**
+ * Checks an iterable and lists its items. It stops at the limit, because a generator may have more than fits into memory.
+ * @throws {ConfigurationError}
+ */
+export function checkList<T>(option: string, items: Iterable<T>, maxCount: number): T[] {
+  checkIterable(option, items)
+  const list = Array.isArray(items)
+    ? (items as T[]).slice(0, maxCount + 1)
+    : Iterator.from(items)
+        .take(maxCount + 1)
+        .toArray()
+  if (list.length <= maxCount) return list
+
+  const rule = `must be at most ${maxCount} in one call`
+  throw new ConfigurationError(
+    option,
+    list.length,
+    rule,
+    `${option} got too many, and the limit is ${maxCount}: split it into several calls`,
+  )
+}
+
 /** The rule that an option is a function. */
 export function checkCallback(option: string, value: unknown): void {
   if (typeof value !== 'function') throw new ConfigurationError(option, value, 'must be a function')

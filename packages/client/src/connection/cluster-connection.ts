@@ -4,8 +4,9 @@ import { type Address, type Connection, type Transport, TransportError } from '@
 import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
+import { isSameAddress } from '@copycat/protocol/internal'
 import { checkCluster, isOtherData } from './check-cluster.ts'
-import { type ConnectionStrategy, isSameAddress, leaderFirst } from './connection-strategy.ts'
+import { type ConnectionStrategy, leaderFirst } from './connection-strategy.ts'
 
 /**
  * Reconnect backoff: initial and maximum delay in milliseconds, and the growth factor. Jitter picks between half and all of the

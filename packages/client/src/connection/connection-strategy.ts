@@ -1,5 +1,6 @@
 import type { Address } from '@copycat/transport'
 import type { Logger, Random } from '@copycat/utils'
+import { isSameAddress } from '@copycat/protocol/internal'
 
 /**
  * What a strategy can choose from.
@@ -60,11 +61,6 @@ export function withFallback(strategy: ConnectionStrategy, logger: Pick<Logger, 
       return anyServer(servers)
     }
   }
-}
-
-/** Whether two addresses have the same host and port. Names are not resolved. */
-export function isSameAddress(a: Address, b: Address | undefined): boolean {
-  return b !== undefined && a.host === b.host && a.port === b.port
 }
 
 function shuffled(addresses: readonly Address[], random: Random): Address[] {

@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ConfigurationError } from '@copycat/utils'
+import { ConfigurationError, CopycatError } from '@copycat/utils'
 import type { PendingOperation } from './pending-operation.ts'
 
 /** A frame (one request with a batch of operations) is closed at this size. A single operation may be larger. */
@@ -60,17 +60,10 @@ export class Frame {
       write(this.out)
 
       const size = this.out.position - start - headerBytes
-      if (size > maxSize)
-        throw new ConfigurationError(
-          'maxEntrySize',
-          maxSize,
-          `must be at least the ${size} bytes of this operation`,
-          `this call's data is ${size} bytes, but the limit is ${maxSize}: `
-            + 'send less, store large data elsewhere, or raise maxEntrySize on both the client and the cluster',
-        )
+      if (size > maxSize) throw tooLargeError(String(size), maxSize)
     } catch (error) {
       this.out.position = start
-      throw error
+      throw CopycatError.is(error, 'COPYCAT_BUFFER_OVERFLOW') ? tooLargeError(`over ${maxBufferBytes - start}`, maxSize) : error
     }
 
     this.operations.push({ operation, start, end: this.out.position })
@@ -103,4 +96,11 @@ export class Frame {
   content(): Uint8Array {
     return this.out.bytes.subarray(0, this.out.position)
   }
+}
+
+function tooLargeError(size: string, maxSize: number): ConfigurationError {
+  const message =
+    `this call's data is ${size} bytes, but the limit is ${maxSize}: `
+    + 'send less, store large data elsewhere, or raise maxEntrySize on both the client and the cluster'
+  return new ConfigurationError('maxEntrySize', maxSize, `must be at least the ${size} bytes of this operation`, message)
 }

@@ -1,6 +1,5 @@
 import { isIP } from 'node:net'
 import { type Member, parseAddress } from '@copycat/protocol'
-import type { Address } from '@copycat/transport'
 import { ConfigurationError } from '@copycat/utils'
 
 /** Maximum length of a range such as `{0..2}`. It is far more than a cluster should have, so a longer one is a typing mistake. */
@@ -60,10 +59,6 @@ export function membersNamed(hostname: string, members: readonly Member[]): Memb
     const listed = `${host.toLowerCase()}.`
     return isIP(host) === 0 && (listed.startsWith(own) || own.startsWith(listed))
   })
-}
-
-export function isSameAddress(one: Address, other: Address): boolean {
-  return one.host.toLowerCase() === other.host.toLowerCase() && one.port === other.port
 }
 
 /** Whether only this machine can reach the host. */

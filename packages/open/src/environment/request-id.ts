@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { AdminClient, type AdminClientOptions } from '@copycat/client'
 import { formatAddress } from '@copycat/protocol'
-import type { AdminMethods } from '@copycat/protocol/internal'
+import { type AdminMethods, isSameAddress } from '@copycat/protocol/internal'
 import { onDialingMember } from '@copycat/raft/internal'
 import { type Address, type Transport, TransportError } from '@copycat/transport'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import { invalidToken, unreachableAddress } from './errors.ts'
 import type { JoinToken } from './join-token.ts'
-import { isLoopback, isSameAddress } from './member-list.ts'
+import { isLoopback } from './member-list.ts'
 
 /** Milliseconds in which a member must answer. Somebody is probably waiting in front of a set-up page. */
 const answerTimeout = 3_000

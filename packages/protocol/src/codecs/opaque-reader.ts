@@ -4,6 +4,7 @@ import { latin1FromBytes } from '@copycat/buffer/internal'
 /**
  * The most items of a list in one operation. Each item blocks a server for up to 4 microseconds, so 80 ms in all. The limit must
  * be the same on all members, because it affects the results of commands.
+ * @experimental
  */
 // Decides replicated state.
 export const maxListLength = 20_000

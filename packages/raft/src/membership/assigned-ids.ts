@@ -2,6 +2,7 @@ import type { Member } from '@copycat/protocol'
 import type { Configuration } from '@copycat/raft-types'
 import type { Address } from '@copycat/transport'
 import type { MemberId } from '@copycat/utils'
+import { isSameAddress } from '@copycat/protocol/internal'
 
 /** The most assignments that a configuration remembers. The newest has the highest id, so forgetting the others frees none. */
 const maxAssignedIds = 16
@@ -21,7 +22,7 @@ export function assignId(
   const used = [...servers.map(({ id }) => id), ...removedIds]
   const pending = assignedIds.filter(({ id }) => !used.includes(id))
 
-  const known = [...members, ...pending].find((each) => each.host.toLowerCase() === host.toLowerCase() && each.port === port)
+  const known = [...members, ...pending].find((each) => isSameAddress(each, { host, port }))
   if (known !== undefined) return { id: known.id, assignedIds: pending }
 
   const id = Math.max(...used, ...pending.map((each) => each.id)) + 1

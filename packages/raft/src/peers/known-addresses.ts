@@ -1,4 +1,5 @@
 import type { Address } from '@copycat/transport'
+import { isSameAddress } from '@copycat/protocol/internal'
 
 /** The most addresses that are kept for one member: the one in this server's options, plus the most recently learned ones. */
 const maxAddresses = 4
@@ -47,7 +48,7 @@ export class KnownAddresses {
    * @param isReached whether the member is connected at another address, which then stays first in the list.
    */
   learn(address: Address, isReached: boolean): void {
-    if (this.addresses.some((known) => isSame(known, address))) return
+    if (this.addresses.some((known) => isSameAddress(known, address))) return
 
     const [first, ...others] = this.addresses
     this.keep(isReached ? [first!, address, ...others] : [address, first!, ...others])
@@ -57,8 +58,4 @@ export class KnownAddresses {
     const others = addresses.filter((address) => address !== this.configured).slice(0, maxAddresses - 1)
     this.addresses = addresses.filter((address) => address === this.configured || others.includes(address))
   }
-}
-
-function isSame(one: Address, other: Address): boolean {
-  return one.host === other.host && one.port === other.port
 }

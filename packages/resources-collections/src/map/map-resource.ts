@@ -31,13 +31,14 @@ import {
 import {
   checkCallback,
   checkInteger,
-  checkIterable,
+  checkList,
   checkOptions,
   ConfigurationError,
   CopycatError,
   type Listener,
   type LogIndex,
 } from '@copycat/utils'
+import { maxListLength } from '@copycat/protocol/codecs'
 import { makeInterruptible } from './interruptible.ts'
 import { collectionSource } from './local-collections.ts'
 import { decodeOptionals } from './map-codecs.ts'
@@ -125,11 +126,10 @@ export abstract class MapResource<K, V> extends Resource {
    * @throws {ConfigurationError} for more than 10,000 entries: servers are blocked while they store them.
    */
   async setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
-    checkIterable('setAll(entries)', entries)
     checkOptions(options, writeRules, 'setAll(options)')
 
     const fields: Uint8Array[] = []
-    for (const entry of entries) {
+    for (const entry of checkList('setAll(entries)', entries, maxListLength / 2)) {
       checkPair(entry)
       fields.push(this.encodeKey(entry[0]), this.bytesOf(entry[1]))
     }
@@ -150,10 +150,9 @@ export abstract class MapResource<K, V> extends Resource {
    * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async getAll(keys: Iterable<K>, options?: ReadOptions): Promise<Map<K, V>> {
-    checkIterable('getAll(keys)', keys)
     checkOptions(options, readRules, 'getAll(options)')
 
-    const wanted = [...keys]
+    const wanted = checkList('getAll(keys)', keys, maxListLength)
     const values = await this.submitDecoded(
       new GetAll(wanted.map((key) => this.encodeKey(key))),
       (bytes) =>
@@ -195,10 +194,12 @@ export abstract class MapResource<K, V> extends Resource {
    * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async deleteAll(keys: Iterable<K>, options?: CallOptions): Promise<number> {
-    checkIterable('deleteAll(keys)', keys)
     checkOptions(options, callRules, 'deleteAll(options)')
 
-    return this.submit(new DeleteAll(Array.from(keys, (key) => this.encodeKey(key))), options)
+    return this.submit(
+      new DeleteAll(checkList('deleteAll(keys)', keys, maxListLength).map((key) => this.encodeKey(key))),
+      options,
+    )
   }
 
   /** Deletes a key if its current value is `expected`. Returns whether it did. */
