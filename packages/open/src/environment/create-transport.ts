@@ -43,7 +43,8 @@ export function checkIsProtected({ secrets, tls, insecure }: TransportSettings):
   // A field that is undefined counts, because the transport rejects it with a better message.
   const { clients, ...others } = secrets ?? { clients: {} }
   const hasSecrets = Object.keys(others).length > 0 || Object.keys(clients ?? secrets ?? {}).length > 0
-  const asksForCertificates = tls !== undefined && 'requestCert' in tls && tls.requestCert !== false
+  // WebSockets take `tls: false`.
+  const asksForCertificates = typeof tls === 'object' && 'requestCert' in tls && tls.requestCert !== false
   if (hasSecrets || asksForCertificates || insecure === true) return
 
   const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
