@@ -80,7 +80,7 @@ export function runSnippet(root: string, file: string, timeout: number): Promise
   return new Promise((resolve, reject) => {
     const child = spawn(
       process.execPath,
-      ['--import', 'tsx', '--conditions=@copycat/source', '--unhandled-rejections=strict', file],
+      ['--import', import.meta.resolve('tsx'), '--conditions=@copycat/source', '--unhandled-rejections=strict', file],
       // A snippet of a README lies in a scratch folder. What it stores must go away with that folder.
       {
         cwd: file.includes('.readme-') ? path.dirname(file) : root,
