@@ -4,10 +4,11 @@ import { pathToFileURL } from 'node:url'
 import {
   clientSettings,
   createTransport,
+  decodeTextFile,
   type Environment,
   environmentFor,
-  type GivenSettings,
   findLocalDirectory,
+  type GivenSettings,
   LocalClusterTransport,
   localMember,
   readLocalCluster,
@@ -152,7 +153,7 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
  * @throws {CommandFailure} if the secret file cannot be read.
  */
 export function connectionSettings({ members, dataDir, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
-  const secret = secretFile === undefined ? undefined : readText(secretFile).trimEnd()
+  const secret = secretFile === undefined ? undefined : readText(secretFile).trim().replaceAll('\r\n', '\n')
   return definedOptions({ members, dataDir, clusterId, client, secret }) as GivenSettings
 }
 
@@ -174,7 +175,7 @@ export function tlsOptions({
 /** @throws {CommandFailure} if the file cannot be read. */
 export function readText(file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return decodeTextFile(readFileSync(file))
   } catch (error) {
     // The error would repeat the name, which may be the key or the secret itself.
     const { code, message } = error as NodeJS.ErrnoException

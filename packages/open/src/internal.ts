@@ -14,3 +14,4 @@ export { SharedDirectory } from './environment/shared-directory.ts'
 export { clientSettings, environmentFor, memberSettings } from './environment/stored-settings.ts'
 // For `@copycat/all`, which supplies the built-in resources.
 export { openWithResources } from './open/open-copycat.ts'
+export { decodeTextFile } from '@copycat/transport-stream'

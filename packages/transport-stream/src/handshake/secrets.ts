@@ -1,9 +1,10 @@
 import type { PeerIdentity } from '@copycat/transport'
 import { ConfigurationError, unlessSecret } from '@copycat/utils'
+import { decodeTextFile } from '../text-file.ts'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
- * variable contains a text. Trailing line breaks are ignored. Browsers support neither `file` nor `env`. Bytes are copied, so
+ * variable contains a text. Spaces and line breaks around it are ignored. Browsers support neither `file` nor `env`. Bytes are copied, so
  * you can wipe them afterward.
  * @inline
  */
@@ -105,17 +106,26 @@ function readSecret(option: string, secret: Secret): string | Uint8Array | strin
     )
   }
 
-  if (typeof secret === 'object' && secret !== null && 'file' in secret) {
-    try {
-      return process.getBuiltinModule('node:fs').readFileSync(secret.file, 'utf8').trimEnd()
-    } catch (error) {
-      // The error's message would repeat the name.
-      const rule = `must name a readable file (${(error as NodeJS.ErrnoException).code})`
-      throw new ConfigurationError(option, { file: unlessSecret(String(secret.file)) }, rule)
-    }
-  }
+  if (typeof secret === 'object' && secret !== null && 'file' in secret) return readSecretFile(option, secret.file)
 
   throw new ConfigurationError(option, '(hidden)', 'must be strings, bytes, { file } or { env }')
+}
+
+function readSecretFile(option: string, file: string): string {
+  const shown = { file: unlessSecret(String(file)) }
+  let text: string
+  try {
+    text = decodeTextFile(globalThis.process.getBuiltinModule('node:fs').readFileSync(file)).trim()
+  } catch (error) {
+    // The error's message would repeat the name.
+    throw new ConfigurationError(option, shown, `must name a readable file (${(error as NodeJS.ErrnoException).code})`)
+  }
+
+  // One secret may contain a comma, and Base64 breaks its lines after 64 or 76 characters.
+  const isWrapped = /^([\w+/]{64}\r?\n)+[\w+/]*=+$|^([\w+/]{76}\r?\n)+[\w+/=]+$/.test(text)
+  const parts = text.split(/\s*[,\n]\s*/).filter(({ length }) => length >= minSecretBytes)
+  if (parts.length < 2 || isWrapped) return text.replaceAll('\r\n', '\n')
+  throw new ConfigurationError(option, shown, 'must name a file with one secret, not several on lines or between commas')
 }
 
 /** With one secret for two names, the client's identity would be ambiguous. */
