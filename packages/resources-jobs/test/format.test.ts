@@ -5,6 +5,7 @@ import * as groups from '../src/formats/group-operations.ts'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
 import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { defaultSettings } from '../src/formats/settings.ts'
@@ -76,6 +77,8 @@ const operations = {
   restoreJob: new RestoreJob({ stored: detailed, keyTtl: 300 }),
   restoreKey: new RestoreKey({ key: 'ké', keyTtl: 300 }),
   configureGroup: new groups.ConfigureGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
+  locateWorker: new LocateWorker({ ...workerName, scope: 'sé', process: 'p' }),
+  releaseWorker: new ReleaseWorker({ ...workerName, scope: 'sé', process: 'p' }),
   groupCounts: new groups.CountGroup('g'),
   groups: new groups.ListGroups({ after: 'g', limit: 300 }),
 }
@@ -97,6 +100,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   assignment: [operations.assignment, { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [step] }],
   attempts: [operations.attempts, [{ ...attempt, stop: 'timeout' }]],
   promoteJobs: [operations.promoteJobs, [true, false]],
+  locateWorker: [operations.locateWorker, [operations.locateWorker.input]],
   job: [operations.job, detailed],
   find: [operations.find, { jobs: [detailed], next: 300 }],
   groups: [

@@ -6,6 +6,7 @@ import * as groups from '../src/formats/group-operations.ts'
 import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
 import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
@@ -481,6 +482,14 @@ describeReplay(url, 'tenants', types, (log) => {
     for (const selector of selectors(state).slice(0, 2))
       log.send(queue, new RestoreJob({ stored: log.ask(queue, new selections.ReadJob(selector))!, keyTtl: 77 }))
   log.send(queue, new RestoreKey({ key: 'k', keyTtl: 77 }))
+
+  const location = { origin: 1, number: 1, scope: 'machine', process: '7' }
+  log.send(queue, new LocateWorker(location))
+  log.send(queue, new LocateWorker({ ...location, number: 2, process: '8' }))
+  log.takeSnapshot()
+  for (const process of ['8', '7']) log.send(queue, new ReleaseWorker({ ...location, process }))
+  log.advance(1)
+
   log.send(queue, new selections.RetryJobs(selectors('failed')))
   log.send(queue, new selections.CancelJobs(selectors('waiting')))
   log.send(queue, new selections.RemoveJobs(selectors('cancelled')))

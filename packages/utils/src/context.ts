@@ -22,6 +22,16 @@ export interface Channel {
   publish(message: unknown): void
 }
 
+/** The processes that this one can observe through its kernel. */
+export interface LocalProcesses {
+  /** Equal only for processes that share a running kernel and its process ids. */
+  readonly scope: string
+  /** Tells this process from all others in the scope, also from earlier ones with its id. */
+  readonly self: string
+  /** Whether the kernel confirms that the process in this scope whose `self` is `id` has exited. False if in doubt. */
+  hasExited(id: string): boolean
+}
+
 /**
  * The only source of time, timers, randomness and serial execution. Product code reads no clock, sets no timer and draws no
  * random number elsewhere, so that the simulator can replace them with virtual ones.
@@ -51,6 +61,8 @@ export interface Context {
   memoryLimit?(): number | undefined
   /** Names this process for display: its host and its id, as in `web-1/4711`. Not available on every platform. */
   processName?(): string | undefined
+  /** Not available on every platform. */
+  localProcesses?(): LocalProcesses | undefined
   /** The random stream of this name. */
   random(stream: string): Random
   /** Calls `callback` once {@link monotonic} has reached `at`; as soon as possible if that time has passed. */

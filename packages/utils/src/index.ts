@@ -14,7 +14,7 @@ export { optionsBuilder } from './builder.ts'
 export type { OptionsBuilder } from './builder.ts'
 export { checksumTable } from './checksum.ts'
 export type { ClientLimits } from './client-limits.ts'
-export type { Channel, Context, Random, Timer } from './context.ts'
+export type { Channel, Context, LocalProcesses, Random, Timer } from './context.ts'
 export {
   AbortedError,
   assert,

@@ -1,6 +1,7 @@
 import { withoutAsyncContext } from './async-context.ts'
 import { checksumTable } from './checksum.ts'
-import type { Channel, Context, Random, Timer } from './context.ts'
+import type { Channel, Context, LocalProcesses, Random, Timer } from './context.ts'
+import { linuxProcesses } from './linux-processes.ts'
 import { type Logger, loggerOf, type LoggerTarget, warningLogger } from './logger.ts'
 import { checkOptions, type OptionRules } from './option-checks.ts'
 import { type RealTimers, realTimers } from './real-timers.ts'
@@ -83,6 +84,10 @@ export class SystemContext implements Context {
       // Deno needs a permission to read the host name.
       return undefined
     }
+  }
+
+  localProcesses(): LocalProcesses | undefined {
+    return linuxProcesses()
   }
 
   random(_stream?: string): Random {

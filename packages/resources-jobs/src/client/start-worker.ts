@@ -42,12 +42,16 @@ export async function startWorker<T, R>(
 
   const worker = withoutAsyncContext(() => new Worker(queue, handler, { concurrency, lockDuration, onCompleted, onFailed }))
   try {
-    if (!context.isCreationPending) await submit(worker.registration())
+    if (!context.isCreationPending) {
+      await submit(worker.registration())
+      worker.onRegistered()
+    }
   } catch (error) {
     void worker.close()
     throw error
   }
 
+  if (options.signal !== undefined) worker.closeOn(options.signal)
   if (worker.isOpen && noteWorker(queue, worker))
     context.logger.warn(
       `this client already has a worker for '${context.path}', and both will receive jobs. After a hot reload the old one `

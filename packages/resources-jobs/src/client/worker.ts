@@ -30,6 +30,7 @@ import {
 } from '../formats/worker-operations.ts'
 import type { Job, JobHandler, JobWorker, WorkerCloseOptions, WorkOptions } from '../job-types.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
+import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import { StepScopes } from './step-scopes.ts'
 import { Tracing } from './tracing.ts'
@@ -119,6 +120,17 @@ export class Worker<T, R> implements JobWorker {
   registration(): InstanceType<typeof StartWorker> {
     const { name, abandoned, settings } = this
     return new StartWorker({ ...name, capacity: this.isOpen ? this.places : 0, lockDuration: settings.lockDuration, abandoned })
+  }
+
+  /** Called after the cluster has registered the worker, which it may have forgotten in between. */
+  onRegistered(): void {
+    void withoutAsyncContext(() => releaseExitedWorkers(this.queue, this.name))
+  }
+
+  /** Closes the worker when `signal` fires. */
+  closeOn(signal: AbortSignal): void {
+    if (signal.aborted) void this.close()
+    else if (this.stage === undefined) this.listeners.push(this.queue.context.onAbort(signal, () => void this.close()))
   }
 
   async close(options: WorkerCloseOptions = {}): Promise<void> {
@@ -399,6 +411,7 @@ export class Worker<T, R> implements JobWorker {
       if (held === undefined) cover('worker.claimed')
       const registration = this.registration()
       await queue.submit(registration)
+      if (held === undefined) this.onRegistered()
       this.registeredAbandoned = registration.input.abandoned
       if (this.stage !== undefined) await queue.submit(new StopWorker({ ...name, stage: this.stage }))
 

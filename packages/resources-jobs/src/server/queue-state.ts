@@ -81,7 +81,7 @@ export class QueueState {
 
   /** The parts that revision 2 adds. */
   get laterParts(): Snapshottable[] {
-    return [...this.heldResults.parts, ...this.ready.laterParts, ...this.jobs.failures.parts]
+    return [...this.heldResults.parts, ...this.ready.laterParts, ...this.jobs.failures.parts, ...this.workers.laterParts]
   }
 
   /** The first waiting job. If its group is paused, its wait is intended, so the next job to start stands in for it. */

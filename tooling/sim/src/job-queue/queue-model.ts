@@ -139,6 +139,9 @@ export class QueueModel {
         return this.claim(`${operation.input.origin}/${operation.input.number}`, { ...operation.input, session })
       case 'stopWorker':
         return this.stopWorker(state.workers.get(`${operation.input.origin}/${operation.input.number}`), operation.input.stage)
+      case 'releaseWorker':
+        if (operation.result) this.exited(state.workers.get(`${operation.input.origin}/${operation.input.number}`)!)
+        return
       case 'connection':
         for (const worker of state.workers.values()) if (worker.session === session) worker.isConnected = operation.input
         return
@@ -211,6 +214,12 @@ export class QueueModel {
     if (stage === 'interrupted') Object.assign(worker, { stage, lockedSince: worker.lockedSince ?? this.state.time })
     else if (worker.stage === 'running') worker.stage = 'draining'
     if (stage === 'closed') for (const attempt of worker.attempts) this.report(attempt, 'returned')
+  }
+
+  /** The lock of a worker whose process has exited ends at once. The oracle of handlers checks that none of them runs. */
+  private exited(worker: ModelWorker): void {
+    worker.session = 0
+    worker.lockedSince = Math.min(worker.lockedSince ?? Infinity, this.state.time - worker.lockDuration)
   }
 
   /** An attempt that nobody has reported may time out, or end with its lock. */

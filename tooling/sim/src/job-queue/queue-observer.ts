@@ -71,6 +71,7 @@ export type QueueOperation =
   | Applied<'finish' | 'finishWithResult' | 'finishWithLargeResult', AttemptId & { outcome: Outcome; delay: number }>
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
+  | Applied<'releaseWorker', WorkerName, boolean>
   | Applied<'steps', AttemptId & { steps: readonly { name: string }[] }>
   | Applied<'connection', boolean>
   | Applied<'configure', Partial<Settings>>

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import type { Channel, Context, Logger, Random, Timer } from '@copycat/utils'
+import type { Channel, Context, LocalProcesses, Logger, Random, Timer } from '@copycat/utils'
 import type { SimEvent } from '../time/sim-event.ts'
 import type { SimProcess } from './sim-process.ts'
 
@@ -29,6 +29,10 @@ export class SimContext implements Context {
 
   wall(): number {
     return this.process.clock.wall()
+  }
+
+  localProcesses(): LocalProcesses {
+    return { scope: this.process.name, self: String(this.life), hasExited: (id) => Number(id) < this.life }
   }
 
   random(stream: string): Random {

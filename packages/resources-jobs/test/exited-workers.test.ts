@@ -1,0 +1,73 @@
+import { settled } from '@copycat/resource-manager/test/worlds'
+import { expect, it } from 'vitest'
+import { openShop, type Shop } from './shop.ts'
+
+/** Starts a worker in a process for which the kernel says that the processes in `exited` are gone. */
+async function startProcess(shop: Shop, scope: string, self: string, exited: string[] = []) {
+  const party = await shop.party()
+  Object.assign(party.client, { localProcesses: () => ({ scope, self, hasExited: (id: string) => exited.includes(id) }) })
+  return { ...party, ...(await party.manualWorker()) }
+}
+
+it.each([true, false])('the jobs of an exited process restart with its successor (session ended: %s)', async (hasEnded) => {
+  const { shop, queue } = await openShop()
+  const old = await startProcess(shop, 'machine', '1')
+  const { id } = await queue.add('a')
+  await settled()
+  if (hasEnded) old.client.end('expired', true)
+
+  const successor = await startProcess(shop, 'machine', '2', ['1'])
+  await shop.pass(1)
+
+  expect(successor.started()).toEqual(['a'])
+  expect(await queue.get(id)).toMatchObject({ attemptsMade: 1, interruptions: 1 })
+  expect(await queue.counts()).toMatchObject({ workers: 1 })
+})
+
+it.each([
+  { why: 'is only frozen', scope: 'machine', exited: [] },
+  { why: 'ran on another machine', scope: 'elsewhere', exited: ['1'] },
+])('a process that $why keeps its jobs for its lockDuration', async ({ scope, exited }) => {
+  const { shop, queue } = await openShop()
+  const old = await startProcess(shop, scope, '1')
+  await queue.add('a')
+  await settled()
+  old.client.end('expired', true)
+
+  const successor = await startProcess(shop, 'machine', '2', exited)
+  await shop.pass(29_999)
+  expect(successor.started()).toEqual([])
+
+  await shop.pass(1)
+  expect(successor.started()).toEqual(['a'])
+})
+
+it('the queue knows the process of a worker that has registered again in a new session', async () => {
+  const { shop, queue } = await openShop()
+  const old = await startProcess(shop, 'machine', '1')
+  old.client.end('expired', true)
+  old.client.recover()
+  await settled()
+  await queue.add('a')
+  await settled()
+  expect(old.started()).toEqual(['a'])
+
+  const successor = await startProcess(shop, 'machine', '2', ['1'])
+  await shop.pass(1)
+
+  expect(successor.started()).toEqual(['a'])
+})
+
+it('aborting the signal of work() closes the worker, and lets its handlers finish', async () => {
+  const { queue, manualWorker } = await openShop()
+  const stop = new AbortController()
+  const { worker, runs } = await manualWorker(1, { signal: stop.signal })
+  await queue.addBulk([{ data: 'a' }, { data: 'b' }])
+  await settled()
+
+  stop.abort()
+  await runs[0]!.succeed()
+
+  expect(worker.isOpen).toBe(false)
+  expect(await queue.counts()).toMatchObject({ completed: 1, waiting: 1, workers: 0 })
+})
