@@ -1,7 +1,7 @@
 // Measures whether a call for one group costs the same in a small queue and in a large one. Each group has ten waiting jobs, and
 // half of the groups are paused. The arguments are the two numbers of jobs.
 import { CopycatReplica, DistributedJobQueue, LocalTransport, Storage } from '@copycat/all'
-import { median } from './median.ts'
+import { ascending, middle } from './median.ts'
 
 type Queue = DistributedJobQueue<string>
 type Call = (queue: Queue, group: string) => Promise<unknown>
@@ -38,25 +38,28 @@ async function fill(queue: Queue, groups: number): Promise<void> {
   }
 }
 
-/** @returns the median microseconds for a call, on groups that are not paused and lie all over the queue. */
+/** @returns the median microseconds of CPU for a call, on groups that are not paused and lie all over the queue. */
 async function measure(queue: Queue, groups: number, call: Call): Promise<number> {
   const times: number[] = []
   for (let round = 0; round < rounds; round++) {
-    const start = performance.now()
+    const start = process.threadCpuUsage()
     for (let n = 0; n < callsPerRound; n++) await call(queue, `tenant ${2 * Math.floor((Math.random() * groups) / 2)}`)
-    times.push((1_000 * (performance.now() - start)) / callsPerRound)
+
+    const { user, system } = process.threadCpuUsage(start)
+    times.push((user + system) / callsPerRound)
   }
-  return median(times)
+  return middle(ascending(times))
 }
 
 async function measureQueue(jobs: number): Promise<Map<string, number>> {
   await using replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: 'member', port: 5001 }],
+    bootstrap: 'single',
     transport: new LocalTransport(),
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedJobQueue],
-    logger: { warn: console.error, error: console.error },
+    logger: { warn() {}, error: console.error },
   })
   const queue = await replica.create('/jobs', DistributedJobQueue<string>)
   const groups = Math.ceil(jobs / jobsPerGroup)

@@ -25,6 +25,7 @@ const doors = [
   'packages/transport-tcp/src/**/*.ts',
   'packages/transport-ws/src/**/*.ts',
   'packages/utils/src/async-context.ts',
+  'packages/utils/src/linux-processes.ts',
   'packages/utils/src/logger.ts',
   'packages/utils/src/real-timers.ts',
   'packages/utils/src/system-context.ts',
