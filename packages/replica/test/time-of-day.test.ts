@@ -51,7 +51,7 @@ class AlarmClock extends Resource {
 }
 
 describe('the time of day', () => {
-  it('counts an outage of ten minutes, and a time to live does not', async () => {
+  it('counts an outage of ten minutes, as a time to live does', async () => {
     const timing = { electionTimeout: 6_000, heartbeatInterval: 2_000, sessionTimeout: minute }
     await using machines = new Machines([AlarmClock, DistributedMap])
     const read = async (...alarms: number[]): Promise<Reading> => {
@@ -76,15 +76,15 @@ describe('the time of day', () => {
     expect(after.time - before.time).toBeLessThan(minute)
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
 
-    // The second alarm rings on time, while the reminder has been given the ten minutes back.
-    await machines.time.sleep(19 * minute)
-    const later = await read()
-    expect(later.rung.slice(1)).toEqual([start + 20 * minute])
-
+    await machines.time.sleep(9 * minute)
     const beforeExpiry = await map()
     expect(await beforeExpiry.has('reminder')).toBe(true)
 
+    // The second alarm rings on time, and the reminder expires with it.
     await machines.time.sleep(2 * minute)
+    const later = await read()
+    expect(later.rung.slice(1)).toEqual([start + 20 * minute])
+
     const afterExpiry = await map()
     expect(await afterExpiry.has('reminder')).toBe(false)
   })

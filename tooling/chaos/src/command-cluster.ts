@@ -110,7 +110,7 @@ export async function runCommand(members: string, args: string[]): Promise<Ended
     columns: 80,
     isInteractive: false,
     signal: new AbortController().signal,
-    write: (text) => void (output += text),
+    write: (text) => void (output += Buffer.from(text).toString()),
     writeError: (text) => void (errors += text),
     ask: () => Promise.resolve(''),
   })
