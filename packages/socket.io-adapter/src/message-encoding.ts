@@ -29,11 +29,14 @@ function plain(given: unknown, key: string): unknown {
   const value = typeof (given as Jsonable | null)?.toJSON === 'function' ? (given as Required<Jsonable>).toJSON(key) : given
   if (typeof value === 'function' || typeof value === 'symbol') return undefined
   if (typeof value !== 'object' || value === null || isBinary(value)) return value
-  if (JSON.isRawJSON(value)) return JSON.parse(value.rawJSON)
+  if (isRawJson(value)) return JSON.parse(value.rawJSON)
   if (types.isBoxedPrimitive(value) && !types.isSymbolObject(value)) return value.valueOf()
   if (Array.isArray(value)) return value.map((item, index) => plain(item, String(index)))
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field, name)]))
 }
+
+/** The types of TypeScript 6, with which the documentation is built, lack this function. */
+const isRawJson = Reflect.get(JSON, 'isRawJSON') as (value: object) => value is { readonly rawJSON: string }
 
 function isBinary(value: unknown): boolean {
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer

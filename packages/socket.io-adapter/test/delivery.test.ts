@@ -117,7 +117,7 @@ it('sends the clients of another server what JSON shows of a value, as it does l
   local.server.emit(
     'values',
     user,
-    { total: JSON.rawJSON('12'), price: { toJSON: (key: string) => key } },
+    { total: (Reflect.get(JSON, 'rawJSON') as (text: string) => unknown)('12'), price: { toJSON: (key: string) => key } },
     Object('ab'),
     new Date(0),
   )
