@@ -27,7 +27,7 @@ it.runIf(process.platform === 'linux')('keeps the order when the leader is kille
 
   const start = async (id: number): Promise<ChildProcess> => {
     const args = [id, path.join(folder, String(id)), ...ports].map(String)
-    const instance = fork(path.join(import.meta.dirname, 'instance.ts'), args, { execArgv: [], stdio: 'ignore' })
+    const instance = fork(path.join(import.meta.dirname, 'instance-process.ts'), args, { execArgv: [], stdio: 'ignore' })
     onTestFinished(() => kill(instance))
     await once(instance, 'message')
     return instance
