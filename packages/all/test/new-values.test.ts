@@ -8,7 +8,7 @@ const values = { due, day: Temporal.PlainDate.from('2030-01-01'), vector: Float1
 
 /** The equality of vitest can't see into Temporal's values. */
 const typesOf = (given: unknown) =>
-  Object.values(given as object).map((value: object) => `${value.constructor.name} ${String(value)}`)
+  Object.values(given as object).map((value: { toString(): string }) => `${value.constructor.name} ${value.toString()}`)
 
 const Plans = all.defineResource({
   name: 'plans',

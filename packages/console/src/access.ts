@@ -1,5 +1,4 @@
-import { hash, timingSafeEqual } from 'node:crypto'
-import type { IncomingHttpHeaders } from 'node:http'
+import { createHash, timingSafeEqual } from 'node:crypto'
 import { ConfigurationError } from '@copycat/utils'
 
 /** Minimum length of the token in characters, to resist brute force. */
@@ -20,11 +19,15 @@ export class Access {
     if (typeof token !== 'string' || token.trim().length < minTokenLength)
       throw new ConfigurationError('token', '(hidden)', `must be at least ${minTokenLength} characters long`)
 
-    this.tokenHash = hash('sha256', encodeURIComponent(token.trim()), 'buffer')
+    this.tokenHash = hashOf(encodeURIComponent(token.trim()))
   }
 
   /** Compares hashes in constant time, so that timing reveals nothing about the token, not even its length. */
-  allows(headers: IncomingHttpHeaders): boolean {
-    return timingSafeEqual(hash('sha256', String(headers[tokenHeader] ?? ''), 'buffer'), this.tokenHash)
+  allows(headers: Readonly<Record<string, string | readonly string[] | undefined>>): boolean {
+    return timingSafeEqual(hashOf(String(headers[tokenHeader] ?? '')), this.tokenHash)
   }
+}
+
+function hashOf(text: string): Buffer {
+  return createHash('sha256').update(text).digest()
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a text that was given as a name may be a key or a secret instead, so that no error should repeat it: PEM data, or a long
- * word without the punctuation of a host name, a file extension or the name of a variable.
+ * Whether a text that was given as a name may be a key or a secret instead, so that no error should repeat it: PEM data, or a
+ * long word without the punctuation of a host name, a file extension or the name of a variable.
  */
 export function looksLikeSecret(text: string): boolean {
   if (text.includes('-----BEGIN')) return true
@@ -8,7 +8,7 @@ export function looksLikeSecret(text: string): boolean {
 }
 
 /**
- * Returns the name of a file or a variable for an error message, unless it looks like a key or a secret that was given in its place.
+ * Returns the name of a file or a variable for an error message, unless it looks like a key or a secret.
  * @experimental
  */
 export function unlessSecret(name: string): string {

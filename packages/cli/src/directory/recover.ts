@@ -32,8 +32,8 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
 
   cli.print(
     { file, index, size },
-    `Wrote ${escapeControls(file)} (${bytesText(size)}) with the state as of entry ${index}.\n\`copycat restore ${shellWord(file)}\` explains how to `
-      + 'restore it.\n',
+    `Wrote ${escapeControls(file)} (${bytesText(size)}) with the state as of entry ${index}.\n`
+      + `\`copycat restore ${shellWord(file)}\` explains how to restore it.\n`,
   )
 }
 

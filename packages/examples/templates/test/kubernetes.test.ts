@@ -49,7 +49,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
       requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'kubernetes.io/hostname', labelSelector: members }],
     })
     expect(spec.updateStrategy).toEqual({ type: 'OnDelete' })
-    expect(budget.spec).toEqual({ maxUnavailable: 1, selector: members })
+    expect(budget.spec).toEqual({ maxUnavailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow', selector: members })
   })
 })
 

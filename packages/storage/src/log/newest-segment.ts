@@ -25,7 +25,7 @@ export async function listMarkers(fileSystem: FileSystem, directory: string): Pr
 }
 
 /**
- * Reads which segment is the newest. The log may be ahead of the marker, after a crash or after a release without markers has run.
+ * Reads which segment is the newest. The log may be ahead of the marker, after a crash or a rollback.
  * Returns undefined if there is no marker.
  */
 export async function readMarker({ fileSystem, path, owner }: LogFolder): Promise<SegmentName | undefined> {

@@ -26,7 +26,7 @@ export async function findStoredState(fileSystem: FileSystem, directory: string)
   return { hasLog: false, hasState: snapshots.some((name) => parseSnapshotFileName(name) !== undefined) }
 }
 
-/** @throws {StorageCorruptionError} if the log is gone. The member would vote although it has lost entries that it acknowledged. */
+/** @throws {StorageCorruptionError} if the log is gone. The member would vote without the entries that it acknowledged. */
 export function checkHasLog(directory: string, { hasLog, hasState }: StoredState, { currentTerm }: HardState): void {
   if (hasLog || (!hasState && currentTerm === 0)) return
 

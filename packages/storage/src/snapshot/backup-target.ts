@@ -11,7 +11,7 @@ const memberFolders: ReadonlySet<string> = new Set(['log', 'snapshots', 'quarant
 
 /**
  * Finds the file that a backup to `path` creates or replaces. A backup is renamed into place, which would destroy whatever is there.
- * @throws (rejects) {StorageFailedError} if that is anything but an empty file or an earlier backup, or lies in a data directory.
+ * @throws (rejects) {StorageFailedError} if that is neither empty nor a backup, or is in a data directory.
  */
 export async function findBackupTarget(fileSystem: FileSystem, path: string): Promise<string> {
   const refusal = (reason: string): StorageFailedError =>

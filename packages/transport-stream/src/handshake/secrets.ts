@@ -4,8 +4,8 @@ import { decodeTextFile } from '../text-file.ts'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
- * variable contains a text. Spaces and line breaks around it are ignored. Browsers support neither `file` nor `env`. Bytes are copied, so
- * you can wipe them afterward.
+ * variable contains a text. Spaces and line breaks around it are ignored. Browsers support neither `file` nor `env`.
+ * Bytes are copied, so you can wipe them afterward.
  * @inline
  */
 export type Secret = string | Uint8Array | { readonly file: string } | { readonly env: string }
