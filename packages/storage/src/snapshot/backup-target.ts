@@ -10,7 +10,7 @@ const replaceable: ReadonlySet<string> = new Set(['', 'CSNP'])
 const memberFolders: ReadonlySet<string> = new Set(['log', 'snapshots', 'quarantine'])
 
 /**
- * Finds the file that a backup to `path` creates or replaces. A backup is renamed into place, which would destroy whatever is there.
+ * Finds the file that a backup to `path` creates or replaces. It is renamed into place, which destroys whatever is there.
  * @throws (rejects) {StorageFailedError} if that is neither empty nor a backup, or is in a data directory.
  */
 export async function findBackupTarget(fileSystem: FileSystem, path: string): Promise<string> {
