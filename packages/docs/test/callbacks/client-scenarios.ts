@@ -128,6 +128,10 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     await admin.reports()
     await t.asOwner(() => admin.backup(t.callback))
   },
+  'InitOptions.onWaiting': async (t) => {
+    const admin = t.closing(new AdminClient(t.clientOptions))
+    await Promise.allSettled([t.asOwner(() => admin.init({ onWaiting: t.callback, timeout: 1_000 }))])
+  },
   'SignalDrainOptions.before': async (t) => {
     using listening = vi.spyOn(process, 'prependListener')
     t.closing(t.asOwner(() => drainOnSignals({ drain: async () => undefined }, { before: t.callback, exit: false })))
