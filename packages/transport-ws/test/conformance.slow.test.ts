@@ -53,7 +53,7 @@ async function createSetup(server: Transport, client: Transport, wire: WireAcces
     client,
     host: '127.0.0.1',
     wire,
-    createTransport: (credentials) => new WebSocketTransport({ logger, ...credentials }),
+    createTransport: (credentials) => new WebSocketTransport({ logger, tls: false, ...credentials }),
     unreachable: { host: '127.0.0.1', port: (silent.address() as AddressInfo).port },
     dispose: () => new Promise<void>((resolve) => silent.close(() => resolve())),
   }
