@@ -31,8 +31,10 @@ describe('WorkerPool', () => {
       [3, undefined],
     ])
     expect(new Set(outcomes.map(({ summary }) => summary?.hashes[0])).size).toBe(3)
+    // Some runs end with five seconds on empty disks.
+    const millis = expect.toBeOneOf([18_500, 23_500])
     for (const { summary } of outcomes)
-      expect(summary).toMatchObject({ coverage: expect.arrayContaining(['replicator.commit-told-alone']), millis: 18_500 })
+      expect(summary).toMatchObject({ coverage: expect.arrayContaining(['replicator.commit-told-alone']), millis })
   })
 
   it('fails a job that does not end in time, and goes on with the next', { timeout: 60_000 }, async () => {
