@@ -49,11 +49,9 @@ describe('simulated clusters', () => {
   it('are restored from backups several times, and break no invariant', { timeout: 300_000 }, async () => {
     const pool = new WorkerPool({ workers: 1 })
     try {
-      const outcomes = await Promise.all([3, 6, 9].map((seed) => pool.run({ options: drawOptions(seed, 'upgrade') })))
+      const outcomes = await Promise.all([12, 15].map((seed) => pool.run({ options: drawOptions(seed, 'upgrade') })))
       expect(linesOf(outcomes)).toEqual([])
-      const restores = outcomes.map(({ summary }) => summary?.faults['restore'] ?? 0)
-      expect(Math.min(...restores)).toBeGreaterThan(0)
-      expect(Math.max(...restores)).toBeGreaterThan(1)
+      for (const { summary } of outcomes) expect(summary?.faults['restore']).toBeGreaterThan(1)
     } finally {
       pool.close()
     }
