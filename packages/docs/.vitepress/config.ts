@@ -1,7 +1,6 @@
 import path from 'node:path'
 import { defineConfig } from 'vitepress'
 import type { UserConfig } from 'vitepress'
-import { writeConsoleDemo } from '../src/console-demo/write-demo.ts'
 import { headingId, siteLinks } from '../src/site/links.ts'
 import { otherFiles, readPages, sitePath } from '../src/site/pages.ts'
 import { searchedText } from '../src/site/search.ts'
@@ -49,7 +48,6 @@ const config: UserConfig = defineConfig({
   vite: { build: { chunkSizeWarningLimit: 1500 } },
   // Without it, each page would contain the whole side bar.
   metaChunk: true,
-  buildEnd: ({ outDir }) => writeConsoleDemo(root, path.join(outDir, 'console')),
   themeConfig: {
     logo: iconUrl,
     search: {
@@ -61,8 +59,6 @@ const config: UserConfig = defineConfig({
       { text: 'Manual', link: '/introduction/', activeMatch: `^/(${chapters.join('|')})/` },
       { text: 'Packages', link: '/packages/all', activeMatch: '^/packages/' },
       { text: 'API reference', link: '/reference/', activeMatch: '^/reference/' },
-      // The target keeps the router of vitepress away from this page, which is not one of its own.
-      { text: 'Console', link: '/console/', target: '_self' },
       { text: 'Contributing', link: '/contributing/', activeMatch: '^/contributing/' },
     ],
     sidebar: {
