@@ -411,10 +411,16 @@ describe('a transaction', () => {
 
 describe('a snapshot', () => {
   const long = (at: number): string => String(at).repeat(7.9e6)
+  const longKeys = (at: number): string[] => numbers(61).map((each) => `${at} ${each}`.padEnd(130_000))
   const fillers: Record<string, (client: ResourceClient, at: number) => Promise<unknown>> = {
-    'keys with a time to live': async (client, at) =>
-      (await client.create('/map', DistributedMap)).set(long(at), 1, { ttl: 1e9 }),
-    subscriptions: async (client, at) => (await client.create('/map', DistributedMap)).onChange(long(at), () => {}),
+    'keys with a time to live': async (client, at) => {
+      const map = await client.create('/map', DistributedMap)
+      for (const key of longKeys(at)) await map.set(key, 1, { ttl: 1e9 })
+    },
+    subscriptions: async (client, at) => {
+      const map = await client.create('/map', DistributedMap)
+      for (const key of longKeys(at)) await map.onChange(key, () => {})
+    },
     members: async (client, at) => (await client.create('/group', DistributedGroup)).join(long(at)),
   }
 

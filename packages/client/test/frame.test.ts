@@ -1,5 +1,7 @@
+import type { HeapBuffer } from '@copycat/buffer'
 import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
+import { Frame } from '../src/operations/frame.ts'
 import { closeClient, command, query, statusesOf } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
@@ -18,4 +20,14 @@ describe('many calls in one turn', () => {
 
     await closeClient(cluster, client)
   })
+})
+
+it('an operation that no buffer can hold is refused with the name of the limit', () => {
+  const frame = new Frame()
+  const writeTooMuch = (out: HeapBuffer) => void out.writeBytes(new Uint8Array(65 * 1024 * 1024))
+
+  expect(() => frame.add({} as never, 0, writeTooMuch, 8_388_608)).toThrow(
+    /over \d+ bytes, but the limit is 8388608.*maxEntrySize/,
+  )
+  expect(frame.bytes).toBe(0)
 })

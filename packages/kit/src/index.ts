@@ -97,6 +97,7 @@ export { CopySync, localRules } from './copy-sync.ts'
 
 // Checks of the options that all resources have.
 export { callRules, readRules, writeRules } from '@copycat/core/internal'
+export { checkKeyLength } from './key-length.ts'
 export { checkArgumentCount, checkClearOptions, checkListening } from './option-checks.ts'
 export { KeyTable } from '@copycat/state-machine'
 

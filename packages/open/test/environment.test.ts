@@ -52,6 +52,8 @@ describe('a list of members', () => {
     '1=a,1=b',
     '0=a',
     'a,A',
+    '5001,5002,5003',
+    Array.from({ length: 11 }, (_, rack) => `rack${rack}-{1..100}`).join(),
   ])('%s is refused', (list) =>
     expect(place({ ...shop, COPYCAT_MEMBERS: list })).rejects.toThrow(/^variable COPYCAT_MEMBERS must/),
   )

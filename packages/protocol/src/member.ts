@@ -27,7 +27,19 @@ export function parseAddress(
     throw new ConfigurationError(option, address, "must be 'host:port' or { host, port } with a port from 0 to 65535")
   }
 
+  // The system would take a lone port for an IP address: 5001 is 0.0.19.137.
+  if (typeof address === 'string' && /^[1-9]\d*$/.test(host))
+    throw new ConfigurationError(option, address, 'must have a host before the port, such as localhost:5001')
+
   return { host, port }
+}
+
+/** Far more than a cluster should have. Each member keeps a connection to every other. */
+const maxListedMembers = 1_000
+
+/** @throws {ConfigurationError} naming `option` if a list of members or addresses is too long. */
+export function checkMemberCount(option: string, count: number): void {
+  if (count > maxListedMembers) throw new ConfigurationError(option, count, `must list at most ${maxListedMembers} members`)
 }
 
 /** The text that {@link parseAddress} reads: `host:port`, with brackets around an IPv6 address. */

@@ -13,7 +13,7 @@ it.each([
   expect(parseAddress(formatAddress({ host, port }))).toEqual({ host, port })
 })
 
-it.each(['', ':80', 'db:', 'db:65536', '::1', 'tcp://db:80', { host: 'db', port: -1 }])(
+it.each(['', ':80', 'db:', 'db:65536', '::1', 'tcp://db:80', '5001', '5001:5001', { host: 'db', port: -1 }])(
   'the address %j is rejected with the name of its option',
   (address) => {
     expect(() => parseAddress(address, 'listen')).toThrow(expect.objectContaining({ option: 'listen' }))

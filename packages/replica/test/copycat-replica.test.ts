@@ -538,6 +538,12 @@ describe('CopycatReplica', () => {
     expect(one.isOpen).toBe(false)
   })
 
+  it('refuses a list of more than 1,000 members', async () => {
+    const members = Array.from({ length: 1_001 }, (_, at) => ({ id: at + 1, host: `box${at}`, port: 5001 }))
+
+    await expect(CopycatReplica.open({ ...singleMemberOptions(), members })).rejects.toThrow('at most 1000 members')
+  })
+
   it.each<[string, Partial<Record<keyof CopycatReplicaOptions, unknown>>]>([
     ['memberId', { memberId: 9 }],
     ['memberId', { memberId: 1.5 }],

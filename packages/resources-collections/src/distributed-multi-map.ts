@@ -13,6 +13,7 @@ import {
   type ChangeType,
   checkArgumentCount,
   checkClearOptions,
+  checkKeyLength,
   checkListening,
   type Decoded,
   KeyTable,
@@ -89,10 +90,8 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkArgumentCount('add(key, value)', arguments.length, 2)
     checkOptions(options, writeRules, 'add(options)')
 
-    return this.submit(
-      new AddPair({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
-      options,
-    )
+    const pair = pairOf(this.checkedKeyBytes(key), this.serializer.encode(value))
+    return this.submit(new AddPair({ key: pair, value: '', retention: retentionOf(this.callDefaults, options) }), options)
   }
 
   /** Returns the values of a key, or an empty array if it has none. */
@@ -131,7 +130,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
     checkOptions(options, writeRules, 'replaceValues(options)')
 
-    const bytes = this.keyBytes(key)
+    const bytes = this.checkedKeyBytes(key)
     const pairs = checkList('replaceValues(values)', values, maxListLength).map((value) =>
       pairOf(bytes, this.serializer.encode(value)),
     )
@@ -240,12 +239,17 @@ export class DistributedMultiMap<K, V> extends Resource {
     if (isForAll(parameters)) return this.listen('', ...parameters)
 
     const [key, listener, options] = parameters
-    return this.listen(opaqueText(this.keyBytes(key)), listener, options)
+    return this.listen(opaqueText(this.checkedKeyBytes(key)), listener, options)
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): MultiMapView<K, V> {
-    return multiMapView(parts, (key, value) => this.pair(key, value), viewRules(this, pairFormat.canonicalForm))
+    return multiMapView(
+      parts,
+      (key, value) => this.pair(key, value),
+      (key) => void this.checkedKeyBytes(key),
+      viewRules(this, pairFormat.canonicalForm),
+    )
   }
 
   /** @param topic the encoded key to listen to, which is the prefix of its stored key-value pairs; `''`: all keys. */
@@ -272,6 +276,10 @@ export class DistributedMultiMap<K, V> extends Resource {
 
   private keyBytes(key: K): Uint8Array {
     return pairKey(this.serializer.encode(key))
+  }
+
+  private checkedKeyBytes(key: K): Uint8Array {
+    return pairKey(checkKeyLength(this.serializer.encode(key)))
   }
 
   private pair(key: K, value: V): Uint8Array {

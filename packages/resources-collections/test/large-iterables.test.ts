@@ -20,5 +20,6 @@ it('calls for many keys refuse a long generator as soon as it passes their limit
   await expect(map.getAll(pairs())).rejects.toThrow('the limit is 20000')
   await expect(map.deleteAll(pairs())).rejects.toThrow('the limit is 20000')
   await expect(multiMap.replaceValues('key', pairs())).rejects.toThrow('the limit is 20000')
-  expect(pulled).toBe(70_004)
+  await expect(client.transaction((t) => t.on(map).getAll(pairs()))).rejects.toThrow('the limit is 20000')
+  expect(pulled).toBe(90_005)
 })

@@ -57,6 +57,13 @@ describe('the lock of a key', () => {
     for (const key of keys) expect(await other.resource.forKey(key).tryLock()).toBeUndefined()
   })
 
+  it('refuses a key of more than 128 KiB', async () => {
+    const { resource } = await oneClient(DistributedLock)
+
+    expect(await resource.forKey('k'.repeat(131_000)).tryLock()).toBeDefined()
+    expect(() => resource.forKey('é'.repeat(66_000))).toThrow('the limit is 131072')
+  })
+
   it('has its own holders and waiters', async () => {
     const { one, other } = await twoClients(DistributedLock)
     const holdOfPlain = await one.resource.lock()

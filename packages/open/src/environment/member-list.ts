@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { type Member, parseAddress } from '@copycat/protocol'
+import { checkMemberCount } from '@copycat/protocol/internal'
 import { ConfigurationError } from '@copycat/utils'
 
 /** Maximum length of a range such as `{0..2}`. It is far more than a cluster should have, so a longer one is a typing mistake. */
@@ -15,7 +16,11 @@ const example = 'such as shop-{0..2}.shop, or a:5001,b:5001,c:5001, or 1=a,2=b,3
  */
 export function parseMembers(list: string, source: string): Member[] {
   const wrong = (rule: string): ConfigurationError => new ConfigurationError(source, list, rule)
-  const entries = list.split(',').flatMap((entry) => expandRange(entry.trim(), wrong))
+  const entries: string[] = []
+  for (const entry of list.split(',')) {
+    entries.push(...expandRange(entry.trim(), wrong))
+    checkMemberCount(source, entries.length)
+  }
 
   const members = entries.map((entry, index) => {
     const [, id, address] = /^(?:(\d+)=)?((?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5})?)$/.exec(entry) ?? []

@@ -1,5 +1,6 @@
 import { finishedServers, isChanging } from '@copycat/consensus'
 import type { Member } from '@copycat/protocol'
+import { isSameAddress } from '@copycat/protocol/internal'
 import { type Listener, Listeners, type Logger } from '@copycat/utils'
 import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 
@@ -81,6 +82,6 @@ function changeOf(before: Server | undefined, now: Server): MemberChange['type']
   // An empty incarnation marks an initial member that had never connected. Its first appearance is not a replacement.
   if (before.incarnation !== now.incarnation && before.incarnation !== '') return 'replaced'
 
-  if (before.role === now.role) return before.host === now.host && before.port === now.port ? undefined : 'moved'
+  if (before.role === now.role) return isSameAddress(before, now) ? undefined : 'moved'
   return now.role === 'voter' ? 'promoted' : 'demoted'
 }

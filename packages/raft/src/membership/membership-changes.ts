@@ -1,5 +1,6 @@
 import { finishedServers, isChanging, type RaftCore } from '@copycat/consensus'
 import { NotLeaderError } from '@copycat/protocol'
+import { isSameAddress } from '@copycat/protocol/internal'
 import { encodeFailure, encodeOk } from '@copycat/protocol/wire'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Respond } from '@copycat/transport'
@@ -161,7 +162,7 @@ export class MembershipChanges {
     const moved = configuration.servers.map((server) => {
       const isKnown = server.id === this.view.core.id || peers.isReached(server.incarnation)
       const { host, port } = isKnown ? peers.addressOf(server) : server
-      return host === server.host && port === server.port ? server : { ...server, host, port }
+      return isSameAddress(server, { host, port }) ? server : { ...server, host, port }
     })
     if (moved.every((server, index) => server === configuration.servers[index])) return
 

@@ -12,6 +12,7 @@ import {
   callRules,
   changed,
   checkArgumentCount,
+  checkKeyLength,
   checkListening,
   CopySync,
   type Decoded,
@@ -131,7 +132,7 @@ export abstract class MapResource<K, V> extends Resource {
     const fields: Uint8Array[] = []
     for (const entry of checkList('setAll(entries)', entries, maxListLength / 2)) {
       checkPair(entry)
-      fields.push(this.encodeKey(entry[0]), this.bytesOf(entry[1]))
+      fields.push(checkKeyLength(this.encodeKey(entry[0])), this.bytesOf(entry[1]))
     }
 
     return this.submit(new SetAll({ fields, retention: retentionOf(this.callDefaults, options) }), options)
@@ -244,7 +245,7 @@ export abstract class MapResource<K, V> extends Resource {
     checkOptions(options, writeRules, 'increment(options)')
 
     const retention = retentionOf(this.callDefaults, options)
-    return this.submit(new Increment({ key: this.encodeKey(key), by, retention }), options)
+    return this.submit(new Increment({ key: checkKeyLength(this.encodeKey(key)), by, retention }), options)
   }
 
   /** Returns the value of a key with its version, for {@link setIfVersion}, or `undefined` if it has none. */
@@ -340,6 +341,7 @@ export abstract class MapResource<K, V> extends Resource {
         const present = await this.readVersioned(keyText, { ...limits, ...upToDate })
         if (present !== undefined) return present.value
 
+        checkKeyLength(keyText)
         made ??= { value: await meanwhile(make()) }
         const { value } = made
         if (value === undefined) return undefined
@@ -384,7 +386,7 @@ export abstract class MapResource<K, V> extends Resource {
     options: WriteOptions | undefined,
   ): Promise<V | undefined> {
     const retention = updateRetentionOf(this.callDefaults, options)
-    const keyText = opaqueText(this.encodeKey(key))
+    const keyText = opaqueText(checkKeyLength(this.encodeKey(key)))
 
     return this.retryOnConflict<V | undefined>(keyText, { ...options, operation }, async (limits, meanwhile) => {
       const present = await this.readVersioned(keyText, { ...limits, ...upToDate })
@@ -409,7 +411,8 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   private encodeWrite(key: K, value: V, options: WriteOptions | undefined): Write {
-    return { key: this.encodeKey(key), value: this.bytesOf(value), retention: retentionOf(this.callDefaults, options) }
+    const keyBytes = checkKeyLength(this.encodeKey(key))
+    return { key: keyBytes, value: this.bytesOf(value), retention: retentionOf(this.callDefaults, options) }
   }
 
   private decodeVersioned(bytes: Uint8Array): VersionedEntry<V> {

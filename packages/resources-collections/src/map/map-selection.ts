@@ -1,5 +1,5 @@
 import type { ReadOptions } from '@copycat/core'
-import { isSameValue, opaqueBytes, opaqueText, type PublishedChange } from '@copycat/kit'
+import { checkKeyLength, isSameValue, opaqueBytes, opaqueText, type PublishedChange } from '@copycat/kit'
 import { GetVersioned } from './map-operations.ts'
 import { readPages, type SendQuery } from './map-pages.ts'
 
@@ -21,7 +21,7 @@ export const allKeys: Selection = Object.freeze({
 })
 
 export function oneKey(bytes: Uint8Array): Selection {
-  const key = opaqueText(bytes)
+  const key = opaqueText(checkKeyLength(bytes))
   return {
     topic: key,
     key,

@@ -1,7 +1,8 @@
 import type { Resource, RetentionOptions, TransactionParts } from '@copycat/core'
-import { checkArgumentCount, checkedRetention, opaqueBytes, opaqueText, type Retention } from '@copycat/kit'
+import { checkArgumentCount, checkedRetention, checkKeyLength, opaqueBytes, opaqueText, type Retention } from '@copycat/kit'
+import { maxListLength } from '@copycat/protocol/codecs'
 import type { Serializer } from '@copycat/serializer'
-import { checkIterable, ConfigurationError } from '@copycat/utils'
+import { checkList, ConfigurationError } from '@copycat/utils'
 import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
 
 /**
@@ -133,15 +134,15 @@ export function mapView<K, V>(
   return {
     get: async (key) => (await entriesOf(key))[0]?.[1],
     getAll: async (keys) => {
-      checkIterable('getAll(keys)', keys)
-      return new Map((await Promise.all(Array.from(keys, entriesOf))).flat())
+      const wanted = checkList('getAll(keys)', keys, maxListLength)
+      return new Map((await Promise.all(wanted.map(entriesOf))).flat())
     },
     has: keys.has,
     size: keys.size,
     set(key, value, options) {
       checkArgumentCount('set(key, value)', arguments.length, 2)
 
-      const text = opaqueText(encodeKey(key))
+      const text = opaqueText(checkKeyLength(encodeKey(key)))
       parts.write(
         new SetValue({ key: text, value: serializer.encode(value), retention: checkedRetention(rules.defaults, options) }),
         rules.idOf(text, parts),
@@ -154,6 +155,7 @@ export function mapView<K, V>(
 export function multiMapView<K, V>(
   parts: TransactionParts,
   encodePair: (key: K, value: V) => Uint8Array,
+  checkKey: (key: K) => void,
   rules: ViewRules,
 ): MultiMapView<K, V> {
   const pairs = setView<[K, V]>(parts, (pair) => encodePair(...pair), rules)
@@ -162,6 +164,7 @@ export function multiMapView<K, V>(
     size: pairs.size,
     add(key, value, options) {
       checkArgumentCount('add(key, value)', arguments.length, 2)
+      checkKey(key)
       pairs.add([key, value], options)
     },
     delete(key, value) {

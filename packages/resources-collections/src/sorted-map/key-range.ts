@@ -1,5 +1,5 @@
 import { isWellFormed, utf8Length, writeUtf8 } from '@copycat/buffer'
-import { opaqueText } from '@copycat/kit'
+import { checkKeyLength, opaqueText } from '@copycat/kit'
 import { checkBoolean, checkInteger, ConfigurationError, type OptionRules } from '@copycat/utils'
 import {
   type IterationOptions,
@@ -122,7 +122,7 @@ export async function* readRange(
 
 /** The keys with a prefix. Servers filter changes by the prefix up to its last `/`, and the client filters the rest. */
 export function keysWithPrefix(prefix: string = ''): Selection {
-  const bytes = encodeUtf8(prefix)
+  const bytes = checkKeyLength(encodeUtf8(prefix))
   return {
     topic: levelsOf(opaqueText(bytes)).at(-1) ?? '',
     includes: ([, , key]) => bytes.every((byte, index) => key[index] === byte),
