@@ -9,8 +9,9 @@ import { CommandCluster } from '../src/command-cluster.ts'
 import { startProgram } from '../src/program.ts'
 import type { Trouble } from '../src/troublemaker-process.ts'
 
-const pageOf = (name: string): string =>
-  readFileSync(new URL(`../../../packages/docs/manual/operations/${name}.md`, import.meta.url), 'utf8')
+const runbook = ['runbook', 'limits']
+  .map((name) => readFileSync(new URL(`../../../packages/docs/manual/operations/${name}.md`, import.meta.url), 'utf8'))
+  .join('\n')
 const secretOf = (client: string): string => `the secret of the client ${client}`
 const patience = { timeout: 60_000, interval: 200 }
 
@@ -32,13 +33,13 @@ function copycat(line: string, exitCode = 0): string {
 
 /** As {@link copycat}, for a command that the manual recommends in these very words. */
 function fromManual(line: string, exitCode = 0): string {
-  expect(pageOf('who-did-it')).toContain(`copycat ${line.replace(' --yes', '').replace(/--session \d+/, '--session ID')}`)
+  expect(runbook).toContain(`copycat ${line.replace(' --yes', '').replace(/--session \d+/, '--session ID')}`)
   return copycat(line, exitCode)
 }
 
 /** As {@link fromManual}, for the page on jobs. That page has a queue of another name, and job ids of its own. */
 function fromJobsPage(line: string): string {
-  expect(pageOf('jobs')).toContain(`copycat ${line.replace(/\/mail.*/, '/mails')}`)
+  expect(runbook).toContain(`copycat ${line.replace(/\/mail.*/, '/mails')}`)
   return copycat(line)
 }
 

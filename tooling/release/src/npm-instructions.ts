@@ -29,10 +29,10 @@ const passages: Readonly<Record<string, readonly Passage[]>> = {
     [/The command creates the project.*?after the path\./s, 'You can add other [packages](packages.md) in the same way.'],
     [/pull the latest changes and run the command again/, 'install the same new version of each package'],
   ],
-  [`${manual}/introduction/packages.md`]: [[/ and pass their names.*?#installation\)/s, '']],
+  [`${manual}/introduction/packages.md`]: [[/\sand\spass\stheir\snames.*?#installation\)/s, '']],
   [`${manual}/introduction/tutorial.md`]: [
-    [/, `lsof` and a clone of the Copycat\srepository/, ' and `lsof`'],
-    [/Run the following in your clone.*/, 'Create a project called `newsletter`, and install Copycat in it.'],
+    [/, `lsof` and\sa\sclone\sof\sthe\sCopycat\srepository/, ' and `lsof`'],
+    [/Run the following in your clone.*/, 'Create a project called `newsletter`, and run all later commands there.'],
     [/npm run install-into .*\n.*/, `mkdir newsletter && cd newsletter\nnpm init --yes\n${install('all', 'cli')}`],
   ],
   [`${manual}/io/own-transport.md`]: [starter, [/cd \.\.\/shop && /, '']],

@@ -9,7 +9,7 @@ const allowedUnder: Readonly<Record<string, readonly (string | undefined)[]>> = 
 
 /** The callbacks that the manual lists, each with the requests that it may see. */
 export function listedCallbacks(): Map<string, readonly (string | undefined)[]> {
-  const page = readFileSync(new URL('../../manual/api/async-context.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('contexts.md', import.meta.url), 'utf8')
   const listed = new Map<string, readonly (string | undefined)[]>()
   for (const section of page.split(/^### /m).slice(1)) {
     const allowed = allowedUnder[section.slice(0, section.indexOf('\n'))]!

@@ -27,7 +27,8 @@ export function zoneOffsets(timeZone: string, now: number): readonly ZoneOffset[
 function inZone(date: number, timeZone: string): Temporal.ZonedDateTime {
   try {
     return new Temporal.ZonedDateTime(BigInt(date) * 1_000_000n, timeZone)
-  } catch {
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
     throw new ConfigurationError('timeZone', timeZone, "must be a name from the time zone database, such as 'Europe/Lisbon'")
   }
 }
