@@ -21,7 +21,7 @@ import type { CallOptions, OperationClient, OperationOptions, QueryRequirements,
 import type { PendingCreation } from './pending-creation.ts'
 import type { WriteOptions } from './persistence.ts'
 import type { ResourceEvents } from './events/resource-events.ts'
-import type { Interest } from './events/resource-listeners.ts'
+import type { Interest } from './events/interest-index.ts'
 import type { ResourceId } from './resource-path.ts'
 
 /** Default options for the calls of an instance. */

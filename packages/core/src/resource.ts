@@ -26,6 +26,7 @@ import { errorForCaller } from '@copycat/client/internal'
 import { type AwaitWithinLimit, withinLimit } from './waiting/call-limit.ts'
 import { retryInTurns } from './waiting/conflict-retries.ts'
 import type { EventType } from './events/event-type.ts'
+import type { TopicFilter } from './events/interest-index.ts'
 import { type EventRequest, EventWait, type WaitOptions } from './waiting/event-wait.ts'
 import type {
   CallOptions,
@@ -269,7 +270,7 @@ export abstract class Resource {
    */
   protected subscribe<T>(
     type: EventType<T>,
-    topic: string,
+    topic: string | TopicFilter,
     callback: (value: T) => void,
     options?: ListenerOptions,
   ): Promise<Listener> {

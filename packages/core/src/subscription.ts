@@ -12,6 +12,7 @@ import {
 import { backoffDelay } from '@copycat/utils/flow'
 import { deletion } from './events/deletion.ts'
 import { isOnTopic } from './events/event-type.ts'
+import type { TopicFilter } from './events/interest-index.ts'
 import { skipped, redacted } from './events/notifications.ts'
 import type { CallOptions, ListenerOptions } from './operation-client.ts'
 import { listenerRules } from './option-rules.ts'
@@ -43,6 +44,7 @@ export interface SubscriptionPorts {
 export class Subscription {
   private readonly ports: SubscriptionPorts
   private readonly topic: string
+  private readonly prefix: string | undefined
   private readonly callback: (event: unknown) => void
   private readonly options: Pick<ListenerOptions, 'onGap' | 'onDelete'>
   private id = 0
@@ -65,12 +67,13 @@ export class Subscription {
 
   private constructor(
     ports: SubscriptionPorts,
-    topic: string,
+    { topic, prefix }: TopicFilter,
     callback: (event: unknown) => void,
     options: Pick<ListenerOptions, 'onGap' | 'onDelete'>,
   ) {
     this.ports = ports
     this.topic = topic
+    this.prefix = prefix
     this.callback = callback
     this.options = options
     this.session = ports.context.client.sessionId
@@ -79,14 +82,15 @@ export class Subscription {
   /** Resolves when the cluster has the subscription. `callback` receives everything that is published after that. */
   static async open(
     ports: SubscriptionPorts,
-    topic: string,
+    topic: string | TopicFilter,
     callback: (event: unknown) => void,
     options: ListenerOptions = {},
   ): Promise<Listener> {
     checkOptions(options, listenerRules)
     const { onGap, onDelete, signal, timeout = Infinity } = options
 
-    const subscription = new Subscription(ports, topic, bindAsyncContext(callback), {
+    const filter = typeof topic === 'string' ? { topic } : topic
+    const subscription = new Subscription(ports, filter, bindAsyncContext(callback), {
       onGap: onGap && bindAsyncContext(onGap),
       onDelete: onDelete && bindAsyncContext(onDelete),
     })
@@ -186,7 +190,7 @@ export class Subscription {
       if (isDeleted) this.handleDeletion()
     }
 
-    const interest = { id: this.id, topic: this.topic }
+    const interest = { id: this.id, topic: this.topic, prefix: this.prefix }
     this.events?.close()
     this.events = this.ports.context.onEvent((event) => {
       const start = subscribed.match(event)

@@ -1,6 +1,7 @@
 import { KeyTable } from '@copycat/state-machine'
 import { assert, type LogIndex } from '@copycat/utils'
 import type { ChangeType } from './change.ts'
+import { RankedList } from './ranked-list.ts'
 import { Spellings } from './spellings.ts'
 import { type Decoded, undecodable } from './value-decoder.ts'
 
@@ -54,6 +55,8 @@ export class CopiedEntry<K, V> {
   private readonly plainKey: K | typeof mutable
   private readonly plainValue: V | typeof mutable
   private readonly decode: EntryUpdate<K, V>['decode'] | undefined
+  /** Decides the entry's place in iterations. It is set when the entry is stored. */
+  rank: string | number = 0
   /** Set if the entry cannot be decoded, so that reading it throws. `lastReadable` is what listeners know of its key. */
   failure: { readonly error: unknown; readonly lastReadable: CopiedEntry<K, V> | undefined } | undefined
 
@@ -122,6 +125,19 @@ export class CopiedEntries<K, V> {
   private readonly spellings = new Spellings()
   /** The number of entries that cannot be decoded. Only {@link byId} has them. */
   private unreadableCount = 0
+  private readonly ranked = new RankedList<CopiedEntry<K, V>>()
+  private readonly rankOf: (id: string) => string | number
+  private added = 0
+
+  /** @param rankOf orders the entries. By default, they keep the order in which their keys were added. */
+  constructor(rankOf: (id: string) => string | number = () => this.added++) {
+    this.rankOf = rankOf
+  }
+
+  /** Iterates in order over the entries as they are now. Creating the iterator takes the same short time whatever the size. */
+  inOrder(): IteratorObject<CopiedEntry<K, V>, undefined> {
+    return this.ranked.values()
+  }
 
   find(key: K, idOf: (key: K) => string): CopiedEntry<K, V> | undefined {
     const table = this.tableOf(key)
@@ -172,12 +188,18 @@ export class CopiedEntries<K, V> {
     const known = readable(before)
     if (after !== undefined) {
       if (before === undefined) this.spellings.add(id)
+      after.rank = before?.rank ?? this.rankOf(id)
+      this.ranked.set(after)
       this.byId.set(id, after)
       this.tableOf(after.lookupKey)?.set(String(after.lookupKey), after)
       return { type: known === undefined ? 'set' : 'update', before: known, after }
     }
 
-    if (this.byId.delete(id)) this.spellings.delete(id)
+    if (before !== undefined) {
+      this.byId.delete(id)
+      this.spellings.delete(id)
+      this.ranked.delete(before)
+    }
     return known && { type: type === 'expire' ? type : 'delete', before: known, after }
   }
 

@@ -9,8 +9,9 @@ const spellingBytes = 120
  * @experimental
  */
 export interface KeyIndex {
-  add(key: string): void
-  delete(key: string): void
+  /** @param ordinal `StoredValues` pass the key's number. They add the keys of a snapshot in any order. */
+  add(key: string, ordinal?: number): void
+  delete(key: string, ordinal?: number): void
   clear(): void
 }
 

@@ -28,7 +28,7 @@ import {
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
 import { maxListLength } from '@copycat/protocol/codecs'
-import { Clear, Size } from './map/map-operations.ts'
+import { Clear, ReadPage, Size } from './map/map-operations.ts'
 import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
 import {
   AddPair,
@@ -38,6 +38,7 @@ import {
   HasPair,
   PairsOf,
   DeleteAllOf,
+  ReadKeys,
   ReplaceAllOf,
 } from './multi-map/multi-map-operations.ts'
 import { keyEnd, keyStart, MultiMapStateMachine, pairKey, pairOf } from './multi-map/multi-map-state-machine.ts'
@@ -201,13 +202,13 @@ export class DistributedMultiMap<K, V> extends Resource {
   async *keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
     checkOptions(options, iterationRules, 'keys(options)')
 
-    const hasEqualKeys = this['~context'].client.revision >= 2
+    const isRevision2 = this['~context'].client.revision >= 2
     const seen = new KeyTable<true>()
     const decoder = ValueDecoder.strict(this, options)
-    for await (const pairs of this.pages(options))
+    for await (const pairs of this.pages(options, isRevision2 ? ReadKeys : ReadPage))
       for (const pair of pairs) {
         const bytes = pair.subarray(keyStart(pair), keyEnd(pair))
-        const text = hasEqualKeys ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)
+        const text = isRevision2 ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)
         if (seen.has(text)) continue
         seen.set(text, true)
 
@@ -270,8 +271,8 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.subscribe(changed, topic, tell, options)
   }
 
-  private pages(options: IterationOptions | undefined): AsyncIterable<Uint8Array[]> {
-    return readPages((query, decode, callOptions) => this.submitDecoded(query, decode, callOptions), 'keys', options)
+  private pages(options: IterationOptions | undefined, type?: typeof ReadPage): AsyncIterable<Uint8Array[]> {
+    return readPages((query, decode, callOptions) => this.submitDecoded(query, decode, callOptions), 'keys', options, type)
   }
 
   private keyBytes(key: K): Uint8Array {

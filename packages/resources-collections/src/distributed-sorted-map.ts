@@ -15,7 +15,7 @@ import {
   rangeRules,
   readRange,
 } from './sorted-map/key-range.ts'
-import { type LocalMap, LocalSortedMap } from './map/local-collections.ts'
+import { LocalMap } from './map/local-collections.ts'
 import { oneKey } from './map/map-selection.ts'
 import { checkWatchArguments, type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
 import { MapResource } from './map/map-resource.ts'
@@ -88,7 +88,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
   async local(options: LocalOptions & KeyPrefix = {}): Promise<LocalMap<string, V>> {
     checkOptions(options, { ...localRules, ...prefixRules }, 'local(options)')
     const { prefix, ...others } = options
-    return new LocalSortedMap(await this.copyOf(keysWithPrefix(prefix), others), encodeSortedKey)
+    return new LocalMap(await this.copyOf(keysWithPrefix(prefix), others), encodeSortedKey)
   }
 
   /**

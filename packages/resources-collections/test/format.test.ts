@@ -6,7 +6,7 @@ import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { ExpireChanges } from '../src/map/change-history.ts'
 import * as map from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
-import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
+import { CountOf, PairsOf, DeleteAllOf, ReadKeys, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
 import { MultiMapStateMachine } from '../src/multi-map/multi-map-state-machine.ts'
 import {
   AwaitItem,
@@ -59,6 +59,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   deleteRange: new DeleteRange({ from: '', to: 'k' }),
   deleteAll: new map.DeleteAll(['k', 'l']),
   pairsOf: new PairsOf('\x01k'),
+  keyPage: new ReadKeys({ content: 'keys', after: 1, through: 300, maxCount: 1000 }),
   countOf: new CountOf('\x01k'),
   deleteAllOf: new DeleteAllOf('\x01k'),
   replaceAllOf: new ReplaceAllOf({ key: '\x01k', pairs: ['\x01kv', '\x01kw'], retention: none }),

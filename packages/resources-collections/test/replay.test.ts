@@ -235,6 +235,14 @@ describeReplay(url, 'large-deletions', [DistributedSortedMap], (log) => {
   log.send(map, new maps.SetValue({ key: 'last', value: 'v', retention: permanent }))
   log.send(map, watchAll)
   log.send(map, new maps.Clear())
+
+  // Revision 2 drops all keys at once only if nobody listens, and the range has all of them.
+  log.send(map, setMany(2_100))
+  log.send(map, deleteEverything)
+  log.send(map, new Unsubscribe(1))
+  log.send(map, new DeleteRange({ from: '', to: '999' }))
+  log.send(map, setMany(1_001))
+  log.send(map, deleteEverything)
 })
 
 describeReplay(url, 'transactions', [DistributedMap, DistributedSet, DistributedQueue], async (log) => {

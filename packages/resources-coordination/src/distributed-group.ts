@@ -69,6 +69,9 @@ export const Leave: CommandType<number, boolean> = defineCommand('leave', countF
 /** Returns the members in the order in which they joined. */
 export const Members: QueryType<void, readonly StoredMember[]> = defineQuery('members', noField, plainResult())
 
+/** Returns a list with the oldest member, if there is one. */
+export const Oldest: QueryType<void, readonly StoredMember[]> = defineQuery('oldest', noField, plainResult(), { since: 2 })
+
 interface KeptMember {
   readonly id: LogIndex
   readonly session: SessionId
@@ -96,6 +99,7 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
     executor.register(Join, this.join)
     executor.register(Leave, ({ operation, session }) => this.remove(this.members.get(session.id, operation.input)))
     executor.register(Members, () => limitedList(this.inOrder).map(storedMember))
+    executor.register(Oldest, () => this.inOrder.values().take(1).map(storedMember).toArray())
   }
 
   override onClose(session: ClientSession): void {
@@ -237,9 +241,11 @@ export class DistributedGroup<T> extends CoordinationResource {
       this.notifyDeleted(onDelete)
     }
 
-    // The group's deletion event may arrive before the response to `Join`.
+    // The group's deletion event may arrive before the response to `Join`. Unlike `onEvent`, this skips other members' events.
     listeners.push(
-      this.onEvent(deletion, () => {
+      this['~context'].onAnswer(request, (event) => {
+        if (deletion.match(event) === undefined) return
+
         isGone = true
         if (isJoined) handleDeletion()
       }),
@@ -306,7 +312,9 @@ export class DistributedGroup<T> extends CoordinationResource {
    */
   async oldest(options?: StrongReadOptions): Promise<GroupMember<T> | undefined> {
     checkOptions(options, strongReadRules, 'oldest(options)')
-    const [oldest] = await this.submit(new Members(), options)
+
+    const query = this['~context'].client.revision >= 2 ? new Oldest() : new Members()
+    const [oldest] = await this.submit(query, options)
     return oldest && { id: oldest[0], session: oldest[1], metadata: this.serializer.readObject<T>(oldest[2]) }
   }
 

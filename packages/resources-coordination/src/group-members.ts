@@ -31,7 +31,7 @@ export class LocalGroup<T> extends LocalCopy<LogIndex, GroupMember<T>> {
 
   /** Returns the members, the oldest first. */
   members(): GroupMember<T>[] {
-    return Array.from(this.content.byId.values(), ({ value }) => value).sort((a, b) => a.id - b.id)
+    return Array.from(this.content.inOrder(), ({ value }) => value)
   }
 }
 
@@ -52,6 +52,7 @@ export function groupSource<T>(
 
   return {
     topic: '',
+    rankOf: Number,
     updateOf: (event) => {
       const joining = joined.match(event)
       if (joining !== undefined) return update('set', joining.value)

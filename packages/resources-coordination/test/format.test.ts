@@ -12,7 +12,7 @@ import {
   LeaveLatch,
   TrySetCount,
 } from '../src/distributed-count-down-latch.ts'
-import { GroupStateMachine, Join, Leave, Members } from '../src/distributed-group.ts'
+import { GroupStateMachine, Join, Leave, Members, Oldest } from '../src/distributed-group.ts'
 import { Publish, TopicStateMachine } from '../src/distributed-topic.ts'
 import {
   Acquire,
@@ -63,6 +63,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   join: new Join({ request: 300, metadata: Uint8Array.of(1, 255) }),
   leave: new Leave(300),
   members: new Members(),
+  oldest: new Oldest(),
   subscribe: new Subscribe({ id: 3, topic: 'k' }),
   resume: new Resume(300),
   endSubscriptions: new EndSubscriptions(300),

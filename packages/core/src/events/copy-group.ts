@@ -2,6 +2,7 @@ import { HeapBuffer } from '@copycat/buffer'
 import { afterWrappers } from '@copycat/client/internal'
 import type { Serializer } from '@copycat/serializer'
 import { type Listener, listenerOf, withoutAsyncContext } from '@copycat/utils'
+import { InterestIndex, type TopicFilter } from './interest-index.ts'
 import type { CallOptions, OperationClient } from '../operation-client.ts'
 import type { ResourceId } from '../resource-path.ts'
 
@@ -26,6 +27,27 @@ export interface GroupedCopy {
   catchUp(sentAt: number, options: CallOptions | undefined): Promise<void> | undefined
 }
 
+/** What the local copies of one resource share, so that a write or a freshness check need not visit each of them. */
+export interface ResourceCopies {
+  readonly index: { readonly size: number }
+  /** The copies that have not read their state since they were opened or lost events. Each copy keeps its own entry right. */
+  readonly unloaded: Set<GroupedCopy>
+  /**
+   * A loaded copy that holds no updates back has everything that was committed before this time of the monotonic clock. That is
+   * also true if it has loaded since.
+   */
+  confirmedAt: number
+}
+
+/** The place of a copy in its {@link CopyGroup}. */
+export interface CopyMembership extends Listener {
+  readonly shared: ResourceCopies
+}
+
+interface IndexedCopies extends ResourceCopies {
+  readonly index: InterestIndex<GroupedCopy>
+}
+
 /**
  * The local copies of one client. They change together, so that the application never sees a part of a transaction: all of them
  * apply a log entry before any listener is called. While one copy reads its state again, the others hold their updates back.
@@ -33,7 +55,7 @@ export interface GroupedCopy {
 export class CopyGroup {
   private readonly client: OperationClient
   private readonly serializer: Serializer
-  private readonly byResource = new Map<ResourceId, Set<GroupedCopy>>()
+  private readonly byResource = new Map<ResourceId, IndexedCopies>()
   /** Copies that may have buffered updates. */
   private readonly changed = new Set<GroupedCopy>()
   private readonly reloading = new Set<GroupedCopy>()
@@ -47,17 +69,26 @@ export class CopyGroup {
   }
 
   /** Registers a local copy: it gets the resource's events, and this client's writes resolve only once the copy shows them. */
-  add(resource: ResourceId, copy: GroupedCopy): Listener {
+  add(resource: ResourceId, copy: GroupedCopy, filter?: TopicFilter): CopyMembership {
     this.batches ??= this.listen()
-    const copies = this.byResource.get(resource) ?? new Set<GroupedCopy>()
-    copies.add(copy)
-    this.byResource.set(resource, copies)
+    const shared = this.byResource.getOrInsertComputed(resource, () => ({
+      index: new InterestIndex(),
+      unloaded: new Set(),
+      confirmedAt: -Infinity,
+    }))
 
-    return listenerOf(() => {
-      if (copies.delete(copy) && copies.size === 0) this.byResource.delete(resource)
+    const remove = shared.index.add(copy, filter)
+    shared.unloaded.add(copy)
+
+    const listener = listenerOf(() => {
+      remove()
+      shared.unloaded.delete(copy)
+      if (shared.index.size === 0) this.byResource.delete(resource)
+
       this.changed.delete(copy)
       if (this.reloading.delete(copy)) this.commit()
     })
+    return { ...listener, shared }
   }
 
   /**
@@ -67,9 +98,10 @@ export class CopyGroup {
   write<R>(resources: Iterable<ResourceId>, send: () => Promise<R>, options: CallOptions | undefined): Promise<R> {
     if (this.byResource.size === 0 && this.heldWrites === undefined) return send()
 
-    const copies = [...resources].flatMap((resource) => [...(this.byResource.get(resource) ?? [])])
+    const written = [...resources]
     const sentAt = this.client.monotonic()
     return send().then((result) => {
+      const copies = written.flatMap((resource) => this.confirm(resource, sentAt))
       const waits = copies.flatMap((copy) => copy.catchUp(sentAt, options) ?? [])
       if (this.heldWrites !== undefined) waits.push(this.heldWrites)
       if (waits.length === 0) return result
@@ -95,6 +127,19 @@ export class CopyGroup {
     this.commit()
   }
 
+  /**
+   * Records that a write of the resource, which was sent at `sentAt`, has just been answered.
+   * @returns the copies that may not show it yet.
+   */
+  private confirm(resource: ResourceId, sentAt: number): GroupedCopy[] {
+    const copies = this.byResource.get(resource)
+    if (copies === undefined) return []
+    if (this.reloading.size > 0 || this.client.lease.signal.aborted) return copies.index.all()
+
+    copies.confirmedAt = Math.max(copies.confirmedAt, sentAt)
+    return [...copies.unloaded]
+  }
+
   /** This listener lasts as long as the client, so it must not retain the async context of the first copy that was added. */
   private listen(): Listener {
     return withoutAsyncContext(() => this.client.onEventBatch((events) => this.receive(events)))
@@ -108,7 +153,7 @@ export class CopyGroup {
       if (copies === undefined) continue
 
       const event: unknown = this.serializer.readObject(bytes, 8)
-      for (const copy of copies) {
+      for (const copy of copies.index.receiversOf(event)) {
         copy.receive(event)
         this.changed.add(copy)
       }

@@ -34,17 +34,11 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
 
   /** Iterates over the current values. Later changes are not reflected. */
   values(): IterableIterator<V> {
-    return this.listed()
-      .map(({ value }) => value)
-      .values()
+    return this.content.inOrder().map(({ value }) => value)
   }
 
   protected find(key: K): CopiedEntry<K, V> | undefined {
     return this.content.find(key, this.idOf)
-  }
-
-  protected listed(): CopiedEntry<K, V>[] {
-    return this.content.byId.values()
   }
 }
 
@@ -57,32 +51,17 @@ export class LocalMap<K, V> extends LocalCollection<K, V> {
 
   /** Iterates over the keys as they are now. */
   keys(): IterableIterator<K> {
-    return this.listed()
-      .map(({ key }) => key)
-      .values()
+    return this.content.inOrder().map(({ key }) => key)
   }
 
   /** Iterates over the keys and values as they are now. */
   entries(): IterableIterator<[K, V]> {
-    return this.listed()
-      .map(({ key, value }): [K, V] => [key, value])
-      .values()
+    return this.content.inOrder().map(({ key, value }): [K, V] => [key, value])
   }
 
   /** Iterates as {@link entries} does. */
   [Symbol.iterator](): IterableIterator<[K, V]> {
     return this.entries()
-  }
-}
-
-/** A local copy of a sorted map. */
-export class LocalSortedMap<V> extends LocalMap<string, V> {
-  protected override listed(): CopiedEntry<string, V>[] {
-    const { byId } = this.content
-    return byId
-      .keys()
-      .sort()
-      .map((id) => byId.get(id)!)
   }
 }
 
@@ -96,7 +75,7 @@ export class LocalSet<T> extends LocalCollection<T, T> {
 
 /** Tells a local copy how to read the selected keys of a map or set, and how to turn change events into updates. */
 export function collectionSource<K, V>(
-  { topic, includes, state }: Selection,
+  { topic, prefix, rankOf, includes, state }: Selection,
   send: SendQuery,
   decode: (key: Uint8Array, value: Uint8Array) => Decoded<DecodedEntry<K, V>>,
 ): CopySource<K, V> {
@@ -109,6 +88,8 @@ export function collectionSource<K, V>(
 
   return {
     topic,
+    prefix,
+    rankOf,
     updateOf: (event) => {
       const change = changed.match(event)?.value
       return change !== undefined && includes(change) ? update(change) : undefined

@@ -31,7 +31,7 @@ import {
 } from '@copycat/kit'
 import type { LogIndex } from '@copycat/utils'
 import { encodeOptionals } from './map-codecs.ts'
-import { contentField, type Page, type PageRequest, pageResult } from './map-page.ts'
+import { type Page, type PageRequest, pageRequestFields, pageResult } from './map-page.ts'
 
 /** A value to store under a key, and how long it stays. */
 export interface Write {
@@ -182,11 +182,7 @@ export const GetAll: QueryType<readonly Opaque[], readonly (Opaque | undefined)[
 )
 
 /** Returns a page of the map. */
-export const ReadPage: QueryType<PageRequest, Page> = defineQuery(
-  'page',
-  { content: contentField, after: countField, through: countField, maxCount: countField },
-  pageResult,
-)
+export const ReadPage: QueryType<PageRequest, Page> = defineQuery('page', pageRequestFields, pageResult)
 
 /** Returns the changes of the key `topic` (`''`: of all keys) from an index on (0: none), if the map still keeps them. */
 export const ReadChanges: QueryType<{ topic: string; from: LogIndex }, Changes> = defineQuery(

@@ -1,7 +1,9 @@
 import { varintLength } from '@copycat/buffer'
 import {
   choiceField,
+  countField,
   type FieldCodec,
+  type Fields,
   OpaqueReader,
   opaqueText,
   OpaqueWriter,
@@ -42,22 +44,46 @@ export interface Page {
   readonly fields: readonly string[]
 }
 
+export const pageRequestFields: Fields<PageRequest> = {
+  content: contentField,
+  after: countField,
+  through: countField,
+  maxCount: countField,
+}
+
 /** Returns the requested page of these entries. */
-export function pageOf(entries: StoredValues, { content, after, through, maxCount }: PageRequest): Page {
-  const last = through === 0 ? entries.lastOrdinal : through
+export function pageOf(entries: StoredValues, request: PageRequest): Page {
+  return fillPage(request, entries.lastOrdinal, entries, (fields, key, stored) => {
+    if (!entries.isOrphan(stored)) addFields(fields, request.content, key, stored)
+  })
+}
+
+/** A list of keys in the order of their ordinals. */
+interface PageSource<T> {
+  between(after: number, through: number): Iterable<readonly [key: string, entry: T]>
+}
+
+/** Returns the requested page of `source`. `add` appends the fields of one entry. */
+export function fillPage<T extends Pick<StoredValue, 'ordinal' | 'value'>>(
+  { after, through, maxCount }: PageRequest,
+  lastOrdinal: number,
+  source: PageSource<T>,
+  add: (fields: string[], key: string, entry: T) => void,
+): Page {
+  const last = through === 0 ? lastOrdinal : through
   const fields: string[] = []
   let bytes = 0
   let count = 0
   let previous = 0
   const most = Math.min(maxCount, maxPageEntries)
 
-  for (const [key, stored] of entries.between(after, last)) {
+  for (const [key, entry] of source.between(after, last)) {
     if (count > 0 && (count >= most || bytes >= maxPageBytes)) return { through: last, next: previous, fields }
 
-    if (!entries.isOrphan(stored)) addFields(fields, content, key, stored)
-    bytes += key.length + stored.value.length
+    add(fields, key, entry)
+    bytes += key.length + entry.value.length
     count += 1
-    previous = stored.ordinal
+    previous = entry.ordinal
   }
 
   return { through: last, next: 0, fields }

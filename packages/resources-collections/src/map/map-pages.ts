@@ -35,12 +35,13 @@ export async function* readPages(
   send: SendQuery,
   content: PageContent,
   iteration: IterationOptions | undefined,
+  type: typeof ReadPage = ReadPage,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   const { pageSize = pageSizeDefault } = iteration ?? {}
   let after = 0
   let through = 0
   do {
-    const query = new ReadPage({ content, after, through, maxCount: pageSize })
+    const query = new type({ content, after, through, maxCount: pageSize })
     const page = await send(query, keptPage, readOptionsOf(iteration))
     yield page.fields
 

@@ -439,7 +439,7 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   private async *readChanges(
-    { topic, key = '', includes, state }: Selection,
+    { topic, prefix, key = '', includes, state }: Selection,
     options: WatchOptions<K> & { readonly signal: AbortSignal },
   ): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     const { signal } = options
@@ -456,7 +456,7 @@ export abstract class MapResource<K, V> extends Resource {
       const handleChange = (change: PublishedChange): void => {
         if (includes(change)) onChange(change)
       }
-      return retryInNewSession(() => this.subscribe(changed, topic, handleChange, { onGap, onDelete, signal }))
+      return retryInNewSession(() => this.subscribe(changed, { topic, prefix }, handleChange, { onGap, onDelete, signal }))
     }
 
     const changes: WatchPorts['changes'] = (from, onReceived) =>

@@ -7,6 +7,10 @@ import { readPages, type SendQuery } from './map-pages.ts'
 export interface Selection {
   /** The topic on which the map publishes their changes. Changes of other keys may arrive too. */
   readonly topic: string
+  /** Set if the keys of a sorted map are selected by this prefix. */
+  readonly prefix?: string
+  /** Orders the keys in a local copy. */
+  readonly rankOf?: (key: string) => string
   /** Set if exactly one key is selected. The server can then filter the change history by this key. */
   readonly key?: string
   readonly includes: (change: PublishedChange) => boolean

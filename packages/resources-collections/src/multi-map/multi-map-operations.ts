@@ -1,5 +1,6 @@
 import { decodeOptionals, encodeOptionals } from '../map/map-codecs.ts'
 import { Delete, Has, SetIfAbsent, type Write } from '../map/map-operations.ts'
+import { type Page, type PageRequest, pageRequestFields, pageResult } from '../map/map-page.ts'
 import { pairFormat } from './pair-spellings.ts'
 import {
   type CommandType,
@@ -55,6 +56,9 @@ export const PairsOf: QueryType<Opaque, readonly string[]> = defineQuery('pairsO
 
 /** Returns the number of pairs of a key. */
 export const CountOf: QueryType<Opaque, number> = defineQuery('countOf', restField, countResult)
+
+/** Like `ReadPage` with the content `keys`, but it may skip all but the oldest pair of each key, and leave out the values. */
+export const ReadKeys: QueryType<PageRequest, Page> = defineQuery('keyPage', pageRequestFields, pageResult, { since: 2 })
 
 interface Pairs {
   readonly key: Opaque

@@ -4,8 +4,10 @@ import { ResultTooLargeError } from '@copycat/protocol'
 import type { Commit, Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'
 import { optionalsLength } from '../map/map-codecs.ts'
+import { fillPage, type Page, pageOf, type PageRequest } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
-import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map-operations.ts'
+import { KeyOrder } from './key-order.ts'
+import { CountOf, PairsOf, DeleteAllOf, ReadKeys, ReplaceAllOf } from './multi-map-operations.ts'
 import { pairFormat, PairSpellings } from './pair-spellings.ts'
 
 /** Maximum values of a key that one operation returns or removes. */
@@ -21,10 +23,27 @@ export class MultiMapStateMachine extends MapStateMachine {
   static override readonly '~builtIn' = true
 
   private readonly keySpellings: Spellings
+  private readonly keyOrder: KeyOrder
 
   constructor() {
     const spellings = new PairSpellings()
-    super(spellings, new Spellings(pairFormat))
+    const keyOrder = new KeyOrder()
+    super(spellings, new Spellings(pairFormat), {
+      add(pair: string, ordinal: number) {
+        spellings.add(pair)
+        keyOrder.add(pair, ordinal)
+      },
+      delete(pair: string, ordinal: number) {
+        spellings.delete(pair)
+        keyOrder.delete(pair, ordinal)
+      },
+      clear() {
+        spellings.clear()
+        keyOrder.clear()
+      },
+    })
+
+    this.keyOrder = keyOrder
     this.keySpellings = spellings.keys
   }
 
@@ -32,6 +51,7 @@ export class MultiMapStateMachine extends MapStateMachine {
     super.configure(executor)
     executor.register(PairsOf, ({ operation }) => this.pairsOf(opaqueText(operation.input)))
     executor.register(CountOf, ({ operation }) => this.countOf(opaqueText(operation.input)))
+    executor.register(ReadKeys, ({ operation }) => this.readKeys(operation.input))
 
     executor.register(ReplaceAllOf, (commit) => {
       const { key, pairs, retention } = commit.operation.input
@@ -66,6 +86,13 @@ export class MultiMapStateMachine extends MapStateMachine {
 
   protected override checkKey(pair: string): void {
     if (keyEndOf(pair) > pair.length) throw new RangeError('a pair must begin with a complete key')
+  }
+
+  private readKeys(request: PageRequest): Page {
+    // The oldest pair of a key may be hidden, and then only its other pairs can tell whether the key exists.
+    if (this.values.hasOrphans) return pageOf(this.values, request)
+
+    return fillPage(request, this.values.lastOrdinal, this.keyOrder, (fields, key) => fields.push(key))
   }
 
   /** @throws {RangeError} if `key` does not match its length prefix. A truncated key would match the pairs of many keys. */

@@ -96,6 +96,7 @@ export class PairSpellings extends Spellings {
   }
 }
 
-function keyOf(pair: string): string {
+/** The first part of a pair, which has its key. */
+export function keyOf(pair: string): string {
   return pair.slice(0, keyBoundsOf(pair)?.end)
 }

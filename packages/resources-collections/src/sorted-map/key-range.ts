@@ -125,6 +125,8 @@ export function keysWithPrefix(prefix: string = ''): Selection {
   const bytes = checkKeyLength(encodeUtf8(prefix))
   return {
     topic: levelsOf(opaqueText(bytes)).at(-1) ?? '',
+    prefix: opaqueText(bytes),
+    rankOf: (key) => key,
     includes: ([, , key]) => bytes.every((byte, index) => key[index] === byte),
     state: (send, options) => changesOfPages(readRange(send, 'versions', { ...options, prefix })),
   }

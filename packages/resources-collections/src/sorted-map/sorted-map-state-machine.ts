@@ -67,6 +67,14 @@ export class SortedMapStateMachine extends MapStateMachine {
   }
 
   private deleteRange(commit: CommitOf<typeof DeleteRange>): boolean {
+    // A listener gets an event for each key. Without one, nobody can tell steps from dropping everything at once.
+    const { from, to } = commit.operation.input
+    const isLarge = this.values.size > maxStepEntries
+    if (commit.revision >= 2 && isLarge && this.subscribers.isEmpty && this.values.isWithin(from, to)) {
+      this.clear(commit)
+      return false
+    }
+
     const { entries, hasMore } = this.step(commit.operation.input, false, maxStepEntries)
     for (const [key, stored] of entries) {
       if (this.values.isOrphan(stored)) this.values.expire(key, commit)

@@ -22,12 +22,17 @@ const serializer = /* @__PURE__ */ new Serializer()
 
 /** Returns a page of the jobs that meet the conditions. */
 export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
-  const { state, after, limit, reverse, isBrief, group, text } = request
+  const { state, after, limit, reverse, isBrief, group, enteredBy, text } = request
   const jobs: DetailedJob[] = []
   let bytes = 0
   let last = 0
 
-  for (const job of queue.jobs.inState(state, after, reverse, group)) {
+  const isByAge = enteredBy !== 0 && !reverse
+  const candidates = isByAge
+    ? queue.jobs.oldInState(state, after, group, enteredBy)
+    : queue.jobs.inState(state, after, reverse, group)
+
+  for (const job of candidates) {
     if (jobs.length === limit || bytes >= maxPageBytes) return { jobs, next: last }
 
     last = job.position
@@ -42,7 +47,8 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
     bytes += bytesOf(found)
   }
 
-  return { jobs, next: 0 }
+  // Members skip different jobs by age. A full page says that there may be more, so that they all give the same answer.
+  return { jobs, next: isByAge && jobs.length === limit ? last : 0 }
 }
 
 export function storedJobOf({ jobs, workers }: QueueState, job: JobRecord): StoredJob {

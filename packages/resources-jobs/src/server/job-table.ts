@@ -12,6 +12,7 @@ import {
   stepField,
 } from '../formats/job-records.ts'
 import type { JobState } from '../job-types.ts'
+import { AgeOrder } from './age-order.ts'
 import { FailureHistory } from './failure-history.ts'
 import { GroupIndex } from './group-index.ts'
 import { idMap, recordMap } from './tables.ts'
@@ -42,6 +43,7 @@ export class JobTable {
   private readonly states = Object.fromEntries(jobStates.map((state) => [state, idMap()])) as Readonly<
     Record<JobState, NumberMap<number>>
   >
+  private readonly ages = Object.fromEntries(jobStates.map((state) => [state, new AgeOrder()])) as Record<JobState, AgeOrder>
   /** The ids of delayed and retrying jobs, sorted by the time of day at which they are due, then by id. */
   readonly delays: NumberMap<number> = idMap()
   /** The ids of active jobs with a deadline (attempt timeout, or time left to stop), sorted by that logged time, then by id. */
@@ -81,10 +83,14 @@ export class JobTable {
     this.groups.clear()
 
     let count = 0
-    for (const { value: job } of this.jobs.entries()) {
-      this.resultBytes += resultBytesOf(job)
-      this.groups.add(job)
-      if (++count % jobsPerSlice === 0) yield
+    for (const state of jobStates) {
+      this.ages[state].clear()
+      for (const job of this.inState(state)) {
+        this.resultBytes += resultBytesOf(job)
+        this.groups.add(job)
+        this.ages[state].add(job)
+        if (++count % jobsPerSlice === 0) yield
+      }
     }
   }
 
@@ -122,6 +128,21 @@ export class JobTable {
       yield this.jobs.get(value)!
   }
 
+  /** Like {@link inState}, but leaves out most jobs that entered the state after the time of day `enteredBy`. */
+  *oldInState(state: JobState, after: number, group: string, enteredBy: number): Generator<JobRecord, void, undefined> {
+    const ages = this.ages[state]
+    for (const job of this.inState(state, after, false, group)) {
+      yield job
+      if (job.since <= enteredBy || !ages.isInOrder(job)) continue
+
+      // The whole queue may have far more exceptions than a group has jobs.
+      if (group !== '' && ages.hasExceptionsAfter(job)) continue
+
+      for (const id of ages.exceptionsAfter(job)) yield this.jobs.get(id)!
+      return
+    }
+  }
+
   /** Of the delayed and retrying jobs, the one with the highest `position` below `before`. */
   lastPostponed(before: number): JobRecord | undefined {
     const [delayed] = this.inState('delayed', before, true)
@@ -133,7 +154,13 @@ export class JobTable {
   set(job: JobRecord): void {
     const { id, state, position, due } = job
     const before = this.jobs.set(id, job)
-    if (before?.position !== position || before.state !== state) {
+    const hasMoved = before?.position !== position || before.state !== state
+    if (hasMoved || before.since !== job.since) {
+      if (before !== undefined) this.ages[before.state].delete(before)
+      this.ages[state].add(job)
+    }
+
+    if (hasMoved) {
       if (before !== undefined) this.states[before.state].delete(before.position)
       this.states[state].set(position, id)
 
@@ -155,6 +182,7 @@ export class JobTable {
     this.jobs.delete(job.id)
     this.resultBytes -= resultBytesOf(job)
     this.states[job.state].delete(job.position)
+    this.ages[job.state].delete(job)
     this.groups.delete(job)
     this.removeSteps(job)
     this.failures.remove(job.id)
