@@ -101,6 +101,7 @@ export const invariants = {
 
   // Liveness
   'created-on-purpose': 'Only `copycat init` creates a cluster, and never a start on empty disks.',
+  'one-cluster': 'A running client never moves on to another cluster at the same addresses.',
   'eventual-leader': 'Once a majority is healthy, the cluster elects a leader and keeps it.',
   'operations-succeed': 'After the faults, every operation settles, and new ones succeed.',
   convergence: 'After the faults, all servers have the same entries, and no promotion waits without a reason.',

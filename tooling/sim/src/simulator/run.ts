@@ -11,13 +11,15 @@ import {
   forbidAmbientCalls,
   wholeSnapshots,
 } from '../env/index.ts'
-import type { Logger } from '@copycat/utils'
+import type { Transport } from '@copycat/transport'
+import type { Context, Logger } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import { ClusterChecks } from './checks/cluster-checks.ts'
 import { highestCommit, notConverged } from './checks/convergence.ts'
 import { Replay } from './checks/replay.ts'
 import { checkSpace } from './checks/space.ts'
 import { Violation } from './checks/violation.ts'
+import { Witness } from './checks/witness.ts'
 import { startOperator } from './cluster/operator.ts'
 import { SimClient } from './cluster/sim-client.ts'
 import { dataDirectory, hostOf, serverPort, SimServer } from './cluster/sim-server.ts'
@@ -45,6 +47,9 @@ const graceMillis = 8_000
 
 /** Servers without their volumes run for this many milliseconds, which is enough for a bootstrap and an election. */
 const emptyStartMillis = 5_000
+
+/** A client gets this many milliseconds to open a session with the healed cluster. */
+const witnessOpenMillis = 1_000
 
 /** Clients stop this many milliseconds before the end of the run. */
 const settleMillis = 7_000
@@ -81,6 +86,8 @@ export class Run {
   /** The highest term at the time from which the cluster must be stable. A higher term later means an unnecessary election. */
   private settledTerm = Infinity
   private mayStart = true
+  /** True once the cluster's disks are gone, so that what the servers do is no longer part of its history. */
+  private isClusterLost = false
   /** How many operators run `copycat init` at about the same time. With none, the servers have the option `bootstrap`. */
   private readonly operators: number
 
@@ -503,10 +510,8 @@ export class Run {
           this.fail('created-on-purpose', 'the servers have created a cluster without `copycat init`')
         hasBegun = true
 
-        const context = SimContext.start(this.makeProcess(`operator-${number}`, 90 + number, false), this.logger('operator'))
         startOperator({
-          context,
-          transport: this.network.transport(context, { depth: this.options.depth }),
+          ...this.startOutsider(`operator-${number}`, 90 + number),
           members: initialIds.map((id) => `${hostOf(id)}:${serverPort}`),
           restore: this.servers.some(({ restore }) => restore !== undefined),
           hasCluster,
@@ -516,18 +521,42 @@ export class Run {
     }
   }
 
-  /** Checks `created-on-purpose` by restarting all servers on empty disks. It ends the cluster, so it must be the last check. */
+  /**
+   * Checks `created-on-purpose` by restarting all servers on empty disks, and `one-cluster` by then creating a new cluster there.
+   * It ends the cluster, so it must be the last check.
+   */
   private async checkEmptyStart(): Promise<void> {
     const { scheduler, random } = this
-    scheduler.onStep = () => {}
+    const members = this.initialIdsOf(this.servers.map(({ id }) => id)).map((id) => `${hostOf(id)}:${serverPort}`)
+    const witness = new Witness({ ...this.startOutsider('witness', 95), members })
+    await this.until(scheduler.now / 1_000 + witnessOpenMillis)
 
+    scheduler.onStep = () => {}
+    this.isClusterLost = true
     for (const server of this.servers) this.supervisor.holdDown(server)
+    witness.watch()
     const servers = this.servers.map((server) => server.withoutVolume(new SimDisk(server.process.name, scheduler, random)))
     for (const server of servers) server.start()
 
     await this.until(scheduler.now / 1_000 + emptyStartMillis)
     if (servers.some(({ server }) => server !== undefined))
       this.fail('created-on-purpose', 'servers without their volumes have created a new cluster')
+
+    startOperator({
+      ...this.startOutsider('second-operator', 96),
+      members,
+      restore: false,
+      hasCluster: () => servers.some(({ server }) => server !== undefined),
+      fail: (text) => this.fail('created-on-purpose', text),
+    })
+    await this.until(scheduler.now / 1_000 + emptyStartMillis)
+    if (witness.hasMovedOn) this.fail('one-cluster', 'a client of the lost cluster has opened a session with the new one')
+  }
+
+  /** Starts a process that is neither a server nor a client of the workload. */
+  private startOutsider(name: string, number: number): { context: Context; transport: Transport } {
+    const context = SimContext.start(this.makeProcess(name, number, false), this.logger(name))
+    return { context, transport: this.network.transport(context, { depth: this.options.depth }) }
   }
 
   private makeClient(number: number, memberIds: readonly number[]): SimClient {
@@ -573,7 +602,7 @@ export class Run {
       uncaught: (process, error) => this.fail('uncaught', `${process.name}: ${errorText(error)}`),
       ended: (process) => this.handleProcessExit(process),
       published: (_, channel, message) => {
-        if (isWatched && channel === raftChannel) this.checks.told(message as RaftEvent)
+        if (isWatched && !this.isClusterLost && channel === raftChannel) this.checks.told(message as RaftEvent)
       },
       hasSubscribers: (channel) => channel === raftChannel,
     })
