@@ -1,7 +1,7 @@
 import type { HeapBuffer } from '@copycat/buffer'
 import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
-import { Frame } from '../src/operations/frame.ts'
+import { Frame, maxFrameBytes } from '../src/operations/frame.ts'
 import { closeClient, command, query, statusesOf } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
@@ -30,4 +30,12 @@ it('an operation that no buffer can hold is refused with the name of the limit',
     /over \d+ bytes, but the limit is 8388608.*maxEntrySize/,
   )
   expect(frame.bytes).toBe(0)
+})
+
+it('a frame is full before another operation like its last one would outgrow its buffer', () => {
+  const frame = new Frame(maxFrameBytes)
+
+  while (!frame.isFull) frame.add({} as never, 0, (out) => void out.writeBytes(new Uint8Array(10_000)), Infinity)
+
+  expect({ bytes: frame.bytes, capacity: frame.content().buffer.byteLength }).toEqual({ bytes: 260_000, capacity: maxFrameBytes })
 })

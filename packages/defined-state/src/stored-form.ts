@@ -10,7 +10,7 @@ const serializer = /* @__PURE__ */ new Serializer()
 
 /** Encodes plain data as a string with one character for each byte. */
 export function encodeValue(value: unknown): string {
-  return opaqueText(serializer.encode(value))
+  return serializer.encodeAsText(value)
 }
 
 /** Decodes the result of {@link encodeValue}. Each call returns new objects. */

@@ -227,8 +227,8 @@ export class DistributedAtomicValue<T> extends Resource {
     return { version, value: this.serializer.readObject<T>(input.restView()) }
   }
 
-  private bytesOf(value: T | undefined): Uint8Array {
-    return this.serializer.encode(value)
+  private bytesOf(value: T | undefined): string {
+    return this.serializer.encodeAsText(value)
   }
 
   private readonly decodeValue = (bytes: Uint8Array | undefined): T | undefined => decodedOptional<T>(this.serializer, bytes)

@@ -118,12 +118,12 @@ export class DistributedTopic<T> extends CoordinationResource {
    */
   async publish(message: T, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'publish(options)')
-    return this.submitDecoded(new Publish(this.serializer.encode(message)), () => undefined, options)
+    return this.submitDecoded(new Publish(this.serializer.encodeAsText(message)), () => undefined, options)
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): TopicView<T> {
-    return { publish: (message) => parts.write(new Publish(this.serializer.encode(message))) }
+    return { publish: (message) => parts.write(new Publish(this.serializer.encodeAsText(message))) }
   }
 
   /** Calls `listener` with every later message. Resolves when the cluster has registered the subscription. */

@@ -1,5 +1,6 @@
 import { type InstanceTest, shareClass } from '@copycat/utils'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { BuiltinType } from './builtin-type.ts'
 import { RegistrationError, SerializationError } from './errors.ts'
 import { resolveSerializerOptions } from './options.ts'
@@ -138,6 +139,24 @@ export class Serializer {
   }
 
   /**
+   * Like {@link encode}, or {@link encodeLenient}, but returns a string with one character for each byte. Resources send values in
+   * this form, because large arrays cause full garbage collections, whereas short-lived strings don't.
+   * @throws {SerializationError}
+   * @experimental
+   */
+  encodeAsText(value: unknown, isLenient: boolean = false): string {
+    const method = isLenient ? 'encodeLenient' : 'encode'
+    // A subclass may change the bytes, for example to encrypt them.
+    if (this[method] !== Serializer.prototype[method]) return latin1FromBytes(this[method](value))
+
+    try {
+      return latin1FromBytes(this.#writer[method](value, true))
+    } catch (error) {
+      throw asSerializationError(error)
+    }
+  }
+
+  /**
    * Reads a value. A Uint8Array must contain exactly one value from `start` (default 0) to `end` (default its length). From a
    * {@link BufferInput}, it reads the next value and moves the position after it. The result does not refer to the input.
    * @throws {SerializationError} if the bytes are not a value of a type that this serializer knows. The position of an input has
@@ -180,7 +199,7 @@ export class Serializer {
    */
   atRevision(revisionOf: () => number): Serializer {
     const limit =
-      (method: 'writeObject' | 'writeOperation' | 'encode' | 'encodeLenient' | 'readOperation' | 'copy') =>
+      (method: 'writeObject' | 'writeOperation' | 'encode' | 'encodeLenient' | 'encodeAsText' | 'readOperation' | 'copy') =>
       (...values: unknown[]): unknown => {
         const outer = this.#writer.revision
         this.#writer.revision = this.#reader.revision = revisionOf()
@@ -197,6 +216,7 @@ export class Serializer {
       writeOperation: limit('writeOperation'),
       encode: limit('encode'),
       encodeLenient: limit('encodeLenient'),
+      encodeAsText: limit('encodeAsText'),
       readOperation: limit('readOperation'),
       copy: limit('copy'),
       readObject: this.readObject.bind(this),

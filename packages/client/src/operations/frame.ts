@@ -44,9 +44,14 @@ export class Frame {
     return this.out.position
   }
 
-  /** Whether the frame has reached its size or count limit. */
+  /**
+   * Whether the frame has reached its count limit, or another operation like its last one would exceed its size. Finding that out
+   * by writing it would double the buffer.
+   */
   get isFull(): boolean {
-    return this.bytes >= maxFrameBytes || this.operations.length >= maxFrameCount
+    const last = this.operations.at(-1)
+    const nextBytes = last === undefined ? 0 : last.end - last.start
+    return this.bytes + nextBytes > maxFrameBytes || this.operations.length >= maxFrameCount
   }
 
   /**

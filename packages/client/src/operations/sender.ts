@@ -96,7 +96,9 @@ export abstract class Sender<Queued extends Frame> implements OperationQueue {
   protected enqueue(frame: Queued): void {
     this.ready.push(frame)
     this.readyBytes += frame.bytes
-    this.lastBytes = Math.min(frame.bytes + 512, maxFrameBytes)
+    // A turn's last frame is only partly full, so only a much smaller one lowers the estimate.
+    const bytes = Math.min(frame.bytes + 512, maxFrameBytes)
+    if (bytes > this.lastBytes || 4 * bytes < this.lastBytes) this.lastBytes = bytes
   }
 
   /** Drops the waiting frames whose operations were all cancelled. */

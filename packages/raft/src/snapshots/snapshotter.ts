@@ -13,6 +13,9 @@ export const smallLogBytes: number = 4 * 1024
 /** Replaces `snapshotThresholdBytes` when the disk is about to run low on space. */
 const tightLogBytes = 1024 * 1024
 
+/** The log may grow to this multiple of the last snapshot, but not beyond this multiple of `snapshotThresholdBytes`. */
+const smallStateFactor = 4
+
 /** The previous snapshot is kept as a spare while the log after it is at most this many times `snapshotThresholdBytes`. */
 const spareLogs = 2
 
@@ -377,11 +380,14 @@ export class Snapshotter {
   }
 
   /**
-   * Bytes of log growth after which a snapshot is normally due: the size of the last snapshot, and at least `minLogBytes`. That
-   * keeps write amplification at about two.
+   * Bytes of log growth after which a snapshot is normally due: at least `minLogBytes`, and the size of the last snapshot. That
+   * keeps write amplification at about two. A smaller state gets a log of several times its size, because writing it again after
+   * every few megabytes would take a busy server's time, and such a log is still quick to read.
    */
   private get usualLogBytes(): number {
-    return Math.max(this.minLogBytes, this.source.snapshots.stored[0]?.size ?? 0)
+    const { minLogBytes } = this
+    const snapshotBytes = this.source.snapshots.stored[0]?.size ?? 0
+    return Math.max(minLogBytes, snapshotBytes, smallStateFactor * Math.min(snapshotBytes, minLogBytes))
   }
 
   private get catchUpFactor(): number {
@@ -480,7 +486,10 @@ export class Snapshotter {
     // A single voter always prefers to keep a spare, because no other voter could replace a corrupt snapshot.
     const isAlone = this.core.configuration.servers.filter(({ role }) => role === 'voter').length === 1
     const isSpare =
-      older !== undefined && !this.wantsSpace && (isAlone || log.spaceFrom(older.index + 1) <= spareLogs * this.minLogBytes)
+      older !== undefined
+      && !this.wantsSpace
+      && (isAlone
+        || log.spaceFrom(older.index + 1) <= spareLogs * Math.min(this.usualLogBytes, smallStateFactor * this.minLogBytes))
 
     const { neededFrom } = this
     if (!this.isNewestApplied) return

@@ -129,7 +129,7 @@ export abstract class MapResource<K, V> extends Resource {
   async setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
     checkOptions(options, writeRules, 'setAll(options)')
 
-    const fields: Uint8Array[] = []
+    const fields: Opaque[] = []
     for (const entry of checkList('setAll(entries)', entries, maxListLength / 2)) {
       checkPair(entry)
       fields.push(checkKeyLength(this.encodeKey(entry[0])), this.bytesOf(entry[1]))
@@ -421,8 +421,8 @@ export abstract class MapResource<K, V> extends Resource {
     return { version, value: this.serializer.readObject<V>(input.restView()) }
   }
 
-  private bytesOf(value: V | undefined): Uint8Array {
-    return this.serializer.encode(value)
+  private bytesOf(value: V | undefined): string {
+    return this.serializer.encodeAsText(value)
   }
 
   private readonly decodeValue = (bytes: Uint8Array | undefined): V | undefined => decodedOptional<V>(this.serializer, bytes)

@@ -144,7 +144,7 @@ export function mapView<K, V>(
 
       const text = opaqueText(checkKeyLength(encodeKey(key)))
       parts.write(
-        new SetValue({ key: text, value: serializer.encode(value), retention: checkedRetention(rules.defaults, options) }),
+        new SetValue({ key: text, value: serializer.encodeAsText(value), retention: checkedRetention(rules.defaults, options) }),
         rules.idOf(text, parts),
       )
     },

@@ -1,5 +1,5 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
-import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/kit'
+import { type FieldCodec, opaqueBytes, restField } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
 import type { DetailedJob } from '../formats/failures.ts'
 import { encodeBorrowed } from '../formats/fields.ts'
@@ -9,7 +9,7 @@ import type { JobInfo, JobMetadata } from '../job-types.ts'
 import { publicLimit } from './job-options.ts'
 
 /** Values of up to this many bytes are decoded through the reusable buffer of `encodeBorrowed`, to avoid an allocation. */
-const maxBorrowedBytes = 4_096
+const maxBorrowedBytes = 128 * 1024
 
 const rawField: FieldCodec<string> = { write: restField.write, read: (input) => input.rest() }
 
@@ -21,9 +21,9 @@ const rawField: FieldCodec<string> = { write: restField.write, read: (input) => 
 export function encodeValue({ serializer }: ResourceContext, value: unknown, what: string, maxBytes: number = Infinity): string {
   if (value === undefined) return ''
 
-  const bytes = serializer.encodeLenient(value)
+  const bytes = serializer.encodeAsText(value, true)
   if (bytes.length > maxBytes) throw new TooLargeError(`${what} is ${bytes.length} bytes, but the limit is ${maxBytes}`)
-  return opaqueText(bytes)
+  return bytes
 }
 
 /** @throws {SerializationError} */

@@ -15,6 +15,8 @@ export interface LogSpace {
    * Frees the disk reserve (ballast files) for a segment that replaces another. Removing the old segment frees the space again.
    */
   lendReserve(): Promise<void>
+  /** Call this with the size of a segment that is full, before the next one is made. */
+  handleFullSegment?(bytes: number): void
   /** Call this after the log has allocated or deleted a file, so that the free space is measured again. */
   handleChange(): void
   /**

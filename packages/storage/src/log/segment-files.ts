@@ -129,6 +129,7 @@ export class SegmentFiles {
    * @param isSuperfluous polled while the disk is full. If it returns true, no segment is added.
    */
   async add(header: SegmentHeader, bytes: number, isSuperfluous?: () => boolean): Promise<void> {
+    if (this.count > 0) this.directory.space.handleFullSegment?.(this.last.end)
     const segment = await this.create(header, { bytes, isReplacement: false, isSuperfluous })
     if (segment === undefined) return
 

@@ -29,6 +29,19 @@ const loanDuration = 5_000
 /** On a full disk, a new segment is at least this fraction of the reserve: 1 MiB by default. */
 const smallestPart = 1 / 4
 
+/**
+ * Writes wait for several syncs at each new segment. So for `busyMillis` after a segment has filled faster than
+ * `busyBytesPerMilli`, new ones are at least `busyFactor` times the minimum size, if the disk has room for `roomySegments` of those
+ * beyond its needs.
+ */
+const busyBytesPerMilli = 4 * 1024
+const busyMillis = 10_000
+const busyFactor = 4
+const roomySegments = 32
+
+/** A smaller segment can fill in a single burst, which says nothing about the load. */
+const minTimedBytes = 1024 * 1024
+
 /** Options of {@link DiskSpace}. */
 export interface DiskSpaceOptions extends SegmentSizes {
   readonly fileSystem: FileSystem
@@ -59,6 +72,9 @@ export class DiskSpace implements LogSpace {
    * Until this time of the monotonic clock, the released reserve is not refilled, so that an upcoming snapshot can use its space.
    */
   private lentUntil = 0
+  /** Monotonic times: when the last segment was full, and until when the log counts as busy. */
+  private filledAt = -Infinity
+  private busyUntil = -Infinity
   private checking: Promise<void> | undefined
   private timer: Timer | undefined
   private isClosed = false
@@ -97,9 +113,17 @@ export class DiskSpace implements LogSpace {
   }
 
   get segmentSize(): number {
-    const size = segmentSize(this.options, this.use())
+    const { minSegmentSize, maxSegmentSize } = this.options
+    const least = this.wantsLargeSegments ? busyFactor * minSegmentSize : minSegmentSize
+    const size = segmentSize({ minSegmentSize: least, maxSegmentSize }, this.use())
     // In simulations the state is too small to make segments grow, so vary the segment size artificially.
     return buggify('disk-space.other-size') ? Math.ceil(size / 2) : size
+  }
+
+  handleFullSegment(bytes: number): void {
+    const now = this.options.context.monotonic()
+    if (bytes >= minTimedBytes && bytes / (now - this.filledAt) > busyBytesPerMilli) this.busyUntil = now + busyMillis
+    this.filledAt = now
   }
 
   /** Measures the free space now, and schedules the next measurement. It never rejects, and overlapping calls share one. */
@@ -172,6 +196,14 @@ export class DiskSpace implements LogSpace {
     this.timer?.cancel()
     await this.checking
     for (const { reject } of this.retries.splice(0)) reject(this.outOfSpace())
+  }
+
+  private get wantsLargeSegments(): boolean {
+    const { context, minSegmentSize } = this.options
+    if (context.monotonic() >= this.busyUntil) return false
+
+    const { freeBytes, neededBytes: needed } = this.status
+    return freeBytes - needed > roomySegments * busyFactor * minSegmentSize
   }
 
   private get smallestSegment(): number {

@@ -14,6 +14,13 @@ export type FrameSink = (kind: FrameKind, type: number, correlation: number, bod
  */
 const partialBytesAtOnce = 32_768
 
+/**
+ * A peer that has sent some bytes of a batch is trusted for this many times as much, up to `maxTrustedBytes`. A batch of ordinary
+ * size then needs one array, and not a series of ever larger ones.
+ */
+const trustFactor = 32
+const maxTrustedBytes = 512 * 1024
+
 /** The frames from `offset` to `end` of a batch. */
 interface Batch {
   readonly bytes: Uint8Array
@@ -148,7 +155,7 @@ export class FrameDecoder {
       if (this.partialLength < this.headerBytes) return offset
 
       this.partialTotal = this.checkBatchHeader(this.headerView, 0)
-      this.partial = new Uint8Array(Math.min(this.partialTotal, partialBytesAtOnce))
+      this.partial = new Uint8Array(this.capacityFor(Math.min(chunk.length, partialBytesAtOnce)))
       this.partial.set(this.header.subarray(0, this.headerBytes))
     }
 
@@ -165,11 +172,16 @@ export class FrameDecoder {
   private reserve(length: number): Uint8Array {
     let buffer = this.partial!
     if (buffer.length < length) {
-      buffer = new Uint8Array(Math.min(this.partialTotal, Math.max(buffer.length * 2, length)))
+      buffer = new Uint8Array(this.capacityFor(length, Math.max(buffer.length * 2, length)))
       buffer.set(this.partial!.subarray(0, this.partialLength))
       this.partial = buffer
     }
     return buffer
+  }
+
+  private capacityFor(arrivedBytes: number, leastBytes: number = partialBytesAtOnce): number {
+    const trustedBytes = Math.min(trustFactor * arrivedBytes, maxTrustedBytes)
+    return Math.min(this.partialTotal, Math.max(leastBytes, trustedBytes))
   }
 
   private deliverPartial(): void {
