@@ -11,16 +11,18 @@ import {
   type GivenSettings,
   LocalClusterTransport,
   localMember,
+  mistakeInSecret,
   readLocalCluster,
   readSettings,
   secretsOf,
   type Settings,
   SharedDirectory,
+  shownFileName,
 } from '@copycat/open/internal'
 import { formatAddress, type MemberAddress } from '@copycat/protocol'
 import type { Transport } from '@copycat/transport'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
-import { definedOptions, silentLogger, unlessSecret } from '@copycat/utils'
+import { definedOptions, silentLogger } from '@copycat/utils'
 import { type Command, Option } from 'commander'
 import { looksLikeSecret } from '@copycat/utils/internal'
 import { ExitCode } from './exit-code.ts'
@@ -153,8 +155,18 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
  * @throws {CommandFailure} if the secret file cannot be read.
  */
 export function connectionSettings({ members, dataDir, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
-  const secret = secretFile === undefined ? undefined : readText(secretFile).trim().replaceAll('\r\n', '\n')
+  const secret = secretFile === undefined ? undefined : readSecrets(secretFile)
   return definedOptions({ members, dataDir, clusterId, client, secret }) as GivenSettings
+}
+
+/** Returns the secret in a file, or several with commas between them. */
+function readSecrets(file: string): string {
+  const text = readText(file).trim()
+  const secrets = text.split(/\s*,\s*(?=\S)/)
+  const mistake = secrets.map(mistakeInSecret).find((each) => each !== undefined)
+  if (mistake === undefined) return text
+
+  throw new CommandFailure(`The file ${file} must hold a secret, or several between commas, but it ${mistake}.`, ExitCode.usage)
 }
 
 /** The certificates that the options name. */
@@ -180,7 +192,7 @@ export function readText(file: string): string {
     // The error would repeat the name, which may be the key or the secret itself.
     const { code, message } = error as NodeJS.ErrnoException
     throw new CommandFailure(
-      `The file ${unlessSecret(file)} cannot be read: ${looksLikeSecret(file) ? code : message}.`,
+      `The file ${shownFileName(file)} cannot be read: ${looksLikeSecret(file) ? code : message}.`,
       ExitCode.usage,
     )
   }

@@ -15,3 +15,4 @@ export { clientSettings, environmentFor, memberSettings } from './environment/st
 // For `@copycat/all`, which supplies the built-in resources.
 export { openWithResources } from './open/open-copycat.ts'
 export { decodeTextFile } from '@copycat/transport-stream'
+export { mistakeInSecret, shownFileName } from '@copycat/transport-stream/internal'

@@ -264,3 +264,7 @@ describe('the data directory', () => {
 it('does not take a port for the name of a host', () => {
   expect(() => readSettings({}, { COPYCAT_ADDRESS: '5001' })).toThrow('must be the host or host:port')
 })
+
+it('names the byte order mark that an environment file has put before a variable', () => {
+  expect(() => readSettings({}, { '\ufeffCOPYCAT_MEMBERS': 'a,b,c' })).toThrow('without a byte order mark')
+})

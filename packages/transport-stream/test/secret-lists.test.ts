@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { readSecretSource } from '../src/handshake/secret-sources.ts'
 import { resolveSecrets } from '../src/handshake/secrets.ts'
 
 it('an environment variable can hold a comma-separated list of secrets', () => {
@@ -6,7 +7,7 @@ it('an environment variable can hold a comma-separated list of secrets', () => {
   vi.stubEnv('SECRETS', secrets.join(', '))
   onTestFinished(() => void vi.unstubAllEnvs())
 
-  const known = resolveSecrets({ members: [{ env: 'SECRETS' }] })
+  const known = resolveSecrets({ members: [{ env: 'SECRETS' }] }, readSecretSource)
 
   expect(known.map(({ bytes }) => new TextDecoder().decode(bytes))).toEqual(secrets)
 })

@@ -2,7 +2,7 @@ import type { PeerIdentity } from '@copycat/transport'
 import { checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import type { Authentication } from './authentication.ts'
 import type { Mac } from '../mac.ts'
-import { isSameSecret, type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
+import { isSameSecret, type KnownSecret, type ReadSecretSource, resolveSecrets, type Secrets } from './secrets.ts'
 
 /** Options that decide who may connect, and as what. */
 export interface AccessOptions {
@@ -27,17 +27,19 @@ export class Access {
   #secrets: readonly KnownSecret[]
   private readonly isInsecure: boolean
   private readonly mac: Mac
+  private readonly readSource: ReadSecretSource | undefined
   private readonly replaceCallbacks = new Set<() => void>()
 
   /** @throws {ConfigurationError} */
-  constructor(options: AccessOptions, mac: Mac) {
+  constructor(options: AccessOptions, mac: Mac, readSource?: ReadSecretSource) {
     checkOptions(options, { secrets: true, insecure: true } satisfies OptionRules<AccessOptions>)
     const { secrets, insecure = false } = options
     if (typeof insecure !== 'boolean') throw new ConfigurationError('insecure', insecure, 'must be true or false')
 
-    this.#secrets = secrets === undefined ? [] : resolveSecrets(secrets)
+    this.#secrets = secrets === undefined ? [] : resolveSecrets(secrets, readSource)
     this.isInsecure = insecure
     this.mac = mac
+    this.readSource = readSource
   }
 
   /**
@@ -45,7 +47,7 @@ export class Access {
    * @throws {ConfigurationError} if they are invalid; nothing has changed then.
    */
   replaceSecrets(secrets: Secrets): void {
-    this.#secrets = resolveSecrets(secrets)
+    this.#secrets = resolveSecrets(secrets, this.readSource)
     for (const callback of [...this.replaceCallbacks]) callback()
   }
 

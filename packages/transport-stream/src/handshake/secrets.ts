@@ -1,11 +1,10 @@
 import type { PeerIdentity } from '@copycat/transport'
-import { ConfigurationError, unlessSecret } from '@copycat/utils'
-import { decodeTextFile } from '../text-file.ts'
+import { ConfigurationError } from '@copycat/utils'
 
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
- * variable contains a text. Spaces and line breaks around it are ignored. Browsers support neither `file` nor `env`.
- * Bytes are copied, so you can wipe them afterward.
+ * variable contains a text. Spaces and line breaks around it are ignored. `WebSocketClient` supports neither `file` nor
+ * `env`. Bytes are copied, so you can wipe them afterward.
  * @inline
  */
 export type Secret = string | Uint8Array | { readonly file: string } | { readonly env: string }
@@ -21,23 +20,30 @@ export interface Secrets {
   readonly clients?: Readonly<Record<string, readonly Secret[]>> | undefined
 }
 
+/** The place from which a secret is read. */
+export type SecretSource = Exclude<Secret, string | Uint8Array>
+
+/** Returns the secrets at a place, or throws a `ConfigurationError` that names `option`. */
+export type ReadSecretSource = (option: string, source: SecretSource) => string[]
+
 /** A secret, and the identity that it authenticates. */
 export interface KnownSecret {
   readonly bytes: Uint8Array
   readonly identity: PeerIdentity
 }
 
-const minSecretBytes = 16
+export const minSecretBytes = 16
 const maxSecrets = 8
 /** A server tries all secrets for each proof, so this bounds the CPU time that an unauthenticated peer can cost it. */
 const maxClientNames = 64
 
 /**
  * Reads the secrets. Those of members come first.
+ * @param readSource without it, `{ file }` and `{ env }` are refused.
  * @throws {ConfigurationError} if there are none, or too many; one has fewer than 16 bytes or cannot be read; or two lists have
  * the same one.
  */
-export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
+export function resolveSecrets(secrets: Secrets, readSource?: ReadSecretSource): readonly KnownSecret[] {
   // No error contains a secret, because errors are logged.
   if (typeof secrets !== 'object' || secrets === null || Array.isArray(secrets))
     throw new ConfigurationError('secrets', '(hidden)', 'must be { members: [...], clients: { name: [...] } }')
@@ -56,8 +62,8 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
     throw new ConfigurationError('secrets.clients', '(hidden)', `must have 1 to ${maxClientNames} names`)
 
   const known = [
-    ...(members === undefined ? [] : resolveList('secrets.members', members, { role: 'member', name: '' })),
-    ...names.flatMap((name) => resolveList(`secrets.clients.${name}`, clients[name]!, { role: 'client', name })),
+    ...(members === undefined ? [] : resolveList('secrets.members', members, { role: 'member', name: '' }, readSource)),
+    ...names.flatMap((name) => resolveList(`secrets.clients.${name}`, clients[name]!, { role: 'client', name }, readSource)),
   ]
   if (known.length === 0) throw noSecretsError(secrets)
   checkAreDifferent(known)
@@ -77,8 +83,15 @@ function noSecretsError(secrets: Secrets): ConfigurationError {
   return new ConfigurationError(`secrets.${missing}`, undefined, 'must have a value, because there is no other secret')
 }
 
-function resolveList(option: string, secrets: readonly Secret[], identity: PeerIdentity): readonly KnownSecret[] {
-  const values = Array.isArray(secrets) ? (secrets as readonly Secret[]).flatMap((secret) => readSecret(option, secret)) : []
+function resolveList(
+  option: string,
+  secrets: readonly Secret[],
+  identity: PeerIdentity,
+  readSource: ReadSecretSource | undefined,
+): readonly KnownSecret[] {
+  const values = Array.isArray(secrets)
+    ? (secrets as readonly Secret[]).flatMap((secret) => valuesOf(option, secret, readSource))
+    : []
   if (values.length === 0 || values.length > maxSecrets)
     throw new ConfigurationError(option, '(hidden)', `must list 1 to ${maxSecrets} secrets`)
 
@@ -91,41 +104,13 @@ function resolveList(option: string, secrets: readonly Secret[], identity: PeerI
   })
 }
 
-function readSecret(option: string, secret: Secret): string | Uint8Array | string[] {
-  if (typeof secret === 'string' || secret instanceof Uint8Array) return secret
+function valuesOf(option: string, secret: Secret, readSource: ReadSecretSource | undefined): (string | Uint8Array)[] {
+  if (typeof secret === 'string' || secret instanceof Uint8Array) return [secret]
+  if (readSource === undefined) throw new ConfigurationError(option, '(hidden)', 'must be strings or bytes')
 
-  const { process } = globalThis
-  if (typeof secret === 'object' && secret !== null && 'env' in secret) {
-    const text = process?.env[secret.env]
-    // A variable can hold a list, so that `COPYCAT_SECRET` means the same here as it does to `openCopycat`.
-    if (text !== undefined) return text.trimEnd().split(/\s*,\s*/)
-    throw new ConfigurationError(
-      option,
-      { env: unlessSecret(String(secret.env)) },
-      'must name an environment variable that is set',
-    )
-  }
-
-  if (typeof secret === 'object' && secret !== null && 'file' in secret) return readSecretFile(option, secret.file)
-
-  throw new ConfigurationError(option, '(hidden)', 'must be strings, bytes, { file } or { env }')
-}
-
-function readSecretFile(option: string, file: string): string {
-  const shown = { file: unlessSecret(String(file)) }
-  let text: string
-  try {
-    text = decodeTextFile(globalThis.process.getBuiltinModule('node:fs').readFileSync(file)).trim()
-  } catch (error) {
-    // The error's message would repeat the name.
-    throw new ConfigurationError(option, shown, `must name a readable file (${(error as NodeJS.ErrnoException).code})`)
-  }
-
-  // One secret may contain a comma, and Base64 breaks its lines after 64 or 76 characters.
-  const isWrapped = /^([\w+/]{64}\r?\n)+[\w+/]*=+$|^([\w+/]{76}\r?\n)+[\w+/=]+$/.test(text)
-  const parts = text.split(/\s*[,\n]\s*/).filter(({ length }) => length >= minSecretBytes)
-  if (parts.length < 2 || isWrapped) return text.replaceAll('\r\n', '\n')
-  throw new ConfigurationError(option, shown, 'must name a file with one secret, not several on lines or between commas')
+  const isSource = typeof secret === 'object' && secret !== null && ('file' in secret || 'env' in secret)
+  if (!isSource) throw new ConfigurationError(option, '(hidden)', 'must be strings, bytes, { file } or { env }')
+  return readSource(option, secret)
 }
 
 /** With one secret for two names, the client's identity would be ambiguous. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { readSecretSource } from '../../src/handshake/secret-sources.ts'
 import { resolveSecrets, type Secrets } from '../../src/handshake/secrets.ts'
 
 const secret = 'a secret of many bytes'
@@ -23,7 +24,10 @@ describe('resolveSecrets', () => {
     writeFileSync(path.join(directory, 'secret'), `${secret}\n`)
     vi.stubEnv('COPYCAT_TEST_SECRET', 'another secret of bytes')
     onTestFinished(() => void vi.unstubAllEnvs())
-    const known = resolveSecrets({ members: [{ file: path.join(directory, 'secret') }, { env: 'COPYCAT_TEST_SECRET' }] })
+    const known = resolveSecrets(
+      { members: [{ file: path.join(directory, 'secret') }, { env: 'COPYCAT_TEST_SECRET' }] },
+      readSecretSource,
+    )
 
     expect(known.map(({ bytes }) => new TextDecoder().decode(bytes))).toEqual([secret, 'another secret of bytes'])
   })
@@ -49,6 +53,6 @@ describe('resolveSecrets', () => {
     ['a file', { members: [{ file: '/no/such/file' }] }],
     ['a variable', { members: [{ env: 'COPYCAT_NO_SUCH_VARIABLE' }] }],
   ])('names %s that does not exist', (_, secrets) => {
-    expect(() => resolveSecrets(secrets)).toThrow(/no.such/i)
+    expect(() => resolveSecrets(secrets, readSecretSource)).toThrow(/no.such/i)
   })
 })
