@@ -22,14 +22,21 @@ export function parseValue(text: string, isJson: boolean | undefined): unknown {
 function refuseRounded(_key: string, value: unknown, { source = '' }: { readonly source?: string } = {}): unknown {
   if (typeof value !== 'number') return value
 
-  const isRounded = /^-?\d+$/.test(source) && !Number.isSafeInteger(value)
-  const isOutOfRange = !Number.isFinite(value) || (value === 0 && /^[^e]*[1-9]/i.test(source))
-  if (!isRounded && !isOutOfRange) return value
+  const isRounded = /^-?\d+$/.test(source) ? !Number.isSafeInteger(value) : !keepsDigits(value, source)
+  if (!isRounded) return value
 
   throw new CommandFailure(
     `The number ${source} cannot be stored exactly. Put it in quotes to store it as a string.`,
     ExitCode.usage,
   )
+}
+
+/** Whether a number shows the digits of its source again, as it is or at the source's precision. */
+function keepsDigits(value: number, source: string): boolean {
+  const digitsOf = (text: string): string => text.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '')
+  const digits = digitsOf(source)
+  const precision = Math.min(Math.max(digits.length, 1), 100)
+  return Number.isFinite(value) && [String(value), value.toPrecision(precision)].some((text) => digitsOf(text) === digits)
 }
 
 /** Formats a stored value for display. Strings are printed without quotes, and with control characters escaped. */

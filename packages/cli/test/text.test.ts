@@ -42,12 +42,17 @@ describe("users' text", () => {
     expect([await piped('csv'), await piped('bytes')]).toEqual(['id\r\n1\u001b\n', '\0\xff'])
   })
 
-  it.each(['1234567890123456789', '1e999', '1e-999'])('is refused if the number %s would be rounded', async (number) => {
-    const terminal = new FakeTerminal()
+  it.each(['1234567890123456789', '1.234567890123456789e18', '12345678901234567.89', '1e999', '1e-999'])(
+    'is refused if the number %s would be rounded',
+    async (number) => {
+      const terminal = new FakeTerminal()
 
-    expect(await runCli(['put', '/billing', `[0.1, 2.50, 1e3, ${number}]`, '--parse'], terminal)).toBe(2)
-    expect(terminal.errors).toContain(`The number ${number} cannot`)
-  })
+      expect(
+        await runCli(['put', '/billing', `[0.0, 0.1, 0.10000000000000001, -2.50, 1e3, 1.5e300, ${number}]`, '--parse'], terminal),
+      ).toBe(2)
+      expect(terminal.errors).toContain(`The number ${number} cannot`)
+    },
+  )
 
   it('keeps numbers that JSON lacks apart from null', async () => {
     const { replica, run } = await openReplica()

@@ -84,8 +84,8 @@ export class CappedDisks {
 
   /** What the disk of a member has left. */
   free(id: number): { readonly bytes: number; readonly files: number } {
-    const { bavail, bsize, ffree } = statfsSync(join(this.directory, String(id)))
-    return { bytes: bavail * bsize, files: ffree }
+    const { bavail, frsize, ffree } = statfsSync(join(this.directory, String(id)))
+    return { bytes: bavail * frsize, files: ffree }
   }
 
   /** The files that a member holds as its reserve, with their sizes in bytes. */
