@@ -1,3 +1,4 @@
+import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import { DataPointType, MeterProvider, type MetricData, MetricReader } from '@opentelemetry/sdk-metrics'
 import { Registry } from '@prometheus-io/client'
 import { onTestFinished } from 'vitest'
@@ -25,13 +26,25 @@ export const exporters: Readonly<Record<string, () => () => Promise<Scrape>>> = 
     const listener = prometheus.collectMetrics({ register })
     onTestFinished(() => listener.close())
 
+    return async () => parseScrape(await register.metrics())
+  },
+
+  "OpenTelemetry's Prometheus exporter"() {
+    const exporter = new PrometheusExporter({ preventServerStart: true })
+    const listener = openTelemetry.collectMetrics({ meter: new MeterProvider({ readers: [exporter] }).getMeter('test') })
+    onTestFinished(() => listener.close())
+
     return async () => {
-      const lines = (await register.metrics()).matchAll(/^(copycat_.*) (\S+)$/gm)
-      return new Map(Array.from(lines, ([, series, value]) => [series!, Number(value)]))
+      const { promise, resolve } = Promise.withResolvers<string>()
+      exporter.getMetricsRequestHandler(
+        { method: 'GET', url: '/metrics', headers: {} } as never,
+        { setHeader() {}, end: resolve } as never,
+      )
+      return parseScrape(await promise)
     }
   },
 
-  OpenTelemetry() {
+  "OpenTelemetry's Collector"() {
     const reader = new Reader()
     const listener = openTelemetry.collectMetrics({ meter: new MeterProvider({ readers: [reader] }).getMeter('test') })
     onTestFinished(() => listener.close())
@@ -41,6 +54,10 @@ export const exporters: Readonly<Record<string, () => () => Promise<Scrape>>> = 
       return new Map(resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics).flatMap(seriesOf))
     }
   },
+}
+
+function parseScrape(text: string): Scrape {
+  return new Map(Array.from(text.matchAll(/^(copycat_.*) (\S+)$/gm), ([, series, value]) => [series!, Number(value)]))
 }
 
 const unitSuffixes: Readonly<Record<string, string>> = { s: '_seconds', d: '_days', By: '_bytes' }

@@ -20,8 +20,7 @@ const defaultRemovalLimit = 1_000
 
 export function newJobOf(queue: string, job: JobJson, id: string | undefined, parentOptions: ParentKeyOpts = {}): NewJob {
   const { opts, parent } = job
-  if (Number.isNaN(opts.delay)) throw new ConfigurationError('delay', opts.delay, 'must be a number of milliseconds')
-  if ((opts.priority ?? 0) < 0) throw new ConfigurationError('priority', opts.priority, 'must not be negative')
+  if (Number.isNaN(Number(opts.delay ?? 0))) throw new ConfigurationError('delay', opts.delay, 'must be a number of milliseconds')
 
   const rule = (opts.deduplication ?? undefined) as (JobsOptions['deduplication'] & { reschedule?: boolean }) | undefined
   const rules = Object.keys(failureFlags) as (keyof typeof failureFlags)[]
@@ -36,7 +35,7 @@ export function newJobOf(queue: string, job: JobJson, id: string | undefined, pa
       opts: optionsJsonOf(opts),
       timestamp: whole(job.timestamp),
       delay: whole(Math.ceil(opts.delay ?? 0)),
-      priority: whole(opts.priority),
+      priority: priorityOf(opts.priority),
       schedulerId: textOf(job.repeatJobKey),
       deduplicationId: textOf(rule?.id),
       parentQueue: textOf(parent?.queueKey),
@@ -56,6 +55,12 @@ export function newJobOf(queue: string, job: JobJson, id: string | undefined, pa
           }
         : undefined,
   }
+}
+
+/** @throws {ConfigurationError} for a priority that servers would otherwise store as 0, which is the most urgent. */
+export function priorityOf(priority: number | undefined): number {
+  if (Number(priority ?? 0) >= 0) return whole(priority)
+  throw new ConfigurationError('priority', priority, 'must be a number of at least 0')
 }
 
 /** Searches for infinite numbers only if one may have become `null`, because a replacer makes `JSON.stringify` much slower. */
@@ -152,7 +157,7 @@ export function shortenedStacktrace(json: string): string {
 }
 
 export function iterationOf(date: number | undefined, opts: JobsOptions): Iteration {
-  return { date: whole(date), opts: withoutNulls(opts), priority: whole(opts.priority), lifo: Boolean(opts.lifo) }
+  return { date: whole(date), opts: withoutNulls(opts), priority: priorityOf(opts.priority), lifo: Boolean(opts.lifo) }
 }
 
 /**
