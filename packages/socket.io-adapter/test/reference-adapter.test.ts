@@ -24,6 +24,7 @@ const payloads: readonly unknown[] = [
   [Number.NaN, -0, Infinity, undefined, () => {}],
   { missing: undefined, nothing: null, date: new Date(0), invalid: new Date(Number.NaN) },
   { user: new User(), users: [new User()] },
+  Object.defineProperty({ password: 'secret' }, 'toJSON', { value: () => 'hidden' }),
   { map: new Map([[1, 2]]), set: new Set([1]), pattern: /a/, url: new URL('https://example.org/') },
   Object.assign(new Error('failed'), { code: 7 }),
   { file: Buffer.from('bytes'), parts: [Uint8Array.of(1, 2), Uint16Array.of(258).buffer], date: new Date(0) },
