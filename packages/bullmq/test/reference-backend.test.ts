@@ -46,7 +46,7 @@ describe.each(['bullmq-oldest', 'bullmq'])('with the package %s', (name) => {
     vi.resetModules()
   }, 60_000)
 
-  async function allAnswers(connection: object, backend?: BackendFactory): Promise<string[]> {
+  async function allAnswers(connection: object, backend: BackendFactory): Promise<string[]> {
     const lines: string[] = []
     for (const [at, script] of scripts.entries()) {
       const queue = new bullmq.Queue(`mails-${at}`, { connection }, backend) as unknown as Queue
@@ -58,7 +58,7 @@ describe.each(['bullmq-oldest', 'bullmq'])('with the package %s', (name) => {
   }
 
   it.runIf(hasRedis)('Redis gives the recorded answers to random calls', async () => {
-    const answers = await allAnswers(await startRedis())
+    const answers = await allAnswers(await startRedis(), bullmq.createRedisBackend)
 
     await expect(`${answers.join('\n')}\n`).toMatchFileSnapshot(recording)
   })

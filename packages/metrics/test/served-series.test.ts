@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
-import { type MetricEvent, metricsChannel } from '@copycat/utils'
+import { metricsChannel } from '@copycat/utils'
 import type { StatusMetrics } from '@copycat/utils/internal'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { TestCluster } from '@copycat/testing'
@@ -33,7 +33,7 @@ function partsOf(query: string): { names: string[]; labels: string[] } {
 }
 
 function publish(event: object): void {
-  channel(metricsChannel).publish({ cluster: 'shop', member: 9, ...event } as MetricEvent)
+  channel(metricsChannel).publish({ cluster: 'shop', member: 9, ...event })
 }
 
 const usage = { used: 1, limit: 2 }

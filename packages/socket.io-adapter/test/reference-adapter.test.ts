@@ -94,7 +94,7 @@ function randomCall(random: SeededRandom): Call {
     (server) => server.to(to).except(except).emit('news', payload, room),
     (server) => server.in(to).except(except).socketsJoin(room),
     (server) => server.in(to).except(except).socketsLeave(room),
-    async (server) => ((await server.to(to).except(except).timeout(10_000).emitWithAck('question')) as number[]).sort(),
+    async (server) => new Set((await server.to(to).except(except).timeout(10_000).emitWithAck('question')) as number[]),
     async (server) => {
       const found = await server.in(to).except(except).fetchSockets()
       return new Map(found.map((socket) => [(socket.data as { at: number }).at, roomsOf(socket)]))

@@ -1,4 +1,4 @@
-import { looksLikeSecret } from '@copycat/utils/internal'
+import { unlessSecret } from '@copycat/utils'
 import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 
 /**
@@ -16,9 +16,10 @@ export function decodeTextFile(bytes: Uint8Array): string {
 export function shownFileName(file: string): string {
   const { existsSync } = process.getBuiltinModule('node:fs')
   const path = process.getBuiltinModule('node:path')
-  if (!looksLikeSecret(file) || existsSync(file)) return file
+  const shown = unlessSecret(file)
+  if (shown === file || existsSync(file)) return file
 
   let folder = path.dirname(file)
   while (!existsSync(folder) && folder !== path.dirname(folder)) folder = path.dirname(folder)
-  return path.join(folder, '(hidden, because it looks like a key or a secret)')
+  return path.join(folder, shown)
 }

@@ -13,7 +13,7 @@ export function looksLikeSecret(text: string): boolean {
 }
 
 /**
- * Returns the name of a variable for an error message, unless it looks like a key or a secret.
+ * Returns the name of a file or a variable for an error message, unless it looks like a key or a secret.
  * @experimental
  */
 export function unlessSecret(name: string): string {
