@@ -6,8 +6,10 @@ import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { TestCluster } from '@copycat/testing'
+import type * as library from 'bullmq'
 import type { BackendFactory, Queue, Worker } from 'bullmq'
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import type * as entry from '../src/index.ts'
 import { answersOf, answersToOddNumbers } from './random-calls.ts'
 
 const scripts = [
@@ -32,8 +34,8 @@ async function startRedis(): Promise<{ host: string; port: number }> {
 
 describe.each(['bullmq-oldest', 'bullmq'])('with the package %s', (name) => {
   const recording = `redis-answers/${name}.txt`
-  let bullmq: typeof import('bullmq')
-  let ours: typeof import('../src/index.ts')
+  let bullmq: typeof library
+  let ours: typeof entry
 
   beforeAll(async () => {
     bullmq = (await import(name)) as typeof bullmq

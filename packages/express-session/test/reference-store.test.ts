@@ -3,10 +3,12 @@ import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
+import type * as utilities from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import express, { type Request } from 'express'
 import type expressSession from 'express-session'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import type * as entry from '../src/index.ts'
 
 /** The store rounds a deadline up by a tenth. No multiple of this time falls into that tenth of a lifetime below. */
 const pause = 700
@@ -61,8 +63,8 @@ async function startSite(session: typeof expressSession, options: Omit<expressSe
 describe.each(['express-session-oldest', 'express-session'])('with the package %s', (name) => {
   let cluster: TestCluster
   let session: typeof expressSession
-  let ours: typeof import('../src/index.ts')
-  let utils: typeof import('@copycat/utils')
+  let ours: typeof entry
+  let utils: typeof utilities
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
@@ -89,7 +91,8 @@ describe.each(['express-session-oldest', 'express-session'])('with the package %
     vi.spyOn(utils.SystemContext.prototype, 'wall').mockImplementation(() => Date.now())
 
     const random = SeededRandom.of(seed, 'sessions')
-    const store = new ours.CopycatStore(await (await cluster.client()).create(`/sessions-${seed}`, DistributedMap))
+    const client = await cluster.client()
+    const store = new ours.CopycatStore(await client.create(`/sessions-${seed}`, DistributedMap))
     expect(store).toBeInstanceOf(session.Store)
     const sites = await Promise.all(
       [store, new session.MemoryStore()].map((each) =>

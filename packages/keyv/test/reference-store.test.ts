@@ -14,7 +14,8 @@ let map: DistributedMap<unknown, unknown>
 
 beforeAll(async () => {
   cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
-  map = await (await cluster.client()).create('/cache', DistributedMap)
+  const client = await cluster.client()
+  map = await client.create('/cache', DistributedMap)
 })
 
 afterAll(() => cluster.close())

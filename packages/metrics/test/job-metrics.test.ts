@@ -12,7 +12,8 @@ const options = { size: 1, resources: [DistributedJobQueue], ioTimeout: 0 }
 
 /** The number of attempts, or their seconds, by queue and outcome. */
 function attemptsIn(scrape: Scrape, part: 'count' | 'sum' = 'count'): Record<string, number> {
-  const pattern = `^copycat_job_attempt_duration(?:_seconds)?_${part}{copycat_resource_path="(.*)",copycat_job_outcome="(\\w+)"[,}]`
+  const name = `copycat_job_attempt_duration(?:_seconds)?_${part}`
+  const pattern = `^${name}{copycat_resource_path="(.*)",copycat_job_outcome="(\\w+)"[,}]`
   const found = [...scrape].flatMap(([series, value]) => {
     const labels = new RegExp(pattern).exec(series)?.slice(1)
     return labels === undefined ? [] : [[labels.join(' '), value] as const]

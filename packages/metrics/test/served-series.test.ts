@@ -78,7 +78,8 @@ describe.each(Object.entries(exporters))('what %s serves', (_name, collect) => {
   it('has every metric and label that the example alerts and the dashboard ask for', async () => {
     const scrape = collect()
     await using cluster = await TestCluster.open({ size: 1, resources: [DistributedJobQueue] })
-    const jobs = await (await cluster.client()).create('/jobs', DistributedJobQueue<number>)
+    const client = await cluster.client()
+    const jobs = await client.create('/jobs', DistributedJobQueue<number>)
     await jobs.work(() => undefined)
     await jobs.add(1)
     await cluster.advance(2_000)

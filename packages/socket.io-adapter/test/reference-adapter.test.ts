@@ -5,8 +5,10 @@ import { DistributedTopic } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 import { SeededRandom } from '@copycat/utils/testing'
 import type { Server, ServerOptions, Socket } from 'socket.io'
+import type * as baseModule from 'socket.io-adapter'
 import { io as connect } from 'socket.io-client'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import type * as entry from '../src/index.ts'
 
 const rooms = ['lobby', 'game', 'chat']
 const clientCount = 4
@@ -107,9 +109,9 @@ describe.each([
   ['socket.io', 'socket.io-adapter'],
 ])('with the packages %s and %s', (serverPackage, adapterPackage) => {
   let cluster: TestCluster
-  let socketIo: typeof import('socket.io')
-  let base: typeof import('socket.io-adapter')
-  let ours: typeof import('../src/index.ts')
+  let socketIo: { Server: typeof Server }
+  let base: typeof baseModule
+  let ours: typeof entry
 
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 1, resources: [DistributedTopic] })
@@ -128,7 +130,10 @@ describe.each([
 
   it.each([1, 2, 3])('two servers answer random calls as one does with the in-memory adapter (seed %i)', async (seed) => {
     const random = SeededRandom.of(seed, 'socket.io')
-    const openAdapter = async () => ours.createAdapter(await (await cluster.client()).create(`/topic-${seed}`, DistributedTopic))
+    const openAdapter = async () => {
+      const client = await cluster.client()
+      return ours.createAdapter(await client.create(`/topic-${seed}`, DistributedTopic))
+    }
     const site = await openSite(socketIo.Server, [await openAdapter(), await openAdapter()])
     const reference = await openSite(socketIo.Server, [base.Adapter])
 
