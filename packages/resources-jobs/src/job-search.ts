@@ -1,4 +1,4 @@
-import { formatValue } from '@copycat/utils'
+import { displayValue } from '@copycat/utils'
 import type { JobError, JobInfo } from './job-types.ts'
 
 /** A search scans at most this many characters of a job's data, and of its result. */
@@ -8,11 +8,21 @@ type SearchedJob = Pick<JobInfo<unknown, unknown>, 'id' | 'name' | 'key' | 'grou
 
 /** Whether the id (also as `#7`), name, key, group, error, data or result of a job contains `text`, in any case. */
 export function containsText({ id, name, key, group, error, data, result }: SearchedJob, text: string): boolean {
-  const values = [data, result].map((value) => (value === undefined ? undefined : formatValue(value, maxSearchedLength)))
   const wanted = text.toLowerCase()
-  return [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf), ...values].some(
-    (each) => each?.toLowerCase().includes(wanted) === true,
-  )
+  const texts = [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf)]
+  if (texts.some((each) => each?.toLowerCase().includes(wanted) === true)) return true
+
+  // The text may be part of a string, which is printed with escapes, or be copied from a value as it is printed on several lines.
+  const spellings = [wanted, JSON.stringify(wanted).slice(1, -1), wanted.replaceAll('": ', '":')]
+  return [data, result].some((value) => {
+    const printed = value === undefined ? '' : displayValue(value, maxSearchedLength).toLowerCase()
+    return spellings.some((spelling) => printed.includes(spelling))
+  })
+}
+
+/** Whether the queue may have dropped a job's data. It can't be told from data that was `undefined` to begin with. */
+export function mayHaveDroppedData({ state, data, decodeFailure }: JobInfo<unknown, unknown>): boolean {
+  return data === undefined && decodeFailure === undefined && (state === 'completed' || state === 'cancelled')
 }
 
 /** An error, followed by its causes. */

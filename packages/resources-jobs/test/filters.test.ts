@@ -29,6 +29,13 @@ describe.each([1, 2])('at revision %i', (revision) => {
     expect(await Array.fromAsync(queue.jobs('waiting', { limit: 5_000 }))).toHaveLength(300)
   })
 
+  it.each(['say "hi"', 'C:\\temp', 'a\nb', '"total":NaN', '"total": NaN'])('a search finds the text %j', async (search) => {
+    const { queue } = await openShop(revision)
+    await queue.addBulk([{ data: 'other' }, { data: { text: 'Say "Hi" to C:\\Temp, a\nb', total: Number.NaN } as never }])
+
+    expect((await queue.list('waiting', { search })).jobs).toMatchObject([{ data: { total: Number.NaN } }])
+  })
+
   it('a search finds a job behind many others, also in a value that only the client can decode', async () => {
     class Address {
       town = 'Utrecht'

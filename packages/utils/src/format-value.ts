@@ -45,6 +45,40 @@ export function formatValue(value: unknown, maxLength: number, indentation?: num
   }
 }
 
+/**
+ * Like {@link formatValue}, but what JSON would turn into `null` or leave out is written as in JavaScript, such as `NaN`. The two
+ * are apart because the text of `formatValue` can become replicated state.
+ */
+export function displayValue(value: unknown, maxLength: number, indentation: number = 0): string {
+  try {
+    const text = print(truncateValue(value, maxLength), ' '.repeat(indentation), indentation === 0 ? '' : '\n')
+    return text.length > maxLength ? `${text.slice(0, maxLength)}${ellipsis}` : text
+  } catch {
+    // A getter or a proxy has thrown.
+    return 'a value that cannot be shown'
+  }
+}
+
+/** @param margin the line break and the indentation of the value's own line. */
+function print(value: unknown, indent: string, margin: string): string {
+  if (typeof value === 'bigint') return `${value}n`
+  if (typeof value === 'number') return Object.is(value, -0) ? '-0' : String(value)
+  if (value instanceof Date && Number.isNaN(value.getTime())) return String(value)
+
+  const json = asJson(value)
+  if (typeof json !== 'object' || json === null || typeof (json as { toJSON?: unknown }).toJSON === 'function')
+    return JSON.stringify(json) ?? 'undefined'
+
+  const inner = margin + indent
+  const colon = indent === '' ? ':' : ': '
+  const parts = Array.isArray(json)
+    ? json.map((item) => print(item, indent, inner))
+    : Object.entries(json).map(([key, field]) => `${JSON.stringify(key)}${colon}${print(field, indent, inner)}`)
+
+  const content = parts.length === 0 ? '' : `${inner}${parts.join(`,${inner}`)}${margin}`
+  return Array.isArray(json) ? `[${content}]` : `{${content}}`
+}
+
 function asJson(value: unknown): unknown {
   if (typeof value === 'bigint' || value instanceof RegExp) return String(value)
   if (value instanceof Map || value instanceof Set) return [...value]

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { ConfigurationError, formatValue } from '../src/index.ts'
+import { ConfigurationError, displayValue, formatValue } from '../src/index.ts'
 import { truncateValue } from '../src/format-value.ts'
 
 const keys = Array.from({ length: 400 }, (_, at) => `k${at}`)
@@ -84,5 +84,20 @@ describe('a Temporal value', () => {
 
     expect(inspect(copy)).toBe('{ day: 2027-02-03 }')
     expect(JSON.stringify(copy)).toBe('{"day":"2027-02-03"}')
+  })
+})
+
+describe('displayValue', () => {
+  it('writes what JSON has no word for as JavaScript does', () => {
+    const value = { numbers: [Number.NaN, -Infinity, -0, 7n], missing: undefined, date: new Date(Number.NaN) }
+
+    expect(displayValue(value, 200)).toBe('{"numbers":[NaN,-Infinity,-0,7n],"missing":undefined,"date":Invalid Date}')
+  })
+
+  it.each([0, 2])('writes everything else as formatValue does, with an indentation of %d', (indentation) => {
+    const value = { 'a"b': ['\n', null, true, [], {}], date: new Date(0), map: new Map([[1, /x/]]), bytes: new Uint8Array(3) }
+
+    expect(displayValue(value, 500, indentation)).toBe(formatValue(value, 500, indentation))
+    expect(displayValue(value, 20, indentation)).toBe(formatValue(value, 20, indentation))
   })
 })

@@ -83,6 +83,7 @@ export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | Detai
     interruptions: job.interruptions,
     dueAt: isPostponed(job) ? job.due : undefined,
     session: session === 0 ? undefined : session,
+    ...(job.stop !== '' && { stopReason: job.stop }),
     progress: state === 'completed' ? undefined : decoded(output),
     steps: steps.map(({ name, value, next }) =>
       next === '' ? { name, value: decoded(value) } : { name, value: undefined, error: parseError(String(decoded(value))) },
