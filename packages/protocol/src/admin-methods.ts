@@ -68,6 +68,45 @@ export interface ResourceListOptions {
   readonly limit?: number | undefined
 }
 
+/**
+ * Which resources to list by size.
+ * @inline
+ */
+export interface LargestResourcesOptions extends Omit<ResourceListOptions, 'after' | 'limit'> {
+  /**
+   * The last resource of the previous page.
+   * @default from the largest
+   */
+  readonly after?: Pick<ResourceStatus, 'path' | 'sizeBytes'> | undefined
+  /**
+   * The most resources to list, 1 to 1000.
+   * @default 100
+   */
+  readonly limit?: number | undefined
+}
+
+/**
+ * Which users of a resource to list.
+ * @inline
+ */
+export interface ResourceUserListOptions {
+  /**
+   * Lists only the holder and the waiters of this key of a lock.
+   * @default all keys
+   */
+  readonly key?: string | undefined
+  /**
+   * The number of users to skip, up to 10 000. Used for paging.
+   * @default 0
+   */
+  readonly offset?: number | undefined
+  /**
+   * The most users to list, 1 to 1000.
+   * @default 100
+   */
+  readonly limit?: number | undefined
+}
+
 /** A summary of a state machine's state, for operators. */
 export interface StateSummary {
   /** Named counts, such as `{ entries: 12 }`. */
@@ -94,6 +133,10 @@ export interface ResourceUser {
    * know.
    */
   readonly since?: number
+  /** The key that it holds or waits for, as in `lock.forKey(key)`. Only `resourceUsers` reports it. */
+  readonly key?: string
+  /** A waiter's place in line, where 1 is next. Only `resourceUsers` reports it. */
+  readonly place?: number
 }
 
 /**

@@ -1,7 +1,8 @@
-import { type ClientLimits, type MemberId, type SessionId, withoutTemporal } from '@copycat/utils'
+import { type ClientLimits, CopycatError, type MemberId, type SessionId, withoutTemporal } from '@copycat/utils'
 import type { ClusterLimits } from '@copycat/raft-types'
 import type { Member } from './member.ts'
 import type {
+  LargestResourcesOptions,
   MemberReport,
   MembershipOptions,
   NewMemberOptions,
@@ -9,6 +10,8 @@ import type {
   RemovalOptions,
   ResourceListOptions,
   ResourceStatus,
+  ResourceUserListOptions,
+  ResourceUserStatus,
   RevisionUpgrade,
   SessionListOptions,
   SessionStatus,
@@ -84,6 +87,23 @@ export abstract class ClusterAdmin {
   /** Lists resources in ascending order of their paths, as the leader or another member knows them. */
   resources(options?: ResourceListOptions): Promise<ResourceStatus[]> {
     return this.call('resources', [options])
+  }
+
+  /**
+   * Lists resources by the memory that they used at the last measurement, the largest first.
+   * @throws (rejects) {ProtocolError} if the member's release lacks this method.
+   */
+  largestResources(options?: LargestResourcesOptions): Promise<ResourceStatus[]> {
+    return this.call('largestResources', [options])
+  }
+
+  /**
+   * Lists who uses a resource. For a lock, a semaphore or an election, these are all holders, each key's followed by its waiters,
+   * and keys with waiters come first. For other resources, they are the `users` of its status.
+   * @throws (rejects) {ProtocolError} if the member's release lacks this method.
+   */
+  resourceUsers(path: string, options?: ResourceUserListOptions): Promise<ResourceUserStatus[]> {
+    return this.call('resourceUsers', [path, options])
   }
 
   /**
@@ -171,6 +191,16 @@ export abstract class ClusterAdmin {
   ): Promise<void> {
     const options = typeof given?.timeout === 'object' ? withoutTemporal(given) : given
     return this.call(method, [...args, options], options)
+  }
+}
+
+/** The result of an admin call, or undefined if the member's release lacks the method, as it may during an upgrade. */
+export async function ifSupported<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call
+  } catch (error) {
+    if (CopycatError.is(error, 'COPYCAT_PROTOCOL')) return undefined
+    throw error
   }
 }
 

@@ -46,6 +46,7 @@ export {
 export type { EncodedResult, OperationCodec, OperationType, ResultOf } from './operation.ts'
 export type {
   ClusterMember,
+  LargestResourcesOptions,
   MemberReport,
   MembershipOptions,
   MemoryStatus,
@@ -54,6 +55,7 @@ export type {
   ResourceSize,
   ResourceStatus,
   ResourceUser,
+  ResourceUserListOptions,
   ResourceUserStatus,
   RevisionUpgrade,
   SessionStatus,

@@ -33,6 +33,42 @@ async function expectNothingLeft(use: (fixture: ResourceFixture<DistributedLock>
   expect(after.memory).toBeLessThan(before.memory + 2_000)
 }
 
+describe('the list of users', () => {
+  async function openLines() {
+    const { cluster, parties } = await createFixture(DistributedLock, 3)
+    const [first, second, third] = parties.map(({ resource }) => resource)
+    await first!.lock()
+    await first!.forKey('quiet').lock()
+    await second!.forKey('bücher').lock()
+    for (const lock of [third!, first!]) void lock.forKey('bücher').lock()
+    await settled()
+
+    const list = (page: object) => cluster.runtime.listUsers!('/it', { key: undefined, offset: 0, limit: 9, ...page })
+    return { list, sessions: parties.map(({ client }) => client.session) }
+  }
+
+  it('has the holder and the line of each key, beginning with the keys that are waited for', async () => {
+    const { list, sessions } = await openLines()
+    const since = expect.any(Number)
+
+    expect(list({})).toEqual([
+      { key: 'bücher', role: 'holder', session: sessions[1], since },
+      { key: 'bücher', role: 'waiter', place: 1, session: sessions[2], since },
+      { key: 'bücher', role: 'waiter', place: 2, session: sessions[0], since },
+      { role: 'holder', session: sessions[0], since },
+      { key: 'quiet', role: 'holder', session: sessions[0], since },
+    ])
+  })
+
+  it('is read by page or by key', async () => {
+    const { list } = await openLines()
+
+    expect(list({ offset: 2, limit: 1 })).toMatchObject([{ key: 'bücher', place: 2 }])
+    expect(list({ key: 'quiet' })).toMatchObject([{ key: 'quiet', role: 'holder' }])
+    expect(list({ key: 'free' })).toEqual([])
+  })
+})
+
 describe('the lock of a key', () => {
   it('is granted in the order of the requests, with aborted calls and lost sessions', () => behavesAsAList(keyedLock))
 

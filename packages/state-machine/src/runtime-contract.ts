@@ -18,6 +18,7 @@ export type {
   StateMachineHost,
   StateMachineRuntime,
   StatePart,
+  UserPage,
 } from './runtime.ts'
 export { hashFormat } from './state-hash.ts'
 

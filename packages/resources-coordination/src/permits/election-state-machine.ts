@@ -1,6 +1,6 @@
 import { EventType } from '@copycat/core'
 import { Subscribers } from '@copycat/kit'
-import type { StateSummary } from '@copycat/protocol'
+import type { ResourceUser, StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
   type Executor,
@@ -53,6 +53,11 @@ export class ElectionStateMachine extends PermitStateMachine implements Snapshot
 
   override summarize(): StateSummary {
     return this.subscribers.summarize(super.summarize())
+  }
+
+  override *listUsers(key?: string): Iterable<ResourceUser> {
+    yield* super.listUsers(key)
+    if (key === undefined) yield* this.subscribers.summarize().users ?? []
   }
 
   override onDelete(): void {

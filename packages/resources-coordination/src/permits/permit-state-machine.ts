@@ -9,7 +9,7 @@ import {
   RequestTable,
   usersOf,
 } from '@copycat/kit'
-import type { StateSummary } from '@copycat/protocol'
+import type { ResourceUser, StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
@@ -149,6 +149,10 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     return { counts: { held: held.size, waiting: waiting.size }, users }
   }
 
+  override listUsers(key?: string): Iterable<ResourceUser> {
+    return key === undefined ? this.lineOf(noKey) : []
+  }
+
   override onDelete(): void {
     notifyDeletion(this.executor!, this.owningSessions())
   }
@@ -162,6 +166,33 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   protected holders(key: string = noKey): Holder[] {
     const holders = limitedList(this.queues.get(key)?.holders.values() ?? [])
     return holders.map(({ token, session, data }) => [token, session, opaqueBytes(data)] as const)
+  }
+
+  /** The holders of a key, and then its waiters. */
+  protected *lineOf(key: string): Iterable<ResourceUser> {
+    const queue = this.queues.get(key)
+    if (queue === undefined) return
+
+    for (const { session, since } of queue.holders.values()) yield { session, role: 'holder', since }
+
+    let place = 0
+    for (const { session, since } of queue.waiters.values()) {
+      place += 1
+      yield { session, role: 'waiter', since, place }
+    }
+  }
+
+  /** The keys that are waited for, the one with the longest wait first, and then those that are only held. */
+  protected *keysInUse(): Iterable<string> {
+    const seen = new Set<Queue | undefined>()
+    for (const requests of [this.waiting, this.held]) {
+      for (const { data } of requests.values()) {
+        const key = this.keyOf(data)
+        const queue = this.queues.get(key)
+        if (!seen.has(queue)) yield key
+        seen.add(queue)
+      }
+    }
   }
 
   /** The key whose permits a request with this data asks for. Override it only if there is one permit: see {@link grant}. */
