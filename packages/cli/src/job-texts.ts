@@ -1,7 +1,7 @@
 import type { SessionOrigin } from '@copycat/protocol'
 import type { JobError, JobGroup, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
-import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
-import { formatValue } from '@copycat/utils'
+import { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from '@copycat/resources-jobs/internal'
+import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
 import { countText, durationText, timeText } from './quantities.ts'
 import { table } from './table.ts'
@@ -16,13 +16,15 @@ type Column = readonly [head: string, cell: (job: ListedJob) => string | number]
 /** Maximum characters printed for a table cell, for a step's value, and for the data, progress or result in `jobs show`. */
 const maxLength = { cell: 100, step: 2_000, value: 20_000 } as const
 
+const droppedData = 'None is kept. The queue drops data of more than 512 bytes when a job is completed or cancelled.'
+
 const since: Column = ['SINCE', (job) => timeText(job.since)]
 const attempts: Column = ['ATTEMPTS', (job) => job.attemptsMade]
 const due: Column = ['DUE', (job) => timeText(job.dueAt ?? job.since)]
 const session: Column = ['SESSION', (job) => job.session ?? '']
 const worker: Column = ['CLIENT', (job) => job.worker?.name ?? '']
 const error: Column = ['ERROR', (job) => (job.error === undefined ? '' : shortened(titleOf(job.error).split('\n', 1)[0]!))]
-const data: Column = ['DATA', (job) => valueCell(job.data)]
+const data: Column = ['DATA', (job) => (mayHaveDroppedData(job) ? '(not kept)' : valueCell(job.data))]
 const result: Column = ['RESULT', (job) => valueCell(job.result)]
 
 const columnsByState: Readonly<Record<JobState, readonly Column[]>> = {
@@ -37,8 +39,14 @@ const columnsByState: Readonly<Record<JobState, readonly Column[]>> = {
 
 /** A table of jobs that all have this state, and their number. */
 export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
-  const name: Column[] = jobs.some((job) => job.name !== undefined) ? [['NAME', (job) => shortened(job.name ?? '')]] : []
-  const columns: Column[] = [['ID', (job) => job.id], ...name, ...columnsByState[state]]
+  const labels: Column[] = [
+    ['NAME', (job) => shortened(job.name ?? '')],
+    ['GROUP', (job) => shortened(job.group ?? '')],
+    ['STOPPING', (job) => job.stopReason ?? ''],
+  ]
+  const usedLabels = labels.filter(([, cell]) => jobs.some((job) => cell(job) !== ''))
+
+  const columns: Column[] = [['ID', (job) => job.id], ...usedLabels, ...columnsByState[state]]
   const heads = columns.map(([head]) => head)
   const rows = jobs.map((job) => columns.map(([, cell]) => cell(job)))
   return `${table(heads, rows)}${countText(jobs.length, `${state} job`)}\n`
@@ -54,6 +62,7 @@ export function jobText(job: ListedJob): string {
     id: job.id,
     name: job.name,
     state: `${job.state} since ${timeText(job.since)}`,
+    stopping: job.stopReason === undefined ? undefined : `told to stop by a ${job.stopReason}, but its handler is still running`,
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
     attempts: `${job.attemptsMade}${limit}${interruptions}`,
@@ -66,14 +75,11 @@ export function jobText(job: ListedJob): string {
     trace: job.traceContext,
   }
 
-  const value = (each: unknown): string[] => (each === undefined ? [] : formatValue(each, maxLength.value, 2).split('\n'))
+  const value = (each: unknown): string[] => (each === undefined ? [] : displayValue(each, maxLength.value, 2).split('\n'))
   const sections = {
-    Data: value(job.data),
+    Data: mayHaveDroppedData(job) ? [droppedData] : value(job.data),
     Progress: value(job.progress),
-    Steps: job.steps.map(
-      (step) =>
-        `${shortened(step.name)}: ${step.error ? 'failed with ' : ''}${formatValue(step.error ?? step.value, maxLength.step)}`,
-    ),
+    Steps: job.steps.map(stepText),
     Result: value(job.result),
     'Failed attempts': job.failures.map(failureText),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
@@ -129,6 +135,13 @@ export function groupsText(groups: readonly JobGroup[]): string {
   return `${table(heads, rows)}${countText(rows.length, 'group')}\n`
 }
 
+function stepText(step: ListedJob['steps'][number]): string {
+  const outcome = step.error
+    ? `failed with ${titleOf(step.error).slice(0, maxLength.step)}`
+    : displayValue(step.value, maxLength.step)
+  return `${shortened(step.name)}: ${outcome}`
+}
+
 function failureText(failure: ListedJob['failures'][number]): string {
   const when = `${timeText(failure.startedAt)} for ${durationText(failure.duration)}`
   return `${failure.attempt}. ${when} in session ${failure.session}: ${failure.error}`
@@ -139,7 +152,7 @@ function stackOf(thrown: JobError): string {
 }
 
 function valueCell(value: unknown): string {
-  return value === undefined ? '' : formatValue(value, maxLength.cell)
+  return value === undefined ? '' : displayValue(value, maxLength.cell)
 }
 
 function shortened(text: string): string {

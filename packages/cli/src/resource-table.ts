@@ -20,16 +20,16 @@ export function storedResourceTable(resources: readonly ResourceStatus[], column
   return table(['PATH', 'TYPE', 'STATE'], rows, columns)
 }
 
-/** How much of the quota the state takes, and its largest resources. */
+/** How much of the quota the state takes, and a page of its largest resources. */
 export function memoryText({ usedBytes, quotaBytes, isOverQuota, resources }: MemoryStatus, columns?: number): string {
   const percent = (bytes: number): number => Math.round((100 * bytes) / quotaBytes)
   const alarm = isOverQuota ? ' All resources are over quota.' : ''
   const total = `The state uses ${bytesText(usedBytes)} of ${bytesText(quotaBytes)} (${percent(usedBytes)} %).${alarm}\n`
-  if (resources.length === 0) return `${total}No resource uses 1 % or more.\n`
+  if (resources.length === 0) return total
 
   const rows = resources.map((resource) => [
     resource.path === '' ? '(table of resources)' : resource.path,
-    sizeText(resource),
+    resource.sizeBytes === 0 ? '' : sizeText(resource),
     percent(resource.sizeBytes),
     resource.isOverQuota ? overQuota : '',
   ])
@@ -38,13 +38,15 @@ export function memoryText({ usedBytes, quotaBytes, isOverQuota, resources }: Me
 
 /** Who holds something in a resource, waits or listens. `NAME` is self-reported, and `CLIENT` is authenticated. */
 export function userTable(users: readonly ResourceUserStatus[], columns?: number): string {
-  const rows = users.map(({ role, since, session, origin }) => [
-    role,
+  const hasKeys = users.some(({ key }) => key !== undefined)
+  const rows = users.map(({ key = '', role, place, since, session, origin }) => [
+    ...(hasKeys ? [key] : []),
+    place === undefined ? role : `${role} ${place}`,
     since === undefined ? '' : timeText(since),
     session,
     ...(origin === undefined ? ['', '', '', ''] : [origin.name, origin.account, origin.address, timeText(origin.startedAt)]),
   ])
-  return table(['ROLE', 'SINCE', 'SESSION', 'NAME', 'CLIENT', 'FROM', 'STARTED'], rows, columns)
+  return table([...(hasKeys ? ['KEY'] : []), 'ROLE', 'SINCE', 'SESSION', 'NAME', 'CLIENT', 'FROM', 'STARTED'], rows, columns)
 }
 
 function sizeText({ sizeBytes }: Pick<ResourceStatus, 'sizeBytes'>): string {

@@ -9,25 +9,33 @@ import { openReplica } from './one-replica.ts'
 const temporaryPath = temporaryFiles()
 
 describe('copycat console', () => {
-  it('prints an address whose token logs in, may manage jobs, and stops at Ctrl+C', async () => {
-    const { env } = await openReplica()
-    const stop = new AbortController()
-    onTestFinished(() => stop.abort())
-    const terminal = Object.assign(new FakeTerminal(env), { signal: stop.signal })
+  it.each([
+    { options: [], isReadOnly: false, statusOfChange: 400 },
+    { options: ['--read-only'], isReadOnly: true, statusOfChange: 405 },
+  ])(
+    'prints an address whose token logs in, and stops at Ctrl+C, with $options',
+    async ({ options, isReadOnly, statusOfChange }) => {
+      const { env } = await openReplica()
+      const stop = new AbortController()
+      onTestFinished(() => stop.abort())
+      const terminal = Object.assign(new FakeTerminal(env), { signal: stop.signal })
 
-    const running = runCli(['console'], terminal)
-    await expect.poll(() => terminal.output, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}\n$/)
-    const { origin, hash } = new URL(terminal.output)
+      const running = runCli(['console', ...options], terminal)
+      await expect.poll(() => terminal.output, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}\n$/)
+      const { origin, hash } = new URL(terminal.output)
 
-    expect((await fetch(`${origin}/state`)).status).toBe(401)
+      expect((await fetch(`${origin}/state`)).status).toBe(401)
 
-    const state = await fetch(`${origin}/state`, { headers: { 'x-copycat-token': hash.slice('#token='.length) } })
-    expect(await state.json()).toMatchObject({ manageJobs: true })
+      const headers = { 'x-copycat-token': hash.slice('#token='.length) }
+      const state = await fetch(`${origin}/state`, { headers })
+      expect(await state.json()).toMatchObject({ manageJobs: true, isReadOnly })
+      expect(await fetch(`${origin}/jobs?action=unknown`, { method: 'POST', headers })).toHaveProperty('status', statusOfChange)
 
-    stop.abort()
-    expect(await running).toBe(ExitCode.done)
-    await expect(fetch(origin)).rejects.toThrow('fetch failed')
-  })
+      stop.abort()
+      expect(await running).toBe(ExitCode.done)
+      await expect(fetch(origin)).rejects.toThrow('fetch failed')
+    },
+  )
 })
 
 describe('a command whose cluster does not answer', () => {

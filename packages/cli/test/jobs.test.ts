@@ -25,6 +25,18 @@ async function openFailed() {
 }
 
 describe('the commands for jobs', () => {
+  it('show NaN as it is, and say that large data is not kept', async () => {
+    const { replica, run } = await openReplica()
+    const queue = await replica.create('/sums', DistributedJobQueue)
+    await queue.work(() => ({ total: Number.NaN }))
+    const [small, large] = await queue.addBulk([{ data: Number.NaN }, { data: 'x'.repeat(600) }])
+    await Promise.all([queue.result(small!.id), queue.result(large!.id)])
+
+    expect(await run('jobs', 'show', '/sums', String(small!.id))).toContain('Data\n  NaN\n\nResult\n  {\n    "total": NaN\n')
+    expect(await run('jobs', 'show', '/sums', String(large!.id))).toContain('drops data of more than 512 bytes')
+    expect(await run('jobs', 'completed', '/sums')).toMatch(/\(not kept\) +\{"total":NaN\}/)
+  })
+
   it('list failed jobs with their errors, the newest first, page by page', async () => {
     const { run, ids } = await openFailed()
 
@@ -229,9 +241,8 @@ describe('a worker that hangs while its process lives', () => {
     const queue = await replica.create('/work', DistributedJobQueue<string, string>)
     const { id } = await queue.add('pay the salaries')
     const illQueue = await ill.create('/work', DistributedJobQueue<string, string>)
-    const hanging = await illQueue.work(
-      ({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))),
-    )
+    const handler = Promise.withResolvers<string>()
+    const hanging = await illQueue.work(() => handler.promise)
     await queue.work(() => 'paid')
 
     await expectShown('oldestActiveSince')
@@ -241,7 +252,11 @@ describe('a worker that hangs while its process lives', () => {
     expect(await fail('resources', 'release', '/work', '--yes')).toContain('copycat jobs requeue')
 
     void hanging.close()
-    expect(await run('jobs', 'requeue', '/work', String(id))).toBe('Requeued 1 job.\n')
+    expect(await run('jobs', 'requeue', '/work', String(id))).toMatch(/^Job \d+ was told to stop\. It stays active until .+\n$/)
+    expect(await run('jobs', 'show', '/work', String(id))).toMatch(/^stopping +told to stop by a requeue/m)
+    expect(await run('jobs', 'active', '/work')).toMatch(new RegExp(`^ *${id} +requeue `, 'm'))
+
+    handler.reject(new Error('stopped'))
     expect(await queue.result(id)).toBe('paid')
   })
 })

@@ -110,6 +110,39 @@ describe('the commands for resources', () => {
     await expect.poll(() => run('resources', 'top'), { timeout: 10_000 }).toContain('All resources are over quota.')
   })
 
+  it('find the largest resources page by page, however small a part of the quota they take', async () => {
+    const { replica, run } = await openReplica()
+    for (const [path, length] of Object.entries({ '/a': 10_000, '/b b': 90_000, '/c': 50_000 })) {
+      const map = await replica.create(path, DistributedMap)
+      await map.set(0, 'x'.repeat(length))
+    }
+
+    await expect.poll(() => run('resources', 'top'), { timeout: 10_000 }).toMatch(/\n\/b b +\d+ KiB +0\n\/c .+\n\/a .+\n$/)
+
+    const first = await run('resources', 'top', '--limit', '1')
+    const [, after] = /There may be more: add --after '(\d+:\/b b)'\n$/.exec(first)!
+    const next = JSON.parse(await run('resources', 'top', '--after', after!, '--json')) as unknown
+    expect(next).toMatchObject({ resources: [{ path: '/c' }, { path: '/a' }] })
+    expect(await run('resources', 'top', '/a')).toMatch(/STATE\n\/a .+\n$/)
+  })
+
+  it('show the holder and the line of each key of a lock', async () => {
+    const { replica, run } = await openReplica()
+    const orders = await replica.create('/orders', DistributedLock)
+    await orders.forKey('17').lock()
+    await orders.forKey('18').lock()
+    void orders
+      .forKey('18')
+      .lock()
+      .catch(() => undefined)
+
+    await expect
+      .poll(() => run('resources', 'show', '/orders'))
+      .toMatch(/\n *18 +holder .+\n *18 +waiter 1 .+\n *17 +holder .+\n$/)
+    expect(await run('resources', 'show', '/orders', '--key', '17')).toMatch(/STARTED\n *17 +holder .+\n$/)
+    expect(await run('resources', 'show', '/orders', '--limit', '2')).toContain('There may be more: add --offset 2\n')
+  })
+
   it('list resources with their types and their state, page by page', async () => {
     const { run } = await openWithLockAndQueue()
 

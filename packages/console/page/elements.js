@@ -1,4 +1,5 @@
 /** @import { Attributes, Column, Content, Tone } from './types.ts' */
+import { keepingFocus } from './focus.js'
 
 // JavaScript, because browsers load these files as they are. What comes from the cluster becomes text or the value of an
 // attribute, never HTML.
@@ -36,7 +37,14 @@ export function h(name, attributes = {}, ...children) {
  * @param {...Content} children
  */
 export function render(parent, ...children) {
-  const nodes = nodesOf(children)
+  keepingFocus(parent, () => replaceChildren(parent, nodesOf(children)))
+}
+
+/**
+ * @param {Element} parent
+ * @param {Node[]} nodes
+ */
+function replaceChildren(parent, nodes) {
   const keys = new Set(nodes.map(keyOf))
   for (const old of Array.from(parent.children)) if (keyOf(old) !== undefined && !keys.has(keyOf(old))) old.remove()
   nodes.forEach((node, at) => {
@@ -58,7 +66,7 @@ export function table(columns, items, { empty = 'None.', row = () => ({}) } = {}
   if (items.length === 0) return h('p.empty', {}, empty)
   const heads = columns.map(({ head, style = '', hint }) => h(`th.${style}`, { title: hint }, head))
   /** @param {T} item */
-  const cellsOf = (item) => columns.map(({ cell, style = '' }) => h(`td.${style}`, {}, cell(item)))
+  const cellsOf = (item) => columns.map(({ head, cell, style = '' }) => h(`td.${style}`, { 'data-head': head }, cell(item)))
   const rows = items.map((item) => h('tr', row(item), cellsOf(item)))
   return h('table', {}, h('thead', {}, h('tr', {}, heads)), h('tbody', {}, rows))
 }
@@ -101,5 +109,5 @@ function update(old, node) {
   if (!(old instanceof Element && node instanceof Element)) return void (old.nodeValue = node.nodeValue)
   for (const name of old.getAttributeNames()) if (!node.hasAttribute(name)) old.removeAttribute(name)
   for (const { name, value } of node.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
-  render(old, Array.from(node.childNodes))
+  replaceChildren(old, Array.from(node.childNodes))
 }

@@ -22,6 +22,9 @@ export function duration(millis) {
   return `${count(millis / 86_400_000)} days`
 }
 
+/** @param {number} millis @returns them without rounding, as a setting must be shown. */
+export const interval = (millis) => (millis % 60_000 === 0 ? `${count(millis / 60_000)} min` : `${millis / 1_000} s`)
+
 /**
  * `3 min ago` or `in 5 s`. Both times are milliseconds since 1970.
  * @param {number} at
@@ -61,9 +64,11 @@ export function clientOf({ name, account, address }) {
 /**
  * A link to a view of this page, such as `#queue?path=%2Fmails&tab=failed`.
  * @param {string} view
- * @param {Query} parameters
+ * @param {Query} parameters those that are empty are left out.
  */
-export const linkTo = (view, parameters) => `#${view}?${new URLSearchParams(parameters)}`
+export function linkTo(view, parameters) {
+  return `#${view}?${new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== ''))}`
+}
 
 /**
  * The states of jobs whose counts stand out when they are not zero.

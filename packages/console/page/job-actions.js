@@ -1,13 +1,14 @@
-/** @import { JobRow } from './types.ts' */
+/** @import { GroupRow, JobRow, JobState, Query, Scope } from './types.ts' */
 import { element, h, render } from './elements.js'
 import { counted } from './format.js'
+import { askForLimits } from './limits-dialog.js'
 import { request, requestTimeout } from './requests.js'
 
 /** What a person can do with a job in each state. */
 const actions = {
   waiting: ['cancel'],
-  delayed: ['cancel'],
-  retrying: ['cancel'],
+  delayed: ['promote', 'cancel'],
+  retrying: ['promote', 'cancel'],
   active: ['requeue', 'cancel'],
   completed: ['remove'],
   failed: ['retry', 'remove'],
@@ -17,10 +18,14 @@ const actions = {
 /** @type {Record<string, { label: string, done: string, question?: string }>} */
 const words = {
   retry: { label: 'Retry', done: 'was requeued' },
+  promote: { label: 'Promote', done: 'was promoted, and can start now' },
   requeue: { label: 'Requeue', done: 'was stopped and will run again', question: 'Stop job # and run it again?' },
   remove: { label: 'Remove', done: 'was removed', question: 'Permanently remove job #?' },
   cancel: { label: 'Cancel', done: 'was cancelled', question: 'Cancel job #?' },
 }
+
+const stopping = "was told to stop. It stays active until its handler returns, or its worker's lockDuration has passed"
+const unchanged = 'was not changed. Its state has changed since, or another job now has its key'
 
 /** Milliseconds for which the outcome of an action is shown. */
 const noticeDuration = 8_000
@@ -30,73 +35,130 @@ let noticeTimer
 
 /**
  * @param {string} path
- * @param {Pick<JobRow, 'id' | 'state'>} job
+ * @param {Pick<JobRow, 'id' | 'state'> & { stopReason?: JobRow['stopReason'] }} job
  */
-export function jobButtons(path, { id, state }) {
-  return actions[state].map((action) => {
+export function jobButtons(path, { id, state, stopReason }) {
+  const possible = actions[state].filter((action) => stopReason !== 'cancel' && action !== stopReason)
+  return possible.map((action) => {
     const { label } = words[action]
-    const data = { 'data-key': `${action} ${id}`, 'data-action': action, 'data-path': path, 'data-id': id }
-    return h('button', { ...data, 'aria-label': `${label} job ${id}` }, label)
+    return h(
+      'button',
+      { ...dataOf(action, { path }), 'data-id': id, 'data-key': `${action} ${id}`, 'aria-label': `${label} job ${id}` },
+      label,
+    )
   })
 }
 
 /**
- * @param {string} path
- * @param {number} failed
+ * The button that acts on all jobs of a tab, if it has one.
+ * @param {string} tab
+ * @param {Scope} scope
+ * @param {Record<JobState, number>} counts
  */
-export function retryAllButton(path, failed) {
-  return h('button.primary', { 'data-action': 'retryAll', 'data-path': path, 'data-count': failed }, 'Retry all')
+export function bulkButton(tab, scope, counts) {
+  if (tab === 'failed' && counts.failed > 0)
+    return h('button.primary', { ...dataOf('retryAll', scope), 'data-count': counts.failed }, 'Retry all')
+  if ((tab === 'delayed' || tab === 'retrying') && counts[tab] > 0)
+    return h('button.primary', { ...dataOf('promoteAll', scope), 'data-count': counts.delayed + counts.retrying }, 'Promote all')
+  return undefined
+}
+
+/**
+ * @param {Scope} scope
+ * @param {boolean} isPaused
+ */
+export function pauseButton(scope, isPaused) {
+  const verb = isPaused ? 'Resume' : 'Pause'
+  const label = scope.group === undefined ? `${verb} queue` : verb
+  return h(
+    'button',
+    { ...dataOf(verb.toLowerCase(), scope), 'aria-label': scope.group && `${verb} group ${scope.group.name}` },
+    label,
+  )
 }
 
 /**
  * @param {string} path
- * @param {boolean} isPaused
+ * @param {GroupRow} group
  */
-export function pauseButton(path, isPaused) {
-  const action = isPaused ? 'resume' : 'pause'
-  // With the key, a click that began on one of the two buttons can't end on the other.
-  return h('button', { 'data-key': action, 'data-action': action, 'data-path': path }, isPaused ? 'Resume' : 'Pause')
+export function limitsButton(path, group) {
+  const limits = {
+    'data-concurrency': group.concurrency ?? undefined,
+    'data-max': group.rateLimit?.max,
+    'data-duration': group.rateLimit?.duration,
+  }
+  return h(
+    'button',
+    { ...dataOf('configureGroup', { path, group }), ...limits, 'aria-label': `Limits of group ${group.name}` },
+    'Limits',
+  )
+}
+
+/**
+ * With the key, a click that began on one button can't end on another that has taken its place.
+ * @param {string} action
+ * @param {Scope} scope
+ */
+function dataOf(action, { path, group }) {
+  return {
+    'data-key': action,
+    'data-action': action,
+    'data-path': path,
+    'data-group': group?.encodedName,
+    'data-label': group?.name,
+  }
 }
 
 /** Does what one of these buttons says, and shows the outcome. @param {DOMStringMap} data of the button. */
 export async function act(data) {
-  const { action = '', path = '', id = '' } = data
+  const { action = '', path = '', id = '', group } = data
   const { subject, question, timeout, outcome } = planOf(data)
   if (question !== undefined && !confirm(question)) return
+
+  /** @type {Query | undefined} */
+  const settings = action === 'configureGroup' ? await askForLimits(data) : {}
+  if (settings === undefined) return
 
   notify(`${subject} …`, Infinity)
   try {
     const signal = timeout === undefined ? null : AbortSignal.timeout(timeout)
-    const options = { method: 'POST', signal }
-    notify(outcome(await request('jobs', { path, action, id }, options)))
+    const parameters = { path, action, id, ...(group !== undefined && { group: decodeURIComponent(group) }), ...settings }
+    notify(outcome(await request('jobs', parameters, { method: 'POST', signal })))
   } catch (error) {
-    const { message, status } = /** @type {Error & { status?: number }} */ (error)
-    notify(`${subject}: ${message}${status === undefined ? ' The change may or may not have been made.' : ''}`)
+    const { message, status = 500 } = /** @type {Error & { status?: number }} */ (error)
+    const reason = message.trim().replace(/\.?$/, '.')
+    notify(`${subject}: ${reason}${status >= 500 ? ' The change may or may not have been made.' : ''}`)
   }
 }
 
 /**
  * @param {DOMStringMap} data of a button.
- * @returns {{ subject: string, question?: string | undefined, timeout?: number, outcome: (result: number) => string }}
+ * @returns {{ subject: string, question?: string | undefined, timeout?: number, outcome: (result: unknown) => string }}
  */
-function planOf({ action = '', path, id = '', count }) {
-  // Retrying all jobs has no timeout, because it takes as long as there are jobs.
-  if (action === 'retryAll') {
-    const question = `Retry ${counted(Number(count), 'failed job')} of ${path}?`
-    return { subject: 'Retry all', question, outcome: (retried) => `Retried ${counted(retried, 'job')}.` }
+function planOf({ action = '', path, id = '', count, label: group }) {
+  // Changing all jobs has no timeout, because it takes as long as there are jobs.
+  if (action === 'retryAll' || action === 'promoteAll') {
+    const [verb, done, noun] =
+      action === 'retryAll' ? ['Retry', 'Retried', 'failed job'] : ['Promote', 'Promoted', 'delayed or retrying job']
+    const question = `${verb} ${counted(Number(count), noun)} of ${group === undefined ? '' : `the group ${group} in `}${path}?`
+    return { subject: `${verb} all`, question, outcome: (jobs) => `${done} ${counted(Number(jobs), 'job')}.` }
   }
 
   const timeout = requestTimeout
-  if (action === 'pause') return { subject: 'Pause', timeout, outcome: () => 'The queue was paused. Active jobs keep running.' }
-  if (action === 'resume') return { subject: 'Resume', timeout, outcome: () => 'The queue was resumed.' }
+  const target = group === undefined ? 'The queue' : `The group ${group}`
+  if (action === 'pause') return { subject: 'Pause', timeout, outcome: () => `${target} was paused. Active jobs keep running.` }
+  if (action === 'resume') return { subject: 'Resume', timeout, outcome: () => `${target} was resumed.` }
+  if (action === 'configureGroup') return { subject: 'Limits', timeout, outcome: () => `${target} has its new limits.` }
 
   const { label, done, question } = words[action]
-  const unchanged = 'was not changed. Its state has changed since, or another job now has its key'
   return {
     subject: `${label} job ${id}`,
     question: question?.replace('#', id),
     timeout,
-    outcome: (isChanged) => `Job ${id} ${isChanged ? done : unchanged}.`,
+    outcome(result) {
+      if (result === 'stopping') return `Job ${id} ${stopping}.`
+      return `Job ${id} ${result === true ? done : unchanged}.`
+    },
   }
 }
 

@@ -1,14 +1,16 @@
 /** @import { Column, Content, JobDetails, Query, State, Tone } from './types.ts' */
-import { badge, element, h, render, table } from './elements.js'
-import { count, dateAndClock, linkTo, relative } from './format.js'
+import { badge, detail, element, h, render, table } from './elements.js'
+import { count, dateAndClock, duration, linkTo, relative } from './format.js'
 import { jobButtons } from './job-actions.js'
-import { workerOf } from './queue.js'
+import { stoppingBadge, workerOf } from './job-list.js'
 import { Latest } from './requests.js'
 
 /** @type {Record<string, Tone>} */
 const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed: 'bad' }
 
-const requests = new Latest()
+const droppedData = 'None is kept. The queue drops data of more than 512 bytes when a job is completed or cancelled.'
+
+const requests = new Latest(element('job-view'))
 
 /**
  * @param {State} state
@@ -16,17 +18,13 @@ const requests = new Latest()
  * @param {boolean} isNew whether the person has just come here, or has changed the job.
  */
 export function showJob(state, { path = '', id = '' }, isNew) {
-  if (requests.isPending && !isNew) return
-  const target = element('job-view')
-  // Another job's buttons must not stay while this one loads.
-  if (target.dataset.job !== `${id} ${path}`) render(target)
-  target.dataset.job = `${id} ${path}`
-  void requests.run(target, async (get) => {
+  requests.turnTo({ path, id })
+  requests.refresh({ isNew }, async (get) => {
     const job = await get('job', { path, id })
     const queue = h('a', { href: linkTo('queue', { path, tab: job?.state ?? 'failed' }) }, path)
     const trail = h('p.trail', {}, h('a', { href: '#queues' }, 'Jobs'), ' › ', queue)
     const gone = h('section.card', {}, h('p.empty', {}, `The queue has no job ${id}. It was removed or is no longer kept.`))
-    render(target, trail, job === null ? gone : pageOf(path, job, state))
+    render(element('job-view'), trail, job === null ? gone : pageOf(path, job, state))
   })
 }
 
@@ -36,7 +34,7 @@ export function showJob(state, { path = '', id = '' }, isNew) {
  * @param {State} state
  */
 function pageOf(path, job, state) {
-  const { id, name, errors, data, result, progress, steps, decodeFailure } = job
+  const { id, name, errors, data, result, progress, steps, failures, decodeFailure } = job
   const title = h(
     'h1',
     {},
@@ -44,6 +42,7 @@ function pageOf(path, job, state) {
     name !== undefined && h('span.quiet', {}, ` ${name}`),
     ' ',
     badge(job.state, tones[job.state]),
+    stoppingBadge(job),
   )
   /** @type {Column<JobDetails['steps'][number]>[]} */
   const stepColumns = [
@@ -53,14 +52,16 @@ function pageOf(path, job, state) {
   const cards = [
     errors.length > 0 && card(job.state === 'completed' ? 'Why the result was not kept' : 'Last error', errors.map(errorOf)),
     decodeFailure !== undefined && card('A value cannot be decoded here', h('pre', {}, decodeFailure)),
+    job.mayHaveDroppedData && card('Data', h('p.explanation', {}, droppedData)),
     Object.entries({ Data: data, Result: result, Progress: progress }).map(
       ([head, text]) => text !== undefined && card(head, h('pre', {}, text)),
     ),
     steps.length > 0 && card('Finished steps', table(stepColumns, steps)),
+    failures.length > 0 && card('Failed attempts', table(failureColumns(state), failures.toReversed())),
   ]
   return [
-    h('div.heading', {}, title, h('div.actions', {}, jobButtons(path, job))),
-    h('div.columns', {}, h('div.stack', {}, cards), card('Details', h('dl', {}, detailsOf(job, state)))),
+    h('div.heading', {}, title, h('div.actions', {}, !state.isReadOnly && jobButtons(path, job))),
+    h('div.columns', {}, h('div.stack', {}, cards), card('Details', h('dl', {}, detailsOf(path, job, state)))),
   ]
 }
 
@@ -85,10 +86,28 @@ function errorOf({ title, stack }, depth) {
 }
 
 /**
+ * @param {State} state
+ * @returns {Column<JobDetails['failures'][number]>[]}
+ */
+function failureColumns(state) {
+  return [
+    { head: 'No.', style: 'number', cell: ({ attempt }) => attempt },
+    { head: 'Error and worker', style: 'grow', cell: (failure) => [failure.error, detail(workerOf(failure, state))] },
+    {
+      head: 'Started',
+      style: 'number',
+      cell: (failure) => [dateAndClock(failure.startedAt), detail(`took ${duration(failure.duration)}`)],
+    },
+  ]
+}
+
+/**
+ * @param {string} path
  * @param {JobDetails} job
  * @param {State} state
  */
-function detailsOf(job, state) {
+function detailsOf(path, job, state) {
+  const group = job.encodedGroup && decodeURIComponent(job.encodedGroup)
   /** @param {number | undefined} at */
   const time = (at) => (at === undefined ? undefined : `${dateAndClock(at)} (${relative(at, state.now)})`)
   const details = {
@@ -101,7 +120,7 @@ function detailsOf(job, state) {
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,
     Priority: String(job.priority),
     Key: job.key,
-    Group: job.group,
+    Group: group && h('a', { href: linkTo('queue', { path, tab: job.state, group }) }, job.group),
     Schedule: job.schedule,
     'Trace context': job.traceContext,
   }

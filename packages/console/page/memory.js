@@ -1,6 +1,6 @@
 /** @import { Column, Memory } from './types.ts' */
 import { badge, h, table } from './elements.js'
-import { bytes, counted } from './format.js'
+import { bytes, linkTo } from './format.js'
 
 /** Resources that are listed for their size alone. */
 const maxLargest = 5
@@ -35,13 +35,12 @@ export function memoryOf({ usedBytes, quotaBytes, isOverQuota, resources }) {
   ]
   // A resource with an alarm of its own is the one that has been growing, even if others are larger.
   const shown = resources.filter((resource, rank) => rank < maxLargest || (resource.isOverQuota && !isOverQuota))
-  const rest = resources.length - shown.length
-  const more = rest > 0 && h('p.note', {}, `The command "copycat resources top" lists ${counted(rest, 'more resource')}.`)
 
-  return [total, bar, table(columns, shown, { empty: 'No resource uses 1 % of the quota or more.' }), more]
+  return [total, bar, table(columns, shown, { empty: 'No resource uses 1 % of the quota or more.' })]
 }
 
 /** @param {Memory['resources'][number]} resource */
 function nameOf({ path, isOverQuota }) {
-  return [path === '' ? 'The table of resources' : h('code', {}, path), isOverQuota && [' ', badge('over quota', 'bad')]]
+  const link = h('a', { href: linkTo('resource', { path }) }, h('code', {}, path))
+  return [path === '' ? 'The table of resources' : link, isOverQuota && [' ', badge('over quota', 'bad')]]
 }

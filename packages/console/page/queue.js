@@ -1,63 +1,74 @@
-/** @import { Column, Counts, JobList, JobRow, Query, Schedule, State } from './types.ts' */
-import { badge, detail, element, h, input, parentOf, render, table } from './elements.js'
-import { clientOf, count, counted, countTones, dateAndClock, duration, linkTo, relative } from './format.js'
-import { jobButtons, pauseButton, retryAllButton } from './job-actions.js'
+/** @import { JobState, QueueHead, Query, State } from './types.ts' */
+import { badge, element, h, input, parentOf, render } from './elements.js'
+import { count, counted, countTones, duration, linkTo } from './format.js'
+import { limitsOf, loadGroups } from './groups.js'
+import { bulkButton, limitsButton, pauseButton } from './job-actions.js'
+import { loadJobs } from './job-list.js'
 import { Latest } from './requests.js'
+import { loadSchedules } from './schedules.js'
 
-/** @type {(JobRow['state'] | 'schedules')[]} */
-const tabs = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled', 'schedules']
+/** @type {JobState[]} */
+const states = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled']
 
-/** A search reads pages until it has found so many more jobs. */
-const wanted = 50
+/** Milliseconds for which a pointer that has stopped on a row's buttons keeps the list as it is. */
+const holdTimeout = 4_000
 
-/** Milliseconds between two loads of the schedules, which are read whole. */
-const scheduleInterval = 5_000
-
-const listRequests = new Latest()
-const countRequests = new Latest()
+const listRequests = new Latest(element('jobs'))
+const headRequests = new Latest(element('queue-facts'))
 
 /**
- * What the list shows. `isLive`: it is the newest page of all jobs, and is loaded again each second.
- * @type {JobList}
+ * The latest counts. They stay while another tab loads, so that the tabs keep their widths.
+ * @type {QueueHead | undefined}
  */
-let list
+let head
 
-/**
- * The latest counts of the queue. They stay while another tab loads, so that the tabs keep their widths.
- * @type {Counts}
- */
-let counts = {}
+let pointerMovedAt = 0
 
 /**
  * @param {State} state
  * @param {Query} parameters
  * @param {boolean} isNew whether the person has just come here, or has changed a job.
  */
-export function showQueue(state, { path = '', tab = 'failed' }, isNew) {
-  if (list?.path !== path || list.tab !== tab) {
-    if (list?.path !== path) {
-      input('search').value = ''
-      counts = {}
-    }
-    list = { path, tab, state, loadedAt: 0, jobs: [], read: 0, next: undefined }
-    render(element('queue-title'), path)
-    render(element('jobs'))
-    showHead(counts)
-    revealTab()
-  }
-  parentOf('search').hidden = tab === 'schedules'
-  if (isNew || !countRequests.isPending)
-    void countRequests.run(element('queue-facts'), async (get) => showHead(await get('counts', { path })))
-  // New jobs push the rows down, which must not happen under a pointer that is about to click.
-  const isHeld = listRequests.isPending || element('jobs').querySelector('.actions:hover') !== null
-  if (tab === 'schedules') {
-    if (isNew || (!isHeld && Date.now() - list.loadedAt >= scheduleInterval)) void loadSchedules()
-  } else if (isNew || (list.isLive && !isHeld)) void loadJobs(false)
-}
+export function showQueue(state, parameters, isNew) {
+  const { path = '', tab = 'failed', group = '', search = '', after = '' } = parameters
+  const isJobList = tab !== 'groups' && tab !== 'schedules'
+  const place = { path, tab, group: isJobList ? group : '', search: search.trim(), after }
 
-/** On a narrow screen, the tabs scroll sideways. */
-function revealTab() {
-  element('queue-tabs').querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' })
+  render(element('queue-title'), path)
+  parentOf('search').hidden = tab === 'schedules'
+  input('group').hidden = !isJobList
+  input('search').placeholder = isJobList ? 'Search id, error, data …' : 'Name begins with …'
+  input('search').ariaLabel = isJobList ? 'Search jobs' : 'Search groups'
+
+  const scope = { path, group: place.group }
+  if (headRequests.turnTo(scope)) head = undefined
+  headRequests.refresh({ isNew }, async (get) => {
+    const isFirst = head === undefined
+    try {
+      head = await get('counts', scope)
+      render(element('queue-facts'), factsOf(path, head, state))
+    } catch (error) {
+      // Counts that can't be read again must not pass for current ones.
+      if (/** @type {Error} */ (error).name === 'AbortError') throw error
+      head = undefined
+      showTabs(place, state)
+      throw error
+    }
+    showTabs(place, state)
+    // The counts make the tabs wider.
+    if (isFirst) revealTab()
+  })
+  showTabs(place, state)
+
+  if (listRequests.turnTo(place)) revealTab()
+  // New jobs push the rows down, which must not happen under a pointer that is about to click.
+  const isHeld = Date.now() - pointerMovedAt < holdTimeout && element('jobs').querySelector('.actions:hover') !== null
+  if (isHeld && !isNew) return
+
+  listRequests.refresh({ isNew, isCostly: isJobList && place.search !== '' }, (get) => {
+    if (tab === 'groups') return loadGroups(get, place, state)
+    return tab === 'schedules' ? loadSchedules(get, place, state) : loadJobs(get, place, state)
+  })
 }
 
 /** Ends a search that is under way. */
@@ -65,149 +76,66 @@ export function leaveQueue() {
   listRequests.abort()
 }
 
+/** On a narrow screen, the tabs scroll sideways. */
+function revealTab() {
+  const tabs = element('queue-tabs')
+  const current = tabs.querySelector('[aria-current]')
+  if (current instanceof HTMLElement) tabs.scrollLeft = current.offsetLeft - (tabs.clientWidth - current.offsetWidth) / 2
+}
+
 /**
- * The client of the worker that has an active job.
- * @param {Pick<JobRow, 'session'>} job
+ * @param {Query} place
  * @param {State} state
  */
-export function workerOf({ session }, { sessions }) {
-  if (session === undefined) return 'a worker that has lost its session'
-  const origin = sessions.latest?.find(({ id }) => id === session)
-  return `${origin === undefined ? '' : `${clientOf(origin)}, `}session ${session}`
-}
-
-/** @param {Counts} latest */
-function showHead(latest) {
-  counts = latest
-  const { path, tab } = list
-  const links = tabs.map((each) => {
-    const jobs = each === 'schedules' ? undefined : counts[each]
-    const number = jobs !== undefined && badge(count(jobs), (jobs > 0 && countTones[each]) || '')
-    const label = each.charAt(0).toUpperCase() + each.slice(1)
-    return h('a', { href: linkTo('queue', { path, tab: each }), 'aria-current': each === tab && 'page' }, label, ' ', number)
-  })
-  render(element('queue-tabs'), links)
-  const { workers, oldestWaitingAge = 0, isPaused, failed = 0 } = counts
-  const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
-  const facts = workers !== undefined && [
-    h('span.quiet', {}, isPaused && [badge('paused', 'warning'), ' '], counted(workers, 'worker'), waiting),
-    pauseButton(path, isPaused === true),
-  ]
-  render(element('queue-facts'), facts)
-  // Beside the results of a search, "all" would seem to mean only these.
-  render(element('queue-actions'), tab === 'failed' && failed > 0 && searchText() === '' && retryAllButton(path, failed))
-}
-
-const searchText = () => input('search').value.trim()
-
-/** @param {boolean} isOlder whether to add older jobs to those that are shown. */
-function loadJobs(isOlder) {
-  const { path, tab } = list
-  const search = searchText()
-  list.isLive = !isOlder && search === ''
-  return listRequests.run(element('jobs'), async (get) => {
-    let { jobs, next, read } = isOlder ? list : { jobs: [], read: 0 }
-    const enough = jobs.length + (search === '' ? 1 : wanted)
-    for (let goesOn = true; goesOn;) {
-      const page = await get('jobs', { path, state: tab, search, ...(next === undefined ? {} : { after: String(next) }) })
-      jobs = [...jobs, ...page.jobs]
-      read += page.read
-      next = page.next
-      goesOn = next !== undefined && jobs.length < enough
-      Object.assign(list, { jobs, next, read })
-      showJobs(search, goesOn)
-    }
-  })
-}
-
-/**
- * @param {string} search
- * @param {boolean} isSearching
- */
-function showJobs(search, isSearching) {
-  const { tab, jobs, next, read } = list
-  const empty = isSearching ? 'Searching …' : search === '' ? `No ${tab} jobs.` : `No ${tab} job contains this text.`
-  const searched = `${count(jobs.length)} found in ${next === undefined ? '' : 'the newest '}${counted(read, 'job')}`
-  const older = next !== undefined && !isSearching && h('button', { id: 'older' }, 'Show older jobs')
-  const note = (search !== '' || older) && h('p.note', {}, search !== '' && h('span', {}, searched), older)
-  render(element('jobs'), table(jobColumns(list), jobs, { empty, row: ({ id }) => ({ 'data-key': id }) }), note)
-}
-
-/**
- * @param {JobList} list
- * @returns {Column<JobRow>[]}
- */
-function jobColumns({ path, tab, state }) {
-  /** @param {JobRow} job */
-  const link = ({ id, name }) =>
-    h('a', { href: linkTo('job', { path, id: String(id) }) }, `#${id}`, name !== undefined && ` ${name}`)
-  /** @param {JobRow} job */
-  const summary = (job) => [
-    tab === 'active' ? h('span.clip', {}, workerOf(job, state)) : job.error !== undefined && h('span.clip', {}, job.error),
-    job.result !== undefined && h('code.clip', {}, job.result),
-    job.data !== undefined && h('code.clip.quiet', {}, job.data),
-  ]
-  /** @type {Record<string, string>} */
-  const summaryHeads = {
-    failed: 'Error and data',
-    retrying: 'Last error and data',
-    active: 'Worker and data',
-    completed: 'Result and data',
+function showTabs({ path, tab, group, search }, state) {
+  const counts = head?.group ?? head
+  /** @type {(name: string, filters?: Query, jobs?: number) => Element} */
+  const link = (name, filters, jobs) => {
+    const number = jobs !== undefined && badge(count(jobs), (jobs > 0 && countTones[name]) || '')
+    const label = name.charAt(0).toUpperCase() + name.slice(1)
+    return h(
+      'a',
+      { href: linkTo('queue', { path, tab: name, ...filters }), 'aria-current': name === tab && 'page' },
+      label,
+      ' ',
+      number,
+    )
   }
-  /** @param {JobRow} job */
-  const time = ({ since, dueAt = since }) => timeOf(dueAt, state)
+  const filters = { group, search: tab === 'groups' ? '' : search }
+  const ofStates = states.map((name) => link(name, filters, counts?.[name]))
+  render(element('queue-tabs'), ofStates, link('groups'), link('schedules'))
+
+  // Beside the results of a search, "all" would seem to mean only these.
+  const mayActOnAll = counts !== undefined && search === '' && !state.isReadOnly
+  render(element('queue-actions'), mayActOnAll && bulkButton(tab, { path, group: head?.group }, counts))
+  render(element('group-facts'), head?.group && groupFactsOf(path, head.group, state))
+}
+
+/**
+ * @param {string} path
+ * @param {QueueHead} counts
+ * @param {State} state
+ */
+function factsOf(path, { workers, oldestWaitingAge, isPaused }, { isReadOnly }) {
+  const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
   return [
-    { head: 'Job', style: 'name', cell: link },
-    { head: summaryHeads[tab] ?? 'Data', style: 'summary', cell: summary },
-    { head: 'Attempts', style: 'number.wide', cell: ({ attemptsMade }) => count(attemptsMade) },
-    { head: tab === 'delayed' || tab === 'retrying' ? 'Due' : 'Since', style: 'number.time', cell: time },
-    { head: '', style: 'actions', cell: (job) => jobButtons(path, job) },
+    h('span.quiet', {}, isPaused && [badge('paused', 'warning'), ' '], counted(workers, 'worker'), waiting),
+    !isReadOnly && pauseButton({ path }, isPaused),
   ]
 }
 
 /**
- * @param {number} at
+ * @param {string} path
+ * @param {NonNullable<QueueHead['group']>} group
  * @param {State} state
  */
-function timeOf(at, { now }) {
-  return h('span', { title: dateAndClock(at) }, relative(at, now))
-}
-
-function loadSchedules() {
-  const { path, state } = list
-  list.loadedAt = Date.now()
-  /** @param {NonNullable<Schedule['last']>} run */
-  const last = ({ id, scheduledAt }) => h('a', { href: linkTo('job', { path, id: String(id) }) }, dateAndClock(scheduledAt))
-  /** @param {Schedule['schedule']} rule */
-  const rule = ({ cron, timeZone = 'UTC', every }) =>
-    cron === undefined
-      ? `every ${every % 60_000 === 0 ? `${count(every / 60_000)} min` : `${every / 1_000} s`}`
-      : [h('code', {}, cron), detail(timeZone)]
-  /** @type {Column<Schedule>[]} */
-  const columns = [
-    { head: 'Schedule', style: 'wrap', cell: ({ name, data }) => [name, detail(h('code', {}, data))] },
-    { head: 'Runs', style: 'wrap', cell: ({ schedule }) => rule(schedule) },
-    { head: 'Next', style: 'wrap', cell: ({ next }) => [relative(next, state.now), detail(dateAndClock(next))] },
-    { head: 'Last', style: 'wide', cell: (schedule) => (schedule.last === undefined ? '–' : last(schedule.last)) },
-    {
-      head: 'Skipped',
-      style: 'number.wide',
-      hint: 'Skipped because an earlier job had not finished',
-      cell: ({ skipped }) => count(skipped),
-    },
+function groupFactsOf(path, group, { isReadOnly }) {
+  const facts = [...limitsOf(group), ...(group.oldestAge >= 1_000 ? [`oldest job added ${duration(group.oldestAge)} ago`] : [])]
+  const name = ['Group ', h('strong', {}, group.name), ' ', group.isPaused && [badge('paused', 'warning'), ' ']]
+  return [
+    h('span', {}, name, h('span.quiet', {}, facts.join(' · '))),
+    !isReadOnly && h('span.actions', {}, pauseButton({ path, group }, group.isPaused), limitsButton(path, group)),
   ]
-  return listRequests.run(element('jobs'), async (get) => {
-    const { schedules, total } = await get('schedules', { path })
-    const more = total > schedules.length && h('p.note', {}, `These are the next ${schedules.length} of ${count(total)}.`)
-    render(element('jobs'), table(columns, schedules, { empty: 'This queue has no schedules.' }), more)
-  })
 }
 
-element('search').addEventListener('input', () => {
-  render(element('queue-actions'))
-  void loadJobs(false)
-})
-element('jobs').addEventListener(
-  'click',
-  ({ target }) => target instanceof Element && target.id === 'older' && void loadJobs(true),
-)
+element('jobs').addEventListener('pointermove', () => (pointerMovedAt = Date.now()))

@@ -39,35 +39,67 @@ export async function request(name, parameters, options) {
   return JSON.parse(text)
 }
 
-/** Loads one part of the page. A new load aborts the one before, so that a late answer never replaces a newer one. */
+/** After a costly load, such as a search, the next one waits this many times as long as it took. */
+const cooldownFactor = 10
+
+/** Keeps one part of the page loaded. A new load aborts the one before, so that a late answer never replaces a newer one. */
 export class Latest {
+  #target
+  #subject = ''
+  #dueAt = 0
   /** @type {AbortController | undefined} */
   #controller
 
-  get isPending() {
-    return this.#controller !== undefined
+  /** @param {Element} target shows the error if a load fails. */
+  constructor(target) {
+    this.#target = target
   }
 
   abort() {
     this.#controller?.abort()
     this.#controller = undefined
+    this.#dueAt = 0
   }
 
   /**
-   * @param {Element} target shows the error if `load` fails.
+   * Empties the target if it shows something else, so that another job's buttons don't stay while this one loads.
+   * @param {Query} subject
+   * @returns whether the subject has changed.
+   */
+  turnTo(subject) {
+    if (this.#subject === JSON.stringify(subject)) return false
+
+    this.#subject = JSON.stringify(subject)
+    this.abort()
+    render(this.#target)
+    return true
+  }
+
+  /**
+   * Loads again, unless a load is under way or has been costly.
+   * @param {{ isNew: boolean, isCostly?: boolean }} options `isNew`: load in any case, because earlier answers are out of date.
    * @param {(get: Get) => Promise<void>} load
    */
-  async run(target, load) {
+  refresh({ isNew, isCostly = false }, load) {
+    if (isNew || (this.#controller === undefined && performance.now() >= this.#dueAt)) void this.#run(load, isCostly)
+  }
+
+  /**
+   * @param {(get: Get) => Promise<void>} load
+   * @param {boolean} isCostly
+   */
+  async #run(load, isCostly) {
     this.abort()
     const { signal } = (this.#controller = new AbortController())
+    const start = performance.now()
     try {
-      await load(async (name, parameters) => {
-        const answer = await request(name, parameters, { signal: AbortSignal.any([signal, AbortSignal.timeout(requestTimeout)]) })
-        signal.throwIfAborted()
-        return answer
+      await load(async (name, parameters, timeout = requestTimeout) => {
+        const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(timeout)]) }
+        return request(name, parameters, options).finally(() => signal.throwIfAborted())
       })
+      if (isCostly) this.#dueAt = performance.now() + cooldownFactor * (performance.now() - start)
     } catch (error) {
-      if (!signal.aborted) render(target, h('p.empty.bad', {}, /** @type {Error} */ (error).message))
+      if (!signal.aborted) render(this.#target, h('p.empty.bad', {}, /** @type {Error} */ (error).message))
     } finally {
       if (!signal.aborted) this.#controller = undefined
     }

@@ -80,6 +80,7 @@ export const state = {
   points: [],
   now: 0,
   manageJobs: false,
+  isReadOnly: true,
   isDisconnected: false,
 }
 
@@ -91,7 +92,6 @@ export function caveat() {
   const { cluster } = state
   if (cluster.latest === undefined) return undefined
   if (state.isDisconnected) return `This page has lost its connection to the console. It was last updated at ${cluster.time}.`
-  if (!cluster.latest.isAnswering) return 'No member is responding, so this page may be out of date.'
   return cluster.latest.leader === undefined ? 'The cluster has no leader, so this page may be out of date.' : undefined
 }
 
@@ -137,17 +137,20 @@ export function watchState(onChange) {
 }
 
 /** @param {PageState} news */
-function update({ cluster, history, sessions, queues, manageJobs }) {
+function update({ cluster, history, sessions, queues, manageJobs, isReadOnly }) {
   const { value, age } = cluster
   state.cluster.update(cluster)
   state.memory.update(value.memory && { value: value.memory, age })
   state.slow.update(value.isAnswering ? { value: value.slow, age } : undefined)
   state.sessions.update(sessions)
   state.queues.update(queues)
+  if (!value.isAnswering) for (const fact of [state.memory, state.slow]) fact.cutOff()
+  if (!value.isAnswering || value.lostMajority) for (const fact of [state.sessions, state.queues]) fact.cutOff()
 
   const earlier = state.points.filter(({ at }) => at >= history.from && at < history.points[0].at)
   state.points = [...earlier, ...history.points]
   state.now = value.at
   state.manageJobs = manageJobs
+  state.isReadOnly = isReadOnly
   state.isDisconnected = state.cluster.status === 'stale'
 }

@@ -1,21 +1,32 @@
-import type { JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
-import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
-import { formatValue } from '@copycat/utils'
+import type { JobGroup, JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
+import { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from '@copycat/resources-jobs/internal'
+import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
+import { line, lines, wholeLine } from './printable.ts'
 
 // A job's strings and values are untrusted input. So each is converted to a bounded string here, without control characters.
 
 type AnyJob = JobInfo<unknown, unknown>
 
+/** What a job's row and its page both have. */
+interface JobLabels {
+  readonly name: string | undefined
+  readonly group: string | undefined
+  /** The exact name of the group, encoded as in a URL. */
+  readonly encodedGroup: string | undefined
+  readonly mayHaveDroppedData: boolean
+}
+
 /** A job in a list. */
-export interface JobRow extends Pick<AnyJob, 'id' | 'state' | 'name' | 'since' | 'attemptsMade' | 'dueAt' | 'session'> {
+export interface JobRow extends JobLabels, Pick<AnyJob, 'id' | 'state' | 'since' | 'attemptsMade' | 'dueAt' | 'session'> {
+  readonly stopReason: AnyJob['stopReason']
   readonly error: string | undefined
   readonly data: string | undefined
   readonly result: string | undefined
 }
 
 /** A job on its own page. */
-export interface JobDetails extends Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure'> {
+export interface JobDetails extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | keyof JobLabels> {
   readonly data: string | undefined
   readonly result: string | undefined
   readonly progress: string | undefined
@@ -26,11 +37,19 @@ export interface JobDetails extends Omit<AnyJob, 'error' | 'schedule' | 'decodeF
   readonly decodeFailure: string | undefined
 }
 
-/** Maximum characters shown for a cell in the job list, for a step's value, and for a value on the job's own page. */
+/** A group in a list, or above its jobs. */
+export interface GroupRow extends Omit<JobGroup, 'concurrency'> {
+  /** The exact name, encoded as in a URL. */
+  readonly encodedName: string
+  /** JSON has no Infinity. */
+  readonly concurrency: number | 'unlimited' | null
+}
+
+/** Maximum characters shown for a value in the job list, for a step's value, and for a value on the job's own page. */
 const maxLength = { row: 300, step: 2_000, page: 20_000 } as const
 
 export function jobRow(job: AnyJob): JobRow {
-  const { id, state, name, since, attemptsMade, dueAt, session, error, data, result, decodeFailure } = job
+  const { id, state, since, attemptsMade, dueAt, session, stopReason, error, data, result, decodeFailure } = job
   return {
     id,
     state,
@@ -38,29 +57,31 @@ export function jobRow(job: AnyJob): JobRow {
     attemptsMade,
     dueAt,
     session,
-    name: ifPresent(name, line),
+    stopReason,
+    ...labelsOf(job, line),
     error: ifPresent(error, (present) => line(titleOf(present))),
     data: ifPresent(data, valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
     result: ifPresent(result, valueLine),
   }
 }
 
-export function jobDetails({ error, decodeFailure, ...job }: AnyJob): JobDetails {
-  const block = (value: unknown): string => lines(formatValue(value, maxLength.page, 2))
+export function jobDetails(whole: AnyJob): JobDetails {
+  const { error, decodeFailure, ...job } = whole
+  const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
     ...job,
-    name: ifPresent(job.name, escapeControls),
-    key: ifPresent(job.key, escapeControls),
-    group: ifPresent(job.group, escapeControls),
-    traceContext: ifPresent(job.traceContext, escapeControls),
-    schedule: ifPresent(job.schedule?.name, escapeControls),
+    ...labelsOf(whole, wholeLine),
+    key: ifPresent(job.key, wholeLine),
+    traceContext: ifPresent(job.traceContext, wholeLine),
+    schedule: ifPresent(job.schedule?.name, wholeLine),
     data: ifPresent(job.data, block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
     steps: job.steps.map(({ name, value, error }) => ({
       name: line(name),
-      value: (error ? 'failed with ' : '') + escapeControls(formatValue(error ?? value, maxLength.step)),
+      value: error ? `failed with ${line(titleOf(error))}` : escapeControls(displayValue(value, maxLength.step)),
     })),
+    failures: job.failures.map((failure) => ({ ...failure, error: line(failure.error) })),
     errors: errorChainOf(error).map((each) => ({
       title: lines(titleOf(each)),
       stack: lines(framesOf(each).replace(/^ +/gm, '')),
@@ -75,16 +96,26 @@ export function scheduleRow(schedule: ScheduleInfo<unknown>): ScheduleInfo<strin
   return { ...schedule, name: line(schedule.name), data: ifPresent(schedule.data, valueLine) }
 }
 
-function line(text: string): string {
-  return escapeControls(text.length > maxLength.row ? `${text.slice(0, maxLength.row)}…` : text)
+export function groupRow({ name, concurrency, ...group }: JobGroup): GroupRow {
+  return {
+    ...group,
+    name: line(name),
+    encodedName: encodeURIComponent(name),
+    concurrency: concurrency === Infinity ? 'unlimited' : concurrency,
+  }
 }
 
-function lines(text: string): string {
-  return text.split('\n').map(escapeControls).join('\n')
+function labelsOf(job: AnyJob, format: (text: string) => string): JobLabels {
+  return {
+    name: ifPresent(job.name, format),
+    group: ifPresent(job.group, format),
+    encodedGroup: ifPresent(job.group, encodeURIComponent),
+    mayHaveDroppedData: mayHaveDroppedData(job),
+  }
 }
 
 function valueLine(value: unknown): string {
-  return escapeControls(formatValue(value, maxLength.row))
+  return escapeControls(displayValue(value, maxLength.row))
 }
 
 function ifPresent<T>(value: T | undefined, format: (value: T) => string): string | undefined {

@@ -1,125 +1,98 @@
-import type { AdminClientOptions } from '@copycat/client'
-import { CopycatClient } from '@copycat/core'
-import { DistributedJobQueue, type JobCounts, type JobState, type ScheduleInfo } from '@copycat/resources-jobs'
-import { containsText } from '@copycat/resources-jobs/internal'
-import { ConfigurationError, silentLogger, withoutAsyncContext } from '@copycat/utils'
-import { type JobDetails, jobDetails, type JobRow, jobRow, scheduleRow } from './job-views.ts'
+import type { DistributedJobQueue, JobCounts, JobGroupPage, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import { type GroupRow, groupRow, type JobDetails, jobDetails, type JobRow, jobRow, scheduleRow } from './job-views.ts'
+import type { Page, RequestQuery } from './request-query.ts'
+import type { QueueSession } from './queue-session.ts'
 
-/** Which jobs the page asks for. */
-export interface JobsQuery {
-  readonly state: string
-  /** Text to search for. Empty: all jobs. */
-  readonly search: string
-  /** Cursor: the `next` of the previous response. */
-  readonly after: number | undefined
+/** What a queue's page shows above its lists. */
+export interface QueueHead extends JobCounts {
+  /** Present if the request names a group. */
+  readonly group?: GroupRow
 }
 
-/** The matching jobs from one page of a queue's jobs, newest first. */
-export interface JobsView {
-  readonly jobs: readonly JobRow[]
-  /** How many jobs were scanned for this page, matching or not. */
-  readonly read: number
-  /** Undefined: this page is the last one. */
-  readonly next: number | undefined
-}
+const pageSize = 50
 
-const actions = ['retry', 'requeue', 'remove', 'cancel'] as const
+/** The most bytes in the name of a group. */
+const maxNameBytes = 1_024
 
-/** Jobs scanned per request. A search is a series of requests, so that each is short and the user can cancel it. */
-const pageSize = { list: 50, search: 250 } as const
+const emptyGroup = {
+  ...{ waiting: 0, delayed: 0, retrying: 0, active: 0, completed: 0, failed: 0, cancelled: 0 },
+  ...{ oldestAge: 0, oldestWaitingAge: 0, isPaused: false, concurrency: null, rateLimit: null },
+} as const
 
-const maxSchedules = 200
-
-/** Timeout in milliseconds for connecting to the cluster, and for each call. */
-const timeout = 5_000
-
-/** Reads and changes jobs for the browser page. Its client session is opened on first use, and closed by {@link disconnect}. */
+/** Reads jobs, groups and schedules for the page. Each method rejects as {@link QueueSession.queue} does. */
 export class JobsApi {
-  private readonly options: Pick<AdminClientOptions, 'members' | 'transport' | 'context'>
-  private client: Promise<CopycatClient> | undefined
+  private readonly session: QueueSession
 
-  constructor(options: Pick<AdminClientOptions, 'members' | 'transport' | 'context'>) {
-    this.options = options
-  }
-
-  /** @throws (rejects) {ConfigurationError} if there is no such queue or state, and as the calls of a client do. */
-  async list(path: string, { state, search, after }: JobsQuery): Promise<JobsView> {
-    const limit = search === '' ? pageSize.list : pageSize.search
-    const queue = await this.queue(path)
-    const { jobs, next } = await queue.list(state as JobState, { after, limit, reverse: true })
-
-    const found = search === '' ? jobs : jobs.filter((job) => containsText(job, search))
-    return { jobs: found.map(jobRow), read: jobs.length, next }
-  }
-
-  async counts(path: string): Promise<JobCounts> {
-    const queue = await this.queue(path)
-    return queue.counts()
-  }
-
-  /** Null: the queue does not have this job. */
-  async job(path: string, id: number): Promise<JobDetails | null> {
-    const queue = await this.queue(path)
-    const job = await queue.get(id)
-    return job === undefined ? null : jobDetails(job)
-  }
-
-  /** The `maxSchedules` schedules that are due next, and the total number of schedules. */
-  async schedules(path: string): Promise<{ schedules: ScheduleInfo<string>[]; total: number }> {
-    const queue = await this.queue(path)
-    const all = await queue.schedules()
-    all.sort((one, other) => one.next - other.next)
-    return { schedules: all.slice(0, maxSchedules).map(scheduleRow), total: all.length }
+  constructor(session: QueueSession) {
+    this.session = session
   }
 
   /**
-   * Resolves with whether the job was changed. The actions on a whole queue need no id: `retryAll` resolves with the number of
-   * jobs, and `pause` and `resume` with true.
+   * The matching jobs in one state, newest first.
+   * @param signal ends a search, which may have to go through the whole queue.
    */
-  async change(path: string, action: string, id: number): Promise<boolean | number> {
-    if (action === 'retryAll') {
-      const queue = await this.queue(path)
-      return queue.retryAll()
+  async jobs(parameters: RequestQuery, signal: AbortSignal): Promise<Page<JobRow>> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const state = parameters.text('state') as JobState
+    const filter = { group: parameters.optionalText('group'), search: parameters.optionalText('search') }
+
+    const after = parameters.optionalNumber('after')
+    const { jobs, next } = await queue.list(state, { ...filter, after, limit: pageSize, reverse: true, signal })
+    return { items: jobs.map(jobRow), next: next === undefined ? undefined : { after: String(next) } }
+  }
+
+  async counts(parameters: RequestQuery): Promise<QueueHead> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const name = parameters.optionalText('group')
+    if (name === undefined) return queue.counts()
+
+    const [counts, { groups }] = await Promise.all([queue.counts(), groupsFrom(queue, name, 2)])
+    return { ...counts, group: groupRow(groups.find((group) => group.name === name) ?? { ...emptyGroup, name }) }
+  }
+
+  /** Null: the queue does not have this job. */
+  async job(parameters: RequestQuery): Promise<JobDetails | null> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const job = await queue.get(parameters.number('id'))
+    return job === undefined ? null : jobDetails(job)
+  }
+
+  /** The groups whose names begin with `search`, in the order of their names. */
+  async groups(parameters: RequestQuery): Promise<Page<GroupRow>> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const prefix = parameters.text('search')
+    const after = parameters.optionalText('after')
+
+    const { groups, next } = await (after === undefined
+      ? groupsFrom(queue, prefix, pageSize)
+      : queue.groups({ after, limit: pageSize }))
+    const hasMore = next !== undefined && (next < prefix || next.startsWith(prefix))
+    return {
+      items: groups.filter(({ name }) => name.startsWith(prefix)).map(groupRow),
+      next: hasMore ? { after: next } : undefined,
     }
-
-    if (action === 'pause' || action === 'resume') {
-      const queue = await this.queue(path)
-      await queue[action]()
-      return true
-    }
-
-    const method = actions.find((each) => each === action)
-    if (method === undefined)
-      throw new ConfigurationError('action', action, `must be one of ${actions.join(', ')}, retryAll, pause, resume`)
-
-    const queue = await this.queue(path)
-    return queue[method](id)
   }
 
-  /** Ends the session. */
-  disconnect(): void {
-    void this.client?.then((client) => client.close()).catch(() => undefined)
-    this.client = undefined
+  /** The schedules in the order of their names. */
+  async schedules(parameters: RequestQuery): Promise<Page<ScheduleInfo<string>>> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const found = await queue.schedules({ after: parameters.optionalText('after'), limit: pageSize + 1 })
+
+    const next = found.length > pageSize ? { after: found[pageSize - 1]!.name } : undefined
+    return { items: found.slice(0, pageSize).map(scheduleRow), next }
   }
+}
 
-  private async queue(path: string): Promise<DistributedJobQueue> {
-    this.client ??= withoutAsyncContext(() => this.open())
-    const client = await this.client
+/** A page of groups that begins at a name. The queue only lists those after a name, so this passes one that sorts just before. */
+function groupsFrom(queue: DistributedJobQueue, name: string, limit: number): Promise<JobGroupPage> {
+  const characters = Array.from(name)
+  const last = characters.pop()?.codePointAt(0) ?? 0
 
-    const queue = await client.get(path, DistributedJobQueue)
-    if (queue === undefined) throw new ConfigurationError('path', path, 'must be the path of a job queue')
-    return queue
-  }
+  // Names are compared by UTF-16 code units, and must not contain half of a surrogate pair.
+  const previous = { 0: '', 0xe000: '\u{10ffff}', 0x10000: '\ud7ff' }[last] ?? String.fromCodePoint(last - 1)
+  const stem = characters.join('')
+  const candidates = previous === '' ? [stem] : [`${stem}${previous}\uffff`, `${stem}${previous}`, stem]
 
-  /** Opens a client. If that fails, or the client fails later, the next request opens a new one. */
-  private open(): Promise<CopycatClient> {
-    const limits = { openTimeout: timeout, callTimeout: timeout }
-    const opening = CopycatClient.open({ ...this.options, ...limits, name: 'copycat console', logger: silentLogger })
-
-    const forget = (): void => {
-      if (this.client === opening) this.client = undefined
-    }
-    void opening.then((client) => client.onFailure(forget), forget)
-    return opening
-  }
+  const after = candidates.find((each) => new TextEncoder().encode(each).length <= maxNameBytes) ?? name
+  return queue.groups({ after: after === '' ? undefined : after, limit })
 }

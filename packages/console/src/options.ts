@@ -8,11 +8,12 @@ export interface ConsoleOptions extends Pick<AdminClientOptions, 'members' | 'tr
   /** The login token. Everybody who knows it can see the console. At least 16 characters. */
   readonly token: string
   /**
-   * Lets everybody who knows the token see the data and the errors of jobs, retry, requeue, cancel and remove them, and pause and
-   * resume queues. The transport's credentials need read and write permission for the job queues.
+   * Lets everybody who knows the token see the data and the errors of jobs, change jobs, and pause and configure queues and
+   * groups. The transport's credentials need read and write permission for the job queues. With `'read-only'`, the console shows
+   * jobs but changes nothing.
    * @default false: the console shows no job data, and changes nothing
    */
-  readonly manageJobs?: boolean
+  readonly manageJobs?: boolean | 'read-only'
 }
 
 /** Options of {@link serveConsole}. */

@@ -64,6 +64,23 @@ export async function openPage(url: string): Promise<{ page: Page; errors: strin
 
 /** Uses the keyboard alone, so the form must have the focus. */
 export async function logIn(page: Page, typedToken: string): Promise<void> {
+  await page.locator('#login button:enabled, #slash:visible').waitFor()
   await page.keyboard.type(typedToken)
   await page.keyboard.press('Enter')
+}
+
+/** Logs in, and fails the test if a script of the page throws. */
+export async function visit(url: string): Promise<Page> {
+  const { page } = await openPage(url)
+  const errors: string[] = []
+  page.on('pageerror', ({ message }) => errors.push(message))
+  onTestFinished(() => expect(errors).toEqual([]))
+
+  await logIn(page, token)
+  await page.locator('#health .badge').waitFor()
+  return page
+}
+
+export function goTo(page: Page, view: string): Promise<void> {
+  return page.locator(`#navigation [href="#${view}"]`).click()
 }

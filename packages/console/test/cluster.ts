@@ -3,7 +3,7 @@ import type { AdminClientOptions } from '@copycat/client'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
-import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
@@ -75,4 +75,19 @@ export class Cluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.replicas.map((replica) => replica.close()))
   }
+}
+
+/** Creates the queue `/mails` with failed jobs and no worker. */
+export async function failJobs(
+  cluster: Cluster,
+  count: number,
+  groupOf?: (data: number) => string,
+): Promise<DistributedJobQueue<number>> {
+  const mails = await cluster.leader.create('/mails', DistributedJobQueue<number>)
+  const worker = await mails.work(() => Promise.reject(new UnrecoverableError('no mailbox')))
+  const added = await mails.addBulk(Array.from({ length: count }, (_, data) => ({ data, group: groupOf?.(data) })))
+
+  await Promise.allSettled(added.map(({ id }) => mails.result(id)))
+  await worker.close()
+  return mails
 }

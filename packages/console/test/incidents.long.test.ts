@@ -1,53 +1,16 @@
-import { once } from 'node:events'
-import { createServer, type RequestListener } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { RequestListener } from 'node:http'
 import { DistributedMap } from '@copycat/resources-collections'
-import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
-import type { Page } from 'playwright-core'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import { createConsole, type PageState } from '../src/console-handler.ts'
+import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { describe, expect, it } from 'vitest'
+import type { PageState } from '../src/console-handler.ts'
 import { serveConsole } from '../src/index.ts'
-import { checkLayout, executablePath, logIn, openCluster, openPage, skipped, token } from './browser.ts'
-import type { Cluster } from './cluster.ts'
+import { checkLayout, executablePath, goTo, logIn, openCluster, openPage, skipped, token, visit } from './browser.ts'
+import { type Cluster, failJobs } from './cluster.ts'
+import { handlerOf, listen } from './hosting.ts'
 
 /** Serves a console behind `route`, which stands for a tunnel, a proxy or an application. @returns the server's URL. */
 async function serveBehind(cluster: Cluster, route: (handler: RequestListener) => RequestListener): Promise<string> {
-  const { handler, disconnect } = createConsole({ ...cluster.access, token, manageJobs: true })
-  const server = createServer(route(handler))
-  onTestFinished(() => {
-    server.close()
-    server.closeAllConnections()
-    disconnect()
-  })
-
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
-}
-
-async function visit(url: string): Promise<Page> {
-  const { page } = await openPage(url)
-  const errors: string[] = []
-  page.on('pageerror', ({ message }) => errors.push(message))
-  onTestFinished(() => expect(errors).toEqual([]))
-
-  await logIn(page, token)
-  await page.locator('#health .badge').waitFor()
-  return page
-}
-
-function goTo(page: Page, view: string): Promise<void> {
-  return page.locator(`nav [href="#${view}"]`).click()
-}
-
-/** Creates the queue `/mails` with failed jobs and no worker. */
-async function failJobs(cluster: Cluster, count: number): Promise<DistributedJobQueue<number>> {
-  const mails = await cluster.leader.create('/mails', DistributedJobQueue<number>)
-  const worker = await mails.work(() => Promise.reject(new UnrecoverableError('no mailbox')))
-  const added = await mails.addBulk(Array.from({ length: count }, (_, data) => ({ data })))
-
-  await Promise.allSettled(added.map(({ id }) => mails.result(id)))
-  await worker.close()
-  return mails
+  return `${await listen(route(handlerOf({ ...cluster.access, token, manageJobs: true })))}/`
 }
 
 describe.skipIf(executablePath === undefined)(`the page during an incident${skipped}`, { timeout: 240_000 }, () => {
@@ -85,16 +48,17 @@ describe.skipIf(executablePath === undefined)(`the page during an incident${skip
     // What was read before the outage stays, with its time.
     for (const replica of cluster.replicas.slice(1)) await cluster.kill(replica)
     await page
-      .locator('#queues')
+      .locator('#queue-list')
       .getByText(/The list of job queues may be out of date\. It was read at/)
       .waitFor()
-    await page.getByText('The cluster has no leader, so this page may be out of date.').waitFor()
+    await page.locator('#outage').getByText('The cluster has lost its majority').waitFor()
     await checkLayout(page, 'stale-queues')
 
     // A console that is started during the outage has read nothing.
     await using later = await serveConsole({ ...cluster.access, token })
     await page.goto(`${later.url}#queues`)
-    await page.locator('#queues').getByText('The list of job queues is not known').waitFor()
+    await logIn(page, token)
+    await page.locator('#queue-list').getByText('The list of job queues is not known').waitFor()
     await goTo(page, 'sessions')
     await page.getByText('The list of sessions is not known').waitFor()
     await goTo(page, 'overview')
@@ -148,6 +112,7 @@ describe.skipIf(executablePath === undefined)(`the page during an incident${skip
     for (let tabs = 1; tabs < 7; tabs++) {
       const tab = await page.context().newPage()
       await tab.goto(`${served.url}#sessions`)
+      await logIn(tab, token)
       await tab.locator('#health .badge').waitFor()
     }
     await page.getByRole('link', { name: 'Show failed jobs' }).click()
@@ -166,7 +131,7 @@ describe.skipIf(executablePath === undefined)(`the page during an incident${skip
 
     await goTo(page, 'queues')
 
-    await expect.poll(() => page.locator('#queues tbody tr').count(), { timeout: 30_000 }).toBe(200)
+    await expect.poll(() => page.locator('#queue-list tbody tr').count(), { timeout: 30_000 }).toBe(200)
     await page.getByText('200 of 201 queues are shown.').waitFor()
     await page.locator('#health').getByText('Healthy').waitFor()
   })

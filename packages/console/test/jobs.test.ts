@@ -12,15 +12,12 @@ import { serveConsole } from '../src/index.ts'
 const token = 'a token that nobody guesses'
 const clients = { console: ['the secret of the client console'] }
 
-/** How many jobs one request searches. */
-const pageSize = 250
-
 const expectStatus = async (request: Promise<Response>, status: number): Promise<void> => {
   expect(await request).toHaveProperty('status', status)
 }
 
 /** A queue with two failed jobs, and a console that a person looks at. It may always read, and write if `mayWrite`. */
-async function open({ manageJobs = true, mayWrite = true } = {}) {
+async function open({ manageJobs = true, mayWrite = true }: { manageJobs?: boolean | 'read-only'; mayWrite?: boolean } = {}) {
   const replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: '127.0.0.1', port: 0 }],
@@ -70,11 +67,10 @@ it('lists failed jobs with their errors, and shortens long data', async () => {
   const listResponse = await list()
 
   expect(await listResponse.json()).toMatchObject({
-    jobs: [
+    items: [
       { data: expect.stringMatching(/^"b{299}…$/) },
       { id: ids.short, attemptsMade: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
     ],
-    read: 2,
   })
 })
 
@@ -134,12 +130,12 @@ it(
 
     const hostileResponse = await list('path=/hostile&state=waiting')
     expect(await hostileResponse.json()).toMatchObject({
-      jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
+      items: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
     })
 
     const page = await get(`job?path=/hostile&id=${huge.id}`)
     expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })
-    expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toMatchObject({ jobs: [] })
+    expect(await get('jobs?path=/hostile&state=waiting&search=nowhere')).toEqual({ items: [] })
   },
 )
 
@@ -149,21 +145,104 @@ it('escapes control characters, also those that reverse the direction of a text'
   const { id } = await mails.add(text, { name: text, key: text, group: text })
   await mails.schedule(text, { every: 86_400_000 }, text)
 
-  for (const address of ['jobs?path=/mails&state=waiting', `job?path=/mails&id=${id}`, 'schedules?path=/mails']) {
+  for (const address of [
+    'jobs?path=/mails&state=waiting',
+    `job?path=/mails&id=${id}`,
+    'schedules?path=/mails',
+    'groups?path=/mails',
+  ]) {
     const answer = JSON.stringify(await get(address))
     expect(answer, address).toContain(String.raw`a\\u202eb`)
     expect(answer, address).not.toContain('\u202E')
   }
 })
 
-it('searches one page in each request', { tags: 'heavy' }, async () => {
+it('finds an old job behind many others', { tags: 'heavy' }, async () => {
   const { mails, get } = await open()
-  const [oldest] = await mails.addBulk(Array.from({ length: pageSize + 50 }, (_, at) => ({ data: `Customer ${at}.` })))
-  const search = 'jobs?path=/mails&state=waiting&search=customer 0.'
+  const [oldest] = await mails.addBulk(Array.from({ length: 1_000 }, (_, at) => ({ data: `Customer "${at}"` })))
 
-  const first = (await get(search)) as { next: number }
-  expect(first).toMatchObject({ jobs: [], read: pageSize })
-  expect(await get(`${search}&after=${first.next}`)).toEqual({ jobs: [expect.objectContaining({ id: oldest!.id })], read: 50 })
+  const found = await get('jobs?path=/mails&state=waiting&search=customer "0"')
+
+  expect(found).toEqual({ items: [expect.objectContaining({ id: oldest!.id })] })
+})
+
+it('shows line breaks, NaN, and that large data was dropped', async () => {
+  const { mails, get } = await open()
+  await mails.work(() => Number.NaN)
+  const { id } = await mails.add('x'.repeat(600), { name: 'one\r\ntwo' })
+  await mails.result(id)
+  const shown = { name: 'one↵two', result: 'NaN', mayHaveDroppedData: true }
+
+  expect(await get(`job?path=/mails&id=${id}`)).toMatchObject(shown)
+  expect(await get('jobs?path=/mails&state=completed')).toMatchObject({ items: [shown] })
+})
+
+it('says that a hung job was only told to stop', async () => {
+  const { mails, get, change } = await open()
+  const handler = Promise.withResolvers<void>()
+  const { id } = await mails.add('hangs')
+  await mails.work(() => handler.promise)
+  await expect.poll(() => mails.counts()).toMatchObject({ active: 1 })
+
+  for (const action of ['requeue', 'cancel']) {
+    const response = await change(action, id)
+    expect(await response.json()).toBe('stopping')
+    expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({ state: 'active', stopReason: action })
+  }
+  handler.resolve()
+})
+
+it('promotes one job, or those of a group', async () => {
+  const { mails, change } = await open()
+  const [first] = await mails.addBulk(['a', 'a', 'a', 'b'].map((group) => ({ data: '', group, delay: 3_600_000 })))
+
+  const one = await change('promote', first!.id)
+  const all = await change('promoteAll&group=a', '')
+
+  expect([await one.json(), await all.json()]).toEqual([true, 2])
+  expect(await mails.counts()).toMatchObject({ waiting: 3, delayed: 1 })
+})
+
+it('pauses and configures one group, and never takes an empty name for the whole queue', async () => {
+  const { mails, get, change } = await open()
+
+  await expectStatus(change('pause&group=a', ''), 200)
+  await expectStatus(change('configureGroup&group=a&concurrency=unlimited&max=5&duration=2000', ''), 200)
+  const group = { isPaused: true, concurrency: 'unlimited', rateLimit: { max: 5, duration: 2_000 } }
+  expect(await get('counts?path=/mails&group=a')).toMatchObject({ isPaused: false, group })
+
+  await expectStatus(change('configureGroup&group=a&concurrency=&max=', ''), 200)
+  await expectStatus(change('resume&group=a', ''), 200)
+  expect(await mails.groups()).toMatchObject({ groups: [] })
+
+  for (const action of ['pause', 'retryAll', 'configureGroup']) await expectStatus(change(`${action}&group=`, ''), 400)
+  await expectStatus(change('configureGroup&group=a&concurrency=many', ''), 400)
+  expect(await mails.counts()).toMatchObject({ isPaused: false, failed: 2 })
+})
+
+it('finds each group by its exact name', { tags: 'heavy' }, async () => {
+  const { mails, get } = await open()
+  const endings = ['', '\0', '\u0001', 'a', 'az', 'azz', 'b', '\ud7ff', '\u{10000}', '\u{10ffff}', '\ue000', '\uffff']
+  const names = [...endings.map((ending) => `g${ending}`), 'x'.repeat(1_024), '\0']
+  await mails.addBulk(names.map((group) => ({ data: '', group })))
+
+  for (const name of names) {
+    const encodedName = encodeURIComponent(name)
+    expect(await get(`counts?path=/mails&group=${encodedName}`)).toMatchObject({ group: { encodedName, waiting: 1 } })
+  }
+  expect(await get('counts?path=/mails&group=gaa')).toMatchObject({ group: { name: 'gaa', waiting: 0 } })
+})
+
+it('pages through the groups whose names begin with a text, and through the schedules', { tags: 'heavy' }, async () => {
+  const { mails, get } = await open()
+  const names = Array.from({ length: 51 }, (_, at) => `b${100 + at}`)
+  await mails.addBulk(['a', ...names, 'c'].map((group) => ({ data: '', group })))
+  await Promise.all(names.map((name) => mails.schedule(name, { every: 86_400_000 }, '')))
+
+  for (const list of ['groups?path=/mails&search=b', 'schedules?path=/mails']) {
+    expect(await get(list)).toMatchObject({ items: names.slice(0, 50).map((name) => ({ name })), next: { after: 'b149' } })
+    expect(await get(`${list}&after=b149`)).toEqual({ items: [expect.objectContaining({ name: 'b150' })] })
+  }
 })
 
 it('retries all failed jobs', { tags: 'heavy' }, async () => {
@@ -203,11 +282,28 @@ it('neither shows nor changes jobs without the option', async () => {
   await expectStatus(change('pause', ''), 405)
 })
 
-it('only shows jobs if its client may not write', async () => {
-  const { mails, ids, list, change } = await open({ mayWrite: false })
+it.each([
+  { why: 'its client may not write', options: { mayWrite: false }, status: 403 },
+  { why: 'it is read-only', options: { manageJobs: 'read-only' as const }, status: 405 },
+])('only shows jobs if $why', async ({ options, status }) => {
+  const { mails, ids, list, get, change } = await open(options)
+  await mails.add('later', { group: 'a', delay: 3_600_000 })
 
   await expectStatus(list(), 200)
-  await expectStatus(change('remove', ids.short), 403)
-  await expectStatus(change('pause', ''), 403)
-  expect(await mails.counts()).toMatchObject({ failed: 2, isPaused: false })
+  expect(await get(`job?path=/mails&id=${ids.short}`)).toMatchObject({ failures: [{ attempt: 1 }] })
+  expect(await get('groups?path=/mails')).toMatchObject({ items: [{ name: 'a' }] })
+  expect(await get('resources?sort=size')).toMatchObject({ items: [{ path: '/mails' }] })
+
+  for (const action of [
+    'remove',
+    'retry',
+    'retryAll',
+    'promoteAll',
+    'pause',
+    'pause&group=a',
+    'configureGroup&group=a&concurrency=1',
+  ])
+    await expectStatus(change(action, ids.short), status)
+  expect(await mails.counts()).toMatchObject({ failed: 2, delayed: 1, isPaused: false })
+  expect(await mails.groups()).toMatchObject({ groups: [{ isPaused: false, concurrency: null }] })
 })

@@ -88,13 +88,15 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     await checkLayout(page, 'failed')
 
     // Older jobs are loaded on demand.
-    await page.getByRole('button', { name: 'Show older jobs' }).click()
-    await links.nth(99).waitFor()
+    await page.getByRole('link', { name: 'Older jobs' }).click()
+    await page.getByRole('link', { name: 'Newest jobs' }).waitFor()
+    expect(await links.count()).toBe(50)
+    expect(await links.allTextContents()).not.toContain(`#${last!.id} receipt`)
 
     // A search covers all jobs, and ignores case.
-    await page.getByRole('searchbox').fill('Customer-1@')
-    await page.getByText('1 found in 500 jobs').waitFor()
-    await page.getByRole('searchbox').clear()
+    await page.getByLabel('Search jobs').fill('Customer-1@')
+    await page.getByText(/^1 found at/).waitFor()
+    await page.getByLabel('Search jobs').clear()
 
     // The job's page shows its stack, the cause, its data and its steps.
     const stackFrames = page.getByText(/at .*sendMail .*page\.long\.test\.ts/)

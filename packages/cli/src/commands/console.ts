@@ -7,11 +7,12 @@ import type { Cli } from '../cli.ts'
 const examples = `
 Examples:
   copycat console
+  copycat console --read-only
   copycat console --members 10.0.0.1:5001 --port 9000
 
-Anyone who has the printed address can read, retry and remove jobs, and pause
-queues. The console does not use TLS, so reach it from other machines through
-a tunnel.`
+Anyone who has the printed address can read jobs and, without --read-only,
+change them and pause queues. The console does not use TLS, so reach it from
+other machines through a tunnel.`
 
 /** Adds `copycat console`. */
 export function addConsole(program: Command, cli: Cli): void {
@@ -20,16 +21,22 @@ export function addConsole(program: Command, cli: Cli): void {
     .description('Serves a web page that shows the cluster and its jobs, until you press Ctrl+C.')
     .option('--port <port>', 'port to listen on (default: any free port)', parseCount)
     .option('--host <address>', 'address to listen on, such as 0.0.0.0 in a container (default: 127.0.0.1)')
+    .option('--read-only', 'show jobs, but change nothing')
     .addHelpText('after', examples)
-    .action(async (listen: { port?: number; host?: string }) => {
+    .action(async ({ readOnly = false, ...listen }: { readOnly?: boolean; port?: number; host?: string }) => {
       // A wrong address or secret is easier to understand here than on an empty page.
-      await cli.reports('the members')
+      const asked = await cli.useAdmin((admin) => cli.wait('the members', admin.reports()))
+      const answering = asked.filter(({ report }) => report !== undefined).map(({ address }) => address)
+      if (answering.length === 0) cli.failWithoutReports(asked)
 
       const { serveConsole } = await import('@copycat/console')
-      await cli.useClients(async ({ connection: { members, transport }, origin }) => {
+      await cli.useClients(async ({ connection, origin }) => {
         const { signal } = cli.terminal
         const token = randomBytes(16).toString('hex')
-        await using served = await serveConsole({ ...listen, members, transport, token, manageJobs: true })
+        const manageJobs = readOnly ? 'read-only' : true
+        // The given member may be down by the time that somebody opens the page.
+        const members = [...connection.members, ...answering]
+        await using served = await serveConsole({ ...listen, members, transport: connection.transport, token, manageJobs })
 
         // Browsers refuse to open the address that stands for all interfaces.
         const url = `${served.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:')}#token=${token}`

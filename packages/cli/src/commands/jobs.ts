@@ -76,7 +76,7 @@ const changes: readonly Change[] = [
   },
   {
     method: 'requeue',
-    description: 'Stops active jobs and requeues them without using up an attempt.',
+    description: 'Tells active jobs to stop, and then requeues them without using up an attempt.',
     done: 'Requeued',
     refusal: 'it is not active',
   },
@@ -95,6 +95,8 @@ const changes: readonly Change[] = [
     refusal: 'it does not exist or has already finished',
   },
 ]
+
+const untilStopped = "until its handler returns, or its worker's lockDuration has passed"
 
 /** Maximum job commands in flight at a time. */
 const batchSize = 100
@@ -214,9 +216,26 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
     throw failure
   }
 
-  const reasons = unchanged.map((id) => `Job ${id} was not changed: ${refusal}.\n`)
-  cli.print({ changed, unchanged }, `${reasons.join('')}${done} ${countText(changed.length, 'job')}.\n`)
+  const stopping = method === 'cancel' || method === 'requeue' ? await cli.wait('the jobs', stillActive(queue, changed)) : []
+  const lines = [
+    ...unchanged.map((id) => `Job ${id} was not changed: ${refusal}.\n`),
+    ...stopping.map((id) => `Job ${id} was told to stop. It stays active ${untilStopped}.\n`),
+  ]
+  if (stopping.length === 0 || changed.length > stopping.length)
+    lines.push(`${done} ${countText(changed.length - stopping.length, 'job')}.\n`)
+
+  cli.print({ changed, unchanged, ...(stopping.length > 0 && { stopping }) }, lines.join(''))
   if (changed.length === 0) cli.exitCode = ExitCode.failed
+}
+
+/** Those of the jobs whose handlers have yet to obey a request to stop. */
+async function stillActive(queue: DistributedJobQueue, ids: readonly number[]): Promise<number[]> {
+  const found: number[] = []
+  for (let index = 0; index < ids.length; index += batchSize) {
+    const jobs = await Promise.all(ids.slice(index, index + batchSize).map((id) => queue.get(id)))
+    for (const job of jobs) if (job?.stopReason !== undefined) found.push(job.id)
+  }
+  return found
 }
 
 function addClean(jobs: Command, cli: Cli): void {
@@ -239,7 +258,13 @@ function addClean(jobs: Command, cli: Cli): void {
         await cli.confirm(`This permanently ${does} ${selectionText(countText(all, `${state} job`), path, filter)}.`, yes)
         return cli.change('the queue', queue.clean({ ...filter, state }))
       })
-      cli.print({ count }, `${done} ${countText(count, 'job')}.\n`)
+
+      const jobCount = countText(count, 'job')
+      const isStopping = state === 'active' && count > 0
+      cli.print(
+        { count },
+        isStopping ? `Told ${jobCount} to stop. Each stays active ${untilStopped}.\n` : `${done} ${jobCount}.\n`,
+      )
     })
 }
 

@@ -1,0 +1,56 @@
+import type { AdminClient } from '@copycat/client'
+import type { ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
+import { ifSupported } from '@copycat/protocol/internal'
+import { CopycatError } from '@copycat/utils'
+import type { Page, RequestQuery } from './request-query.ts'
+import { line } from './printable.ts'
+
+/** A resource, and a page of those who use it. */
+export interface ResourceDetails {
+  readonly status: ResourceStatus
+  readonly users: Page<ResourceUserStatus>
+  /** Whether `users` are only the few that the status names, without keys, because the member can't list them all. */
+  readonly isSummary: boolean
+}
+
+const pageSize = 100
+
+/** Members list the users of a resource up to this offset. */
+const maxUserOffset = 10_000
+
+/** A page of the resources, by path or, with `sort=size`, the largest first. */
+export async function listResources(admin: AdminClient, parameters: RequestQuery): Promise<Page<ResourceStatus>> {
+  const options = { prefix: parameters.text('prefix'), limit: pageSize + 1 }
+  const path = parameters.optionalText('after')
+  const after = path === undefined ? undefined : { path, sizeBytes: parameters.optionalNumber('afterBytes') ?? 0 }
+
+  const isBySize = parameters.text('sort') === 'size'
+  const found = await (isBySize
+    ? ifSupported(admin.largestResources({ ...options, after }))
+    : admin.resources({ ...options, after: path }))
+  if (found === undefined) {
+    const message = 'Resources can be sorted by size once the members are upgraded. The overview names the largest.'
+    throw new CopycatError('COPYCAT_UNKNOWN_OPERATION', message, { outcome: 'not-applied' })
+  }
+
+  const last = found.length > pageSize ? found[pageSize - 1] : undefined
+  const next = last && { after: last.path, ...(isBySize && { afterBytes: String(last.sizeBytes ?? 0) }) }
+  return { items: found.slice(0, pageSize), next }
+}
+
+/** Null: there is no resource at the path. */
+export async function describeResource(admin: AdminClient, parameters: RequestQuery): Promise<ResourceDetails | null> {
+  const path = parameters.text('path')
+  const offset = parameters.optionalNumber('after') ?? 0
+
+  const [[status], users] = await Promise.all([
+    admin.resources({ prefix: path, limit: 1 }),
+    ifSupported(admin.resourceUsers(path, { key: parameters.optionalText('key'), offset, limit: pageSize + 1 })),
+  ])
+  if (status?.path !== path) return null
+  if (users === undefined) return { status, users: { items: status.users ?? [], next: undefined }, isSummary: true }
+
+  const items = users.slice(0, pageSize).map((user) => (user.key === undefined ? user : { ...user, key: line(user.key) }))
+  const hasNext = users.length > pageSize && offset + pageSize <= maxUserOffset
+  return { status, users: { items, next: hasNext ? { after: String(offset + pageSize) } : undefined }, isSummary: false }
+}
