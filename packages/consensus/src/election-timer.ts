@@ -6,7 +6,8 @@ const maxDoublings = 3
  * Decides when a server campaigns. Each wait has a random length, so that servers rarely split the vote (§3.4).
  *
  * On slow disks an election takes longer than an election timeout, because the candidate and then the voters store their votes.
- * So the timer backs off during elections. That only delays campaigns: leases and promises never depend on it (decision 0077).
+ * So the timer backs off during elections. That only delays campaigns: leases and promises never depend on it
+ * (design/consensus.md).
  */
 export class ElectionTimer {
   readonly #electionTimeout: number

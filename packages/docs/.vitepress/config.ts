@@ -65,7 +65,7 @@ const config: UserConfig = defineConfig({
       '/': sideBar(pages, chapters),
       '/packages/': sideBar(pages, ['packages']),
       '/reference/': sideBar(pages, ['reference']),
-      '/contributing/': sideBar(pages, ['contributing', 'contributing/decisions']),
+      '/contributing/': sideBar(pages, ['contributing', 'contributing/design']),
     },
   },
 })

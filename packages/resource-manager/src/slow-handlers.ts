@@ -63,7 +63,8 @@ interface Breaker {
 
 /**
  * Enforces the time limit of handlers, and remembers those that have exceeded it. A leader that could not interrupt a handler has
- * usually been deposed before it can log the failure, so this memory outlives its term. Decision 0075 explains the rules.
+ * usually been deposed before it can log the failure, so this memory outlives its term. design/defined-resources.md explains the
+ * rules.
  */
 export class SlowHandlers {
   private readonly host: () => StateMachineHost | undefined

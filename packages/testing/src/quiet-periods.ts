@@ -20,7 +20,8 @@ export interface QuietCluster {
  * Decides how much of a quiet period virtual time can skip. A day has a million heartbeats, which take minutes to simulate.
  *
  * A skip moves only the time of day. That is safe when the log has been quiet: while anything waits for logged time, the leader
- * ticks every minute or sooner (decision 0049). So all resource timers wait for dates, and the skip ends before the first one.
+ * ticks every minute or sooner (design/state-machines.md). So all resource timers wait for dates, and the skip ends before the
+ * first one.
  */
 export class QuietPeriods {
   private readonly cluster: QuietCluster

@@ -11,7 +11,8 @@ const maxReported = 8_000
 
 /**
  * Logs when a client loses its connection and when it has one again, because state machines cannot see connections. A client
- * counts as connected while it is bound to the leader, or to a follower that has said so and is itself connected (decision 0072).
+ * counts as connected while it is bound to the leader, or to a follower that has said so and is itself connected
+ * (design/sessions.md).
  */
 export class SessionConnections {
   private readonly sessions: SessionRegistry

@@ -16,8 +16,8 @@ export interface Page {
 /** Where files of the repository are in the site. The first pattern that matches counts. */
 const places: readonly (readonly [RegExp, string])[] = [
   [/^packages\/docs\/(?:manual|(reference))\/(.+\.md)$/, '$1/$2'],
-  [/^tooling\/docs\/decisions\/README\.md$/, 'contributing/decisions/index.md'],
-  [/^tooling\/docs\/(decisions\/[^/]+\.md|[^/]+\.md)$/, 'contributing/$1'],
+  [/^tooling\/docs\/design\/README\.md$/, 'contributing/design/index.md'],
+  [/^tooling\/docs\/(design\/[^/]+\.md|[^/]+\.md)$/, 'contributing/$1'],
   [/^packages\/docs\/glossary\.md$/, 'contributing/glossary.md'],
   [/^packages\/examples\/templates\/README\.md$/, 'operations/templates.md'],
   [/^packages\/(?!docs\/|examples\/)([^/]+)\/README\.md$/, 'packages/$1.md'],

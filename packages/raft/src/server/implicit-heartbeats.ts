@@ -14,7 +14,7 @@ interface Timeouts {
 }
 
 /**
- * Decides whether part of a message from the leader stands in for a heartbeat (decision 0094).
+ * Decides whether part of a message from the leader stands in for a heartbeat (design/consensus.md).
  *
  * A leader that can't deliver even a short message in time is better replaced. But if its successor is just as slow, all links
  * are probably thin, and further elections would only keep the cluster from working.

@@ -30,7 +30,7 @@ export interface StepOwner extends AttemptId {
 
 /**
  * Runs and stores the steps of one attempt. A step's error is stored once the handler goes on to another step, because a later
- * attempt must not run both a step and its fallback. Decision 0088 explains the rules.
+ * attempt must not run both a step and its fallback. design/jobs.md explains the rules.
  */
 export class AttemptSteps {
   /** Set once a step could not be stored or broke a rule. The job then fails, even if the handler catches it. */
