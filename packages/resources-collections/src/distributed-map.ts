@@ -41,6 +41,9 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
    * minutes, from its first listener on. If the missing changes are not among them, there is a gap after a `from` that is too
    * old, after the end of a session, and when the reader is too slow. When the application drains or closes its client, the
    * watch ends without an error. So it does after `return()`, even while it is waiting for a change.
+   *
+   * While the loop goes through the `initial` entries, about 11,000 changes or 128 MiB can wait. An async generator that wraps
+   * the watch passes `return()` on only after the next change, so abort the watch's `signal` instead.
    * @throws {ResourceDeletedError} after the last change, if the map is deleted; {SessionExpiredError} or {ClosedError} if the
    * client has lost its session and does not get a new one.
    */

@@ -20,6 +20,8 @@ export interface SerializerOptions {
   /**
    * Whether an object that occurs twice is written only once. It is then one object again after reading, and a value may contain
    * itself. But equal values may then have different bytes, so do not use this for keys. It only affects writing.
+   *
+   * Even with this option, an instance that a `TypeSerializer` encodes can't refer to itself.
    * @default false
    */
   keepReferences?: boolean

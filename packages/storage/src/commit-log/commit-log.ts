@@ -134,7 +134,7 @@ export class CommitLog implements AsyncDisposable {
    * {@link reclaim} has happened, cleaned entries return when the log is opened again.
    *
    * An entry never leaves the disk before those that were cleaned earlier, nor before all appends that preceded this call are
-   * durable. Copycat 0.9.0 can't open a log that has been cleaned.
+   * durable.
    * @throws {ConfigurationError} unless `index` is an integer from 0 to {@link lastIndex}; {ClosedError}
    */
   clean(index: LogIndex): void {
