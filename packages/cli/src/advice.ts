@@ -50,6 +50,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_STORAGE_FAILED: "Check this member's disk, then restart it.",
   COPYCAT_SYSTEM_SHORTAGE: 'It will continue by itself. Look for a leak in its process, or raise limits such as `ulimit -n`.',
   COPYCAT_TIMEOUT: 'Run `copycat status` to see what is wrong.',
+  COPYCAT_UNKNOWN_OPERATION: 'It may need a newer revision. `copycat status` shows which are pending, and why.',
   COPYCAT_UNSAFE_BOOTSTRAP: 'Change the setting, then restart the affected members one at a time.',
   COPYCAT_TRANSPORT_AUTHENTICATION: secret,
   COPYCAT_TRANSPORT_CONNECT_FAILED: start,

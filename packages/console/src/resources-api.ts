@@ -1,7 +1,6 @@
 import type { AdminClient } from '@copycat/client'
-import type { ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
+import { type ResourceStatus, type ResourceUserStatus, UnknownOperationError } from '@copycat/protocol'
 import { ifSupported } from '@copycat/protocol/internal'
-import { CopycatError } from '@copycat/utils'
 import type { Page, RequestQuery } from './request-query.ts'
 import { line } from './printable.ts'
 
@@ -28,10 +27,7 @@ export async function listResources(admin: AdminClient, parameters: RequestQuery
   const found = await (isBySize
     ? ifSupported(admin.largestResources({ ...options, after }))
     : admin.resources({ ...options, after: path }))
-  if (found === undefined) {
-    const message = 'Resources can be sorted by size once the members are upgraded. The overview names the largest.'
-    throw new CopycatError('COPYCAT_UNKNOWN_OPERATION', message, { outcome: 'not-applied' })
-  }
+  if (found === undefined) throw new UnknownOperationError('the member cannot sort resources by size')
 
   const last = found.length > pageSize ? found[pageSize - 1] : undefined
   const next = last && { after: last.path, ...(isBySize && { afterBytes: String(last.sizeBytes ?? 0) }) }

@@ -61,6 +61,16 @@ describe('the view of a cluster', () => {
     ])
   })
 
+  it('tells a lost majority from an election, also if the console reaches only one member', () => {
+    const withoutLeader = (...problems: HealthProblem[]): ClusterView => {
+      const health = { isLive: true, isReady: false, canWrite: false, problems }
+      return clusterView([answer(1, { health }), silence(2), silence(3)], now)
+    }
+
+    expect(withoutLeader(missing(2))).not.toHaveProperty('lostMajority')
+    expect(withoutLeader(missing(2), missing(3))).toMatchObject({ lostMajority: { online: 1, voters: 3 } })
+  })
+
   it('does not believe a leader of an older term', () => {
     const view = clusterView([answer(1, { state: 'leader', term: 3 }), answer(2), answer(3)], now)
 

@@ -60,9 +60,9 @@ describe('with members of an older release', () => {
     expect(details).toMatchObject({ users: { items: users }, isSummary: true })
   })
 
-  it('a list by size says what it waits for', async () => {
+  it('a list by size is refused', async () => {
     const listing = listResources(admin, new RequestQuery(new URLSearchParams('sort=size')))
 
-    await expect(listing).rejects.toThrow('once the members are upgraded')
+    await expect(listing).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
   })
 })

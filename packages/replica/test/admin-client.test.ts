@@ -126,6 +126,21 @@ describe('AdminClient', () => {
     expect(await admin.transferLeadership(leader)).toBe(leader)
   })
 
+  it('rejects malformed pages of resources and their users', async () => {
+    const admin = adminOf(await openCluster(3))
+    const calls = [
+      () => admin.largestResources({ after: '/a' as never }),
+      () => admin.largestResources({ after: null as never }),
+      () => admin.largestResources({ limit: 1_001 }),
+      () => admin.resourceUsers(7 as never),
+      () => admin.resourceUsers('/a', { key: 7 as never }),
+      () => admin.resourceUsers('/a', { offset: 10_001 }),
+    ]
+
+    for (const call of calls) await expect(call()).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    expect(await admin.resourceUsers('/missing')).toEqual([])
+  })
+
   it('rejects arguments that are not numbers', async () => {
     const admin = adminOf(await openCluster(3))
 

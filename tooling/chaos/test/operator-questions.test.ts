@@ -155,7 +155,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     expect(fromJobsPage('resources show /mail')).toContain(worker)
 
     const [, id] = new RegExp(`^ *(\\d+) +20\\S+Z +1 +${session} +mailer `, 'm').exec(fromJobsPage('jobs active /mail'))!
-    expect(fromJobsPage(`jobs requeue /mail ${id}`)).toContain('Requeued 1 job.')
+    expect(fromJobsPage(`jobs requeue /mail ${id}`)).toContain(`Job ${id} was told to stop. It stays active`)
   })
 
   it.skipIf(spawnSync('jq', ['--version']).status !== 0)(
