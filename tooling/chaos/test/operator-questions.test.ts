@@ -9,7 +9,7 @@ import { CommandCluster } from '../src/command-cluster.ts'
 import { startProgram } from '../src/program.ts'
 import type { Trouble } from '../src/troublemaker-process.ts'
 
-const runbook = ['runbook', 'limits']
+const runbook = ['runbook', 'limits', 'upgrades']
   .map((name) => readFileSync(new URL(`../../../packages/docs/manual/operations/${name}.md`, import.meta.url), 'utf8'))
   .join('\n')
 const secretOf = (client: string): string => `the secret of the client ${client}`
@@ -161,7 +161,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
   it.skipIf(spawnSync('jq', ['--version']).status !== 0)(
     'ends a rolling restart although a member in its list was removed',
     () => {
-      const [, filter] = /jq --exit-status '(.+)'/.exec(pageOf('rolling-restart'))!
+      const [, filter] = /jq --exit-status '(.+)'/.exec(runbook)!
       const isReady = (): boolean => {
         const input = cluster.runAlone(['status', '--json', '--members', cluster.members]).output
         return spawnSync('jq', ['--exit-status', filter!], { input }).status === 0
