@@ -1,4 +1,4 @@
-import { CopycatError } from '@copycat/utils'
+import { CopycatError, messageOf } from '@copycat/utils'
 import { adviceFor } from './advice.ts'
 import { ExitCode } from './exit-code.ts'
 
@@ -15,7 +15,7 @@ export class CommandFailure extends Error {
 
 /** Formats an error for display: its message, followed by the suggested remedy, if there is one. */
 export function failureText(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = messageOf(error)
   const sentence = /[.!?]$/.test(message) ? message : `${message}.`
 
   // Such a message says when the directory may be emptied, which the general advice for its code would contradict.

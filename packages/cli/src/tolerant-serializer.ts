@@ -1,8 +1,9 @@
 import { Serializer } from '@copycat/all'
+import { messageOf } from '@copycat/utils'
 
 /** What the commands print in place of a value that they cannot decode. The bytes are in Base64. */
 function placeholder(error: unknown, bytes: Uint8Array): object {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = messageOf(error)
   return { decodeFailure: { error: message, bytes: Buffer.from(bytes).toString('base64') } }
 }
 

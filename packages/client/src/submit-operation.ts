@@ -1,7 +1,7 @@
 import type { BufferOutput } from '@copycat/buffer'
 import { type Command, decodeResult, type Operation, operationTypeOf, Query, writeOperation } from '@copycat/protocol'
 import type { Serializer } from '@copycat/serializer'
-import { checkOptions } from '@copycat/utils'
+import { checkOptions, toError } from '@copycat/utils'
 import { errorForCaller } from './error-for-caller.ts'
 import { optionsOfQuery, type QueryOptions, queryOptionRules } from './operations/query-options.ts'
 
@@ -21,7 +21,7 @@ export function submitOperation<R>(
   try {
     checkOptions(options, queryOptionRules, 'submit(options)')
   } catch (error) {
-    return Promise.reject(error instanceof Error ? error : new Error(String(error)))
+    return Promise.reject(toError(error))
   }
 
   const type = operationTypeOf(operation as Operation<R>)

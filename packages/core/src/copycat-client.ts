@@ -17,6 +17,7 @@ import {
   type Listener,
   Listeners,
   shareClass,
+  toError,
   withoutAsyncContext,
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
@@ -249,10 +250,6 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
       problems: [{ ...problem, since: this.changedAt }],
     }
   }
-}
-
-function toError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error))
 }
 
 function codeOf(error: Error): string {

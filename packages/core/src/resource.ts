@@ -20,6 +20,7 @@ import {
   shareClass,
   TimeoutError,
   type Timer,
+  toError,
   toMilliseconds,
 } from '@copycat/utils'
 import { errorForCaller } from '@copycat/client/internal'
@@ -367,7 +368,7 @@ export abstract class Resource {
       const requirements = requirementsOf(operation, options, this.callDefaults.consistency)
       return this.#context.submitQuery(write, decode, requirements, type.operation, key)
     } catch (error) {
-      return Promise.reject(error instanceof Error ? error : new Error(String(error)))
+      return Promise.reject(toError(error))
     }
   }
 

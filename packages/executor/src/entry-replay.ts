@@ -1,5 +1,5 @@
 import type { Position } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { ReplicatedRuntime } from '@copycat/state-machine/runtime'
 import type { SessionTable } from './session-table.ts'
 import type { LogIndex } from '@copycat/utils'
 import type { CapturedEntries, LiveEntries } from './live-entries.ts'
@@ -12,7 +12,7 @@ import type { MachineTimers } from './timers/machine-timers.ts'
  */
 export function replayEntries(
   { entries, firedThrough }: CapturedEntries,
-  target: Pick<StateMachineRuntime, 'command' | 'sessionRegistered' | 'sessionEnded'> & { upgrade(position: Position): void },
+  target: Pick<ReplicatedRuntime, 'command' | 'sessionRegistered' | 'sessionEnded'> & { upgrade(position: Position): void },
   { sessions, timers, live }: { readonly sessions: SessionTable; readonly timers: MachineTimers; readonly live: LiveEntries },
   onError: (error: unknown) => void,
 ): void {

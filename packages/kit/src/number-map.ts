@@ -4,12 +4,11 @@ import {
   type HashedChunks,
   hashNumber,
   hashText,
-  type SnapshotInstallation,
   memoryOf,
   type MemoryUser,
   mixHash,
-  runToEnd,
-  type Snapshottable,
+  SlicedState,
+  type SnapshotInstallation,
 } from '@copycat/state-machine'
 import { createNext, ScratchBuffer, writeNextChunk } from '@copycat/state-machine/internal'
 import { checkOptions, type OptionRules } from '@copycat/utils'
@@ -70,7 +69,7 @@ interface Leaf<V> {
  * copied on write.
  * @experimental
  */
-export class NumberMap<V> implements Snapshottable, MemoryUser {
+export class NumberMap<V> extends SlicedState implements MemoryUser {
   private leaves: Leaf<V>[] = []
   private count = 0
   private epoch = 0
@@ -83,6 +82,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
 
   /** @param field encodes the values for snapshots. */
   constructor(field: FieldCodec<V>, options: NumberMapOptions<V> = {}) {
+    super()
     checkOptions(options, { hash: true, bytes: true } satisfies OptionRules<NumberMapOptions<V>>, 'new NumberMap(options)')
     this.field = field
     this.hashOf = options.hash ?? ((value) => hashText(opaqueText(encodeField(field, value))))
@@ -263,15 +263,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return iterator
   }
 
-  /**
-   * Replaces all entries by those of a snapshot.
-   * @throws {RangeError} when a chunk ends too early.
-   */
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
-  }
-
-  /** Like {@link install}. It drops the old entries first, and yields after each chunk. */
+  /** Replaces all entries by those of a snapshot. It drops the old entries first, and yields after each chunk. */
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     this.clear()
     for (const chunk of chunks) {

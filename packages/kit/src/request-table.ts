@@ -3,10 +3,9 @@ import {
   forEachInSlices,
   hashNumber,
   hashText,
-  type SnapshotInstallation,
   mixHash,
-  runToEnd,
-  type Snapshottable,
+  SlicedState,
+  type SnapshotInstallation,
   VersionedMap,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
@@ -30,7 +29,7 @@ const serializer = /* @__PURE__ */ new Serializer()
  * of other sessions, and capturing or hashing the table takes the same short time whatever its size.
  * @experimental
  */
-export class RequestTable<T extends SessionRequest> implements Snapshottable {
+export class RequestTable<T extends SessionRequest> extends SlicedState {
   /** Keyed by strings, because a malicious client could choose request numbers whose hashes all collide in a `Map`. */
   private readonly requests = new VersionedMap<T>({
     codec: { encode: encodeRequest, decode: decodeRequest<T>, hash: hashRequest },
@@ -93,10 +92,6 @@ export class RequestTable<T extends SessionRequest> implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.requests.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

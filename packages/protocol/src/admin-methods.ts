@@ -158,7 +158,7 @@ export interface ResourceStatus extends StateSummary {
    * Bytes of memory that the resource used when the answering member last measured it. Absent if it was not measured yet, or is
    * passivated.
    */
-  readonly sizeBytes?: number
+  readonly sizeBytes?: number | undefined
   /** Present while commands that can grow the resource are refused, because of its own quota alarm or a cluster-wide one. */
   readonly isOverQuota?: true
 }

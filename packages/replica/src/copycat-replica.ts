@@ -28,6 +28,7 @@ import {
   loggerOf,
   shareClass,
   SystemContext,
+  toError,
   warningLogger,
   withoutTemporal,
 } from '@copycat/utils'
@@ -139,7 +140,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     try {
       return new CopycatReplica(options).open()
     } catch (error) {
-      return Promise.reject(error instanceof Error ? error : new Error(String(error)))
+      return Promise.reject(toError(error))
     }
   }
 

@@ -1,7 +1,7 @@
 import type { SlowCommand } from '@copycat/protocol'
 import { originText } from '@copycat/protocol/internal'
 import { payloadStart, recordEnd, recordSession } from '@copycat/protocol/wire'
-import type { ClockOffset, StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { ClockOffset, RuntimeInspection } from '@copycat/state-machine/runtime'
 import type { Channel, Context, Logger, LogIndex, MemberId } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import type { SliceMeasurement } from '@copycat/utils/internal'
@@ -118,7 +118,7 @@ export class SlowCommands {
 export function describeSlowCommand(
   { block, entry, offset }: BlockCursor,
   { operations: commands, millis }: SliceMeasurement,
-  runtime: StateMachineRuntime,
+  runtime: RuntimeInspection,
   { sessions, clockOffset }: { readonly sessions: SessionRegistry; readonly clockOffset: ClockOffset },
 ): SlowCommand {
   const { body, firstIndex, time } = block

@@ -1,4 +1,11 @@
-import type { AccountVisitor, MemoryAccount, MemoryCount, QuotaTarget, StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type {
+  AccountVisitor,
+  MemoryAccount,
+  MemoryCount,
+  QuotaTarget,
+  RuntimeAccounting,
+  RuntimeAdmission,
+} from '@copycat/state-machine/runtime'
 import type { SessionRegistry } from './sessions/session-registry.ts'
 
 /** Bytes of memory that a session takes in a server, without its results and events. */
@@ -8,10 +15,10 @@ const sessionBytes = 1_100
 export class StateMemory {
   /** Whether the state machine can measure its memory. If not, no memory quota is enforced. */
   readonly isCountable: boolean
-  private readonly runtime: StateMachineRuntime
+  private readonly runtime: RuntimeAccounting & RuntimeAdmission
   private readonly sessions: SessionRegistry
 
-  constructor(runtime: StateMachineRuntime, sessions: SessionRegistry) {
+  constructor(runtime: RuntimeAccounting & RuntimeAdmission, sessions: SessionRegistry) {
     this.isCountable = runtime.countMemory !== undefined
     this.runtime = runtime
     this.sessions = sessions
@@ -19,7 +26,7 @@ export class StateMemory {
 
   /**
    * Memory growth that no command has caused, as from timers, in equivalent command bytes. See {@link
-   * StateMachineRuntime.backgroundBytes}.
+   * RuntimeAccounting.backgroundBytes}.
    */
   get backgroundBytes(): number {
     return this.runtime.backgroundBytes ?? 0
@@ -37,7 +44,7 @@ export class StateMemory {
     return this.runtime.memoryAccount?.(id)
   }
 
-  /** The resources that an encoded command may grow. See `StateMachineRuntime.growthOf`. */
+  /** The resources that an encoded command may grow. See `RuntimeAccounting.growthOf`. */
   growthOf(bytes: Uint8Array, start: number, end: number): readonly QuotaTarget[] {
     return this.runtime.growthOf(bytes, start, end)
   }

@@ -1,6 +1,6 @@
 import { ManagerTag, operationHeaderBytes, operationResource, type Part } from '@copycat/core/internal'
 import { UnknownOperationError } from '@copycat/protocol'
-import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { StateMachineHost, RuntimeAdmission } from '@copycat/state-machine/runtime'
 import { partsOf } from './transaction-parts.ts'
 import { CopycatError } from '@copycat/utils'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
@@ -9,8 +9,8 @@ import { readCreate, readDeletion } from './manager-fields.ts'
 import type { ResourceTable } from './table/resource-table.ts'
 import type { UnreadableResources } from './unreadable-resources.ts'
 
-/** See `StateMachineRuntime.admit`. */
-export type Admission = ReturnType<StateMachineRuntime['admit']>
+/** See `RuntimeAdmission.admit`. */
+export type Admission = ReturnType<RuntimeAdmission['admit']>
 
 type Host = StateMachineHost | undefined
 

@@ -16,12 +16,10 @@ import {
   type ClientSession,
   type Commit,
   type Executor,
-  type SnapshotInstallation,
   type Position,
-  runToEnd,
+  SlicedStateMachine,
+  type SnapshotInstallation,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
@@ -31,7 +29,7 @@ import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Wr
 const key = ''
 
 /** The replicated state of an atomic value. Replicas store its bytes and never deserialize them. */
-export class ValueStateMachine extends StateMachine implements Snapshottable {
+export class ValueStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
   static readonly revision: number = 2
@@ -78,10 +76,6 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -16,15 +16,14 @@ import {
   type QueryType,
 } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
+import type { StateMachine } from '@copycat/state-machine'
 import {
   type ClientSession,
   type Executor,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import { checkInteger, checkOptions, type InstanceTest, type LogIndex, type SessionId, shareClass } from '@copycat/utils'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
@@ -64,7 +63,7 @@ export const BarrierState: QueryType<void, readonly [parties: number, waiting: n
 )
 
 /** The replicated state of a barrier: the number of parties, and those that have arrived. */
-export class BarrierStateMachine extends StateMachine implements Snapshottable {
+export class BarrierStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -122,10 +121,6 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

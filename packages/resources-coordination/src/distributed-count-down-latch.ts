@@ -14,15 +14,14 @@ import {
   type QueryType,
 } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
+import type { StateMachine } from '@copycat/state-machine'
 import {
   type ClientSession,
   type Executor,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import { checkInteger, checkOptions, type InstanceTest, type SessionId, shareClass } from '@copycat/utils'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
@@ -49,7 +48,7 @@ export const IsWaiting: QueryType<number, boolean> = defineQuery('isWaiting', co
 export const GetCount: QueryType<void, number> = defineQuery('getCount', noField, countResult)
 
 /** The replicated state of a latch: its count, and the waiting requests. */
-export class LatchStateMachine extends StateMachine implements Snapshottable {
+export class LatchStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -107,10 +106,6 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -26,14 +26,13 @@ import {
   ValueDecoder,
 } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
+import type { StateMachine } from '@copycat/state-machine'
 import {
   type ClientSession,
   type Executor,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import {
   bindAsyncContext,
@@ -81,7 +80,7 @@ interface KeptMember {
 }
 
 /** The replicated state of a group: its members. They are removed when their session ends. */
-export class GroupStateMachine extends StateMachine implements Snapshottable {
+export class GroupStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -121,10 +120,6 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

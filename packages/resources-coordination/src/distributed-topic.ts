@@ -12,14 +12,13 @@ import {
   ValueDecoder,
 } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
+import type { StateMachine } from '@copycat/state-machine'
 import {
   cannotFail,
   type ClientSession,
   type Executor,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, type Listener, type SessionId, shareClass } from '@copycat/utils'
 import { CoordinationResource } from './coordination-resource.ts'
@@ -30,7 +29,7 @@ const published = new EventType<Uint8Array>('published')
 export const Publish: CommandType<Opaque> = defineCommand('publish', restField, noResult)
 
 /** The replicated state of a topic: the subscribed sessions. */
-export class TopicStateMachine extends StateMachine implements Snapshottable {
+export class TopicStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -65,10 +64,6 @@ export class TopicStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.subscribers.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -1,11 +1,10 @@
 import { RequestTable, IncrementalLoop } from '@copycat/kit'
 import {
   type Executor,
+  SlicedState,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
   VersionedMap,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
@@ -29,7 +28,7 @@ interface Release<Outcome> {
  * Requests that wait until all of them are released together, as at a latch or a barrier. A release takes effect at once. Its
  * events are published incrementally over several steps, in the order in which the requests arrived.
  */
-export class Waiters<Outcome> implements Snapshottable {
+export class Waiters<Outcome> extends SlicedState {
   /** Number of the current round, from 1. Each call of `release` ends one round. */
   round = 1
   /** Number of requests that wait in the current round. */
@@ -56,6 +55,7 @@ export class Waiters<Outcome> implements Snapshottable {
 
   /** @param onLost called when a waiting request was removed because its session has ended. */
   constructor(eventOf: (request: number, outcome: Outcome) => unknown, onLost: (session: SessionId) => void = () => {}) {
+    super()
     this.eventOf = eventOf
     this.onLost = onLost
   }
@@ -116,10 +116,6 @@ export class Waiters<Outcome> implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -1,4 +1,4 @@
-import { type InstanceTest, shareClass } from '@copycat/utils'
+import { type InstanceTest, messageOf, shareClass } from '@copycat/utils'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { BuiltinType } from './builtin-type.ts'
@@ -139,8 +139,8 @@ export class Serializer {
   }
 
   /**
-   * Like {@link encode}, or {@link encodeLenient}, but returns a string with one character for each byte. Resources send values in
-   * this form, because large arrays cause full garbage collections, whereas short-lived strings don't.
+   * Like {@link encode}, or {@link encodeLenient}, but returns a string with one character for each byte. Resources send values
+   * in this form, because large arrays cause full garbage collections, whereas short-lived strings don't.
    * @throws {SerializationError}
    * @experimental
    */
@@ -236,7 +236,7 @@ export class Serializer {
 
 function asSerializationError(error: unknown): SerializationError {
   if (error instanceof SerializationError) return error
-  return new SerializationError(`cannot serialize: ${error instanceof Error ? error.message : String(error)}`, error)
+  return new SerializationError(`cannot serialize: ${messageOf(error)}`, error)
 }
 
 function typeOptions<T>(

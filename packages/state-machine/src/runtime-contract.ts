@@ -9,17 +9,7 @@
 
 // The runtime, its host, and the errors that stop a server.
 export { HaltError, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
-export type {
-  AccessNeeded,
-  Broadcast,
-  ClockOffset,
-  ResourceAccess,
-  SessionEnd,
-  StateMachineHost,
-  StateMachineRuntime,
-  StatePart,
-  UserPage,
-} from './runtime.ts'
+export type { ClockOffset, ReplicatedRuntime, SessionEnd, StateMachineHost, StateMachineRuntime } from './runtime.ts'
 export { hashFormat } from './state-hash.ts'
 
 // Which revisions and operations a member supports.
@@ -34,3 +24,6 @@ export type { AccountVisitor, MemoryAccount, QuotaTarget } from './quota.ts'
 export { DeferredQueryError, definitionPrefix, VoidEntryError } from './preparation.ts'
 export type { CommandId, LeaderView, NeededVersions, PreparedCommand, Preparer, StoredVersions } from './preparation.ts'
 export type { MemberReports, ResourceCheck } from './resource-check.ts'
+export type { RuntimeAccounting } from './runtime-accounting.ts'
+export type { AccessNeeded, Broadcast, ResourceAccess, RuntimeAdmission } from './runtime-admission.ts'
+export type { RuntimeInspection, StatePart, UserPage } from './runtime-inspection.ts'

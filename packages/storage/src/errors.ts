@@ -6,6 +6,7 @@ import {
   type InstanceTest,
   InvariantError,
   type LogIndex,
+  messageOf as plainMessageOf,
   shareClass,
 } from '@copycat/utils'
 
@@ -120,7 +121,7 @@ export function isShortage(error: unknown): boolean {
 /** The text of an error of a file system. In Node.js, it begins with the code. */
 export function messageOf(error: unknown): string {
   if (isUnnamedQuotaError(error)) return 'EDQUOT: disk quota exceeded'
-  return error instanceof Error ? error.message : String(error)
+  return plainMessageOf(error)
 }
 
 /** The `code` of an error of a file system. Under Jest such errors come from another realm, and are no instances of `Error`. */

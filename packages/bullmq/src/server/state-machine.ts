@@ -5,12 +5,10 @@ import {
   type ClientSession,
   type Commit,
   type Executor,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import * as commands from '../formats/commands.ts'
@@ -37,7 +35,7 @@ const tickInterval = 1_000
  * It has no timer for delays or locks: as with Redis, workers promote delayed jobs and look for stalled ones. One timer continues
  * removals that exceeded a command's work budget. Another (`Tick`) keeps logged time advancing.
  */
-export class BullMQStateMachine extends StateMachine implements Snapshottable {
+export class BullMQStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -120,10 +118,6 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

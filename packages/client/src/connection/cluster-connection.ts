@@ -1,7 +1,7 @@
 import { formatAddress, type MemberAddress, parseAddress } from '@copycat/protocol'
 import { type ClusterView, decodeClusterView, decodeRevisionNotice, MessageType } from '@copycat/protocol/wire'
 import { type Address, type Connection, type Transport, TransportError } from '@copycat/transport'
-import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
+import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer, toError } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { isSameAddress } from '@copycat/protocol/internal'
@@ -435,6 +435,6 @@ export class ClusterConnection {
   private recordFailure(address: Address, error: unknown): void {
     const place = formatAddress(address)
     if (isOtherData(error) && error.message !== this.failures.get(place)?.message) this.options.logger?.warn(error.message)
-    this.failures.set(place, error instanceof Error ? error : new Error(String(error)))
+    this.failures.set(place, toError(error))
   }
 }

@@ -1,4 +1,4 @@
-import { type InstanceTest, shareClass } from '@copycat/utils'
+import { type InstanceTest, messageOf, shareClass } from '@copycat/utils'
 
 /** No snapshot can hold a timer's handle, so without this advice our errors would send its owner from one field to the next. */
 export const timerAdvice =
@@ -29,7 +29,7 @@ export class CaptureError extends Error {
     remedy: string = "Keep only plain data there, such as a session's id instead of the session, "
       + `or give ${machine} a snapshot() and an install(). ${timerAdvice}`,
   ) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     super(`${machine}.${path} cannot be written to a snapshot: ${reason}. ${remedy}`, { cause })
 
     this.name = 'CaptureError'

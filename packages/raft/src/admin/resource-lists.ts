@@ -5,7 +5,7 @@ import type {
   ResourceUserListOptions,
   ResourceUserStatus,
 } from '@copycat/protocol'
-import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { RuntimeInspection } from '@copycat/state-machine/runtime'
 import { checkInteger, checkOptions, ConfigurationError, type Context } from '@copycat/utils'
 import type { AdminRequests } from './admin-requests.ts'
 import { largestAccounts } from './largest-accounts.ts'
@@ -19,10 +19,10 @@ const maxUserOffset = 10_000
 /** Answers operators' questions about resources from this member's state. */
 export class ResourceLists {
   private readonly requests: AdminRequests
-  private readonly runtime: StateMachineRuntime
+  private readonly runtime: RuntimeInspection
   private readonly context: Pick<Context, 'nextTurn'>
 
-  constructor(requests: AdminRequests, runtime: StateMachineRuntime, context: Pick<Context, 'nextTurn'>) {
+  constructor(requests: AdminRequests, runtime: RuntimeInspection, context: Pick<Context, 'nextTurn'>) {
     this.requests = requests
     this.runtime = runtime
     this.context = context

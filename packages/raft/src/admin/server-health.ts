@@ -2,7 +2,7 @@ import type { Alarm } from '@copycat/client-service'
 import type { Role } from '@copycat/consensus'
 import type { Health, HealthProblem, RevisionStatus } from '@copycat/protocol'
 import type { StorageLevel } from '@copycat/storage'
-import { type Context, CopycatError, type MemberId } from '@copycat/utils'
+import { type Context, CopycatError, type MemberId, messageOf } from '@copycat/utils'
 import type { MissingMember } from '../membership/missing-members.ts'
 import type { SnapshotFailure } from '../snapshots/snapshotter.ts'
 
@@ -129,7 +129,7 @@ export class ServerHealth {
     notes.push(...certificateProblems(certificateEnd, this.context.wall()))
     if (snapshotFailure !== undefined) {
       const { error, since } = snapshotFailure
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       notes.push(this.problem('COPYCAT_NO_SNAPSHOT', `no snapshot can be taken, so the log keeps growing: ${reason}`, since))
     }
     if (facts.storageLevel !== 'DISK') {

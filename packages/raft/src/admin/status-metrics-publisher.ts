@@ -1,5 +1,5 @@
 import type { Health } from '@copycat/protocol'
-import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { RuntimeInspection } from '@copycat/state-machine/runtime'
 import {
   type Channel,
   type ClientUsage,
@@ -32,7 +32,7 @@ export class StatusMetricsPublisher {
   private readonly member: MemberId
   private readonly context: Pick<Context, 'wall'>
   private readonly channel: Channel
-  private readonly runtime: StateMachineRuntime
+  private readonly runtime: RuntimeInspection
   private readonly server: () => ServerMetrics
   /** The cluster id under which the last status was published. */
   private publishedCluster: string | undefined
@@ -41,7 +41,7 @@ export class StatusMetricsPublisher {
   constructor(
     member: MemberId,
     context: Pick<Context, 'wall' | 'channel'>,
-    runtime: StateMachineRuntime,
+    runtime: RuntimeInspection,
     server: () => ServerMetrics,
   ) {
     this.member = member

@@ -1,6 +1,6 @@
 import type { Alarm } from '@copycat/client-service'
 import type { Member } from '@copycat/protocol'
-import { CopycatError, type Logger, type MemberId } from '@copycat/utils'
+import { CopycatError, type Logger, type MemberId, messageOf } from '@copycat/utils'
 import { IdentityError } from '../base/errors.ts'
 import type { HelloExchange } from './hello-exchange.ts'
 import { wrongSecretAlarm, wrongSecretError } from './wrong-secret.ts'
@@ -71,7 +71,7 @@ export class DialFailures {
 
   /** Called when a dial has failed. */
   record(id: MemberId, error: unknown): void {
-    this.reasons.set(id, error instanceof Error ? error.message : String(error))
+    this.reasons.set(id, messageOf(error))
     this.noteOtherCluster(id, error)
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) this.noteOtherSecret(id)
     else this.withOtherSecret.delete(id)

@@ -2,7 +2,7 @@ import { recordEnd } from '@copycat/protocol/wire'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Block } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage'
-import type { Context, LogIndex, Timer } from '@copycat/utils'
+import { type Context, type LogIndex, type Timer, toError } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { DiskReads } from './disk-reads.ts'
 
@@ -199,7 +199,7 @@ export class Applier {
     if (this.stopped) return
 
     this.stopped = true
-    this.events.fail(error instanceof Error ? error : new Error(String(error)))
+    this.events.fail(toError(error))
   }
 
   /** Applies blocks until the turn is over. A later turn reads the remaining ones from the log again. */

@@ -1,6 +1,6 @@
 import type { Alarm } from '@copycat/client-service'
 import type { Incarnation } from '@copycat/raft-types'
-import { type Context, CopycatError, type Logger } from '@copycat/utils'
+import { type Context, CopycatError, type Logger, messageOf } from '@copycat/utils'
 
 /** A read that takes this many milliseconds counts as failed. */
 const maxReadMillis = 10_000
@@ -79,7 +79,7 @@ export class DiskReads {
     // Without an error of the system, the file was merely removed or closed during the read.
     if (CopycatError.is(error, 'COPYCAT_STORAGE_FAILED') && error.cause === undefined) return
 
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const message = `a follower needs data that this member failed to read: ${reason}`
     if (!this.failures.has(follower)) this.logger.warn(message, error)
     this.failures.set(follower, { message, time: this.context.monotonic() })

@@ -1,6 +1,6 @@
 import type { ReceiveSnapshotEffect } from '@copycat/consensus'
 import type { SnapshotReceiver as SnapshotFile, SnapshotStore, StoredSnapshot } from '@copycat/storage'
-import { type Context, CopycatError, type Logger } from '@copycat/utils'
+import { type Context, CopycatError, type Logger, toError } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { FilledInstallSnapshot } from '../wire/raft-message.ts'
@@ -84,7 +84,7 @@ export class SnapshotReceiver {
     try {
       await this.installer.install(stored)
     } catch (error) {
-      this.installer.fail(error instanceof Error ? error : new Error(String(error)))
+      this.installer.fail(toError(error))
       throw error
     }
     return size

@@ -1,4 +1,4 @@
-import { ConfigurationError } from '@copycat/utils'
+import { ConfigurationError, messageOf } from '@copycat/utils'
 import { moduleUrl } from '@copycat/utils/thread'
 
 /**
@@ -83,7 +83,7 @@ export async function importModule(module: string, option: string): Promise<Read
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ module)) as Record<string, unknown>
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     throw new ConfigurationError(option, module, `must be a module that can be loaded (${reason})`)
   }
 }

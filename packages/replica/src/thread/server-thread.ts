@@ -15,6 +15,7 @@ import {
   Listeners,
   type Logger,
   type MemberId,
+  messageOf,
   TimeoutError,
   toMilliseconds,
 } from '@copycat/utils'
@@ -225,7 +226,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     try {
       return await this.inTime(answer, healthTimeout)
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       const message = `the thread of member ${this.memberId} is not responding: ${reason}`
       return { isLive: true, isReady: false, canWrite: false, problems: [{ code: 'COPYCAT_THREAD_STALLED', message, since }] }
     }
@@ -358,11 +359,7 @@ function startWorker(workerData: ThreadStart, settings: ThreadOptions): Worker {
     })
   } catch (error) {
     if (error instanceof ConfigurationError) throw error
-    throw new ConfigurationError(
-      'threadOptions',
-      settings,
-      `must be settings that Node.js accepts (${error instanceof Error ? error.message : String(error)})`,
-    )
+    throw new ConfigurationError('threadOptions', settings, `must be settings that Node.js accepts (${messageOf(error)})`)
   }
 }
 

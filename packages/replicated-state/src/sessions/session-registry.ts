@@ -1,7 +1,7 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import { SessionExpiredError } from '@copycat/protocol'
 import { forEachInSlices, type SnapshotInstallation, type Position } from '@copycat/state-machine'
-import type { SessionEnd, StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { SessionEnd, ReplicatedRuntime } from '@copycat/state-machine/runtime'
 import type { CopycatError, LogIndex, SessionId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { Account, type ClientAccounts } from './client-accounts.ts'
@@ -39,7 +39,7 @@ export class SessionRegistry {
   private readonly reasons = new Map<SessionId, SessionExpiredError>()
   /** The quota usage and the quotas of each client. */
   readonly accounts: ClientAccounts
-  private readonly runtime: StateMachineRuntime
+  private readonly runtime: ReplicatedRuntime
   private changes: SessionChange[] = []
   /** Sum of the hashes of all sessions, as of the last call of {@link hash}, and the sessions that may have changed since. */
   private sum = 0
@@ -48,7 +48,7 @@ export class SessionRegistry {
   private readonly captures = new Set<SessionCapture>()
 
   /** @param runtime is notified when sessions are registered and ended. */
-  constructor(accounts: ClientAccounts, runtime: StateMachineRuntime) {
+  constructor(accounts: ClientAccounts, runtime: ReplicatedRuntime) {
     this.accounts = accounts
     this.runtime = runtime
   }

@@ -1,5 +1,5 @@
 import type { ResourceId } from '@copycat/core/internal'
-import type { SessionId } from '@copycat/utils'
+import { messageOf, type SessionId } from '@copycat/utils'
 import type { ManagedResource } from './managed-resource.ts'
 import { packState, type SmallState } from './small-state.ts'
 
@@ -91,7 +91,7 @@ export class ResourceCapture {
 /** Captures a loaded resource as snapshot chunks. This call never throws; a failure is thrown when the chunks are read. */
 function captureChunks({ executor, path, type }: ManagedResource): Iterator<Uint8Array> {
   const failed = (cause: unknown): Error => {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     return new Error(`the state of the resource at '${path}' (${type.type}) cannot be captured: ${reason}`, { cause })
   }
 

@@ -1,4 +1,4 @@
-import type { StateMachineRuntime, StatePart } from '@copycat/state-machine/runtime'
+import type { ReplicatedRuntime, StatePart } from '@copycat/state-machine/runtime'
 import type { ManagedResource } from './managed-resource.ts'
 
 /** Between this many and twice this many most recently changed resources are remembered. */
@@ -74,7 +74,7 @@ export class StateHashes {
 }
 
 /** The hash of one resource's state. */
-export function hashOf(executor: StateMachineRuntime): number {
+export function hashOf(executor: ReplicatedRuntime): number {
   try {
     return executor.stateHash()
   } catch {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
 import { addToGolden, replayAdvice, updatesGolden } from '@copycat-tooling/vitest-config/golden'
@@ -67,7 +67,7 @@ type ReleasedOperations = Record<string, { readonly revision: number; readonly o
 
 /**
  * Checks that a cluster can use no new operation until it switches to a new revision, so that it can be rolled back until then.
- * `golden/operations` has a file for each release.
+ * `golden/operations` has a file for each set of operations that was released, named after the last release that had it.
  * @param test `import.meta.url` of the test.
  */
 export function describeReleasedOperations(test: string, types: readonly ResourceType[]): void {
@@ -81,6 +81,11 @@ export function describeReleasedOperations(test: string, types: readonly Resourc
   if (updatesGolden && !existsSync(current)) {
     const released = Array.from(capabilities, ([type, { revision }]) => [type, { revision, operations: namesAt(type, revision) }])
     addToGolden(current, Object.fromEntries(released))
+
+    for (const name of readdirSync(folder).filter((file) => file !== `${version}.json`)) {
+      const earlier = new URL(name, folder)
+      if (readFileSync(earlier).equals(readFileSync(current))) rmSync(earlier)
+    }
   }
 
   describe('the operations', () => {

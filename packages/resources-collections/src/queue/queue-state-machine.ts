@@ -17,12 +17,10 @@ import {
   type ClientSession,
   type Executor,
   hashText,
+  SlicedStateMachine,
   type SnapshotInstallation,
-  runToEnd,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import {
@@ -67,7 +65,7 @@ const itemField: FieldCodec<string> = { write: restField.write, read: (input) =>
  * item would then be lost with a waiter that has just cancelled or crashed. If a notified waiter leaves, the next one is
  * notified.
  */
-export class QueueStateMachine extends StateMachine implements Snapshottable {
+export class QueueStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -140,10 +138,6 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

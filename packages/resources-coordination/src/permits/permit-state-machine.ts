@@ -15,13 +15,11 @@ import {
   type ClientSession,
   type Executor,
   forEachInSlices,
-  type SnapshotInstallation,
-  runToEnd,
   type Scheduled,
+  SlicedStateMachine,
+  type SnapshotInstallation,
   SnapshotList,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import {
@@ -80,7 +78,7 @@ interface Queue {
  *
  * Each key has its own permits and its own queue. Only locks have more than one key: see {@link keyOf}.
  */
-export class PermitStateMachine extends StateMachine implements Snapshottable {
+export class PermitStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
 
@@ -205,10 +203,6 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -4,12 +4,10 @@ import {
   type DatedPosition,
   type Executor,
   type Position,
-  type SnapshotInstallation,
-  runToEnd,
   SharedEvent,
+  SlicedStateMachine,
+  type SnapshotInstallation,
   SnapshotParts,
-  type Snapshottable,
-  StateMachine,
   VersionedMap,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
@@ -60,7 +58,7 @@ interface Eviction {
  * From revision 2 on, the tokens of an evicted key move to {@link SharedCounters}, from which a key without an account inherits
  * them. Revision 1 forgets them.
  */
-export class TokenStateMachine extends StateMachine implements Snapshottable {
+export class TokenStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
   static readonly revision: number = 2
@@ -100,10 +98,6 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

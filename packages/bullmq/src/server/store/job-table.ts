@@ -5,9 +5,8 @@ import {
   hashText,
   type MemoryUser,
   mixHash,
-  runToEnd,
+  SlicedState,
   type SnapshotInstallation,
-  type Snapshottable,
 } from '@copycat/state-machine'
 import { type JobState, jobStates, type StoredJob, storedJobField } from '../../formats/records.ts'
 import { memoryOfJob } from './job-memory.ts'
@@ -29,7 +28,7 @@ interface QueueIndex {
  * The jobs of all queues. They are keyed by their serial numbers, because building, sorting and hashing text keys used to be most
  * of the cost of a job. The indexes by id and by state are not in snapshots, and are rebuilt when one is installed.
  */
-export class JobTable implements Snapshottable, MemoryUser {
+export class JobTable extends SlicedState implements MemoryUser {
   private readonly bySerial = new NumberMap(storedJobField, { hash: hashJob, bytes: memoryOfJob })
   private readonly queues = new KeyTable<QueueIndex>()
   private listCount = 0
@@ -65,10 +64,6 @@ export class JobTable implements Snapshottable, MemoryUser {
 
   snapshot(): Iterable<Uint8Array> {
     return this.bySerial.snapshot()
-  }
-
-  install(chunks: Iterable<Uint8Array>): void {
-    runToEnd(this.installInSlices(chunks))
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {

@@ -1,0 +1,15 @@
+/**
+ * The message of whatever was thrown.
+ * @experimental
+ */
+export function messageOf(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown)
+}
+
+/**
+ * Whatever was thrown, as an `Error`.
+ * @experimental
+ */
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown))
+}
