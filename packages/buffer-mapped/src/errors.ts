@@ -1,7 +1,8 @@
 import { CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 
 /**
- * Files cannot be mapped on this system, or the native library cannot be loaded. This affects nothing else.
+ * Files cannot be mapped on this system, or the native library cannot be loaded. This affects nothing else. Its code is
+ * `COPYCAT_BUFFER_MAPPING_UNAVAILABLE`.
  * @experimental
  */
 export class MappingUnavailableError extends CopycatError {

@@ -8,6 +8,9 @@ import type { MappedStore } from './mapped-store.ts'
  * A buffer in a memory-mapped file. Accesses are as fast as those to memory. The system writes changes to the disk at some time,
  * at the latest with {@link flush} or {@link sync}, and also when the process is killed. Several buffers of the same file, also
  * in other processes, see each other's writes.
+ *
+ * A truncated file is noticed only at a flush, sync or resize, and accessing a page that is gone crashes the process. A full disk
+ * is an ordinary error, a file that another buffer has mapped is never shrunk, and `readView` returns a copy.
  * @experimental
  */
 export class MappedBuffer extends MemoryBuffer {

@@ -67,6 +67,8 @@ abstract class PooledAllocator {
 /**
  * Creates heap buffers whose memory is reused once their reference count is 0. Results of `readView` and `bytes` then belong to
  * another buffer, so copy bytes that you keep.
+ *
+ * A pool keeps up to 16 MiB of unused memory, in pieces of at most 1 MiB.
  */
 export class PooledHeapAllocator extends PooledAllocator implements BufferAllocator {
   constructor() {

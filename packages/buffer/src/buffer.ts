@@ -8,6 +8,9 @@ import type { ReferenceCounted } from './reference-counted.ts'
  *
  * Views (`slice`, `duplicate`, `asReadOnly`) share the bytes and the reference count with their buffer, also after it has grown.
  * So if one of them is released or closed, all of them are.
+ *
+ * Don't declare a slice with `using`. A call that throws leaves the buffer unchanged, and invalid text is rejected rather than
+ * repaired.
  */
 export interface Buffer extends BufferInput, BufferOutput, ReferenceCounted {
   /**

@@ -10,7 +10,10 @@ export interface BufferAccess {
   readonly length: number
 }
 
-/** A write would pass the limit or `maxCapacity`. Nothing was written, and the position has not moved. */
+/**
+ * A write would pass the limit or `maxCapacity`. Nothing was written, and the position has not moved. Its code is
+ * `COPYCAT_BUFFER_OVERFLOW`.
+ */
 export class BufferOverflowError extends CopycatError implements BufferAccess {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'BufferOverflowError')
 
@@ -30,7 +33,7 @@ export class BufferOverflowError extends CopycatError implements BufferAccess {
   }
 }
 
-/** A read would pass the limit or the end of the bytes. The position has not moved. */
+/** A read would pass the limit or the end of the bytes. The position has not moved. Its code is `COPYCAT_BUFFER_UNDERFLOW`. */
 export class BufferUnderflowError extends CopycatError implements BufferAccess {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'BufferUnderflowError')
 
@@ -50,7 +53,7 @@ export class BufferUnderflowError extends CopycatError implements BufferAccess {
   }
 }
 
-/** A write to a read-only buffer. */
+/** A write to a read-only buffer. Its code is `COPYCAT_BUFFER_READ_ONLY`. */
 export class ReadOnlyBufferError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ReadOnlyBufferError')
 
@@ -59,7 +62,10 @@ export class ReadOnlyBufferError extends CopycatError {
   }
 }
 
-/** A buffer, bytes or one of their views was used after the last `release` or after `close`. Nothing was read or written. */
+/**
+ * A buffer, bytes or one of their views was used after the last `release` or after `close`. Nothing was read or written. Its code
+ * is `COPYCAT_BUFFER_RELEASED`.
+ */
 export class ReleasedBufferError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ReleasedBufferError')
 
@@ -68,7 +74,10 @@ export class ReleasedBufferError extends CopycatError {
   }
 }
 
-/** Bytes that this package never writes: a varint with unnecessary bytes, an integer above 2^53 - 1, or invalid UTF-8. */
+/**
+ * Bytes that this package never writes: a varint with unnecessary bytes, an integer above 2^53 - 1, or invalid UTF-8. Its code is
+ * `COPYCAT_BUFFER_MALFORMED`.
+ */
 export class MalformedBytesError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'MalformedBytesError')
 

@@ -23,6 +23,36 @@ export interface BullMQBackendOptions {
  * constructor. The `connection` option of queues and workers is then ignored, but workers require one: pass `{}`.
  *
  * The resource is created when a queue is first used. The replicas must have `BullMQQueues` among their `resources`.
+ *
+ * If you delete the resource, call this again, and create new queues and workers. In tests, open a `TestCluster` with
+ * `time: 'real'`, because BullMQ uses real timers. Breaking BullMQ's rules throws its usual errors, and any call can also reject
+ * with Copycat's.
+ *
+ * The manual has the main differences from Redis. These are the smaller ones:
+ * - `retryJobs`, `promoteJobs` and the release of a parent job always preserve priorities and delays.
+ * - The `limit` of `clean` counts the jobs removed, not those examined.
+ * - Event ids aren't timestamps, so with a `lastEventId` from Redis, you receive only new events.
+ * - A rate limit with `max: 0` means no limit, and so does a global one below 1. To stop a queue, pause it.
+ * - `removeOrphanedJobs` and `removeDeprecatedPriorityKey` return 0.
+ * - `job.addJob(client)` throws, and so does the backend's `paginate`, except for a job's children.
+ * - `queue.getBackend().client` is `undefined`, so Bull Board has no page for the Redis server.
+ * - `Relay`, BullMQ Pro and BullMQ for other languages need Redis.
+ *
+ * These limits apply, in characters unless they say otherwise:
+ * - Job data or a return value, as JSON: 4,194,304, and 8 MiB per call. With a larger return value, the job completes without it,
+ *   and the worker emits `error`.
+ * - Options, progress or a log line: 524,288. Failure reasons and stack traces are cut to that length.
+ * - A job id: 1,024, without U+0000. A job name or deduplication id: 4,096.
+ * - A queue name with its prefix, a worker name or a scheduler id: 512.
+ * - Stored events: 8 MiB per queue and 12 MiB per resource, of which the oldest are dropped first.
+ * - Jobs in one `FlowProducer` call: 5,000. Add more children with `addBulk` and the `parent` option.
+ *
+ * Over the memory quota, you can still run, retry and remove jobs, but:
+ * - Adding a job rejects with `QuotaError`.
+ * - Return values and stack traces go into a small reserve. Once that is full, jobs finish without them, the worker emits
+ *   `error`, and a parent fails if its child's result is lost.
+ * - `job.updateData` and job schedulers use that reserve too, and then reject. A scheduler's job stalls and is retried.
+ * - `job.log` and `job.updateProgress` store nothing, and events reach only the listeners that are connected.
  * @param copycat a client or a replica. Closing a queue leaves it open.
  * @throws {ConfigurationError}
  * @experimental

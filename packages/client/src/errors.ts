@@ -2,7 +2,7 @@ import { ClosedError, CopycatError, type CopycatErrorOptions, type InstanceTest,
 
 /**
  * The session was not renewed in time. By this client's clock the cluster may have ended it, and may have given what it held to
- * another client.
+ * another client. Its code is `COPYCAT_SESSION_SUSPENDED`.
  */
 export class SessionSuspendedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'SessionSuspendedError')

@@ -2,7 +2,8 @@ import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass }
 
 /**
  * The resource of this instance was deleted, and the call had no effect. An instance is tied to the resource that existed when it
- * was opened, so it stays unusable when the path is created again. Call `get` or `create` for a new instance.
+ * was opened, so it stays unusable when the path is created again. Call `get` or `create` for a new instance. Its code is
+ * `COPYCAT_RESOURCE_DELETED`.
  */
 export class ResourceDeletedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceDeletedError')
@@ -19,7 +20,7 @@ export class ResourceDeletedError extends CopycatError {
 
 /**
  * A client holds the resource (a lock, leadership, permits). Only `force` deletes it, and then the holder loses it without having
- * released it.
+ * released it. Its code is `COPYCAT_RESOURCE_HELD`.
  */
 export class ResourceHeldError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceHeldError')
@@ -39,7 +40,7 @@ export class ResourceHeldError extends CopycatError {
   }
 }
 
-/** The path holds a resource of another type or version than the requested one. */
+/** The path holds a resource of another type or version than the requested one. Its code is `COPYCAT_RESOURCE_TYPE`. */
 export class ResourceTypeError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceTypeError')
 
@@ -61,7 +62,7 @@ export class ResourceTypeError extends CopycatError {
 
 /**
  * A lock, permit, leadership or job was lost or may have been lost: the session lease has ended, it was released, or the resource
- * was deleted. Another client may hold the resource now.
+ * was deleted. Another client may hold the resource now. Its code is `COPYCAT_LOCK_LOST`.
  */
 export class LockLostError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'LockLostError')
@@ -71,7 +72,10 @@ export class LockLostError extends CopycatError {
   }
 }
 
-/** A local copy is older than its `maxAge` option allows. Reads work again once it has caught up. */
+/**
+ * A local copy is older than its `maxAge` option allows. Reads work again once it has caught up. Its code is
+ * `COPYCAT_STALE_COPY`.
+ */
 export class StaleCopyError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StaleCopyError')
 

@@ -23,6 +23,8 @@ export interface ResourceType<R extends Resource = Resource> {
   /**
    * Whether metrics show the `counts` that `summarize()` of the state machine returns, with the path of the resource. Each member
    * asks once a second while metrics are collected: the 100 oldest resources of the type, for 16 numbers at most.
+   *
+   * Use fixed names for them, because each makes a time series.
    * @default false
    */
   readonly hasMetrics?: boolean

@@ -32,7 +32,7 @@ export interface CheckedDefinition {
 /** Valid names of fields, operations, timers and events. They become method names, and parts of keys and operation names. */
 const namePattern = /^[A-Za-z_]\w{0,47}$/
 
-/** The names that no command or query may have, as the README lists them. Adding one would stop an application that uses it. */
+/** The names that no command or query may have, as `commands` documents. Adding one would stop an application that uses it. */
 const reservedNames: readonly string[] = [
   // Members of a defined resource. With a `then`, it would be mistaken for a promise.
   'on',

@@ -1,6 +1,9 @@
 import { CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 
-/** A handler of a defined resource has exceeded its time limit, or was not run because it did so before. */
+/**
+ * A handler of a defined resource has exceeded its time limit, or was not run because it did so before. Its code is
+ * `COPYCAT_HANDLER_TIMEOUT`.
+ */
 export class HandlerTimeoutError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'HandlerTimeoutError')
 

@@ -20,6 +20,13 @@ type Callback<T = void> = (error: unknown, result?: T) => void
 /**
  * A session store on a replicated map. The cluster removes sessions that nobody has used for the `maxAge` of their cookie.
  * Errors of the map's calls are passed to the callbacks unchanged.
+ *
+ * Time in which the cluster is off counts too, to within a tenth of `maxAge`. Every request renews its session, so
+ * `cookie.maxAge` always shows the full lifetime during a request.
+ *
+ * With `resave: false`, a request that doesn't change its session costs one read and one small write, and never overwrites the
+ * changes of a concurrent request. If both change it, the last write wins, but a slow request never brings back a session that
+ * has ended. For another timeout, pass `map.withOptions({ timeout })`.
  * @experimental
  */
 export class CopycatStore extends Store {

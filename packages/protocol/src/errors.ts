@@ -10,7 +10,7 @@ import {
 
 /**
  * The server is not the leader and knows of no leader to forward the request to, or leadership changed before anything was
- * logged.
+ * logged. Its code is `COPYCAT_NOT_LEADER`.
  */
 export class NotLeaderError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'NotLeaderError')
@@ -32,7 +32,7 @@ export class NotLeaderError extends CopycatError {
   }
 }
 
-/** The server or client is overloaded. Try again later. */
+/** The server or client is overloaded. Try again later. Its code is `COPYCAT_OVERLOADED`. */
 export class OverloadedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'OverloadedError')
 
@@ -43,7 +43,7 @@ export class OverloadedError extends CopycatError {
 
 /**
  * A quota is used up: the cluster's memory or disk space, or the client's sessions or unacknowledged results. The message says
- * what to do. Commands that only remove something are still accepted.
+ * what to do. Commands that only remove something are still accepted. Its code is `COPYCAT_QUOTA`.
  */
 export class QuotaError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'QuotaError')
@@ -53,7 +53,7 @@ export class QuotaError extends CopycatError {
   }
 }
 
-/** The client may not do this. The message says what was refused, and to whom. */
+/** The client may not do this. The message says what was refused, and to whom. Its code is `COPYCAT_FORBIDDEN`. */
 export class ForbiddenError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ForbiddenError')
 
@@ -62,7 +62,10 @@ export class ForbiddenError extends CopycatError {
   }
 }
 
-/** The cluster has ended the session, because it expired or was closed. Commands in flight may have been applied. */
+/**
+ * The cluster has ended the session, because it expired or was closed. Commands in flight may have been applied. Its code is
+ * `COPYCAT_SESSION_EXPIRED`.
+ */
 export class SessionExpiredError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'SessionExpiredError')
 
@@ -71,7 +74,12 @@ export class SessionExpiredError extends CopycatError {
   }
 }
 
-/** The commands were logged, but the leader lost leadership before it knew that they were committed. */
+/**
+ * The commands were logged, but the leader lost leadership before it knew that they were committed. Its code is
+ * `COPYCAT_INDETERMINATE`.
+ *
+ * A client resends such commands by itself.
+ */
 export class IndeterminateError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'IndeterminateError')
 
@@ -96,7 +104,8 @@ export interface ApplicationErrorOptions extends CopycatErrorOptions {
 
 /**
  * A handler of the state machine threw. Every server has the same result. If the handler's error has a `code`, this error has it
- * too. Unless the outcome is `not-applied`, changes that the handler made before it threw remain.
+ * too, and otherwise `COPYCAT_APPLICATION`. Unless the outcome is `not-applied`, changes that the handler made before it threw
+ * remain.
  */
 export class ApplicationError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ApplicationError')
@@ -126,7 +135,10 @@ export function isApplicationCode(code: unknown): code is string {
   return typeof code === 'string' && code !== '' && code.length <= 64 && !code.startsWith('COPYCAT_')
 }
 
-/** The command was applied once, but its result is no longer stored, because the client had acknowledged it. */
+/**
+ * The command was applied once, but its result is no longer stored, because the client had acknowledged it. Its code is
+ * `COPYCAT_RESULT_EXPIRED`.
+ */
 export class ResultExpiredError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResultExpiredError')
 
@@ -138,7 +150,7 @@ export class ResultExpiredError extends CopycatError {
   }
 }
 
-/** The state machine does not know the operation, or cannot decode it. */
+/** The state machine does not know the operation, or cannot decode it. Its code is `COPYCAT_UNKNOWN_OPERATION`. */
 export class UnknownOperationError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'UnknownOperationError')
 
@@ -147,7 +159,10 @@ export class UnknownOperationError extends CopycatError {
   }
 }
 
-/** A member of the cluster does not know this type of resource, so no resource of the type can be created. */
+/**
+ * A member of the cluster does not know this type of resource, so no resource of the type can be created. Its code is
+ * `COPYCAT_UNKNOWN_RESOURCE`.
+ */
 export class UnknownResourceError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'UnknownResourceError')
 
@@ -156,7 +171,10 @@ export class UnknownResourceError extends CopycatError {
   }
 }
 
-/** The result is larger than a message can be. Ask for it in parts. If the operation was a command, it was applied. */
+/**
+ * The result is larger than a message can be. Ask for it in parts. If the operation was a command, it was applied. Its code is
+ * `COPYCAT_RESULT_TOO_LARGE`.
+ */
 export class ResultTooLargeError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResultTooLargeError')
 
@@ -165,7 +183,10 @@ export class ResultTooLargeError extends CopycatError {
   }
 }
 
-/** The call exceeds a limit on the size or work of a single operation, and had no effect. Split it into smaller calls. */
+/**
+ * The call exceeds a limit on the size or work of a single operation, and had no effect. Split it into smaller calls. Its code is
+ * `COPYCAT_TOO_LARGE`.
+ */
 export class TooLargeError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TooLargeError')
 
@@ -174,7 +195,7 @@ export class TooLargeError extends CopycatError {
   }
 }
 
-/** A message could not be decoded, so the request fails. */
+/** A message could not be decoded, so the request fails. Its code is `COPYCAT_PROTOCOL`. */
 export class ProtocolError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ProtocolError')
 
@@ -185,7 +206,7 @@ export class ProtocolError extends CopycatError {
 
 /**
  * The commands of a frame have the wrong sequence numbers: the next one must be `expected`. The client sends them again from
- * there, so the application never sees this error.
+ * there, so the application never sees this error. Its code is `COPYCAT_SEQUENCE`.
  */
 export class SequenceError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'SequenceError')
@@ -211,7 +232,9 @@ export function unreadableResult(error: unknown): unknown {
   return copyError(error, { outcome: 'applied', cause: error })
 }
 
-/** `copycat init` has found a reason not to create a cluster. */
+/**
+ * `copycat init` has found a reason not to create a cluster. The code is `COPYCAT_INIT_REFUSED`.
+ */
 export function initRefused(reason: string): CopycatError {
   return new CopycatError('COPYCAT_INIT_REFUSED', `no cluster was created: ${reason}`, { outcome: 'not-applied' })
 }

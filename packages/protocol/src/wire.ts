@@ -4,6 +4,11 @@
  *
  * This module is experimental, except for the names that stable modules re-export or use in their signatures.
  *
+ * Most messages have an `encode…` and a `decode…` function. A frame of commands is written with `encodeCommandFrameHeader`,
+ * `writeRecordHeader` and `finishRecord`, and read with `checkCommandFrame`, `payloadStart` and `recordEnd`. One of queries has
+ * `encodeQueryFrameHeader` and `checkQueryFrame`. Both are answered with a `ResultsWriter`, and the answer is read with
+ * `decodeResults`.
+ *
  * @packageDocumentation
  */
 

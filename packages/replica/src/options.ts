@@ -69,6 +69,10 @@ export interface CopycatReplicaOptions extends CommonOptions {
  * Options for a `CopycatReplica` whose server runs in a worker thread. Objects cannot be sent to a thread, so it constructs its
  * own copies. Built-in transports, storage and resources support this out of the box. All others need a reference to their
  * module.
+ *
+ * `reloadSecrets` and `reloadCertificates` on your transport don't reach the thread's copy. If the thread crashes, the replica
+ * fails, and pending calls reject with `COPYCAT_CLOSED`. In a bundle without `@copycat/all`, the thread's entry point is
+ * `@copycat/replica/replica-thread`.
  */
 export interface WorkerReplicaOptions extends CommonOptions {
   readonly thread: 'worker'

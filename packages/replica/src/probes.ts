@@ -9,6 +9,8 @@ export interface ProbeResponse {
 /**
  * Answers an HTTP request with status 200 or 503, and with the health as JSON. The endpoint is unauthenticated, so problems come
  * without their messages, which name addresses, paths and clients.
+ *
+ * In Fastify, call `reply.hijack()`, and pass `request.raw` and `reply.raw`.
  */
 export type ProbeHandler = (request: unknown, response: ProbeResponse) => void
 

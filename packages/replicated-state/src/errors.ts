@@ -6,7 +6,7 @@ const maxNamed = 3
 
 /**
  * This server's state differs from the one that the leader had at the same entry, and from which it answered clients. The server
- * stops, even if it is alone or in the majority.
+ * stops, even if it is alone or in the majority. Its code is `COPYCAT_DIVERGED`.
  */
 export class DivergenceError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DivergenceError')

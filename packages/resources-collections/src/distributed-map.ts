@@ -17,6 +17,9 @@ import { MapResource } from './map/map-resource.ts'
  * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link has} to
  * distinguish them.
  *
+ * Order does matter in what a class writes with its own serializer, and with `keepReferences`. After a very large change, such as
+ * clearing more than 10,000 keys, listeners get a gap instead of each change.
+ *
  * @example
  * ```ts
  * const stock = await copycat.create('/stock', DistributedMap<string, number>)

@@ -95,7 +95,12 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.submit(new AddPair({ key: pair, value: '', retention: retentionOf(this.callDefaults, options) }), options)
   }
 
-  /** Returns the values of a key, or an empty array if it has none. */
+  /**
+   * Returns the values of a key, or an empty array if it has none.
+   *
+   * It rejects with `ResultTooLargeError` if the key has more than 20,000 values, as {@link deleteAll} and {@link replaceValues}
+   * do.
+   */
   async get(key: K, options?: ReadOptions): Promise<V[]> {
     checkArgumentCount('get(key)', arguments.length, 1)
     checkOptions(options, readRules, 'get(options)')

@@ -1,6 +1,6 @@
 import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass } from '@copycat/utils'
 
-/** This instance of an election has no leadership to resign. */
+/** This instance of an election has no leadership to resign. Its code is `COPYCAT_NOT_HELD`. */
 export class NotHeldError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'NotHeldError')
 
@@ -11,7 +11,7 @@ export class NotHeldError extends CopycatError {
 
 /**
  * A party left the barrier before all had arrived. The call of every waiting party rejects with this error. They may arrive
- * again.
+ * again. Its code is `COPYCAT_BARRIER_BROKEN`.
  */
 export class BarrierBrokenError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'BarrierBrokenError')

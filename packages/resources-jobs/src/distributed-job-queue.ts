@@ -97,6 +97,9 @@ const checkState = /* @__PURE__ */ oneOf(jobStates)
  * objects arrive as what their `toJSON` returns, or else as their enumerable fields. An error keeps its name and message, and
  * an object that would lose contents, such as `#private` fields, is rejected.
  *
+ * `result`, `get`, `list`, `jobs`, `counts`, `groups`, `settings` and `schedules` need the `read` permission, and the other
+ * methods `write`.
+ *
  * @example
  * ```ts
  * const mails = await copycat.create('/mails', DistributedJobQueue<{ to: string }>)
@@ -157,6 +160,9 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /**
    * Waits until a job has finished, and returns its result. It keeps waiting in a new session if the current one ends.
+   *
+   * A client can have 20,000 of these calls pending on a queue. Over quota, only a caller that is already waiting gets a new
+   * result.
    * @throws (rejects) {JobFailedError} when the job has failed or was cancelled; {JobNotFoundError} when the job or its result is
    * not kept, or no job has the key; {TimeoutError} {AbortedError}
    */

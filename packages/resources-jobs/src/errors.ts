@@ -11,7 +11,10 @@ export class UnrecoverableError extends Error {
   }
 }
 
-/** The awaited job failed or was cancelled. Its `cause` is the `JobError` of the last failed attempt. */
+/**
+ * The awaited job failed or was cancelled. Its `cause` is the `JobError` of the last failed attempt. Its code is
+ * `COPYCAT_JOB_FAILED`.
+ */
 export class JobFailedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'JobFailedError')
 
@@ -30,7 +33,10 @@ export class JobFailedError extends CopycatError {
   }
 }
 
-/** The queue does not have the result of a job: the job never existed, is no longer kept, or its result was not kept. */
+/**
+ * The queue does not have the result of a job: the job never existed, is no longer kept, or its result was not kept. Its code is
+ * `COPYCAT_JOB_NOT_FOUND`.
+ */
 export class JobNotFoundError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'JobNotFoundError')
 

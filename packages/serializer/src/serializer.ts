@@ -15,6 +15,17 @@ import { ValueWriter } from './value-writer.ts'
  * Converts typed values to bytes and back. The same value always gives the same bytes. The order of an object's fields and of a
  * collection's entries is a part of the value. Types are registered for one serializer, not for the process.
  *
+ * Primitives, arrays, plain objects, `Map`, `Set`, typed arrays, `DataView`, `ArrayBuffer`, `Date`, Temporal's types, `RegExp`,
+ * `URL` and the built-in errors need no registration. Some details don't survive a round trip:
+ * - Symbol keys, named properties of arrays, error stacks and a `RegExp`'s `lastIndex` are dropped. So are non-enumerable fields,
+ *   except on errors.
+ * - Getters become plain values, and objects without a prototype become ordinary objects.
+ * - A `Uint8Array` is read as a `Buffer` in Node.js, and a `Buffer` as a `Uint8Array` in browsers.
+ * - A 64-bit integer from another MessagePack library is read as a `bigint`, however small it is.
+ *
+ * Values that could block the reader for seconds are rejected: regular expressions with the `v` flag or more than 8,192
+ * characters, URLs with overlong host names, and maps or sets whose keys were crafted to collide.
+ *
  * @example
  * ```ts
  * class Point {

@@ -19,7 +19,7 @@ export class StorageError extends CopycatError {
   }
 }
 
-/** Another process uses this directory. */
+/** Another process uses this directory. Its code is `COPYCAT_STORAGE_LOCKED`. */
 export class StorageLockedError extends StorageError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StorageLockedError')
 
@@ -34,7 +34,10 @@ export class StorageLockedError extends StorageError {
   }
 }
 
-/** The directory belongs to another member, or was written in another version of the format. */
+/**
+ * The directory belongs to another member, or was written in another version of the format. Its code is
+ * `COPYCAT_STORAGE_MISMATCH`.
+ */
 export class StorageMismatchError extends StorageError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StorageMismatchError')
 
@@ -43,7 +46,10 @@ export class StorageMismatchError extends StorageError {
   }
 }
 
-/** A file that may hold acknowledged entries or votes is corrupt. The member must neither vote nor acknowledge entries. */
+/**
+ * A file that may hold acknowledged entries or votes is corrupt. The member must neither vote nor acknowledge entries. Its code
+ * is `COPYCAT_STORAGE_CORRUPTION`.
+ */
 export class StorageCorruptionError extends StorageError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StorageCorruptionError')
 
@@ -69,6 +75,7 @@ export class StorageCorruptionError extends StorageError {
 
 /**
  * A read, write or sync of the disk failed. Nothing more becomes durable until the directory is opened again, which verifies it.
+ * Its code is `COPYCAT_STORAGE_FAILED`.
  */
 export class StorageFailedError extends StorageError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StorageFailedError')

@@ -39,6 +39,9 @@ const optionRules: OptionRules<ThreadTransportOptions> = {
 /**
  * Connects two threads of one process. Each thread has such a transport, and connects to the servers of the other one. Bytes are
  * transferred without a copy.
+ *
+ * Its `heartbeatInterval` and `handshakeTimeout` default to `Infinity`, because a busy thread can be unresponsive for a long
+ * time. The connections close when a thread exits.
  */
 export class ThreadTransport extends StreamTransport {
   private readonly link: ThreadPort

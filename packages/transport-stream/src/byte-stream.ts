@@ -3,6 +3,11 @@ import type { CloseReason, Parts } from '@copycat/transport'
 /**
  * A duplex stream of bytes without message boundaries, for example a socket, a WebSocket or a simulated pipe. The framing of this
  * package needs nothing else.
+ *
+ * Each `on…` method is called only once. Never invoke a callback synchronously from `write`, or from the method that sets it.
+ * Deliver each chunk as a plain `Uint8Array`, because the `slice` of a `Buffer` doesn't copy, and include those that arrived
+ * before `onData` was called. Call the `onClose` callback only after all data. If the stream has no backpressure, you must track
+ * `queuedBytes` yourself.
  */
 export interface ByteStream {
   /** The peer's `host:port`, or a few words about it. Without secrets, only a peer with a loopback address gets in. */

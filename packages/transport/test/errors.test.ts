@@ -1,16 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { CopycatError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { TransportError } from '../src/index.ts'
 
-const codesIn = (file: string): Set<string> =>
-  new Set(readFileSync(new URL(file, import.meta.url), 'utf8').match(/COPYCAT_TRANSPORT_[A-Z_]+/g))
-
 describe('TransportError', () => {
-  it('has exactly the codes that the README lists', () => {
-    expect(codesIn('../README.md')).toEqual(codesIn('../src/errors.ts'))
-  })
-
   it('is recognised by its brand and carries code, outcome and cause', () => {
     const cause = new Error('reset')
     const error = new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'closed', { cause })

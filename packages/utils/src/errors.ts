@@ -51,7 +51,10 @@ export class CopycatError extends Error {
   }
 }
 
-/** An option is invalid. The error names the option, its value and the rule that it breaks. It is thrown at construction. */
+/**
+ * An option is invalid. The error names the option, its value and the rule that it breaks. It is thrown at construction. Its code
+ * is `COPYCAT_CONFIGURATION`.
+ */
 export class ConfigurationError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ConfigurationError')
 
@@ -75,7 +78,10 @@ export class ConfigurationError extends CopycatError {
   }
 }
 
-/** The caller's timeout has expired. The outcome is `not-applied` if nothing was sent yet, and otherwise `unknown`. */
+/**
+ * The caller's timeout has expired. The outcome is `not-applied` if nothing was sent yet, and otherwise `unknown`. Its code is
+ * `COPYCAT_TIMEOUT`.
+ */
 export class TimeoutError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TimeoutError')
 
@@ -84,7 +90,10 @@ export class TimeoutError extends CopycatError {
   }
 }
 
-/** The caller's `AbortSignal` fired; `cause` is its reason. `not-applied` if nothing was sent yet, else `unknown`. */
+/**
+ * The caller's `AbortSignal` fired; `cause` is its reason. `not-applied` if nothing was sent yet, else `unknown`. Its code is
+ * `COPYCAT_ABORTED`.
+ */
 export class AbortedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'AbortedError')
 
@@ -93,7 +102,7 @@ export class AbortedError extends CopycatError {
   }
 }
 
-/** The object was closed. `not-applied` if nothing was sent yet, else `unknown`. */
+/** The object was closed. `not-applied` if nothing was sent yet, else `unknown`. Its code is `COPYCAT_CLOSED`. */
 export class ClosedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ClosedError')
 

@@ -29,6 +29,9 @@ export interface SystemContextOptions {
 /**
  * The {@link Context} with the clocks, timers and randomness of the system. Works in Node.js and in browsers. The fake timers of
  * a test have no effect on it. Its timers and turns run in an empty async context.
+ *
+ * If a test installs fake timers before it imports Copycat, the real ones can't be found, which is reported as
+ * `COPYCAT_FAKE_TIMERS`.
  */
 export class SystemContext implements Context {
   private readonly logger: Logger

@@ -13,6 +13,8 @@ const starter: Passage = [/npm run install-into (\S+)\ncd \1 && /, 'cd $1 && npm
 /** Everything that takes more than exchanging one command for another, by file. */
 const passages: Readonly<Record<string, readonly Passage[]>> = {
   'README.md': [
+    [/installs Copycat into your project, the second runs the demo, and the third/, 'runs the demo, and the second'],
+    [/npm run install-into .*\n(?=npm start)/, ''],
     [/Copycat isn't on npm yet.*?example\)\./s, 'Install Copycat and its command-line tool in your project:'],
     [/npm run install-into .*/, install('all', 'cli')],
     [/\nOr let npm build it.*?```\n(?=\n)/s, ''],

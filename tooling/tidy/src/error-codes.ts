@@ -1,42 +1,41 @@
 import { fault } from './finding.ts'
 import type { Finding } from './finding.ts'
-import { importable } from './workspace.ts'
-import type { Package, Workspace } from './workspace.ts'
+import type { TextFile, Workspace } from './workspace.ts'
 
-const codeLiteral = /['"`](COPYCAT_[A-Z_]+)['"`]/g
-const codeRow = /^\|\s*`(COPYCAT_[A-Z_]+)`\s*\|/gm
+const docstring = /\/\*\*[^]*?\*\//g
+const codeLiteral = /'(COPYCAT_[A-Z_]+)'/g
+const documentedCode = /`(COPYCAT_[A-Z_]+)`/g
+const anyCode = /(COPYCAT_[A-Z_]+)/g
 
 /**
- * Checks that each error code of a package has a row in the errors table of its README. A row may also name a code of a package
- * below it, but no code that no longer exists.
+ * Checks that each code in a package's `errors.ts` is named in one of its docstrings, from which the API reference is made, and
+ * that no docstring names a code that no package has.
  */
-export function checkErrorCodes(workspace: Workspace): Finding[] {
-  const codes = new Map(workspace.packages.map(({ folder, sources }) => [folder, codesIn(sources)]))
+export function checkErrorCodes({ packages }: Workspace): Finding[] {
+  const existing = new Set(packages.flatMap(({ sources }) => sources.flatMap((file) => capturesOf(anyCode, codeOf(file)))))
 
-  return workspace.packages.flatMap(({ folder, readme }) => {
-    const rows = capturesOf(codeRow, readme?.text ?? '')
-    const ownCodes = codes.get(folder)!
-    const lowerCodes = [...importable(workspace.map, folder)].flatMap((lower) => codes.get(lower) ?? [])
+  return packages.flatMap(({ sources }) => {
+    const documented = new Set(sources.flatMap(documentedIn))
 
-    const missing = ownCodes.filter((code) => !rows.includes(code))
-    const stale = rows.filter((code) => !ownCodes.includes(code) && !lowerCodes.includes(code))
-    const duplicated = rows.filter((code, at) => rows.indexOf(code) !== at)
+    return sources.flatMap((file) => {
+      const defined = file.path.endsWith('/errors.ts') ? capturesOf(codeLiteral, codeOf(file)) : []
+      const missing = [...new Set(defined).difference(documented)]
+      const stale = [...new Set(documentedIn(file)).difference(existing)]
 
-    const messages = [
-      ...missing.map((code) => `the errors table has no row for ${code}`),
-      ...stale.map((code) => `the errors table has a row for ${code}, which no longer exists`),
-      ...duplicated.map((code) => `the errors table has two rows for ${code}`),
-    ]
-    return messages.map((message) => fault(`packages/${folder}/README.md`, message))
+      return [
+        ...missing.map((code) => fault(file.path, `no docstring of this package names ${code}`)),
+        ...stale.map((code) => fault(file.path, `a docstring names ${code}, which doesn't exist`)),
+      ]
+    })
   })
 }
 
-function codesIn(sources: Package['sources']): string[] {
-  const text = sources
-    .filter((file) => file.path.endsWith('/errors.ts'))
-    .map((file) => file.text)
-    .join('\n')
-  return [...new Set(capturesOf(codeLiteral, text))]
+function codeOf({ text }: TextFile): string {
+  return text.replaceAll(docstring, '')
+}
+
+function documentedIn({ text }: TextFile): string[] {
+  return capturesOf(documentedCode, text.match(docstring)?.join('\n') ?? '')
 }
 
 function capturesOf(pattern: RegExp, text: string): string[] {

@@ -2,7 +2,8 @@ import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass }
 
 /**
  * An operation on the file of a buffer failed, or something else has shortened the file. If the outcome is `unknown`, the writes
- * since the last `flush` may or may not be in the file. They are still in the buffer, and `flush` can be repeated.
+ * since the last `flush` may or may not be in the file. They are still in the buffer, and `flush` can be repeated. Its code is
+ * `COPYCAT_BUFFER_FILE`.
  */
 export class BufferFileError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'BufferFileError')

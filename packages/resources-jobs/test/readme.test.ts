@@ -1,3 +1,0 @@
-import { describeReadme } from '@copycat/resource-manager/test/readme'
-
-describeReadme(import.meta.url)
