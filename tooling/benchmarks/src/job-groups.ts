@@ -1,6 +1,6 @@
 // Measures whether a call for one group costs the same in a small queue and in a large one. Each group has ten waiting jobs, and
 // half of the groups are paused. The arguments are the two numbers of jobs.
-import { CopycatReplica, DistributedJobQueue, LocalTransport, Storage } from '@copycat/all'
+import { CopycatReplica, DistributedJobQueue, LocalNetwork, LocalTransport, Storage } from '@copycat/all'
 import { ascending, middle } from './median.ts'
 
 type Queue = DistributedJobQueue<string>
@@ -8,8 +8,8 @@ type Call = (queue: Queue, group: string) => Promise<unknown>
 
 const jobsPerGroup = 10
 const groupsPerBulk = 100
-const callsPerRound = 400
-const rounds = 7
+const callsPerRound = 200
+const rounds = 15
 
 /** A call in the large queue may take so many times as long as in the small one. */
 const maxRatio = 2
@@ -38,25 +38,18 @@ async function fill(queue: Queue, groups: number): Promise<void> {
   }
 }
 
-/** @returns the median microseconds of CPU for a call, on groups that are not paused and lie all over the queue. */
-async function measure(queue: Queue, groups: number, call: Call): Promise<number> {
-  const times: number[] = []
-  for (let round = 0; round < rounds; round++) {
-    const start = process.threadCpuUsage()
-    for (let n = 0; n < callsPerRound; n++) await call(queue, `tenant ${2 * Math.floor((Math.random() * groups) / 2)}`)
-
-    const { user, system } = process.threadCpuUsage(start)
-    times.push((user + system) / callsPerRound)
-  }
-  return middle(ascending(times))
+/** A member with a filled queue. */
+interface Subject extends AsyncDisposable {
+  readonly queue: Queue
+  readonly groups: number
 }
 
-async function measureQueue(jobs: number): Promise<Map<string, number>> {
-  await using replica = await CopycatReplica.open({
+async function openQueue(jobs: number): Promise<Subject> {
+  const replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: 'member', port: 5001 }],
     bootstrap: 'single',
-    transport: new LocalTransport(),
+    transport: new LocalTransport({ network: new LocalNetwork() }),
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedJobQueue],
     logger: { warn() {}, error: console.error },
@@ -64,27 +57,41 @@ async function measureQueue(jobs: number): Promise<Map<string, number>> {
   const queue = await replica.create('/jobs', DistributedJobQueue<string>)
   const groups = Math.ceil(jobs / jobsPerGroup)
 
-  const before = heapBytes()
   await fill(queue, groups)
-  console.log(`${jobs} jobs in ${groups} groups: ${Math.round((heapBytes() - before) / jobs)} bytes of heap for each`)
+  return { queue, groups, [Symbol.asyncDispose]: () => replica.close() }
+}
 
-  const micros = new Map<string, number>()
-  for (const [name, call] of Object.entries(calls)) micros.set(name, await measure(queue, groups, call))
-  return micros
+/** @returns the microseconds of CPU for a call, on groups that are not paused and lie all over the queue. */
+async function measureRound({ queue, groups }: Subject, call: Call): Promise<number> {
+  const start = process.threadCpuUsage()
+  for (let n = 0; n < callsPerRound; n++) await call(queue, `tenant ${2 * Math.floor((Math.random() * groups) / 2)}`)
+
+  const { user, system } = process.threadCpuUsage(start)
+  return (user + system) / callsPerRound
 }
 
 const [fewJobs = 10_000, manyJobs = 1_000_000] = process.argv.slice(2).map(Number)
 
-// The first run only warms up the compiler.
-await measureQueue(fewJobs)
-const small = await measureQueue(fewJobs)
-const large = await measureQueue(manyJobs)
+await using small = await openQueue(fewJobs)
+const before = heapBytes()
+await using large = await openQueue(manyJobs)
+console.log(`${manyJobs} jobs in ${large.groups} groups: ${Math.round((heapBytes() - before) / manyJobs)} bytes of heap for each`)
 
-const rows = Array.from(small, ([call, micros]) => ({
-  call,
-  'small, µs': Math.round(micros),
-  'large, µs': Math.round(large.get(call)!),
-  ratio: Number((large.get(call)! / micros).toFixed(2)),
+// Calls and queues take turns. Otherwise one snapshot, or a busy moment of the machine, would fall on all rounds of one figure.
+const samples = Object.entries(calls).map(([name, call]) => ({ name, call, few: [] as number[], many: [] as number[] }))
+for (let round = 0; round < rounds; round++) {
+  for (const { call, few, many } of samples) {
+    few.push(await measureRound(small, call))
+    many.push(await measureRound(large, call))
+  }
+}
+
+const median = (values: readonly number[]): number => middle(ascending(values))
+const rows = samples.map(({ name, few, many }) => ({
+  call: name,
+  'small, µs': Math.round(median(few)),
+  'large, µs': Math.round(median(many)),
+  ratio: Number((median(many) / median(few)).toFixed(2)),
 }))
 console.table(rows)
 if (rows.some(({ ratio }) => ratio > maxRatio)) process.exitCode = 1

@@ -55,7 +55,7 @@ export class JobTable {
   /** The stored steps of all jobs, keyed by job id and step number. */
   private readonly steps = recordMap(stepField)
   readonly failures: FailureHistory = new FailureHistory()
-  readonly groups: GroupIndex = new GroupIndex()
+  readonly groups: GroupIndex = new GroupIndex(this.jobs)
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
   private readonly consumeStep: () => void
@@ -164,9 +164,8 @@ export class JobTable {
       if (before !== undefined) this.states[before.state].delete(before.position)
       this.states[state].set(position, id)
 
-      // Add first, so that a group with a single job isn't dropped and created again.
-      this.groups.add(job)
-      if (before !== undefined) this.groups.delete(before)
+      if (before === undefined) this.groups.add(job)
+      else this.groups.move(before, job)
     }
 
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before)?.delete(before.due, id)
