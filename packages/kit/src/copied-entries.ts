@@ -149,9 +149,18 @@ export class CopiedEntries<K, V> {
     return stored === undefined ? undefined : this.byId.get(stored)
   }
 
+  get isBlank(): boolean {
+    return this.versions.size === 0
+  }
+
+  /** The updates that the content doesn't have yet. */
+  newIn({ all }: LatestUpdates<K, V>): EntryUpdate<K, V>[] {
+    return all.filter((update) => !isStored(update) || update.version !== this.versions.get(update.id))
+  }
+
   /** The updates that turn the current content into `state`. */
   differencesTo(state: LatestUpdates<K, V>): EntryUpdate<K, V>[] {
-    const updates = state.all.filter((update) => !isStored(update) || update.version !== this.versions.get(update.id))
+    const updates = this.newIn(state)
     for (const id of this.versions.keys())
       if (!state.has(id)) updates.push({ id, type: 'delete', version: this.versions.get(id)!, decode: () => undecodable })
     return updates
@@ -159,19 +168,26 @@ export class CopiedEntries<K, V> {
 
   /** Decodes updates without applying them. This may call the application's serializers and `onDecodeError`. */
   decode(updates: Iterable<EntryUpdate<K, V>>): DecodedUpdate<K, V>[] {
-    return Array.from(updates, (update) => {
-      try {
-        const entry = isStored(update) ? update.decode() : undecodable
-        return [update, entry === undecodable ? undefined : new CopiedEntry(entry, update.decode)]
-      } catch (error) {
-        return [update, CopiedEntry.unreadable(error, this.byId.get(update.id))]
-      }
-    })
+    return Array.from(updates, (update) => [update, this.entryOf(update)])
+  }
+
+  /** Decodes and applies one update, for a copy that nobody can read yet. */
+  load(update: EntryUpdate<K, V>): void {
+    this.set(update, this.entryOf(update))
   }
 
   /** @returns what has changed. */
   apply(updates: readonly DecodedUpdate<K, V>[]): EntryChange<K, V>[] {
     return updates.flatMap(([update, entry]) => this.set(update, entry) ?? [])
+  }
+
+  private entryOf(update: EntryUpdate<K, V>): CopiedEntry<K, V> | undefined {
+    try {
+      const entry = isStored(update) ? update.decode() : undecodable
+      return entry === undecodable ? undefined : new CopiedEntry(entry, update.decode)
+    } catch (error) {
+      return CopiedEntry.unreadable(error, this.byId.get(update.id))
+    }
   }
 
   private set(update: EntryUpdate<K, V>, after: CopiedEntry<K, V> | undefined): EntryChange<K, V> | undefined {

@@ -4,6 +4,7 @@ import { ScriptedClient, serializer, watch } from '@copycat/core/test/white-box'
 import { ForbiddenError, OverloadedError } from '@copycat/protocol'
 import { ClosedError } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
+import { LatestUpdates } from '../src/copied-entries.ts'
 import {
   type ChangeType,
   CopySync,
@@ -123,6 +124,19 @@ describe('a local copy', () => {
       { type: 'expire', key: 'pear', previous: 2 },
       { type: 'set', key: 'fig', value: 6 },
     ])
+  })
+
+  it('keeps no second table of its first state, and applies the events that arrive while it reads it', async () => {
+    const client = new Client()
+    const prices = await client.create('/prices', Prices, id)
+    const add = vi.spyOn(LatestUpdates.prototype, 'add')
+
+    const rows = [put('apple', 1), put('pear', 2), put('plum', 3)]
+    const [copy] = await Promise.all([prices.local(), client.load(rows, deleted('pear', { version: 2 }))])
+    const added = add.mock.calls.length
+    add.mockRestore()
+
+    expect({ added, apple: copy.get('apple'), pear: copy.get('pear') }).toEqual({ added: 1, apple: 1, pear: undefined })
   })
 
   it('cannot be changed through an object that it has returned', async () => {

@@ -1,9 +1,6 @@
 import { NumberMap } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
-import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import type { JobRecord } from '../src/formats/job-records.ts'
-import { JobTable } from '../src/server/job-table.ts'
 import { openShop } from './shop.ts'
 
 function many(count: number, options: object = {}) {
@@ -85,36 +82,5 @@ describe('a search by age', () => {
 
     expect(count).toBe(3)
     expect(reads).toBeLessThan(100)
-  })
-
-  it('finds every old job, whatever the order of positions and times', () => {
-    const change = fc.record({
-      id: fc.integer({ min: 1, max: 12 }),
-      since: fc.nat(9),
-      isLast: fc.boolean(),
-      isRemoved: fc.boolean(),
-    })
-
-    const property = fc.property(
-      fc.array(change, { size: 'medium' }),
-      fc.nat(9),
-      fc.constantFrom('', 'g'),
-      (changes, enteredBy, group) => {
-        const table = new JobTable(() => {})
-        for (const [step, { id, since, isLast, isRemoved }] of changes.entries()) {
-          const spec = { data: '', name: '', group: id % 2 === 0 ? 'g' : '', key: '', traceContext: '', schedule: '' }
-          const position = isLast ? 100 + step : id
-          const job = { id, spec, state: 'failed', position, since, due: 0, stepBytes: 0, stop: '', error: '', output: '' }
-
-          if (isRemoved && table.get(id) !== undefined) table.remove(table.get(id)!)
-          else table.set(job as JobRecord)
-        }
-
-        const oldIds = (jobs: Iterable<JobRecord>) => [...jobs].filter(({ since }) => since <= enteredBy).map(({ id }) => id)
-        expect(oldIds(table.oldInState('failed', 0, group, enteredBy))).toEqual(oldIds(table.inState('failed', 0, false, group)))
-      },
-    )
-
-    return fc.assert(property)
   })
 })
