@@ -65,7 +65,7 @@ describe('a client that holds many locks', () => {
     return { ...opened, handles, submit: vi.spyOn(opened.client, 'submitCommand') }
   }
 
-  it('loses all at once when it closes, with one error and without a command for each', async () => {
+  it('loses all at once when it closes, with one error and without a command', async () => {
     const { cluster, client, handles, submit } = await holdMany()
     const early = handles.slice(0, -1).map(({ signal }) => signal)
 
@@ -74,15 +74,25 @@ describe('a client that holds many locks', () => {
     cluster.advance(10)
 
     expect([...reasons]).toMatchObject([{ code: 'COPYCAT_LOCK_LOST' }])
-    expect(submit.mock.calls.length).toBeLessThan(600)
+    expect(submit).not.toHaveBeenCalled()
     expect(() => handles[1_000]!.token).toThrow('may have been lost')
+  })
+
+  it('loses all at once when the lock is deleted, with one error', async () => {
+    const { copycat, handles, submit } = await holdMany()
+
+    await copycat.delete('/it', { force: true })
+
+    expect([...new Set(handles.map(({ signal }): unknown => signal.reason))]).toMatchObject([{ message: "'/it' was deleted" }])
+    expect(submit).toHaveBeenCalledOnce()
+    await expect(handles[0]!.release()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
 
   it('releases them in slices when its lease ends', async () => {
     const { cluster, client, other, submit } = await holdMany()
 
     client.suspend()
-    expect(submit).toHaveBeenCalledTimes(500)
+    expect(submit).not.toHaveBeenCalled()
 
     cluster.advance(10)
     await settled()

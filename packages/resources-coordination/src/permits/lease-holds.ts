@@ -1,11 +1,12 @@
 import { LockLostError, type OperationClient, type ResourceContext } from '@copycat/core'
+import { withoutAsyncContext } from '@copycat/utils'
 
 /** How many lost locks are released in one turn of the event loop. */
 const holdsPerSlice = 500
 
 /** Something that is held only during a session lease. */
 export interface Hold {
-  /** Fires the signal of the hold, if the application has asked for one. */
+  /** Shows the loss to the application, and leaves the costly part to {@link lose}. */
   abort(reason: LockLostError): void
   /** Marks the hold as lost, and releases it in the cluster. It must then be removed from its {@link LeaseHolds}. */
   lose(reason: LockLostError): void
@@ -18,14 +19,15 @@ export class LeaseHolds {
   readonly all: Set<Hold> = new Set()
   readonly lease: OperationClient['lease']
   readonly client: OperationClient
+  /** The holds that are aborted, and wait for their slice. */
+  private readonly aborted: [Hold, LockLostError][] = []
   private error: LockLostError | undefined
 
   private constructor(context: ResourceContext) {
     this.client = context.client
     this.lease = context.lease
     context.onLeaseEnd(() => {
-      this.loseSlice()
-      for (const hold of this.all) hold.abort(this.reason)
+      for (const hold of this.all) this.lose(hold, this.reason)
     })
   }
 
@@ -42,10 +44,25 @@ export class LeaseHolds {
     return this.error
   }
 
-  private loseSlice(): void {
-    for (const hold of this.all.values().take(holdsPerSlice)) hold.lose(this.reason)
+  /** Loses a hold for a reason that may hit all the others in the same moment. */
+  lose(hold: Hold, reason: LockLostError): void {
+    if (this.all.size <= holdsPerSlice) return hold.lose(reason)
 
-    // A closed client has nothing to release, and its other handles notice the end of the lease when they are used.
-    if (this.all.size > 0 && !this.client.isClosed) this.client.after(0, () => this.loseSlice())
+    hold.abort(reason)
+    this.aborted.push([hold, reason])
+    if (this.aborted.length === 1) this.scheduleSlice()
+  }
+
+  private scheduleSlice(): void {
+    withoutAsyncContext(() => this.client.after(0, () => this.loseSlice()))
+  }
+
+  private loseSlice(): void {
+    // A closed client has nothing to release.
+    if (this.client.isClosed) return
+
+    const slice = this.aborted.splice(0, holdsPerSlice)
+    if (this.aborted.length > 0) this.scheduleSlice()
+    for (const [hold, reason] of slice) hold.lose(reason)
   }
 }
