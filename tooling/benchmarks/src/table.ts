@@ -63,7 +63,7 @@ export function whole(value: number | undefined): string {
 }
 
 /** Makes each column as wide as its widest field. The first column is aligned to the left, the others to the right. */
-function align(lines: readonly (readonly string[])[]): string[] {
+export function align(lines: readonly (readonly string[])[]): string[] {
   const widths = lines[0]!.map((_, column) => Math.max(...lines.map((line) => line[column]!.length)))
   return lines.map((line) =>
     line

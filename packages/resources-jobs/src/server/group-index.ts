@@ -7,7 +7,7 @@ import { idMap } from './tables.ts'
 /** A group's number of jobs in each state. `slot` stands for its name in the index, and differs between members. */
 type GroupEntry = Record<JobState | 'slot', number>
 
-/** The id or ids of a group's jobs. Many groups never have more than a few, and an entry would be a large part of their memory. */
+/** The id or ids of a group's jobs. Many groups never have more than a few, for which an entry would take too much memory. */
 type FewJobs = number | readonly number[]
 
 const maxFewJobs = 4
