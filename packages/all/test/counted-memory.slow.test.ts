@@ -75,11 +75,13 @@ beforeAll(() => times(4, liveBytes), 120_000)
 
 it.each(Object.entries(fills))(
   'the memory estimate for %s is close to the real use, and errs on the high side',
-  async (name, fill) => {
+  async (_, fill) => {
     const manager = new ResourceManager(allResources)
     const empty = [...manager.snapshot()]
 
     await fill(new ResourceClient(new StateMachineClient(manager), new Serializer()))
+    // V8 shares equal keys of maps, so the client must be gone, or it would keep some of the state alive.
+    manager.attach({ publish() {} })
     const filled = await liveBytes()
     const count = manager.countMemory(false)
 
@@ -89,8 +91,7 @@ it.each(Object.entries(fills))(
     const real = filled - (await liveBytes())
 
     expect(step.value / real).toBeGreaterThan(0.85)
-    // V8 shares equal keys of maps, so topics stay alive in the client, which runs in this process.
-    if (name !== 'topics of subscriptions') expect(step.value / real).toBeLessThan(2.5)
+    expect(step.value / real).toBeLessThan(2.5)
   },
   120_000,
 )
