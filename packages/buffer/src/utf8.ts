@@ -72,23 +72,7 @@ function asciiFromBytes(bytes: Uint8Array, start: number, end: number): string |
 
 /** Returns the length of `text` in UTF-8. A lone surrogate counts as 3 bytes, those of its replacement U+FFFD. */
 export function utf8Length(text: string): number {
-  return native === undefined ? utf8LengthInLoop(text) : globalThis.Buffer.byteLength(text)
-}
-
-/** {@link utf8Length} for engines without Buffer. The result is the same. */
-export function utf8LengthInLoop(text: string): number {
-  let length = text.length
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i)
-    if (code < 0x80) continue
-    length += code < 0x800 ? 1 : 2
-
-    const isPair = code >= 0xd800 && code < 0xdc00 && (text.charCodeAt(i + 1) & 0xfc00) === 0xdc00
-    // A surrogate pair has two characters and four bytes. Its second character is already counted.
-    if (isPair) i++
-  }
-
-  return length
+  return native === undefined ? encoder.encode(text).length : globalThis.Buffer.byteLength(text)
 }
 
 /**

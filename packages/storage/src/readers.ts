@@ -1,7 +1,7 @@
 /** Counts the reads in progress on a file, so that it is not closed or reused during one. */
 export class Readers {
   private count = 0
-  private waiting: (() => void)[] = []
+  private gone: PromiseWithResolvers<void> | undefined
 
   begin(): void {
     this.count += 1
@@ -10,7 +10,8 @@ export class Readers {
   end(): void {
     this.count -= 1
     if (this.count === 0) {
-      for (const resolve of this.waiting.splice(0)) resolve()
+      this.gone?.resolve()
+      this.gone = undefined
     }
   }
 
@@ -27,8 +28,8 @@ export class Readers {
   /** Resolves when all reads have ended. The caller must make sure that no new one starts. */
   waitUntilGone(): Promise<void> {
     if (this.count === 0) return Promise.resolve()
-    return new Promise((resolve) => {
-      this.waiting.push(resolve)
-    })
+
+    this.gone ??= Promise.withResolvers()
+    return this.gone.promise
   }
 }

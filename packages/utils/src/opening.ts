@@ -16,9 +16,9 @@ export interface OpeningMessages {
 
 /** Tracks an `open()` call, which ends by success, failure, timeout or abort signal, whichever comes first. */
 export class Opening {
+  private readonly settle = Promise.withResolvers<void>()
   /** Rejects when the opening has failed. */
-  readonly succeeded: Promise<void>
-  private settle!: { readonly resolve: () => void; readonly reject: (error: unknown) => void }
+  readonly succeeded: Promise<void> = this.settle.promise
   private hasFailed = false
   private readonly context: Context
   private readonly openTimeout: number
@@ -30,9 +30,6 @@ export class Opening {
   readonly end: () => void
 
   constructor(context: Context, { openTimeout, signal }: OpeningLimits, messages: OpeningMessages) {
-    this.succeeded = new Promise((resolve, reject) => {
-      this.settle = { resolve, reject }
-    })
     // A failure may come before any caller waits for it, and must not count as unhandled then.
     this.succeeded.catch(() => undefined)
     const abort = (): void => this.fail(new AbortedError(messages.aborted(), { outcome: 'not-applied', cause: signal?.reason }))

@@ -108,8 +108,7 @@ export class EventWait<E extends { readonly request: number }, T> {
   /** Settles when the cluster has answered the most recently sent command of this request. Never rejects. */
   private asked: Promise<void> | undefined
   private leaseEnd: Listener | undefined
-  private resolve: (value: T) => void = () => undefined
-  private reject: (error: unknown) => void = () => undefined
+  private readonly outcome = Promise.withResolvers<T>()
 
   constructor(context: ResourceContext, request: EventRequest<E, T>, { signal, timeout }: WaitOptions) {
     this.context = context
@@ -132,11 +131,6 @@ export class EventWait<E extends { readonly request: number }, T> {
     const isForWork = request.isForWork === true
     if (isForWork && context.closing.aborted) throw new ClosedError('the client is closing', { outcome: 'not-applied' })
 
-    const outcome = new Promise<T>((resolve, reject) => {
-      this.resolve = resolve
-      this.reject = reject
-    })
-
     const events = context.onAnswer(request.request, (event) => {
       const match = request.type.match(event)
       if (match !== undefined) this.receive(match.value)
@@ -156,7 +150,7 @@ export class EventWait<E extends { readonly request: number }, T> {
         if (!this.isOver) this.isNone = CopycatError.is(error) && error.outcome === 'not-applied'
         this.fail(error)
       })
-      return await outcome
+      return await this.outcome.promise
     } catch (error) {
       // If the withdrawal fails, the session has ended, and the request with it.
       if (!this.isNone) request.withdraw().catch(() => undefined)
@@ -218,12 +212,12 @@ export class EventWait<E extends { readonly request: number }, T> {
 
   private settle(value: T): void {
     this.isOver = true
-    this.resolve(value)
+    this.outcome.resolve(value)
   }
 
   private fail(error: unknown): void {
     this.isOver = true
-    this.reject(error)
+    this.outcome.reject(error)
   }
 
   /**

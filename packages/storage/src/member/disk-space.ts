@@ -79,7 +79,7 @@ export class DiskSpace implements LogSpace {
   private timer: Timer | undefined
   private isClosed = false
   /** The callers of {@link retry} that are waiting for disk space. */
-  private readonly retries: { readonly resolve: () => void; readonly reject: (error: Error) => void }[] = []
+  private readonly retries: PromiseWithResolvers<void>[] = []
 
   /** @param onChecked called after each measurement. */
   constructor(options: DiskSpaceOptions, use: () => DiskUse, onChecked: () => Promise<void>) {
@@ -184,10 +184,11 @@ export class DiskSpace implements LogSpace {
   }
 
   retry(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.isClosed || this.use().logFreeBytes === undefined) reject(this.outOfSpace())
-      else this.retries.push({ resolve, reject })
-    })
+    if (this.isClosed || this.use().logFreeBytes === undefined) return Promise.reject(this.outOfSpace())
+
+    const retry = Promise.withResolvers<void>()
+    this.retries.push(retry)
+    return retry.promise
   }
 
   /** Stops measuring, and fails the callers that wait for space. No measurement runs after the promise has resolved. */
