@@ -94,6 +94,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
   /**
    * Removes the keys of a range, or all keys. One step removes up to 1,000 keys or about 256 KiB, the lowest keys first. Others
    * can see the map between two steps. If a later step fails, the earlier ones remain, regardless of the error's outcome.
+   * If the range has all keys and nobody listens to the map, one step removes them all.
    * @throws {ConfigurationError} if the range, or its `prefix`, `from` or `to`, is given as `undefined`, and for an empty prefix.
    * To remove all keys, leave them out.
    */
