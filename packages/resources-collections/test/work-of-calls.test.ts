@@ -115,6 +115,17 @@ describe('an iterator of a local copy', () => {
     expect(Object.fromEntries(entries)).toEqual({ a: 1, b: 2, d: 4 })
     expect([...copy.values()]).toEqual([0, 3, 4])
   })
+
+  it.each(['keys', 'values', 'entries'] as const)('of %s goes on after an early exit, like that of a Map', async (method) => {
+    const { map } = await open(DistributedSortedMap<number>)
+    const expected = new Map(Object.entries({ a: 1, b: 2, c: 3 }))
+    await map.setAll(expected)
+    const iterator = (await map.local())[method]()
+
+    const [first] = iterator
+
+    expect([first, ...iterator]).toEqual([...expected[method]()])
+  })
 })
 
 describe.each(['/', ':'])('among many prefixes that end with %s', (separator) => {

@@ -34,11 +34,17 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
 
   /** Iterates over the current values. Later changes are not reflected. */
   values(): IterableIterator<V> {
-    return this.content.inOrder().map(({ value }) => value)
+    return this.iterate(({ value }) => value)
   }
 
   protected find(key: K): CopiedEntry<K, V> | undefined {
     return this.content.find(key, this.idOf)
+  }
+
+  /** The result passes on only `next`, so that a `break` doesn't close it. The iterators of a `Map` stay open too. */
+  protected iterate<T>(read: (entry: CopiedEntry<K, V>) => T): IterableIterator<T> {
+    const items = this.content.inOrder().map(read)
+    return Iterator.from({ next: () => items.next() })
   }
 }
 
@@ -51,12 +57,12 @@ export class LocalMap<K, V> extends LocalCollection<K, V> {
 
   /** Iterates over the keys as they are now. */
   keys(): IterableIterator<K> {
-    return this.content.inOrder().map(({ key }) => key)
+    return this.iterate(({ key }) => key)
   }
 
   /** Iterates over the keys and values as they are now. */
   entries(): IterableIterator<[K, V]> {
-    return this.content.inOrder().map(({ key, value }): [K, V] => [key, value])
+    return this.iterate(({ key, value }): [K, V] => [key, value])
   }
 
   /** Iterates as {@link entries} does. */
