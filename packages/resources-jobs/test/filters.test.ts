@@ -46,6 +46,14 @@ describe.each([1, 2])('at revision %i', (revision) => {
     expect((await queue.list('waiting', { search: 'utrecht' })).jobs).toMatchObject([{ data: { town: 'Utrecht' } }])
     expect(await queue.list('waiting', { search: 'nowhere' })).toEqual({ jobs: [], next: undefined })
   })
+
+  it('a search for an empty text finds every job', async () => {
+    const { queue } = await openShop(revision)
+    await queue.addBulk(many(3))
+
+    expect((await queue.list('waiting', { search: '' })).jobs).toHaveLength(3)
+    expect(await Array.fromAsync(queue.jobs('waiting', { search: '' }))).toHaveLength(3)
+  })
 })
 
 it('jobs that do not match cost neither round trips nor log entries', async () => {
