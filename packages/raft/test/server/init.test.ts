@@ -62,6 +62,17 @@ async function disksWithBackups(): Promise<MemoryFileSystem[]> {
 }
 
 describe('empty members', () => {
+  it('list resources only once they have their state', async () => {
+    const { cluster, startAll, admin } = newSite()
+    startAll()
+    await cluster.time.sleep(1_000)
+
+    await expect(admin.resources()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
+
+    await admin.init()
+    expect(await admin.resources()).toEqual([])
+  })
+
   it.each([1, 3])('wait, are not ready, and say why: %i of them', async (count) => {
     const { startAll, admin, clusterIds } = newSite(memoryDisks(count))
 
