@@ -28,7 +28,7 @@ function figuresOf({ isScan, small, large, peer }: Measurement): { growth: numbe
 }
 
 /** The largest share that a figure has of its limit. */
-function severityOf(measurement: Measurement): number {
+export function severityOf(measurement: Measurement): number {
   const { growth, ratio = 0, stall } = figuresOf(measurement)
   return Math.max(growth / limits.growth, ratio / limits.ratio, stall / limits.stall)
 }

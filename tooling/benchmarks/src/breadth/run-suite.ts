@@ -2,7 +2,7 @@ import { freePorts } from '@copycat-tooling/chaos'
 import type { Redis } from 'ioredis'
 import { type Cost, measureRound, summarize } from './meter.ts'
 import type { Product } from './product.ts'
-import { type Measurement, sizeFactor } from './report.ts'
+import { type Measurement, severityOf, sizeFactor } from './report.ts'
 import { resourceTypes } from './suites/framework.ts'
 import type { Items, Rows, Suite } from './suite.ts'
 
@@ -17,6 +17,9 @@ export interface Run {
 }
 
 const rounds = 5
+
+/** A row that is above a limit gets more rounds, because the compiler's threads may have been at work during the first ones. */
+const maxRounds = 15
 
 /** A row makes no further rounds once a single call has taken this many milliseconds. */
 const slowCallMillis = 150
@@ -111,6 +114,16 @@ async function runRows(suite: Suite, rows: readonly Row[], run: Run, isEnding: b
     const costs = { small: [] as Cost[], large: [] as Cost[], peer: [] as Cost[] }
     const maxCalls = isEnding ? 1 : undefined
 
+    const measurement = (): Measurement => {
+      const peer = costs.peer.length === 0 ? undefined : summarize(costs.peer)
+      return { name, size, isScan, small: summarize(costs.small), large: summarize(costs.large), peer }
+    }
+    const neededRounds = (): number => {
+      if (isEnding) return 1
+      if (costs.large.at(-1)!.cpu >= slowCallMillis) return 2
+      return severityOf(measurement()) > 1 ? maxRounds : rounds
+    }
+
     try {
       // The subjects take turns, so that a change in the speed of the machine hits them all.
       do {
@@ -118,10 +131,9 @@ async function runRows(suite: Suite, rows: readonly Row[], run: Run, isEnding: b
         costs.large.push(await subjects.large.measure(call, maxCalls))
         if (peerCall !== undefined && subjects.peer !== undefined)
           costs.peer.push(await subjects.peer.measure(peerCall, maxCalls))
-      } while (!isEnding && costs.large.length < (costs.large.at(-1)!.cpu < slowCallMillis ? rounds : 2))
+      } while (costs.large.length < neededRounds())
 
-      const peer = costs.peer.length === 0 ? undefined : summarize(costs.peer)
-      run.onMeasured({ name, size, isScan, small: summarize(costs.small), large: summarize(costs.large), peer })
+      run.onMeasured(measurement())
     } catch (error) {
       run.onFailed(name, error)
     }
