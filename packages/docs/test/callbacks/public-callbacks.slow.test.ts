@@ -39,6 +39,8 @@ const unlisted = [
   /^Serializer\.atRevision/,
   // Only a server opens a member's directory, and it does so before it serves requests.
   /^StorageMember\./,
+  // A pure function of a key, which has no use for a context.
+  /^CopySource\.rankOf/,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Tools that replace the cluster in a test, so no requests of an application run beside them.
