@@ -7,7 +7,7 @@ import { minSecretBytes, type SecretSource } from './secrets.ts'
  * @throws {ConfigurationError} naming `option`.
  */
 export function readSecretSource(option: string, source: SecretSource): string[] {
-  if ('file' in source) return [readSecretFile(option, String(source.file))]
+  if ('file' in source) return [readSecretFile(option, source.file)]
 
   const text = process.env[source.env]
   // A variable can hold a list, so that `COPYCAT_SECRET` means the same here as it does to `openCopycat`.
@@ -15,8 +15,8 @@ export function readSecretSource(option: string, source: SecretSource): string[]
   throw new ConfigurationError(option, { env: unlessSecret(String(source.env)) }, 'must name an environment variable that is set')
 }
 
-function readSecretFile(option: string, file: string): string {
-  const wrong = (rule: string): ConfigurationError => new ConfigurationError(option, { file: shownFileName(file) }, rule)
+function readSecretFile(option: string, file: string | URL): string {
+  const wrong = (rule: string): ConfigurationError => new ConfigurationError(option, { file: shownFileName(String(file)) }, rule)
 
   let text: string
   try {
