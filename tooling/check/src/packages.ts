@@ -22,7 +22,10 @@ async function publishFaults(tarball: Uint8Array): Promise<string[]> {
 async function typeFaults(tarball: Uint8Array): Promise<string[]> {
   const analysis = await checkPackage(createPackageFromTarballData(tarball))
   if (analysis.types === false) return ['attw: has no types']
-  return analysis.problems.map((problem) => {
+
+  // The resolution `node10` doesn't read `exports`, so it finds no subpaths. TypeScript 7 doesn't have it.
+  const problems = analysis.problems.filter((problem) => problem.kind !== 'NoResolution' || problem.resolutionKind !== 'node10')
+  return problems.map((problem) => {
     const place = 'entrypoint' in problem ? ` at ${problem.entrypoint}` : ''
     const kind = 'resolutionKind' in problem ? ` (${problem.resolutionKind})` : ''
     return `attw: ${problem.kind}${place}${kind}`

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { startCluster } from './cluster-process.ts'
@@ -107,20 +107,26 @@ export class PnpmProjects {
 }
 
 function runExample(project: string, language: string, code: string): void {
+  // pnpm sets NODE_PATH for scripts, through which `require` would find the packages of this repository.
+  const env = { ...process.env, NODE_PATH: undefined, XDG_DATA_HOME: `${project}-data` }
+  const options = { cwd: project, timeout: 120_000, env, encoding: 'utf8' } as const
   const node = (...args: string[]): string =>
     execFileSync(process.execPath, args, {
-      cwd: project,
-      timeout: 120_000,
-      // pnpm sets NODE_PATH for scripts, through which `require` would find the packages of this repository.
-      env: { ...process.env, NODE_PATH: undefined },
+      ...options,
       stdio: ['ignore', args.includes('example.js') ? 'pipe' : 'inherit', 'inherit'],
-      encoding: 'utf8',
     })
 
   writeFileSync(path.join(project, `example.${language}`), code)
   if (language === 'ts') {
     writeJson(project, 'tsconfig.json', { compilerOptions, files: ['example.ts'] })
     node('node_modules/typescript/bin/tsc')
+  }
+
+  // Not every project installs our command, so this is the other way to make a development cluster.
+  if (code.includes('openCopycat(')) {
+    const { stderr } = spawnSync(process.execPath, ['example.js'], options)
+    const folder = /create the folder (.+?), or move/.exec(stderr)?.[1]
+    if (folder !== undefined) mkdirSync(folder, { recursive: true })
   }
 
   const output = node('example.js')
