@@ -31,8 +31,8 @@ const smallestPart = 1 / 4
 
 /**
  * Writes wait for several syncs at each new segment. So for `busyMillis` after a segment has filled faster than
- * `busyBytesPerMilli`, new ones are at least `busyFactor` times the minimum size, if the disk has room for `roomySegments` of those
- * beyond its needs.
+ * `busyBytesPerMilli`, new ones are at least `busyFactor` times the minimum size, if the disk has room for `roomySegments`
+ * of those beyond its needs.
  */
 const busyBytesPerMilli = 4 * 1024
 const busyMillis = 10_000
