@@ -33,7 +33,7 @@ function runWith(faults: readonly StagedFaultClass[]): Promise<RunResult> {
     library: faults.includes('libraryUpdate') ? 1 : 2,
     faults,
     rates: Object.fromEntries(faults.map((fault) => [fault, 20])),
-    always: ['snapshotter.small-log'],
+    always: ['snapshot-policy.small-log'],
   } as const
   return runOnce(options, {
     workload: (ports) => new StoreWorkload(options, ports),

@@ -150,7 +150,7 @@ export class SnapshotPolicy {
 
   /** Simulations may use less than `snapshotThresholdBytes`, because their runs write too little to reach it. */
   private get minLogBytes(): number {
-    return buggify('snapshotter.small-log') ? smallLogBytes : this.source.snapshotThresholdBytes
+    return buggify('snapshot-policy.small-log') ? smallLogBytes : this.source.snapshotThresholdBytes
   }
 
   isDue(): boolean {
@@ -161,7 +161,7 @@ export class SnapshotPolicy {
 
     const now = this.context.monotonic()
     if (now < this.retryAt) return false
-    if (buggify('snapshotter.early')) return true
+    if (buggify('snapshot-policy.early')) return true
 
     // A snapshot in the middle of the replay would delay the start, and would leave most of the log that made it due.
     if (this.isReplaying && !this.mustFinish) return false
@@ -202,7 +202,7 @@ export class SnapshotPolicy {
   }
 
   private get catchUpFactor(): number {
-    return buggify('snapshotter.impatient') ? 0 : maxCatchUpFactor
+    return buggify('snapshot-policy.impatient') ? 0 : maxCatchUpFactor
   }
 
   /**

@@ -35,7 +35,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   'slow-disk': { faults: ['slowDisk', 'diskHang'] },
   'sync-error': { faults: ['syncError'] },
   'full-disk': { faults: ['noSpace'] },
-  'full-disks': { faults: ['fullDisks'], shape: { always: ['snapshotter.small-log'] } },
+  'full-disks': { faults: ['fullDisks'], shape: { always: ['snapshot-policy.small-log'] } },
   'bit-rot': { faults: ['bitRot'] },
   'torn-writes': { faults: ['powerCut', 'powerCutAll'] },
   'corrupted-streams': { faults: ['corruptChunk'], shape: { depth: 'stream' } },
@@ -93,10 +93,13 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   transactions: { shape: { profile: 'transactions', sessionTimeout: 1_500, healedMillis: 24_000, loops: 1, thinkMillis: 600 } },
   passivation: { shape: { always: [passivation] } },
   // Segments are cut from the log as a whole, and only a server that was away needs a snapshot.
-  snapshots: { faults: ['laggard', 'partition', 'kill'], shape: { maxSegmentSize: 2_048, always: ['snapshotter.small-log'] } },
+  snapshots: {
+    faults: ['laggard', 'partition', 'kill'],
+    shape: { maxSegmentSize: 2_048, always: ['snapshot-policy.small-log'] },
+  },
   'slow-installs': {
     faults: ['laggard', 'partition', 'kill'],
-    shape: { maxSegmentSize: 2_048, always: ['snapshotter.small-log', 'raft-node.slow-install'] },
+    shape: { maxSegmentSize: 2_048, always: ['snapshot-policy.small-log', 'raft-node.slow-install'] },
   },
   members: { faults: ['memberChange'], shape: { joiners: 0 } },
   growth: { faults: ['kill'], shape: { joiners: 2 } },

@@ -400,7 +400,7 @@ export class Run {
 
   private async runFinalChecks(): Promise<void> {
     await this.checkConvergence()
-    const isSpaceKnown = this.options.always.includes('snapshotter.small-log') && this.atlas.corruptMembers.size === 0
+    const isSpaceKnown = this.options.always.includes('snapshot-policy.small-log') && this.atlas.corruptMembers.size === 0
     if (isSpaceKnown) checkSpace(this.servers, this.options.maxSegmentSize, (text) => this.fail('bounded-disk-usage', text))
     if (this.violation === undefined) this.checkReplay()
     if (this.violation === undefined) this.workload.end()

@@ -21,7 +21,7 @@ export function editsOptions(drawn: RunOptions, random: SeededRandom): RunOption
     hasPriorities: false,
     maxSegmentSize: 2_048,
     // A snapshot after every block would hold the wrong state, unless it waits for a hash.
-    always: random.pick([[], [], ['snapshotter.small-log'], ['snapshotter.early']]),
+    always: random.pick([[], [], ['snapshot-policy.small-log'], ['snapshot-policy.early']]),
     faults: [...(Object.keys(rates) as FaultClass[]), 'edit', 'handover'],
     rates,
     faultFreeMillis: 1_500,

@@ -17,7 +17,7 @@ export function workerOptions(resources: RunOptions, random: SeededRandom): RunO
     healedMillis: options.seed % 8 === 0 ? 50_000 : options.healedMillis,
     // With a tiny event buffer, workers miss notifications and must ask for jobs themselves.
     maxEventsPerSession: random.chance(1, 3) ? 2 : options.maxEventsPerSession,
-    always: random.chance(3, 4) ? ['snapshotter.small-log'] : [],
+    always: random.chance(3, 4) ? ['snapshot-policy.small-log'] : [],
     faults: Object.keys(rates) as RunOptions['faults'],
     rates,
   }

@@ -17,7 +17,7 @@ export function quietOptions(drawn: RunOptions, random: SeededRandom): RunOption
     sessionTimeout: 30_000,
     recovery: 'recover',
     hasPriorities: false,
-    always: random.chance(1, 2) ? ['snapshotter.small-log'] : [],
+    always: random.chance(1, 2) ? ['snapshot-policy.small-log'] : [],
     faults: [...new Set(plan.map(({ fault }) => fault))],
     rates: {},
     faultMillis: plan.at(-1)!.at + 20_000,

@@ -19,7 +19,7 @@ export function quotasOptions(resources: RunOptions, random: SeededRandom): RunO
     faultMillis: 30_000,
     // Long enough to finish draining the current resource, and then to fill and drain another one without faults.
     healedMillis: 60_000,
-    always: random.chance(3, 4) ? ['snapshotter.small-log'] : [],
+    always: random.chance(3, 4) ? ['snapshot-policy.small-log'] : [],
     faults: Object.keys(rates) as RunOptions['faults'],
     rates,
   }

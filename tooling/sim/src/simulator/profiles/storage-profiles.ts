@@ -3,7 +3,7 @@ import type { FaultClass } from '../faults/fault-classes.ts'
 import type { RunOptions } from '../faults/run-options.ts'
 
 /** Servers take a snapshot as soon as their log has a few kilobytes. */
-const smallLogs = ['snapshotter.small-log']
+const smallLogs = ['snapshot-policy.small-log']
 
 /** Classes of faults with their numbers per minute. */
 type Rates = Readonly<Partial<Record<FaultClass, number>>>
@@ -16,9 +16,9 @@ export function snapshotOptions(options: RunOptions, random: SeededRandom): RunO
   const always = [
     ...smallLogs,
     // Servers take one snapshot right after the other.
-    ...(random.chance(1, 3) ? ['snapshotter.early'] : []),
+    ...(random.chance(1, 3) ? ['snapshot-policy.early'] : []),
     // Followers that are still receiving a snapshot get a newer one.
-    ...(random.chance(2, 3) ? ['snapshotter.impatient'] : []),
+    ...(random.chance(2, 3) ? ['snapshot-policy.impatient'] : []),
     // Sending a snapshot takes so long that the leader changes meanwhile.
     ...(random.chance(3, 4) ? ['snapshot-sender.small-chunk'] : []),
     // An installation takes so long that servers crash, leaders change and newer snapshots arrive meanwhile.
@@ -62,7 +62,7 @@ export function snapshotOptions(options: RunOptions, random: SeededRandom): RunO
  * snapshot runs are left out, because they would mostly kill a server before this scenario completes.
  */
 function withLateReads(options: RunOptions, random: SeededRandom): RunOptions {
-  const always = [...new Set([...options.always, 'snapshotter.early'])]
+  const always = [...new Set([...options.always, 'snapshot-policy.early'])]
   const shape = { ...options, cacheBytes: 1, maxSegmentSize: 2_048, always }
   return withFaults(shape, { lateReads: random.between(20, 30) })
 }

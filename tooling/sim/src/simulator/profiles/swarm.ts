@@ -130,7 +130,7 @@ function sickOptions(options: RunOptions, random: SeededRandom): RunOptions {
     maxSegmentSize: 2_048,
     // A member stops if it cannot read the entries that it has to apply itself.
     cacheBytes: 1_048_576,
-    always: random.chance(1, 2) ? ['snapshotter.small-log'] : [],
+    always: random.chance(1, 2) ? ['snapshot-policy.small-log'] : [],
     healing: 'sick',
     partlyHealedMillis: 86_000,
     healedMillis: 104_000,

@@ -40,7 +40,7 @@ export function transactionsOptions(resources: RunOptions, random: SeededRandom)
     faultFreeMillis: 2_000,
     faultMillis: 20_000,
     healedMillis: 22_000,
-    always: random.chance(1, 2) ? ['snapshotter.small-log'] : [],
+    always: random.chance(1, 2) ? ['snapshot-policy.small-log'] : [],
     faults: Object.keys(rates) as FaultClass[],
     rates,
   }

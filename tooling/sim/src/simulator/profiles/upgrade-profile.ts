@@ -34,7 +34,7 @@ export function upgradeOptions(resources: RunOptions, random: SeededRandom): Run
     faultMillis: 22_000,
     healedMillis: 24_000,
     maxSegmentSize: 2_048,
-    always: random.chance(3, 4) ? ['snapshotter.small-log'] : [],
+    always: random.chance(3, 4) ? ['snapshot-policy.small-log'] : [],
     faults: Object.keys(rates) as FaultClass[],
     rates,
   }
