@@ -212,6 +212,7 @@ export class Bootstrapper {
    * @returns the bootstrap record, if it is complete now.
    */
   recordHello(hello: Hello): BootstrapRecord | undefined {
+    const wasHeard = this.heard.get(hello.memberId) === hello.incarnation
     this.heard.set(hello.memberId, hello.incarnation)
     this.latestWall = Math.max(this.latestWall, hello.wall)
 
@@ -221,7 +222,8 @@ export class Bootstrapper {
       return bootstrapWith(hello.bootstrap, met)
     }
 
-    if (this.awaitsSameInit(hello)) this.heard.delete(hello.memberId)
+    // Hellos arrive on two connections, so one from before the sender's `init` may follow one from after it.
+    if (this.awaitsSameInit(hello) && !wasHeard) this.heard.delete(hello.memberId)
     return this.bootstrap
   }
 
