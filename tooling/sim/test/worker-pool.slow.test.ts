@@ -31,8 +31,8 @@ describe('WorkerPool', () => {
       [3, undefined],
     ])
     expect(new Set(outcomes.map(({ summary }) => summary?.hashes[0])).size).toBe(3)
-    // Some runs end with five seconds on empty disks.
-    const millis = expect.toBeOneOf([18_500, 23_500])
+    // Some runs end with eleven seconds on empty disks.
+    const millis = expect.toBeOneOf([18_500, 29_500])
     for (const { summary } of outcomes)
       expect(summary).toMatchObject({ coverage: expect.arrayContaining(['replicator.commit-told-alone']), millis })
   })

@@ -61,6 +61,12 @@ export class SimDisk {
     return this.state.usedBytes
   }
 
+  /** Total size of the files that processes see in a directory, and in those below it. */
+  usedBytesIn(directory: string): number {
+    const files = this.state.names.seen.entries().filter(([path]) => path.startsWith(`${directory}/`))
+    return files.reduce((bytes, [, { size }]) => bytes + size, 0)
+  }
+
   /** The file system for one life (one start-to-exit run) of a process. */
   fileSystem(process: SimProcess, life: number = process.life): FileSystem {
     return new SimFileSystem(this.state, this.misdirection, new ProcessLife(process, life))

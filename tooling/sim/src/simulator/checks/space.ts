@@ -16,8 +16,9 @@ export function checkSpace(
 ): void {
   for (const { id, disk } of servers) {
     const most = mostBytes(disk, segmentBytes) + quarantinedBytes(disk)
-    if (disk.usedBytes > most)
-      fail(`the files of member ${id} have ${disk.usedBytes} bytes, but ${most} are enough for its state`)
+    // An operator's backups are elsewhere.
+    const used = disk.usedBytesIn(dataDirectory)
+    if (used > most) fail(`the files of member ${id} have ${used} bytes, but ${most} are enough for its state`)
   }
 }
 
@@ -34,5 +35,7 @@ function quarantinedBytes(disk: DurableFiles): number {
 function mostBytes(disk: DurableFiles, segmentBytes: number): number {
   const snapshots = snapshotNames(disk, `${dataDirectory}/snapshots`).map(({ path }) => disk.durableFile(path)?.length ?? 0)
   const largest = Math.max(0, ...snapshots)
-  return 3 * largest + 3 * Math.max(smallLogBytes, largest) + 5 * segmentBytes + otherBytes
+  // The log of a small state may have four times the size of its snapshot, up to four times the threshold.
+  const logBytes = Math.max(smallLogBytes, largest, 4 * Math.min(largest, smallLogBytes))
+  return 3 * largest + 3 * logBytes + 5 * segmentBytes + otherBytes
 }
