@@ -181,6 +181,22 @@ describe('A local copy', () => {
     expect(commands).not.toHaveBeenCalled()
   })
 
+  it('stops its timer, which would keep the process alive, if its client closes before it has reloaded', async () => {
+    const [{ cluster, client, stock }] = await openShops()
+    await stock.local()
+    const timers = vi.spyOn(cluster, 'after')
+
+    client.end('closed')
+    reportGap(client)
+    for (let step = 0; step < 3; step++) {
+      timers.mockClear()
+      cluster.advance(60_000)
+      await settled()
+    }
+
+    expect(timers).not.toHaveBeenCalled()
+  })
+
   it.each(['set', 'transaction'])('holds back a %s of its client whose event was lost, until it has the value', async (how) => {
     const [{ client, copycat, stock }] = await openShops()
     const copy = await stock.local()

@@ -44,7 +44,7 @@ export class FreshnessChecks {
       if (delay === Infinity) sleeper.wake()
     })
 
-    while (this.users > 0) {
+    while (this.users > 0 && !context.client.isClosed) {
       await sleeper.sleep(delay)
       delay = interval
       await this.check().catch((error: unknown) => (delay = retryDelay(context, error, interval)))
