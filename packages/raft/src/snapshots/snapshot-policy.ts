@@ -30,8 +30,8 @@ const bytesPerReplayMilli = 10_000
 const minShrunkBytes = 16 * 1024 * 1024
 
 /**
- * While a follower catches up, the log may grow to this multiple of the size at which a snapshot is normally due. Compacting
- * earlier would make the follower start again.
+ * While a follower catches up, the log may grow to this multiple of the last snapshot, or of `snapshotThresholdBytes` if that is
+ * more. Compacting earlier would make the follower start again.
  */
 const maxCatchUpFactor = 8
 
@@ -175,7 +175,6 @@ export class SnapshotPolicy {
       return true
     }
 
-    const { usualLogBytes } = this
     const bytes = log.spaceFrom(covered + 1)
     if (this.isSpaceTight && bytes > tightLogBytes && (isCooledDown || bytes > (newest?.size ?? 0))) return true
 
@@ -184,10 +183,10 @@ export class SnapshotPolicy {
     const isReplaySlow = state.turn.totalMillis - this.coveredMillis > maxReplayMillis
     const hasShrunk = most - latest > Math.max(latest, minShrunkBytes)
     const slowsRestart = isReplaySlow || hasShrunk
-    if (bytes <= usualLogBytes && !this.mustFinish && !slowsRestart) return false
+    if (bytes <= this.usualLogBytes && !this.mustFinish && !slowsRestart) return false
 
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
-    return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usualLogBytes
+    return this.core.neededFrom === Infinity || bytes > this.catchUpBytes
   }
 
   /**
@@ -201,8 +200,9 @@ export class SnapshotPolicy {
     return Math.max(minLogBytes, snapshotBytes, smallStateFactor * Math.min(snapshotBytes, minLogBytes))
   }
 
-  private get catchUpFactor(): number {
-    return buggify('snapshot-policy.impatient') ? 0 : maxCatchUpFactor
+  private get catchUpBytes(): number {
+    if (buggify('snapshot-policy.impatient')) return 0
+    return maxCatchUpFactor * Math.max(this.minLogBytes, this.source.snapshots.stored[0]?.size ?? 0)
   }
 
   /**
@@ -213,7 +213,7 @@ export class SnapshotPolicy {
     const { neededFrom } = this.core
     if (neededFrom === Infinity) return neededFrom
 
-    const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.catchUpFactor * this.usualLogBytes
+    const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.catchUpBytes
     if (isTooMuch) cover('snapshotter.gives-up-on-a-follower')
     return isTooMuch ? Infinity : neededFrom
   }
