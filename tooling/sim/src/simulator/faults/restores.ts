@@ -5,7 +5,7 @@ import type { RunOptions } from './run-options.ts'
 
 /** Where a server writes the backups that an operator asks for. */
 export function backupFile({ at, target }: PlannedFault): string {
-  return `./${at}-${target}.backup`
+  return `${at}-${target}.backup`
 }
 
 /** Where the initial members of a restored cluster find their backup. */
