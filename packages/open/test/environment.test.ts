@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { inspect } from 'node:util'
 import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseMembers } from '../src/environment/member-list.ts'
@@ -15,7 +16,11 @@ import {
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 
-async function place(env: Environment, hostname = 'laptop', options: GivenSettings = {}): ReturnType<typeof placementOf> {
+async function place(
+  env: Environment,
+  hostname = 'laptop',
+  options: GivenSettings = {},
+): Promise<ReturnType<typeof placementOf>> {
   return placementOf(readSettings(options, env), { env, hostname })
 }
 
@@ -92,10 +97,10 @@ describe('a process', () => {
     expect((await place({ ...shop, ...env }, hostname)).kind).toBe('client')
   })
 
-  it("is a client with the role 'client', whatever its name and id are", async () => {
+  it("is a client with the role 'client', whatever its name and id are", () => {
     const env = { ...shop, COPYCAT_ID: '1' }
 
-    const { kind } = await placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' })
+    const { kind } = placementOf(readSettings({}, env), { env, hostname: 'shop-0', role: 'client' })
 
     expect(kind).toBe('client')
   })
@@ -139,7 +144,7 @@ describe('a process', () => {
     [{ COPYCAT_SECRET: 'hunter2' }, /^(?!.*hunter2).*COPYCAT_SECRET must be at least 16 bytes/],
     [{ COPYCAT_CLIENT: 'web' }, /COPYCAT_CLIENT must not be set/],
     [{ COPYCAT_CLUSTER_ID: 'shop' }, /COPYCAT_CLUSTER_ID must be the 32 hexadecimal digits/],
-    [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be a join token/],
+    [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be a join token, true or false/],
     [{ COPYCAT_LISTEN: 'a:b' }, /COPYCAT_LISTEN must be 'host:port'/],
   ])('gets an error that explains %j', async (env, message) => {
     await expect(place({ ...shop, ...env }, 'shop-0')).rejects.toThrow(message)
@@ -238,6 +243,9 @@ describe('the data directory', () => {
   it.each([
     '"/data"',
     "'/data'",
+    '“/data”',
+    '‘/data’',
+    '„/data“',
     ' /data',
     '~/data',
     '$HOME/data',
@@ -253,12 +261,19 @@ describe('the data directory', () => {
     expect(() => readSettings({ dataDir: path }, {})).toThrow('dataDir contains')
   })
 
-  it.each(['/my disk #2', '/my #disk/data', '/c#', "/ada's data", 'data/1', 'C:\\PROGRA~1\\shop', '\\\\box\\d$\\shop'])(
-    'may be %j',
-    (path) => {
-      expect(readSettings({}, { COPYCAT_DATA_DIR: path }).dataDir).toBe(path)
-    },
-  )
+  it.each([
+    '/my disk #2',
+    '/my #disk/data',
+    '/c#',
+    '/ENV=prod/data',
+    '/ada’s',
+    "/ada's data",
+    'data/1',
+    'C:\\PROGRA~1\\shop',
+    '\\\\box\\d$\\shop',
+  ])('may be %j', (path) => {
+    expect(readSettings({}, { COPYCAT_DATA_DIR: path }).dataDir).toBe(path)
+  })
 })
 
 it('does not take a port for the name of a host', () => {
@@ -267,4 +282,25 @@ it('does not take a port for the name of a host', () => {
 
 it('names the byte order mark that an environment file has put before a variable', () => {
   expect(() => readSettings({}, { '\ufeffCOPYCAT_MEMBERS': 'a,b,c' })).toThrow('without a byte order mark')
+})
+
+it.each([
+  ['True', true],
+  ['FALSE', false],
+])('reads COPYCAT_JOIN=%s as %s', (text, join) => {
+  expect(readSettings({}, { COPYCAT_JOIN: text }).join).toBe(join)
+})
+
+it.each([
+  ['COPYCAT_MEMBERS', 'a:5001COPYCAT_SECRET=s3cr3t.s3cr3t.s3cr3t'],
+  ['COPYCAT_ID', '1\rCOPYCAT_SECRET=s3cr3t.s3cr3t.s3cr3t'],
+  ['COPYCAT_DATA_DIR', '/data/COPYCAT_SECRET=s3cr3t.s3cr3t.s3cr3t'],
+  ['COPYCAT_DATA_DIR', 'dataPASSWORD=s3cr3t'],
+  ['COPYCAT_ADDRESS', 'box1DATABASE_URL=postgres://shop:s3cr3t@db/shop'],
+  ['COPYCAT_SECRET', 's3cr3t.s3cr3t.s3cr3tCOPYCAT_ID=1'],
+])('names two joined lines in %s=%j, without quoting them', async (name, value) => {
+  const error: unknown = await place({ ...shop, [name]: value }).catch((error: unknown) => error)
+
+  expect(inspect(error)).toContain(`${name} contains another variable`)
+  expect(inspect(error)).not.toContain('s3cr3t')
 })
