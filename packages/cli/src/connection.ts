@@ -10,6 +10,7 @@ import {
   findLocalDirectory,
   type GivenSettings,
   LocalClusterTransport,
+  type LocalDirectory,
   localMember,
   mistakeInSecret,
   readLocalCluster,
@@ -93,9 +94,9 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   const variables = isChosenByDirectory ? await environmentFor(options.dataDir, env) : env
   const given = clientSettings(readSettings(connectionSettings(options), variables))
   const isLocal = given.dataDir === undefined && given.members === undefined
-  const path = isLocal ? await findLocalDirectory() : resolve(given.dataDir ?? '')
-  const local = given.members === undefined ? readLocalCluster(path) : undefined
-  const directory = local && new SharedDirectory(path)
+  const found = isLocal ? findLocalDirectory() : { directory: resolve(given.dataDir ?? '') }
+  const local = given.members === undefined && found.directory !== undefined ? readLocalCluster(found.directory) : undefined
+  const directory = local && new SharedDirectory(found.directory!)
 
   const settings = { ...local, ...given }
   const { members = [directory === undefined ? defaultMember : localMember(directory.listening?.port)], clusterId } = settings
@@ -109,9 +110,9 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   const transport = directory === undefined ? inner : new LocalClusterTransport(directory, inner)
 
   const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
-  const origin = originOf(given, path, local !== undefined)
+  const origin = originOf(given, found, local !== undefined)
   const isRestricted = isChosenByDirectory && clusterId !== undefined && given.stored?.hasMembers !== true && local === undefined
-  const restriction = isRestricted ? `, but only if it is the cluster of the member in ${path}` : ''
+  const restriction = isRestricted ? `, but only if it is the cluster of the member in ${found.directory}` : ''
   return { connection, secrets, origin: `${origin}${restriction}`, directory }
 }
 
@@ -135,7 +136,8 @@ export async function transportModule({ transport }: ConnectionOptions): Promise
   }
 }
 
-function originOf({ members, sources, dataDir, stored }: Settings, path: string, hasLocalCluster: boolean): string {
+function originOf({ members, sources, dataDir, stored }: Settings, found: LocalDirectory, hasLocalCluster: boolean): string {
+  const path = found.directory
   if (stored?.hasMembers === true) return `the cluster of the member in ${path}`
   if (members !== undefined) {
     const source = sources.members === 'members' ? '--members' : sources.members
@@ -143,6 +145,8 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
   }
 
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
+  if (path === undefined)
+    return `the default address ${defaultMember}, because ${unset} and ${found.reason}. For development, ${found.advice}`
   if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`
 
   const dataDirSource = sources.dataDir === 'dataDir' ? '--data-dir' : sources.dataDir

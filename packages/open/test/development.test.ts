@@ -1,22 +1,35 @@
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, realpathSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import { type Environment, findLocalDirectory, type GivenSettings, placementOf, readSettings } from '../src/internal.ts'
+import { localDirectoryOf } from '../src/environment/data-folder.ts'
+import { type Placement, placementOf } from '../src/environment/placement.ts'
+import { type Environment, type GivenSettings, readSettings } from '../src/environment/settings.ts'
 
 const newPath = temporaryFiles()
 
+let directory: string
+
 beforeEach(() => {
+  // Somebody may have run `copycat dev` in this clone.
+  const project = newPath()
+  mkdirSync(project)
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(project)
   vi.stubEnv('XDG_DATA_HOME', newPath())
-  return () => void vi.unstubAllEnvs()
+  vi.stubEnv('HOME', newPath())
+  directory = localDirectoryOf(realpathSync(project))!
+
+  return () => {
+    cwd.mockRestore()
+    vi.unstubAllEnvs()
+  }
 })
 
-function place(env: Environment, options: GivenSettings = {}): ReturnType<typeof placementOf> {
+function place(env: Environment, options: GivenSettings = {}): Placement {
   return placementOf(readSettings(options, env), { env })
 }
 
-async function allowDevelopment(): Promise<string> {
-  const directory = await findLocalDirectory()
+function allowDevelopment(): string {
   mkdirSync(directory, { recursive: true })
   return directory
 }
@@ -24,28 +37,51 @@ async function allowDevelopment(): Promise<string> {
 describe('a process without members', { tags: 'linux' }, () => {
   it.each([{}, { NODE_ENV: 'development' }, { NODE_ENV: 'test' }, { NODE_ENV: 'staging', VITEST: 'true' }])(
     'is told both ways forward with %j',
-    (env) => expect(place(env)).rejects.toThrow(/`npx copycat dev`.*In production, set COPYCAT_MEMBERS.*`copycat init`/),
+    (env) => expect(() => place(env)).toThrow(/`npx copycat dev`.*In production, set COPYCAT_MEMBERS.*`copycat init`/),
   )
 
-  it('is not allowed a development cluster by the option dataDir', async () => {
-    await expect(place({}, { dataDir: 'data' })).rejects.toThrow('this project has no development cluster')
+  it('is not allowed a development cluster by the option dataDir', () => {
+    expect(() => place({}, { dataDir: 'data' })).toThrow('this project has no development cluster')
   })
 
-  it('names the folder that a project without the command can create', async () => {
-    await expect(place({})).rejects.toThrow(`create the folder ${await findLocalDirectory()}`)
+  it('names the folder that a project without the command can create', () => {
+    expect(() => place({})).toThrow(`create the folder ${directory}`)
   })
 
-  it('runs the development cluster once its directory exists, outside of the project', async () => {
-    const dataDir = await allowDevelopment()
+  it('runs the development cluster once its directory exists, outside of the project', () => {
+    const dataDir = allowDevelopment()
 
-    expect(await place({ KUBERNETES_SERVICE_HOST: '10.0.0.1', COPYCAT_MEMBERS: '' })).toEqual({ kind: 'local', dataDir })
-    expect(await place({}, { dataDir: 'data' })).toEqual({ kind: 'local', dataDir: resolve('data') })
+    expect(place({ COPYCAT_MEMBERS: '' })).toEqual({ kind: 'local', dataDir })
+    expect(place({}, { dataDir: 'data' })).toEqual({ kind: 'local', dataDir: resolve('data') })
     expect(relative(process.env['XDG_DATA_HOME']!, dataDir)).toMatch(/^copycat\/[^/]+-\w{16}$/)
   })
 
-  it('never runs it in production', async () => {
-    await allowDevelopment()
+  it.each([
+    [{ KUBERNETES_SERVICE_HOST: '10.0.0.1' }, 'KUBERNETES_SERVICE_HOST is set'],
+    [{ DYNO: 'web.1', NODE_ENV: 'staging' }, 'DYNO is set'],
+    [{ TURBO_HASH: '1', npm_lifecycle_event: 'start' }, 'Turborepo runs'],
+  ])('does not run one that came with its image, with %j', (env, sign) => {
+    allowDevelopment()
 
-    await expect(place({ NODE_ENV: 'production' })).rejects.toThrow('because NODE_ENV is production')
+    expect(() => place(env)).toThrow(`because ${sign}`)
+    expect(() => place(env, { dataDir: 'data' })).toThrow('set NODE_ENV=development')
+  })
+
+  it.each([
+    { KUBERNETES_SERVICE_HOST: '10.0.0.1', NODE_ENV: 'development' },
+    { KUBERNETES_SERVICE_HOST: '10.0.0.1', NODE_ENV: 'test' },
+    { KUBERNETES_SERVICE_HOST: '' },
+    { npm_lifecycle_event: 'start' },
+    { TURBO_HASH: '1', npm_lifecycle_event: 'dev' },
+  ])('runs it with %j', (env) => {
+    const dataDir = allowDevelopment()
+
+    expect(place(env)).toEqual({ kind: 'local', dataDir })
+  })
+
+  it('never runs it in production', () => {
+    allowDevelopment()
+
+    expect(() => place({ NODE_ENV: 'production' })).toThrow('because NODE_ENV is production')
   })
 })

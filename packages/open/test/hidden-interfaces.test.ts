@@ -5,7 +5,7 @@ import { type Environment, type GivenSettings, placementOf, readSettings } from 
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 
-async function place(variables: Environment, options: GivenSettings = {}): ReturnType<typeof placementOf> {
+async function place(variables: Environment, options: GivenSettings = {}): Promise<ReturnType<typeof placementOf>> {
   const env = { ...shop, ...variables }
   return placementOf(readSettings(options, env), { env, hostname: 'shop-0' })
 }

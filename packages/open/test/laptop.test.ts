@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { AdminClient } from '@copycat/client'
 import { describe, expect, it, vi } from 'vitest'
 import { findLocalDirectory } from '../src/environment/local-directory.ts'
@@ -14,9 +13,9 @@ describe('under a test runner', () => {
     [{ NODE_TEST_CONTEXT: 'child-v8', KUBERNETES_SERVICE_HOST: 'ci' }, 'temporary'],
     [{ VITEST: 'true', COPYCAT_DATA_DIR: 'data' }, 'local'],
     [{ VITEST: 'true', COPYCAT_MEMBERS: '127.0.0.1:1' }, 'client'],
-  ])('%j gives a %s cluster', async (env, kind) => {
+  ])('%j gives a %s cluster', (env, kind) => {
     const settings = readSettings({}, env)
-    expect((temporaryPlacementOf(settings, env) ?? (await placementOf(settings, { env }))).kind).toBe(kind)
+    expect((temporaryPlacementOf(settings, env) ?? placementOf(settings, { env })).kind).toBe(kind)
   })
 
   it.each(['production', 'staging'])('a process with NODE_ENV=%s is not taken for a test', (mode) => {
@@ -28,7 +27,7 @@ describe('under a test runner', () => {
   it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {
     const logger = { info: vi.fn(), warn: vi.fn() }
     // Somebody may have run an example in this clone.
-    const hadDirectory = existsSync(await findLocalDirectory())
+    const before = findLocalDirectory()
     const options = { role, resources: [DistributedMap], logger, handleSignals: false }
     const first = await openCopycat(options)
     const second = await openCopycat(options)
@@ -43,7 +42,7 @@ describe('under a test runner', () => {
     await second.close()
     await using next = await openCopycat(options)
     expect(await next.keys()).toEqual([])
-    expect(existsSync(await findLocalDirectory())).toBe(hadDirectory)
+    expect(findLocalDirectory()).toEqual(before)
     expect(logger.warn.mock.calls).toEqual([])
     expect(String(logger.info.mock.calls)).toContain('is running a temporary in-memory cluster because VITEST is set')
   })

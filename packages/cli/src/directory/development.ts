@@ -1,18 +1,38 @@
+import { randomBytes } from 'node:crypto'
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 // eslint-disable-next-line no-restricted-syntax -- Whole folders move here, and each is synced afterwards.
 import { cp, open, readdir, rename, rm, rmdir } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { ensureLocalCluster, localDirectoryOf, projectFolders, readLocalCluster, SharedDirectory } from '@copycat/open/internal'
+import { setTimeout as delay } from 'node:timers/promises'
+import {
+  belongsToAnother,
+  ensureLocalCluster,
+  hasOwnCluster,
+  localDirectoryOf,
+  ownerFile,
+  projectFolders,
+  readLocalCluster,
+  SharedDirectory,
+  signOfDeployment,
+} from '@copycat/open/internal'
 import { NodeFileSystem } from '@copycat/storage'
-import { makeDirectoryDurably } from '@copycat/storage/internal'
+import { makeDirectoryDurably, messageOf } from '@copycat/storage/internal'
+import { CopycatError } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
+import { markProject, originOf, recordOwner } from './link-project.ts'
 
 /** Options of `copycat dev`. */
 export interface DevFlags {
   readonly reset?: boolean
+  readonly keep?: boolean
   readonly yes?: boolean
 }
+
+type Action = 'created' | 'kept' | 'found' | 'moved' | 'reset'
+
+/** Milliseconds to wait for another `copycat dev`. A workspace's packages may all run it at once. */
+const lockTimeout = 60_000
 
 /** Where a project may hold the data of a development cluster that is yet to be moved. */
 const projectDirectory = '.copycat'
@@ -25,13 +45,39 @@ export async function prepareDevelopment(cli: Cli, given: string | undefined, fl
   if (cli.terminal.env['NODE_ENV'] === 'production')
     throw new CommandFailure('A development cluster never runs with NODE_ENV=production. Use `copycat init` instead.')
 
-  const project = given === undefined ? await findProject() : realpathSync.native(given)
-  const directory = await localDirectoryOf(project)
+  const project = given === undefined ? findProject() : realpathSync.native(given)
+  const directory = localDirectoryOf(project)
+  if (directory === undefined)
+    throw new CommandFailure("This user has no home folder for the cluster's data. Set HOME to a writable folder.")
+
+  await makeDirectoryDurably(new NodeFileSystem(), dirname(directory))
+  const action = await withLock(join(dirname(directory), 'dev.lock'), () => prepareDirectory(cli, project, directory, flags))
+
+  const sign = signOfDeployment(cli.terminal.env)
+  if (sign !== undefined) cli.notify(`Applications here need NODE_ENV=development to use this cluster, because ${sign}.`)
+
+  const result = {
+    created: `Created a development cluster for ${project}.`,
+    kept: `${project} already has a development cluster.`,
+    found: `Found the development cluster that ${project} had before it was moved.`,
+    moved: `Moved the development cluster out of ${join(project, projectDirectory)}.`,
+    reset: `Emptied the development cluster of ${project}.`,
+  }[action]
+  cli.print({ project, dataDir: directory, action }, `${result}\nIts data is in ${directory}\n`)
+}
+
+async function prepareDirectory(cli: Cli, project: string, directory: string, flags: DevFlags): Promise<Action> {
+  const origin = originOf(project, directory)
   const former = join(project, projectDirectory)
   const hasFormer = readLocalCluster(former) !== undefined
 
-  let action: 'created' | 'kept' | 'moved' | 'reset' = existsSync(directory) ? 'kept' : 'created'
-  await makeDirectoryDurably(new NodeFileSystem(), dirname(directory))
+  if (flags.keep !== true && belongsToAnother(directory, project)) await setAside(cli, directory)
+
+  let action: Action = existsSync(directory) ? 'kept' : 'created'
+  if (action === 'created' && origin.movedFrom !== undefined) {
+    await renameStopped(origin.movedFrom, directory)
+    action = 'found'
+  }
 
   if (action === 'created' && hasFormer) {
     await move(cli, former, directory, flags)
@@ -48,22 +94,48 @@ export async function prepareDevelopment(cli: Cli, given: string | undefined, fl
 
   await ensureLocalCluster(directory)
 
-  const result = {
-    created: `Created a development cluster for ${project}.`,
-    kept: `${project} already has a development cluster.`,
-    moved: `Moved the development cluster out of ${former}.`,
-    reset: `Emptied the development cluster of ${project}.`,
-  }[action]
-  cli.print({ project, dataDir: directory, action }, `${result}\nIts data is in ${directory}\n`)
+  // A project may be mounted read-only. Its cluster then belongs to its path.
+  const id = await markProject(project, directory, origin).catch((error: unknown) => {
+    cli.notify(`Cannot write an id to ${project}, so a later project at this path would get its data: ${messageOf(error)}.`)
+    return undefined
+  })
+  if (id === undefined) await rm(ownerFile(directory), { force: true })
+  else await recordOwner(directory, project, id)
+
+  return action
 }
 
-async function findProject(): Promise<string> {
+function findProject(): string {
   const folders = projectFolders(resolve())
-  for (const folder of folders) {
-    const hasCluster = existsSync(await localDirectoryOf(folder)) || existsSync(join(folder, projectDirectory))
-    if (hasCluster) return folder
+  return folders.find((folder) => hasOwnCluster(folder) || existsSync(join(folder, projectDirectory))) ?? folders.at(-1)!
+}
+
+async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
+  const end = performance.now() + lockTimeout
+  for (;;) {
+    const lock = await new NodeFileSystem().lock(file).catch((error: unknown) => {
+      if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED') || performance.now() > end) throw error
+      return undefined
+    })
+    if (lock !== undefined) return work().finally(() => lock.release())
+    await delay(50)
   }
-  return folders.at(-1)!
+}
+
+/** Even `--reset` doesn't delete another project's data, because that project may only have moved. */
+async function setAside(cli: Cli, directory: string): Promise<void> {
+  const aside = `${directory}-${randomBytes(4).toString('hex')}`
+  await renameStopped(directory, aside)
+  cli.notify(
+    `The data of an earlier project or clone at this path is now in ${aside}. If that project has moved, \`copycat dev\` finds `
+      + `it from there. Otherwise delete it, or to use it here, put it in place of ${directory} and run \`copycat dev --keep\`.`,
+  )
+}
+
+async function renameStopped(from: string, to: string): Promise<void> {
+  await checkIsStopped(from)
+  await rename(from, to)
+  await new NodeFileSystem().syncDirectory(dirname(to))
 }
 
 async function checkIsStopped(directory: string): Promise<void> {

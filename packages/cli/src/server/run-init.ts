@@ -73,7 +73,7 @@ async function initStoppedMember(
 
   const { env } = cli.terminal
   const isListedOnly = address === undefined && memberId === undefined
-  if (isListedOnly && (await placementOf(given.settings, { env })).kind !== 'member') return undefined
+  if (isListedOnly && placementOf(given.settings, { env }).kind !== 'member') return undefined
   if ((await new SharedDirectory(resolve(dataDir)).owner()) !== undefined) return undefined
 
   // The same settings may be those of a member that is running on another machine.
@@ -87,7 +87,7 @@ async function initStoppedMember(
     secrets: given.secrets,
     createTransport: () => Promise.reject(new Error('only a member with a token asks for an id')),
   })
-  const placement = await placementOf(settings, { env })
+  const placement = placementOf(settings, { env })
   if (placement.kind !== 'member') return undefined
 
   try {

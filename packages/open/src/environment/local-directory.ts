@@ -1,24 +1,63 @@
-import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
+import { defaultDirectoryOf, localDirectoryOf } from './data-folder.ts'
+import { belongsToAnother, readMarker } from './project-link.ts'
 
-/**
- * Where the development cluster of a project keeps its data. It is outside of the project, so that no copy carries it along and
- * no web server serves it. `copycat dev` creates the directory, and its existence is the permission to run such a cluster.
- * @param folder a real path.
- */
-export async function localDirectoryOf(folder: string): Promise<string> {
-  // The library throws when it is imported by a user without a home directory, as in many production containers.
-  const { default: envPaths } = await import('env-paths')
-  const hash = createHash('sha256').update(folder).digest('hex').slice(0, 16)
-  return join(envPaths('copycat', { suffix: '' }).data, `${basename(folder).slice(0, 40)}-${hash}`)
+/** The directory of a project's development cluster, or why it has none that it may use, and what to do about that. */
+export type LocalDirectory =
+  | { readonly directory: string }
+  | { readonly directory?: undefined; readonly reason: string; readonly advice: string }
+
+/** Finds the development cluster of the nearest folder for which `copycat dev` has run, up to the root of the project. */
+export function findLocalDirectory(start: string = resolve()): LocalDirectory {
+  const folders = projectFolders(start)
+  const folder = folders.find(hasOwnCluster) ?? folders.at(-1)!
+  const directory = localDirectoryOf(folder)
+  if (directory === undefined) {
+    const advice = 'set HOME to a writable folder, and run `npx copycat dev`'
+    return { reason: 'this user has no home folder for a development cluster', advice }
+  }
+
+  if (!existsSync(directory)) return explainMissing(folder, directory)
+  if (!belongsToAnother(directory, folder)) return { directory }
+
+  return {
+    reason: `the development cluster in ${directory} was made for an earlier project or clone at ${folder}`,
+    advice: 'run `npx copycat dev` to start without its data, or `npx copycat dev --keep` to use it',
+  }
 }
 
-/** The directory of the development cluster: the nearest one that exists, or else the one for the root of the project. */
-export async function findLocalDirectory(start: string = resolve()): Promise<string> {
-  const directories = await Promise.all(projectFolders(start).map(localDirectoryOf))
-  return directories.find((directory) => existsSync(directory)) ?? directories.at(-1)!
+/** A marker counts even without its data, so that a renamed package doesn't join the cluster of its workspace. */
+export function hasOwnCluster(folder: string): boolean {
+  const directories = [localDirectoryOf(folder), defaultDirectoryOf(folder)]
+  return readMarker(folder) !== undefined || directories.some((directory) => directory !== undefined && existsSync(directory))
+}
+
+function explainMissing(folder: string, directory: string): LocalDirectory {
+  const candidates = [...(readMarker(folder)?.directories ?? []), defaultDirectoryOf(folder)]
+  const known = candidates.filter((other) => other !== undefined).filter((other) => existsSync(other))
+
+  const elsewhere = known.find((other) => basename(other) === basename(directory) && !belongsToAnother(other, folder))
+  if (elsewhere !== undefined) {
+    return {
+      reason: `this project's development cluster is in ${dirname(elsewhere)}, but this process looks in ${dirname(directory)}`,
+      advice: 'give it the same XDG_DATA_HOME and HOME as when you created the cluster. Some editors change them',
+    }
+  }
+
+  if (known.some((other) => basename(other) !== basename(directory))) {
+    return {
+      reason: `${folder} was moved or copied since its development cluster was made`,
+      advice: 'run `npx copycat dev`, which finds the data of a moved project, and gives a copy its own cluster',
+    }
+  }
+
+  const byHand = `create the folder ${directory}, or move .copycat to that path`
+  return {
+    reason: 'this project has no development cluster',
+    advice: `run \`npx copycat dev\` once (without @copycat/cli, ${byHand})`,
+  }
 }
 
 /** The real paths from `start` up to the root of its workspace, or else up to the nearest `package.json`, if there is one. */
