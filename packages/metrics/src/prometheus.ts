@@ -17,7 +17,8 @@ import { type Attributes, ServerMetrics } from './server-metrics.ts'
 /** Options of {@link collectMetrics}. */
 export interface CollectMetricsOptions {
   /**
-   * The registry to which the metrics are added. It may also be one of `prom-client`.
+   * The registry to which the metrics are added. It may also be one of `prom-client`, but @prometheus-io/client must still be
+   * installed.
    * @default the global register of @prometheus-io/client
    */
   readonly register?: {
