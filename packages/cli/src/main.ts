@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { enableCompileCache } from 'node:module'
+import nodeModule from 'node:module'
 import { ask, columnsOf } from './input.ts'
 
 /** The signals that end a command, with their conventional exit codes (128 + signal number). */
@@ -31,8 +31,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.
 process.stderr.on('error', () => {})
 
 async function main(): Promise<void> {
-  // The cache only covers what is loaded after this call.
-  enableCompileCache()
+  // The cache only covers what is loaded after this call. Deno has none.
+  nodeModule.enableCompileCache?.()
   const { runCli } = await import('./run-cli.ts')
 
   process.exitCode = await runCli(process.argv.slice(2), {

@@ -1,3 +1,4 @@
+import { PortableSuppressedError } from '@copycat/utils/internal'
 import type { BuiltinType } from './builtin-type.ts'
 import { checkHashes } from './colliding-keys.ts'
 import { SerializationError } from './errors.ts'
@@ -100,9 +101,9 @@ const error: BuiltinType = {
 const suppressedError: BuiltinType = {
   ...error,
   id: builtinIds.suppressedError,
-  prototypes: [SuppressedError.prototype],
+  prototypes: [PortableSuppressedError.prototype as object],
   since: 2,
-  make: ([, , message]) => new SuppressedError(undefined, undefined, messageOf(message)),
+  make: ([, , message]) => new PortableSuppressedError(undefined, undefined, messageOf(message)),
 }
 
 function messageOf(part: unknown): string | undefined {

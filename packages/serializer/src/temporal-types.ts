@@ -3,9 +3,19 @@ import type { BuiltinType } from './builtin-type.ts'
 import { SerializationError } from './errors.ts'
 import { builtinIds, costs } from './format.ts'
 
-// These types are found by their tags, so that `Temporal` is only needed once such a value is read.
+// These types are found by their tags, so that `Temporal` is only needed once there is such a value.
 
-const common = { prototypes: [], cost: costs.collection, since: 2 }
+const common = { prototypes: [], cost: costs.collection, since: 2, check: requireTemporal }
+
+/** A polyfill's value could be written without the global, but not read back. */
+function requireTemporal(): number {
+  if (globalThis.Temporal !== undefined) return 0
+
+  throw new SerializationError(
+    'this runtime has no Temporal, so it cannot write or read Temporal values: '
+      + "use an official build of Node.js, or install a polyfill as a global, as with import 'temporal-polyfill/global'",
+  )
+}
 
 const instant: BuiltinType = {
   ...common,

@@ -1,4 +1,5 @@
 import { definedOptions, temporalTypeOf } from '@copycat/utils'
+import { PortableSuppressedError } from '@copycat/utils/internal'
 import type { BuiltinType } from './builtin-type.ts'
 import { builtinClasses, objectType } from './builtin-classes.ts'
 import { RegistrationError } from './errors.ts'
@@ -109,7 +110,7 @@ export class TypeRegistry {
 
 /** Stored values may need an application's own encoding of a type that revision 1 lacks, so that one comes first. */
 function mayBeRegistered({ prototype }: Type, { serializer }: TypeOptions): boolean {
-  if (prototype === SuppressedError.prototype) return true
+  if (prototype === PortableSuppressedError.prototype) return true
   if (prototype === Float16Array.prototype || temporalTypeOfPrototype(prototype as object) !== undefined)
     return serializer !== undefined
   return !builtinPrototypes.has(prototype)

@@ -1,3 +1,4 @@
+import { PortableSuppressedError } from './suppressed-error.ts'
 import { temporalTypeOf } from './temporal-type.ts'
 
 /** Marks the parts of a value that were left out. */
@@ -159,7 +160,7 @@ class Truncation {
     this.chargeRepeats(fields.length, isRepeat)
     if (value instanceof Error) fields.unshift(['name', value.name], ['message', value.message])
     if (value instanceof Error && value.cause !== undefined) fields.push(['cause', value.cause])
-    if (value instanceof SuppressedError) fields.push(['suppressed', value.suppressed], ['error', value.error])
+    if (value instanceof PortableSuppressedError) fields.push(['suppressed', value.suppressed], ['error', value.error])
     return Object.fromEntries(this.copyAll(fields, entry, rest, isRepeat))
   }
 

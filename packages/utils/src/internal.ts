@@ -28,3 +28,6 @@ export { Heap } from './heap.ts'
 
 // State that must exist only once, however many copies of a package are loaded.
 export { shareState } from './shared-state.ts'
+
+// What some browsers lack.
+export { PortableSuppressedError } from './suppressed-error.ts'

@@ -13,3 +13,11 @@ export function messageOf(thrown: unknown): string {
 export function toError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown))
 }
+
+/**
+ * `Error.isError`, which also knows the errors of other realms. In Safari, which lacks it, this is `instanceof Error`.
+ * @experimental
+ */
+export function isError(thrown: unknown): thrown is Error {
+  return globalThis.Error.isError?.(thrown) ?? thrown instanceof Error
+}

@@ -1,12 +1,17 @@
+import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
+import { promisify } from 'node:util'
+import { build } from 'esbuild'
 import { chromium } from 'playwright-core'
 import { afterEach, describe, expect, it } from 'vitest'
 import { CopycatClient } from '@copycat/core'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
+import { DistributedLock } from '@copycat/resources-coordination'
+import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { WebSocketTransport } from '@copycat/transport-ws'
@@ -17,6 +22,11 @@ const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-s
 const folders = (process.env['PATH'] ?? '').split(path.delimiter)
 const executablePath = folders.flatMap((folder) => names.map((name) => path.join(folder, name))).find(existsSync)
 const screenshotFile = path.resolve(import.meta.dirname, '../../../.reports/browser.png')
+
+/** What Node.js 26 has and Safari 27.2 lacks, according to MDN's compatibility data. */
+const missingInSafari = ['SuppressedError', 'DisposableStack', 'AsyncDisposableStack', 'Temporal', 'Error.isError']
+const hiddenFromPage = ['Symbol.dispose', 'Symbol.asyncDispose', 'process', 'globalThis.process', 'Buffer', 'globalThis.Buffer']
+
 const cleanups: (() => Promise<unknown>)[] = []
 
 afterEach(async () => {
@@ -56,11 +66,41 @@ describe.skipIf(executablePath === undefined)('a page in a real browser', () => 
   })
 })
 
-/** Three replicas on TCP, each with a second listener for browsers. */
-async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket: string[] }> {
+it('a page works without the features that Safari lacks', async () => {
+  const { webSocket } = await startCluster('http://127.0.0.1')
+  const [host, port] = webSocket[0]!.split(':')
+
+  const { outputFiles } = await build({
+    entryPoints: [path.join(import.meta.dirname, '../src/browser/safari-process.ts')],
+    bundle: true,
+    platform: 'browser',
+    format: 'esm',
+    target: 'safari26',
+    write: false,
+    conditions: ['@copycat/source'],
+    define: {
+      member: JSON.stringify({ host, port: Number(port) }),
+      // The engine doesn't let us delete these, or Node.js needs them for its WebSocket.
+      ...Object.fromEntries(hiddenFromPage.map((name) => [name, 'undefined'])),
+    },
+  })
+  const page = path.join(await newDirectory(), 'page.mjs')
+  await writeFile(page, `${missingInSafari.map((name) => `delete globalThis.${name};`).join('')}\n${outputFiles[0]!.text}`)
+
+  const { stdout } = await promisify(execFile)(process.execPath, [page], { timeout: 60_000 })
+
+  expect(stdout.trim().split('\n')).toEqual([expect.stringContaining('too late'), 'locked', 'declined'])
+})
+
+async function newDirectory(): Promise<string> {
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-'))
   cleanups.push(() => rm(directory, { recursive: true, force: true }))
+  return directory
+}
 
+/** Three replicas on TCP, each with a second listener for browsers. */
+async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket: string[] }> {
+  const directory = await newDirectory()
   const members = (await freePorts(3)).map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
   const replicas = await Promise.all(
     members.map(({ id }) =>
@@ -70,7 +110,7 @@ async function startCluster(origin: string): Promise<{ tcp: string[]; webSocket:
         transport: new TcpTransport(),
         bootstrap: 'all',
         storage: new Storage({ directory: path.join(directory, String(id)) }),
-        resources: [DistributedMap],
+        resources: [DistributedMap, DistributedLock, DistributedJobQueue],
       }),
     ),
   )

@@ -1,7 +1,7 @@
 import path from 'node:path'
 import { importable, readPackageMap } from '@copycat-tooling/tidy/workspace'
 import type { Linter } from 'eslint'
-import { restrictedImport, restrictedInProducts, unsyncedNames } from './syntax.ts'
+import { missingInSafari, restrictedImport, restrictedInProducts, unsyncedNames } from './syntax.ts'
 import type { RestrictedSyntax } from './syntax.ts'
 
 const packageMap = readPackageMap(path.resolve(import.meta.dirname, '../../..'))
@@ -41,7 +41,7 @@ function configsOf(folder: string): Linter.Config[] {
   })
 
   return [
-    browser ? restrictIn('src', nodeOnlyModules, ...unsyncedNames) : restrictIn('src', ...unsyncedNames),
+    browser ? restrictIn('src', nodeOnlyModules, ...missingInSafari, ...unsyncedNames) : restrictIn('src', ...unsyncedNames),
     ...nodeOnly.map((part) => restrictIn(`src/${part}`, ...unsyncedNames)),
     restrictIn('src/conformance', ownPackage),
   ]

@@ -56,6 +56,23 @@ export const unsyncedNames: readonly RestrictedSyntax[] = [
   },
 ]
 
+/** What the latest Safari lacks. A feature that is read from `globalThis` is taken to have a fallback. */
+export const missingInSafari: readonly RestrictedSyntax[] = [
+  { selector: 'VariableDeclaration[kind=/using$/]', message: 'Safari has no `using`: use `try` and `finally`.' },
+  {
+    selector: 'NewExpression[callee.name=/DisposableStack$/]',
+    message: 'Safari has no DisposableStack: use `try` and `finally`.',
+  },
+  {
+    selector: 'Identifier[name="SuppressedError"]:matches(.callee, .right, .object)',
+    message: 'Safari has no SuppressedError: use PortableSuppressedError of utils.',
+  },
+  {
+    selector: 'MemberExpression[object.name="Error"][property.name="isError"]',
+    message: 'Safari has no Error.isError: use isError of utils.',
+  },
+]
+
 /**
  * Refuses imports whose specifier matches the regular expression `pattern`. Unlike the rule `no-restricted-imports`, this also
  * finds `import()`.

@@ -104,6 +104,9 @@ const refused: readonly (readonly [string, string, string, string])[] = [
     `import './file/a.ts'`,
     `import '@copycat/buffer/file'`,
   ].map((text) => [`${text} in a low layer for browsers`, forBrowsers, text, 'no-restricted-syntax'] as const),
+  ...[`using a = open()`, `a instanceof SuppressedError`, `new DisposableStack()`, `Error.isError(a)`].map(
+    (text) => [`${text}, which Safari lacks`, forBrowsers, text, 'no-restricted-syntax'] as const,
+  ),
   ['an array of an unchecked length', product, `Array.from({ length: input.readUint16() }, readId)`, 'no-restricted-syntax'],
   ['a rename without a sync', product, `await fileSystem.rename('a', 'b')`, 'no-restricted-syntax'],
   ['a folder without a sync', product, `await fileSystem.makeDirectory('a')`, 'no-restricted-syntax'],

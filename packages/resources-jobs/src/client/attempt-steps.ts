@@ -1,5 +1,5 @@
 import { LockLostError } from '@copycat/core'
-import { checkCallback, ConfigurationError, CopycatError } from '@copycat/utils'
+import { checkCallback, ConfigurationError, CopycatError, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { type Step, wakeUpStep } from '../formats/job-records.ts'
@@ -242,7 +242,7 @@ export class AttemptSteps {
     const { serializer } = this.queue.context
     const encoded = encodeStepError(original, serializer)
     const copy = decodeStepError(encoded, serializer)
-    if (Error.isError(copy) && Error.isError(original)) copy.stack = original.stack ?? ''
+    if (isError(copy) && isError(original)) copy.stack = original.stack ?? ''
 
     this.sources.set(copy, { encoded, original })
     return copy

@@ -1,5 +1,5 @@
 import type { Serializer } from '@copycat/serializer'
-import { CopycatError } from '@copycat/utils'
+import { CopycatError, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { isSuppressedError } from './thrown-value.ts'
 
@@ -37,7 +37,7 @@ export interface StoredClass {
 /** Describes as much of an error's class as another process can restore. */
 export function storedClassOf(error: unknown, serializer: Serializer): StoredClass {
   if (isSuppressedError(error)) return { '~class': 'SuppressedError' }
-  if (!Error.isError(error) && !(error instanceof Error)) return {}
+  if (!isError(error) && !(error instanceof Error)) return {}
 
   const [name, type = Error] = knownClasses.entries().find(([, each]) => error instanceof each) ?? []
   if (error.constructor === type) return { '~class': name }
@@ -54,8 +54,8 @@ export function createError(stored: StoredClass, serializer: Serializer): Error 
   const { '~class': name = '', '~brands': brands, '~instance': instance } = stored
   if (instance !== undefined) return serializer.readObject<Error>(Uint8Array.fromBase64(instance))
 
-  const type = name === 'SuppressedError' ? SuppressedError : (knownClasses.get(name) ?? Error)
-  const error = Reflect.construct<[], Error>(Error, [], type)
+  const type = name === 'SuppressedError' ? globalThis.SuppressedError : knownClasses.get(name)
+  const error = Reflect.construct<[], Error>(Error, [], type ?? Error)
   for (const brand of brands?.split(' ') ?? []) Object.defineProperty(error, Symbol.for(brandPrefix + brand), { value: true })
   return error
 }

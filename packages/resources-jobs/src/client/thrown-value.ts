@@ -1,5 +1,5 @@
 import { utf8Length } from '@copycat/buffer'
-import { formatValue } from '@copycat/utils'
+import { formatValue, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { encodeError, maxCauses } from '../formats/stored-error.ts'
@@ -43,7 +43,7 @@ function errorsIn(thrown: unknown, seen: Set<unknown> = new Set()): unknown[] {
 
 /** Goes by the name, because compilers that rewrite `using` have a class of their own. */
 export function isSuppressedError(thrown: unknown): thrown is { readonly error: unknown; readonly suppressed: unknown } {
-  return Error.isError(thrown) && 'suppressed' in thrown && thrown.name === 'SuppressedError'
+  return isError(thrown) && 'suppressed' in thrown && thrown.name === 'SuppressedError'
 }
 
 /** Prepares a thrown value for logging. Anything but an `Error` is truncated, because it may be untrusted job data. */
