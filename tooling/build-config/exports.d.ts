@@ -16,3 +16,5 @@ export interface EntryPointFields {
 export declare function entryPoints(exports: Readonly<Record<string, unknown>>): EntryPoint[]
 /** All fields, derived from the source files that `exports` names. */
 export declare function entryPointFields(exports: Readonly<Record<string, unknown>>): EntryPointFields
+/** The conditions of `exports` that lead to the built files of an entry point. */
+export declare function builtConditions(entry: Pick<EntryPoint, 'output'>): object

@@ -44,8 +44,8 @@ export function entryPointFields(exports) {
   }
 }
 
-/** @param {EntryPoint} entry */
-function builtConditions({ output }) {
+/** @param {Pick<EntryPoint, 'output'>} entry */
+export function builtConditions({ output }) {
   const module = { types: `./dist/${output}.d.ts`, default: `./dist/${output}.js` }
   const commonJs = { types: `./dist/${output}.d.cts`, default: `./dist/${output}.cjs` }
   return { 'module-sync': module, require: commonJs, default: module }

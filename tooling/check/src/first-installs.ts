@@ -20,6 +20,17 @@ const readme = readFileSync(path.join(root, 'README.md'), 'utf8')
 const userEnv = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(pnpm_|npm_(?!config_))/i.test(name)))
 const run = execa({ env: userEnv, extendEnv: false, timeout: 600_000 })
 
+/** After an install from Git, the other packages are subpaths, and the metrics use the application's library. */
+const subpathsProgram = `
+  import { DistributedMap } from '@copycat/all'
+  import { collectMetrics } from '@copycat/all/metrics'
+  import { TestCluster } from '@copycat/all/testing'
+  import { register } from '@prometheus-io/client'
+
+  collectMetrics()
+  await using cluster = await TestCluster.open({ resources: [DistributedMap] })
+  if (register.getMetricsAsArray().length === 0) throw new Error('the metrics went to another register')`
+
 function emptyProject(): string {
   const project = mkdtempSync(path.join(scratch, 'shop-'))
   writeFileSync(path.join(project, 'package.json'), '{ "private": true }')
@@ -48,6 +59,9 @@ async function installFromGit(...npm: string[]): Promise<void> {
 
   await run({ cwd: project })`${npm} install --no-audit ${flag!} @copycat/all@git+${pathToFileURL(root).href}`
   await tryQuickStart(project)
+
+  writeFileSync(path.join(project, 'subpaths.mjs'), subpathsProgram)
+  await run({ cwd: project })`node subpaths.mjs`
 }
 
 async function installFromTarballs(manager: 'npm' | 'pnpm'): Promise<void> {

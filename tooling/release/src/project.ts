@@ -1,21 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import path from 'node:path'
-import { DEFAULT_TOOLS, findRootSync } from '@manypkg/find-root'
 import { execaSync } from 'execa'
 import { detect } from 'package-manager-detector'
-import { parseDocument } from 'yaml'
+import { editManifest, manifestIn, pnpmSettingsIn, type Ranges, workspaceOf, writePnpmSettings } from './project-files.ts'
 import { folderOf, isOurs, pack, publishedFolders, tarballName, withDependencies } from './tarballs.ts'
 
-type Ranges = Record<string, string>
 type PackageManager = 'npm' | 'pnpm' | 'yarn'
-
-interface Manifest {
-  dependencies?: Ranges
-  devDependencies?: Ranges
-  resolutions?: Ranges
-  pnpm?: { overrides?: Ranges }
-}
 
 /** The setting with which a package manager replaces indirect dependencies. */
 interface Overrides {
@@ -86,7 +77,7 @@ function createIfMissing(project: string): void {
 }
 
 async function detectManager(project: string, workspace: string): Promise<PackageManager> {
-  const detected = await detect({ cwd: workspace, stopDir: workspace })
+  const detected = await detect({ cwd: workspace, stopDir: workspace, packageJsonParser: () => manifestIn(workspace) })
   const manager = detected?.name ?? 'npm'
   if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
     throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
@@ -136,13 +127,6 @@ function packInto(root: string, vendor: string, folders: readonly string[], targ
   return name
 }
 
-/** The root of the workspace that the project belongs to, or else the project itself. */
-function workspaceOf(project: string): string {
-  const { rootDir, tool } = findRootSync(project)
-  const { packages } = DEFAULT_TOOLS.find(({ type }) => type === tool)!.getPackagesSync(rootDir)
-  return packages.some(({ dir }) => path.relative(dir, project) === '') ? rootDir : project
-}
-
 function yarnResolutions(workspace: string): Overrides {
   return {
     current: manifestIn(workspace).resolutions,
@@ -152,15 +136,17 @@ function yarnResolutions(workspace: string): Overrides {
 
 /** pnpm 9 reads overrides only from package.json, pnpm 11 only from pnpm-workspace.yaml, and pnpm 10 from either. */
 function pnpmOverrides(workspace: string): Overrides {
-  const file = path.join(workspace, 'pnpm-workspace.yaml')
-  const settings = parseDocument(textOf(file) ?? '')
+  const settings = pnpmSettingsIn(workspace)
   if (!settings.has('overrides') && pnpmMajorVersion(workspace) < 11) return pnpmManifestOverrides(workspace)
 
+  const current = (settings.toJS() as { overrides?: Ranges | null } | null)?.overrides ?? undefined
   return {
-    current: (settings.toJS() as { overrides?: Ranges } | null)?.overrides,
+    current,
     add(ranges) {
+      // A key without a value holds null, to which nothing can be added.
+      if (current === undefined) settings.set('overrides', settings.createNode({}))
       for (const [name, range] of Object.entries(ranges)) settings.setIn(['overrides', name], range)
-      writeFileSync(file, settings.toString({ lineWidth: 0 }))
+      writePnpmSettings(workspace, settings)
     },
   }
 }
@@ -179,20 +165,4 @@ function pnpmManifestOverrides(workspace: string): Overrides {
         manifest.pnpm.overrides = { ...manifest.pnpm.overrides, ...ranges }
       }),
   }
-}
-
-function editManifest(folder: string, edit: (manifest: Manifest) => unknown): void {
-  const file = path.join(folder, 'package.json')
-  const manifest = manifestIn(folder)
-  edit(manifest)
-  const indent = /^[ \t]+/m.exec(textOf(file) ?? '')?.[0] ?? 2
-  writeFileSync(file, `${JSON.stringify(manifest, undefined, indent)}\n`)
-}
-
-function manifestIn(folder: string): Manifest {
-  return JSON.parse(textOf(path.join(folder, 'package.json')) ?? '{}') as Manifest
-}
-
-function textOf(file: string): string | undefined {
-  return existsSync(file) ? readFileSync(file, 'utf8') : undefined
 }

@@ -51,13 +51,20 @@ const workspace = { 'package.json': { private: true, workspaces: ['shop'] } }
 it.each([
   ['an npm project', 'npm', {}],
   ['a pnpm project', 'pnpm', { 'shop/pnpm-lock.yaml': '' }],
+  ['a pnpm project whose settings are only a comment', 'pnpm', { 'shop/pnpm-workspace.yaml': '# Nothing yet.\r\n' }],
+  ['a pnpm project with a blank list of overrides', 'pnpm', { 'shop/pnpm-workspace.yaml': 'overrides:\n' }],
+  [
+    'a project with a byte order mark',
+    'pnpm',
+    { 'shop/package.json': `\uFEFF{ "devEngines": { "packageManager": { "name": "pnpm" } } }` },
+  ],
   ['a Yarn project', 'yarn', { 'shop/yarn.lock': '' }],
   ['a member of an npm workspace', 'npm', { ...workspace, 'package-lock.json': {} }],
   ['a member of a pnpm workspace', 'pnpm', { 'package.json': {}, 'pnpm-workspace.yaml': 'packages: [shop]' }],
   ['a member of a Yarn workspace', 'yarn', { ...workspace, 'yarn.lock': '' }],
   ['a project below a workspace that excludes it', 'npm', { 'package.json': {}, 'pnpm-workspace.yaml': 'packages: [other]' }],
 ])('%s is installed and updated with %s', async (_what, manager, files) => {
-  const project = path.join(folderWith({ ...files, 'shop/package.json': { name: 'shop', version: '1.0.0' } }), 'shop')
+  const project = path.join(folderWith({ 'shop/package.json': { name: 'shop', version: '1.0.0' }, ...files }), 'shop')
 
   for (const text of ['first', 'second']) {
     expect(await installInto(cloneWith(text), project, ['all'])).toBe(manager)
