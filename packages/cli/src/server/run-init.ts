@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { AdminClient } from '@copycat/client'
 import {
+  completeSettings,
   createTransport,
-  memberSettings,
   placementOf,
   readMemberFile,
   secretsOf,
@@ -83,10 +83,7 @@ async function initStoppedMember(
   if (isRestore && restore === undefined) throw initRefused('there is no backup in COPYCAT_RESTORE')
   if (!isRestore && restore !== undefined) throw initRefused('there is a backup in COPYCAT_RESTORE. Add --restore, or unset it')
 
-  const settings = await memberSettings(given.settings, {
-    secrets: given.secrets,
-    createTransport: () => Promise.reject(new Error('only a member with a token asks for an id')),
-  })
+  const settings = await completeSettings(given.settings, given.secrets === undefined ? {} : { secrets: given.secrets })
   const placement = placementOf(settings, { env })
   if (placement.kind !== 'member') return undefined
 

@@ -11,13 +11,14 @@ import { ClosedError, CopycatError, type Logger, TimeoutError } from '@copycat/u
 import { checkDirectoryMember } from '../environment/directory-member.ts'
 import { issueJoinToken, noTokenWithoutAddress } from '../environment/issue-token.ts'
 import { localMember, unreachableReason } from '../environment/local-cluster.ts'
-import { MemberFileUpdater } from '../environment/member-file.ts'
+import type { MemberFileUpdater } from '../environment/member-file.ts'
 import { isLoopback } from '../environment/member-list.ts'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { adviceForClient, explainOpeningError } from './opening-errors.ts'
 import { OpeningProgress } from './opening-progress.ts'
 import { describePlace, type Plan, type Request } from './plan.ts'
+import { recordMember } from './record-member.ts'
 import { Standby } from './standby.ts'
 
 /** Milliseconds after which a client that has found no cluster gives up, or, if it may wait longer, warns and tries again. */
@@ -300,19 +301,13 @@ export class RoleRunner {
     const { directory } = this.#plan
     this.replica = replica
     this.server = replica.server
-    directory?.recordStart()
+    const { memberFile, written } = directory === undefined ? {} : recordMember(this.#request, directory, replica, this.logger)
+    this.memberFile = memberFile
 
     replica.onFailure((failure) => {
-      directory?.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.onFailure(failure)
     })
-
-    const { placement, settings } = this.#request
-    if (placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
-
-    if (settings.stored === undefined) return
-    this.memberFile = new MemberFileUpdater(directory!.path, replica.server, this.logger)
-    await this.memberFile.update(settings.stored.givenSecrets)
+    await written
   }
 }
