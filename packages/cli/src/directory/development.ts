@@ -9,9 +9,12 @@ import {
   ensureLocalCluster,
   hasOwnCluster,
   localDirectoryOf,
+  markProject,
+  originOf,
   ownerFile,
   projectFolders,
   readLocalCluster,
+  recordOwner,
   SharedDirectory,
   signOfDeployment,
 } from '@copycat/open/internal'
@@ -20,7 +23,6 @@ import { makeDirectoryDurably, messageOf } from '@copycat/storage/internal'
 import { CopycatError } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
-import { markProject, originOf, recordOwner } from './link-project.ts'
 
 /** Options of `copycat dev`. */
 export interface DevFlags {

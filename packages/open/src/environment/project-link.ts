@@ -1,7 +1,13 @@
 // `copycat dev` links a project and its development cluster by writing one random id to both. A path alone can't identify a
 // project, because projects move, and others take their place.
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
+// eslint-disable-next-line no-restricted-syntax -- Unlike our data files, the marker must be readable by other users.
+import { mkdir, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { NodeFileSystem } from '@copycat/storage'
+import { publishFile } from '@copycat/storage/internal'
 
 /** The half of the link that is in the project. It moves with the project, and git ignores it. */
 export interface ProjectMarker {
@@ -11,7 +17,7 @@ export interface ProjectMarker {
 }
 
 /** The half of the link that is in the cluster's directory. A directory without it belongs to whatever is at its path. */
-export interface ClusterOwner {
+interface ClusterOwner {
   readonly id: string
   /** The project's real path. */
   readonly folder: string
@@ -20,7 +26,7 @@ export interface ClusterOwner {
 }
 
 /** It has a folder of its own, for its `.gitignore`, and no extension, so that formatters leave it alone. */
-export function markerFile(folder: string): string {
+function markerFile(folder: string): string {
   return join(folder, '.copycat-dev', 'project')
 }
 
@@ -36,7 +42,7 @@ export function readMarker(folder: string): ProjectMarker | undefined {
 }
 
 /** @returns undefined if the file is missing or damaged. */
-export function readOwner(directory: string): ClusterOwner | undefined {
+function readOwner(directory: string): ClusterOwner | undefined {
   const { id, folder, checkout } = readObject(ownerFile(directory))
   if (typeof id !== 'string' || typeof folder !== 'string') return undefined
   return { id, folder, checkout: typeof checkout === 'string' ? checkout : undefined }
@@ -53,7 +59,7 @@ export function belongsToAnother(directory: string, folder: string): boolean {
  * Recognizes a project after `git clean` has deleted its marker, by the inodes and creation times of its folder and its `.git`.
  * @returns undefined outside of a repository, and on a file system without creation times, because inodes are reused.
  */
-export function checkoutOf(folder: string): string | undefined {
+function checkoutOf(folder: string): string | undefined {
   let root = folder
   while (!existsSync(join(root, '.git'))) {
     if (dirname(root) === root) return undefined
@@ -63,6 +69,64 @@ export function checkoutOf(folder: string): string | undefined {
   const stats = [folder, join(root, '.git')].map((path) => statSync(path, { bigint: true }))
   if (stats.some(({ birthtimeNs }) => birthtimeNs === 0n)) return undefined
   return stats.map(({ ino, birthtimeNs }) => `${ino}@${birthtimeNs}`).join()
+}
+
+/** What the project's marker says about the other clusters in the user's data folder. */
+export interface Origin {
+  /** The directory of the project's cluster, if the project has moved since that was made. */
+  readonly movedFrom: string | undefined
+  /** Whether the marker came with a copy of another project, which still uses it. */
+  readonly isCopy: boolean
+}
+
+/** @param directory where the cluster of a project at this path belongs. */
+export function originOf(project: string, directory: string): Origin {
+  const id = readMarker(project)?.id
+  const clusters = readdirSync(dirname(directory)).map((name) => join(dirname(directory), name))
+
+  let movedFrom: string | undefined
+  for (const cluster of clusters) {
+    const owner = readOwner(cluster)
+    if (owner === undefined || owner.id !== id || cluster === directory) continue
+
+    if (owner.folder !== project && readMarker(owner.folder)?.id === id) return { movedFrom: undefined, isCopy: true }
+    movedFrom = cluster
+  }
+  return { movedFrom, isCopy: false }
+}
+
+/**
+ * Writes the project's marker, unless it is up to date.
+ * @returns the project's id.
+ */
+export async function markProject(project: string, directory: string, { isCopy }: Origin): Promise<string> {
+  const known = isCopy ? undefined : readMarker(project)
+  const others = known?.directories.filter((other) => other !== directory && existsSync(other)) ?? []
+  const marker: ProjectMarker = { id: known?.id ?? randomUUID(), directories: [directory, ...others] }
+  if (isDeepStrictEqual(marker, known)) return marker.id
+
+  const file = markerFile(project)
+  const folder = dirname(file)
+  await mkdir(folder, { recursive: true })
+  if (lstatSync(folder).isSymbolicLink()) throw new Error(`${folder} is a symbolic link`)
+
+  await replaceFile(join(folder, '.gitignore'), '*\n')
+  await replaceFile(file, `${JSON.stringify(marker)}\n`)
+  return marker.id
+}
+
+/** Records in a cluster's directory which project it belongs to. */
+export function recordOwner(directory: string, project: string, id: string): Promise<void> {
+  const owner: ClusterOwner = { id, folder: project, checkout: checkoutOf(project) }
+  const bytes = Buffer.from(`${JSON.stringify(owner)}\n`)
+  return publishFile(new NodeFileSystem(), ownerFile(directory), (file) => file.write(bytes, 0))
+}
+
+/** A starting application never sees half of the file, and a link in its place is not followed. */
+async function replaceFile(file: string, text: string): Promise<void> {
+  const part = `${file}.${randomUUID()}`
+  await writeFile(part, text, { flush: true })
+  await rename(part, file)
 }
 
 function readObject(file: string): Readonly<Record<string, unknown>> {
