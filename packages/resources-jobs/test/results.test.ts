@@ -1,4 +1,5 @@
-import { QuotaError } from '@copycat/protocol'
+import { ProtocolError, QuotaError } from '@copycat/protocol'
+import { ConfigurationError, type CopycatError } from '@copycat/utils'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { openShop, type Party, type Shop } from './shop.ts'
@@ -119,5 +120,32 @@ describe('the results of completed jobs', () => {
     await shop.pass(2_000)
 
     expect(await queue.counts()).toMatchObject({ completed: kept })
+  })
+})
+
+describe('a report that is refused', () => {
+  const tooLarge = (): Error => new ConfigurationError('maxEntrySize', 1_024, 'must be larger')
+
+  it.each([tooLarge(), new ProtocolError('a command is larger than maxEntrySize')])(
+    'completes its job without the result, and the worker goes on: %s',
+    async (refusal) => {
+      const { client, queue, id, run } = await withRunningJob()
+      client.failNext(refusal as CopycatError)
+
+      await run.succeed(large)
+
+      await expect(queue.result(id)).rejects.toMatchObject({ code: 'COPYCAT_JOB_NOT_FOUND' })
+      expect(await queue.counts()).toMatchObject({ completed: 1, workers: 1 })
+    },
+  )
+
+  it("fails its attempt with only the error's name, and the worker goes on", async () => {
+    const { client, queue, id, run } = await withRunningJob()
+    client.failNext(tooLarge() as CopycatError)
+
+    await run.fail(new RangeError('x'.repeat(2_000)))
+
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying', error: { name: 'RangeError', message: '' } })
+    expect(await queue.counts()).toMatchObject({ workers: 1 })
   })
 })

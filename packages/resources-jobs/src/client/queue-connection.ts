@@ -13,6 +13,8 @@ const transientCodes = [
   'COPYCAT_RESULT_EXPIRED',
 ]
 
+const permanentCodes = ['COPYCAT_RESOURCE_DELETED', 'COPYCAT_FORBIDDEN']
+
 /** How a worker talks to its queue. Its calls have no timeout and no default options, and are sent while the client drains. */
 export class QueueConnection {
   readonly resource: Resource
@@ -63,5 +65,10 @@ export class QueueConnection {
   /** Whether a call that has failed with this error may succeed later. */
   isTransient(error: unknown): boolean {
     return !this.client.isClosed && transientCodes.some((code) => CopycatError.is(error, code))
+  }
+
+  /** Whether any other call would fail with this error too, whatever it carries. */
+  isPermanent(error: unknown): boolean {
+    return this.client.isClosed || permanentCodes.some((code) => CopycatError.is(error, code))
   }
 }
