@@ -28,7 +28,10 @@ export interface LocalProcesses {
   readonly scope: string
   /** Tells this process from all others in the scope, also from earlier ones with its id. */
   readonly self: string
-  /** Whether the kernel confirms that the process in this scope whose `self` is `id` has exited. False if in doubt. */
+  /**
+   * Whether the kernel confirms that the process in this scope whose `self` is `id` has exited, and has left no child process
+   * running in its process group. False if in doubt.
+   */
   hasExited(id: string): boolean
 }
 

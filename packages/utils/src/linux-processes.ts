@@ -3,6 +3,16 @@ import type { LocalProcesses } from './context.ts'
 interface Files {
   readFileSync(path: string, encoding: 'utf8'): string
   readlinkSync(path: string): string
+  readdirSync(path: string): string[]
+}
+
+/** What `/proc` says about a process. */
+interface Status {
+  readonly parent: number
+  readonly group: number
+  /** Clock ticks since the machine booted. */
+  readonly start: number
+  readonly isZombie: boolean
 }
 
 /** The processes of this Linux kernel and namespace. Undefined on other systems, and where `/proc` can't be trusted or read. */
@@ -20,37 +30,78 @@ export function linuxProcesses(): LocalProcesses | undefined {
     // The start time of a process depends on the time namespace of whoever reads it.
     const scope = [bootId, files.readlinkSync('/proc/self/ns/pid'), timeNamespaceOf(files), host].join(' ')
 
-    return { scope, self: `${process.pid} ${statusOf(files, process.pid).start}`, hasExited: (id) => hasExited(files, id) }
+    const { start, group } = statusOf(files, process.pid)
+    return { scope, self: `${process.pid} ${start} ${group}`, hasExited: (id) => hasExited(files, id) }
   } catch {
     return undefined
   }
 }
 
 function hasExited(files: Files, id: string): boolean {
-  const [, pid, start] = /^([1-9]\d{0,8}) (\d+)$/.exec(id) ?? []
+  const [, pid, start, group] = /^([1-9]\d{0,8}) (\d+) (\d{1,9})$/.exec(id)?.map(Number) ?? []
   if (pid === undefined) return false
 
   try {
-    // Ask with a signal of 0, which does nothing, because `/proc` may hide the processes of other users.
-    globalThis.process.kill(Number(pid), 0)
-  } catch (error) {
-    if ((error as { code?: string }).code === 'ESRCH') return true
-  }
-
-  try {
-    const status = statusOf(files, Number(pid))
-    return status.start !== start || status.isZombie
+    return isGone(files, pid, start!) && !hasOrphan(files, group!, start!)
   } catch {
     return false
   }
 }
 
-function statusOf(files: Files, pid: number): { start: string; isZombie: boolean } {
+function isGone(files: Files, pid: number, start: number): boolean {
+  if (!exists(pid)) return true
+
+  const status = statusOf(files, pid)
+  return status.start !== start || status.isZombie
+}
+
+/** Whether a process group has a member that has lost its parent, and that a process which began at `start` may have started. */
+function hasOrphan(files: Files, group: number, start: number): boolean {
+  // To `kill`, 0 and -1 don't mean the groups 0 and 1.
+  if (group > 1 && !exists(-group)) return false
+
+  const processes = allProcesses(files)
+  const members = new Map(processes.entries().filter(([, status]) => status.group === group && !status.isZombie))
+
+  const ownLineage = new Set<number>()
+  for (let { pid } = globalThis.process; !ownLineage.has(pid); pid = processes.get(pid)?.parent ?? pid) ownLineage.add(pid)
+
+  // The first process of a container adopts orphans, and is often in their group.
+  const isAdopted = ({ parent }: Status): boolean => parent === 1 || !members.has(parent)
+  return members.entries().some(([pid, status]) => status.start >= start && isAdopted(status) && !ownLineage.has(pid))
+}
+
+function allProcesses(files: Files): Map<number, Status> {
+  const processes = new Map<number, Status>()
+  for (const pid of files.readdirSync('/proc').map(Number).filter(Number.isInteger)) {
+    try {
+      processes.set(pid, statusOf(files, pid))
+    } catch (error) {
+      // It may have exited since the listing. Any other failure leaves doubt.
+      if (exists(pid)) throw error
+    }
+  }
+  return processes
+}
+
+/** Asks with a signal of 0, which does nothing, because `/proc` may hide the processes of other users. A group is negative. */
+function exists(pid: number): boolean {
+  try {
+    globalThis.process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return (error as { code?: string }).code !== 'ESRCH'
+  }
+}
+
+function statusOf(files: Files, pid: number): Status {
   const stat = files.readFileSync(`/proc/${pid}/stat`, 'utf8')
 
-  // The command may contain spaces. After it come the state, as the 18th field the number of threads, and as the 20th the start.
+  // The command may contain spaces. After it come the state, the parent and the group, as the 18th field the number of threads,
+  // and as the 20th the start.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  return { start: fields[19]!, isZombie: fields[0] === 'Z' && fields[17] === '1' }
+  const isZombie = fields[0] === 'Z' && fields[17] === '1'
+  return { parent: Number(fields[1]), group: Number(fields[2]), start: Number(fields[19]), isZombie }
 }
 
 function timeNamespaceOf(files: Files): string {

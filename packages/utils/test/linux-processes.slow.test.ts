@@ -5,12 +5,32 @@ import { linuxProcesses } from '../src/linux-processes.ts'
 
 const onLinux = it.runIf(process.platform === 'linux')
 
-onLinux('a process has exited once it is killed, but not while it is frozen', async () => {
+/** Starts a process in a group of its own, which runs `first` and then waits. */
+async function startProcess(first = '') {
   const source = new URL('../src/linux-processes.ts', import.meta.url).href
-  const program = `console.log(JSON.stringify((await import('${source}')).linuxProcesses())); setTimeout(() => {}, 60_000)`
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const program = `${first}; console.log(JSON.stringify((await import('${source}')).linuxProcesses())); setTimeout(() => {}, 60_000)`
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: 'pipe', detached: true })
   onTestFinished(() => void child.kill('SIGKILL'))
+
   const other = JSON.parse(String(await once(child.stdout, 'data'))) as { scope: string; self: string }
+  return { child, other }
+}
+
+onLinux('a process has not exited while a child that it has started still runs', async () => {
+  const { child, other } = await startProcess("child_process.spawn('sleep', ['60'], { stdio: 'ignore' })")
+  const own = linuxProcesses()!
+
+  child.kill('SIGKILL')
+  await once(child, 'exit')
+  const withChild = own.hasExited(other.self)
+  process.kill(-child.pid!, 'SIGKILL')
+
+  expect(withChild).toBe(false)
+  await expect.poll(() => own.hasExited(other.self), { timeout: 10_000 }).toBe(true)
+})
+
+onLinux('a process has exited once it is killed, but not while it is frozen', async () => {
+  const { child, other } = await startProcess()
   const own = linuxProcesses()!
   expect(other.scope).toBe(own.scope)
 
@@ -25,6 +45,6 @@ onLinux('a process has exited once it is killed, but not while it is frozen', as
 onLinux('an earlier process with the same id has exited, and a malformed id proves nothing', () => {
   const own = linuxProcesses()!
 
-  expect(own.hasExited(`${process.pid} 1`)).toBe(true)
-  expect([own.self, '', '0 1', '-1 1', 'self 1'].filter((id) => own.hasExited(id))).toEqual([])
+  expect(own.hasExited(`${process.pid} 1 999999999`)).toBe(true)
+  expect([own.self, '', '0 1 2', '-1 1 2', 'self 1 2', '999999999 1'].filter((id) => own.hasExited(id))).toEqual([])
 })
