@@ -8,7 +8,8 @@ const onLinux = it.runIf(process.platform === 'linux')
 /** Starts a process in a group of its own, which runs `first` and then waits. */
 async function startProcess(first = '') {
   const source = new URL('../src/linux-processes.ts', import.meta.url).href
-  const program = `${first}; console.log(JSON.stringify((await import('${source}')).linuxProcesses())); setTimeout(() => {}, 60_000)`
+  const report = `console.log(JSON.stringify((await import('${source}')).linuxProcesses()))`
+  const program = `${first}; ${report}; setTimeout(() => {}, 60_000)`
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: 'pipe', detached: true })
   onTestFinished(() => void child.kill('SIGKILL'))
 

@@ -9,7 +9,7 @@ import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepScopes } from './step-scopes.ts'
 import type { WorkerLog } from './worker-log.ts'
-import { decodeStepError, encodeStepError, findError } from './step-errors.ts'
+import { copyStepError, decodeStepError, encodeStepError, findError } from './step-errors.ts'
 import { storedErrorOf } from './thrown-value.ts'
 import { decodeError } from '../formats/stored-error.ts'
 
@@ -22,6 +22,7 @@ export interface StepOwner extends AttemptId {
   readonly interruption: Error | undefined
   readonly isReleased: boolean
   readonly isPaused: boolean
+  readonly isOver: boolean
   /** Called when the cluster answers that the attempt is no longer active. */
   onLost(): void
   /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
@@ -102,7 +103,7 @@ export class AttemptSteps {
     if (source === undefined) return thrown
 
     const { serializer } = this.queue.context
-    const unchanged = decodeStepError(source.encoded, serializer)
+    const unchanged = copyStepError(source.encoded, serializer, source.original)
     return encodeStepError(thrown, serializer) === encodeStepError(unchanged, serializer) ? source.original : thrown
   }
 
@@ -205,9 +206,20 @@ export class AttemptSteps {
     // Steps that are called together with this one do not follow its error.
     await Promise.resolve()
 
-    const error = this.validate(() => decodeStepError(String(decoded), this.queue.context.serializer))
+    const { serializer } = this.queue.context
+    const error = this.validate(() => decodeStepError(String(decoded), serializer, (field) => this.onDroppedRead(name, field)))
     this.finalErrors.set(name, error)
     if (!this.names.has(next)) this.expected.set(next, name)
+    throw error
+  }
+
+  /** Without the field, the handler could take another branch than it did when the step failed. */
+  private onDroppedRead(name: string, field: string): void {
+    if (this.owner.isOver) return
+
+    const problem = `failed in an earlier attempt, and the handler reads '${field}' of its error, which was not stored`
+    const error = this.fail(name, `${problem}. Catch the error inside the step, and return what the handler needs`)
+    this.scopes.refuse(this.owner, error)
     throw error
   }
 
@@ -237,11 +249,11 @@ export class AttemptSteps {
     return [this.owner.interruption, this.failure, this.misuse?.error].some((own) => own !== undefined && own === error)
   }
 
-  /** The error as a replay would throw it. With the original, the handler could take another path now than it will then. */
+  /** The error with the class that a replay gives it. With the original, `instanceof` could pick another path now than then. */
   private copyOf(original: unknown): unknown {
     const { serializer } = this.queue.context
     const encoded = encodeStepError(original, serializer)
-    const copy = decodeStepError(encoded, serializer)
+    const copy = copyStepError(encoded, serializer, original)
     if (isError(copy) && isError(original)) copy.stack = original.stack ?? ''
 
     this.sources.set(copy, { encoded, original })

@@ -1,6 +1,7 @@
 import type { Serializer } from '@copycat/serializer'
 import { formatValue } from '@copycat/utils'
 import { maxCauses } from '../formats/stored-error.ts'
+import { type DroppedFields, droppedFieldsOf, forwardFields, guardFields, type OnDroppedRead } from './dropped-fields.ts'
 import { createError, type StoredClass, storedClassOf } from './error-classes.ts'
 import { cut, isSuppressedError } from './thrown-value.ts'
 
@@ -12,28 +13,34 @@ const maxFieldLength = 1_000
 const maxListedErrors = 8
 const maxErrors = 24
 
+const unreadable = JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
+
+/** The stored form of an error. Its other properties are the error's fields. */
+interface PlainError extends StoredClass {
+  readonly '~dropped'?: DroppedFields | undefined
+}
+
 /** Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it. */
 export function encodeStepError(thrown: unknown, serializer: Serializer): string {
   try {
     return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors }, serializer))
   } catch {
     // A getter or proxy trap of the thrown value has itself thrown.
-    return JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
+    return unreadable
   }
 }
 
 /**
- * Makes an `Error` of what {@link encodeStepError} has kept. A thrown string or number stays what it was.
+ * Makes an `Error` of what {@link encodeStepError} has kept, for a replay. A thrown string or number stays what it was.
  * @throws {SerializationError} if this process lacks a registered class.
  */
-export function decodeStepError(json: string, serializer: Serializer): unknown {
-  return JSON.parse(json, (_key, value: unknown) => {
-    if (isPrimitive(value) || Array.isArray(value)) return value
+export function decodeStepError(json: string, serializer: Serializer, onDroppedRead: OnDroppedRead): unknown {
+  return fromPlain(JSON.parse(json), undefined, serializer, (copy, fields) => guardFields(copy, fields, onDroppedRead))
+}
 
-    const { '~class': _name, '~brands': _brands, '~instance': _instance, ...fields } = value as StoredClass
-    // Unlike an assignment, this also works where the class has a getter of the same name.
-    return Object.defineProperties(createError(value as StoredClass, serializer), Object.getOwnPropertyDescriptors(fields))
-  })
+/** Like {@link decodeStepError}, in the attempt in which the step has thrown `original`, which has what was cut or dropped. */
+export function copyStepError(json: string, serializer: Serializer, original: unknown): unknown {
+  return fromPlain(JSON.parse(json), json === unreadable ? undefined : original, serializer, forwardFields)
 }
 
 /** Finds the key of the error that `thrown` is, or that it merely wraps as its `cause` or in an `AggregateError`. */
@@ -64,15 +71,39 @@ function toPlain(value: unknown, depth: number, budget: { errors: number }, seri
   }
 
   budget.errors -= 1
-  if (depth === maxCauses || budget.errors <= 0) return plain
-
   const inner = (error: unknown): unknown => toPlain(error, depth + 1, budget, serializer)
-  return {
-    ...plain,
-    ...(cause !== undefined && { cause: inner(cause) }),
-    ...(isSuppressedError(value) && { suppressed: inner(value.suppressed), error: inner(value.error) }),
-    ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
-  }
+  if (depth < maxCauses && budget.errors > 0)
+    Object.assign(plain, {
+      ...(cause !== undefined && { cause: inner(cause) }),
+      ...(isSuppressedError(value) && { suppressed: inner(value.suppressed), error: inner(value.error) }),
+      ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
+    })
+
+  return { ...plain, '~dropped': typeof value === 'object' ? droppedFieldsOf(value!, plain) : undefined }
+}
+
+/** @param original what was stored as `plain`, if it is at hand. */
+function fromPlain(
+  plain: unknown,
+  original: unknown,
+  serializer: Serializer,
+  addDropped: (copy: Error, fields: DroppedFields, original: object) => void,
+): unknown {
+  if (isPrimitive(plain)) return isPrimitive(original) ? original : plain
+
+  const source = Object(original) as Record<string | number, unknown>
+  const inner = (value: unknown, key: string | number): unknown => fromPlain(value, source[key], serializer, addDropped)
+  if (Array.isArray(plain)) return [...plain.map(inner), ...(Array.isArray(original) ? original.slice(plain.length) : [])]
+
+  const stored = plain as PlainError
+  const copy = createError(stored, serializer)
+  // Unlike an assignment, this also works where the class has a getter of the same name.
+  for (const [key, value] of Object.entries(stored))
+    if (!key.startsWith('~'))
+      Object.defineProperty(copy, key, { value: inner(value, key), writable: true, enumerable: true, configurable: true })
+
+  addDropped(copy, stored['~dropped'] ?? {}, source)
+  return copy
 }
 
 function isPrimitive(value: unknown): boolean {

@@ -1,0 +1,118 @@
+import { inspect } from 'node:util'
+import { Serializer } from '@copycat/serializer'
+import { describe, expect, it } from 'vitest'
+import type { Job } from '../src/index.ts'
+import { openShop } from './shop.ts'
+
+class ApiError extends Error {
+  readonly response = { status: 503, headers: { authorization: 'Bearer hunter2' } }
+  readonly errors = [{ field: 'card' }]
+  readonly bounced = ['ada', 'bob']
+  readonly retryAt = new Date(1_000)
+  readonly body = `${'x'.repeat(2_000)} overloaded`
+  readonly request: object | undefined = undefined
+  readonly #status = 503
+
+  get status(): number {
+    return this.#status
+  }
+
+  isRetryable(): boolean {
+    return this.#status >= 500
+  }
+}
+
+type Use = (error: ApiError, job: Job<string>) => unknown
+
+/** Runs a job that passes its step's error to `use`. */
+async function runJob(use: Use, thrown: unknown = new ApiError('down'), serializer?: Serializer) {
+  const { shop } = await openShop()
+  const { queue } = await shop.party(serializer)
+  await queue.work((job) => job.step('call', () => Promise.reject(thrown as Error)).catch((error: ApiError) => use(error, job)))
+
+  const { id } = await queue.add('order')
+  for (let round = 0; round < 3; round++) await shop.pass(1_000)
+
+  return {
+    ...(await queue.get(id))!,
+    state: (await queue.get(id))!.state,
+    stored: Buffer.concat([...shop.cluster.runtime.snapshot()]),
+  }
+}
+
+/** Uses the error only in a replay. */
+const afterSleep =
+  (use: Use): Use =>
+  (error, job) =>
+    job.sleep('wait', 1_000).then(() => use(error, job))
+
+const reads: [field: string, read: Use][] = [
+  ['response', (error) => error.response.status >= 500],
+  ['response', (error) => 'status' in error.response],
+  ['errors', (error) => error.errors[0]?.field === 'card'],
+  ['bounced', (error) => Array.isArray(error.bounced) && error.bounced.length === 2],
+  ['retryAt', (error) => error.retryAt instanceof Date],
+  ['status', (error) => error.status === 503],
+  ['isRetryable', (error) => error.isRetryable()],
+]
+
+describe("a field that a step's stored error lacks", () => {
+  it.each(reads)('is there in the attempt in which the step failed: %s', async (_, read) => {
+    expect(await runJob(read)).toMatchObject({ state: 'completed', result: true })
+  })
+
+  it.each(reads)('fails the job if a replay reads it: %s', async (field, read) => {
+    const { state, error } = await runJob(afterSleep(read))
+
+    expect(state).toBe('failed')
+    expect(error?.message).toMatch(new RegExp(`step 'call' .* reads '${field}' .* inside the step`))
+  })
+
+  it('fails the job although the handler catches the refusal', async () => {
+    const use: Use = (error) => Promise.try(() => error.response.status).catch(() => 'declined')
+
+    expect(await runJob(afterSleep(use))).toMatchObject({ state: 'failed' })
+  })
+
+  it('is there in a cause, and in a registered class, which can still be stored', async () => {
+    class Declined extends Error {
+      readonly response = { status: 402 }
+    }
+    const use: Use = ({ cause }) => ({ status: (cause as Declined).response.status, cause })
+
+    const job = await runJob(use, new Error('no sale', { cause: new Declined() }), new Serializer().register(Declined, 1))
+
+    expect(job.result).toEqual({ status: 402, cause: expect.any(Declined) as Declined })
+  })
+
+  it('is not stored, also if a step follows that has read it', async () => {
+    const job = await runJob(async (error, { step }) => {
+      if (error.response.status === 503) await step('fallback', () => 'sent')
+      return error
+    })
+
+    expect(job.state).toBe('completed')
+    expect(job.stored.includes('hunter2')).toBe(false)
+  })
+
+  it.each<[string, Use]>([
+    ['the console', (error) => inspect(error, { showHidden: true }) + inspect(error.response)],
+    ['JSON', (error) => JSON.stringify({ error, response: error.response })],
+    ['a logger of aggregates', (error) => (Array.isArray(error.errors) ? error.errors.map(String).join() : error.message)],
+    ['a test of its presence', (error) => (error.response && !error.request ? 'answered' : Promise.reject(error))],
+  ])('is not read by %s', async (_, print) => {
+    expect(await runJob(afterSleep(print))).toMatchObject({ state: 'completed' })
+  })
+
+  it('is not read by a logger that lists all properties', async () => {
+    const print: Use = (error) => JSON.stringify(error, Object.getOwnPropertyNames(error))
+
+    const job = await runJob(afterSleep(print), Object.assign(new Error('down'), { response: { status: 503 } }))
+
+    expect(job.result).toContain('"response":"[not stored]"')
+  })
+})
+
+it('a long text is whole in the attempt in which the step failed', async () => {
+  expect(await runJob((error) => error.body.endsWith('overloaded'))).toMatchObject({ result: true })
+})
