@@ -7,7 +7,7 @@ import {
   sessionKeyBytes,
 } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
-import { CopycatError, type Listener, Listeners, type LogIndex } from '@copycat/utils'
+import { CopycatError, hasRule, type Listener, Listeners, type LogIndex } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import { SessionTracker, type SessionState } from './raft-session.ts'
 import { behindClientError } from './connection/check-cluster.ts'
@@ -171,7 +171,7 @@ export class SessionManager {
       eventIndex,
       binding,
       key: this.key,
-      seenIndex: binds && this.connection.revision >= 2 ? this.seenIndex : undefined,
+      seenIndex: binds && hasRule(this.connection.revision, 'seenIndex') ? this.seenIndex : undefined,
     }
 
     receiver.markAcknowledged(eventIndex)

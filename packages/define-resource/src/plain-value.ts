@@ -1,5 +1,5 @@
 import { TooLargeError } from '@copycat/protocol'
-import { formatValue, temporalTypeOf } from '@copycat/utils'
+import { formatValue, hasRule, temporalTypeOf } from '@copycat/utils'
 
 /** Deepest nesting of arrays and objects. It also stops a value that contains itself. */
 const maxDepth = 32
@@ -47,7 +47,7 @@ function measureAt(value: unknown, maxBytes: number, depth: number, revision: nu
   } else if (isPlainObject(value)) {
     for (const name of Object.keys(value)) bytes += name.length + measurePart(value, name, maxBytes - bytes, depth, revision)
   } else if (isTemporal(value) || isFloat16Array(value)) {
-    if (revision < 2)
+    if (!hasRule(revision, 'temporalValues'))
       throw new InvalidValueError(`must not contain ${tagOf(value).slice(8, -1)} until the cluster has switched to revision 2`)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
 

@@ -3,6 +3,7 @@ import { type Operation, writeOperation } from '@copycat/protocol'
 import type { Serializer } from '@copycat/serializer'
 import { runToEnd, type SnapshotInstallation, UnmatchedOperation } from '@copycat/state-machine'
 import { listChunks } from '@copycat/state-machine/internal'
+import { firstRevision } from '@copycat/utils'
 import type { CapturedTimer } from './timers/machine-timers.ts'
 
 /** Version of the layout below; a reader refuses a newer one. */
@@ -58,7 +59,7 @@ function* timerChunks(
   serializer: Serializer,
   revision: number,
 ): Generator<Uint8Array, void, undefined> {
-  yield serializer.encode([version, timers.length, ...(revision > 1 ? [revision] : [])])
+  yield serializer.encode([version, timers.length, ...(revision > firstRevision ? [revision] : [])])
   if (timers.length === 0) return
 
   const out = HeapBuffer.allocate(128)

@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { ManagerTag, type ResourceId, writeOperationHeader } from '@copycat/core/internal'
 import type { MemberReports, ResourceCheck } from '@copycat/state-machine/runtime'
-import type { CopycatError } from '@copycat/utils'
+import { type CopycatError, hasRule } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'
 import { type ManagedResource, unreadableError } from './table/managed-resource.ts'
 import type { ResourceTable } from './table/resource-table.ts'
@@ -77,7 +77,7 @@ export class UnreadableResources implements ResourceCheck {
 
   review({ isLeader, isAlone, ofLeader, ofOthers }: MemberReports): Uint8Array[] {
     const { failures, suspended } = this.resources
-    const maySuspend = this.surroundings.copycatRevision() >= 2
+    const maySuspend = hasRule(this.surroundings.copycatRevision(), 'suspendedResources')
     this.ofOthers = ofOthers
 
     for (const resource of failures.keys()) {
@@ -109,7 +109,10 @@ export class UnreadableResources implements ResourceCheck {
 
   /** Whether a forced deletion must leave out the resource's `onDelete`, because not every member could run it. */
   mustDiscard(resource: ManagedResource): boolean {
-    return this.surroundings.copycatRevision() >= 2 && (this.othersFailing(resource) > 0 || this.refusal(resource) !== undefined)
+    return (
+      hasRule(this.surroundings.copycatRevision(), 'suspendedResources')
+      && (this.othersFailing(resource) > 0 || this.refusal(resource) !== undefined)
+    )
   }
 
   problems(): ReturnType<ResourceCheck['problems']> {

@@ -21,7 +21,7 @@ import {
   type SnapshotInstallation,
   SnapshotParts,
 } from '@copycat/state-machine'
-import type { SessionId } from '@copycat/utils'
+import { hasRule, type SessionId } from '@copycat/utils'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
 
 /** Key of the only value in `StoredValues`. */
@@ -85,7 +85,7 @@ export class ValueStateMachine extends SlicedStateMachine {
   private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
     const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
-    const isEqual = commit.revision >= 2 ? isSameValue : Object.is
+    const isEqual = hasRule(commit.revision, 'equalSpellings') ? isSameValue : Object.is
     const matches = present === undefined ? acceptsNone : isEqual(present, opaqueText(expected))
     if (!matches) return false
 

@@ -26,7 +26,7 @@ import {
   writeRules,
 } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkList, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
+import { checkList, checkOptions, hasRule, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
 import { maxListLength } from '@copycat/protocol/codecs'
 import { Clear, ReadPage, Size } from './map/map-operations.ts'
 import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
@@ -207,13 +207,13 @@ export class DistributedMultiMap<K, V> extends Resource {
   async *keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
     checkOptions(options, iterationRules, 'keys(options)')
 
-    const isRevision2 = this['~context'].client.revision >= 2
+    const { revision } = this['~context'].client
     const seen = new KeyTable<true>()
     const decoder = ValueDecoder.strict(this, options)
-    for await (const pairs of this.pages(options, isRevision2 ? ReadKeys : ReadPage))
+    for await (const pairs of this.pages(options, hasRule(revision, 'narrowQueries') ? ReadKeys : ReadPage))
       for (const pair of pairs) {
         const bytes = pair.subarray(keyStart(pair), keyEnd(pair))
-        const text = isRevision2 ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)
+        const text = hasRule(revision, 'equalSpellings') ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)
         if (seen.has(text)) continue
         seen.set(text, true)
 

@@ -39,6 +39,7 @@ import {
   checkCallback,
   checkOptions,
   CopycatError,
+  hasRule,
   type InstanceTest,
   type Listener,
   type LogIndex,
@@ -308,7 +309,7 @@ export class DistributedGroup<T> extends CoordinationResource {
   async oldest(options?: StrongReadOptions): Promise<GroupMember<T> | undefined> {
     checkOptions(options, strongReadRules, 'oldest(options)')
 
-    const query = this['~context'].client.revision >= 2 ? new Oldest() : new Members()
+    const query = hasRule(this['~context'].client.revision, 'narrowQueries') ? new Oldest() : new Members()
     const [oldest] = await this.submit(query, options)
     return oldest && { id: oldest[0], session: oldest[1], metadata: this.serializer.readObject<T>(oldest[2]) }
   }

@@ -82,6 +82,7 @@ import type {
   ScheduleListOptions,
   WorkOptions,
 } from './job-types.ts'
+import { hasQueueRule } from './revisions.ts'
 import { JobQueueStateMachine } from './server/job-queue-state-machine.ts'
 
 const checkState = /* @__PURE__ */ oneOf(jobStates)
@@ -513,7 +514,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
 
     return changeAll(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, (selectors) => {
-      if (single === undefined || this['~context'].client.revision >= 2) return this.submit(new bulk(selectors), options)
+      if (single === undefined || hasQueueRule(this['~context'].client.revision, 'selections'))
+        return this.submit(new bulk(selectors), options)
       return Promise.all(selectors.map((selector) => this.submit(new single(selector), options)))
     })
   }

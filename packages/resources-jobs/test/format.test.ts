@@ -8,7 +8,7 @@ import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } fr
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
 import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
-import { defaultSettings } from '../src/formats/settings.ts'
+import { firstSettings } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
@@ -96,7 +96,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   findKey: [operations.findKey, 300],
   list: [operations.list, { jobs: [stored], hasMore: true, timeOfDay: 300 }],
   counts: [operations.counts, { ...byState, dropped: 7, workers: 8, abandoned: 9, oldestWaitingAge: 10, isPaused: true }],
-  settings: [operations.settings, { ...defaultSettings, rateLimit }],
+  settings: [operations.settings, { ...firstSettings, rateLimit }],
   assignment: [operations.assignment, { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [step] }],
   attempts: [operations.attempts, [{ ...attempt, stop: 'timeout' }]],
   promoteJobs: [operations.promoteJobs, [true, false]],

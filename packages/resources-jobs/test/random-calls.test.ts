@@ -4,7 +4,7 @@ import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
-import { defaultSettings, noRateLimit } from '../src/formats/settings.ts'
+import { firstSettings, noRateLimit } from '../src/formats/settings.ts'
 import { Finish, SaveSteps, StopWorker } from '../src/formats/worker-operations.ts'
 import type { JobState } from '../src/index.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
@@ -114,7 +114,7 @@ function runRandomCalls(seed: number): void {
   }
 
   // One last worker completes all jobs, and the queue keeps none.
-  session.submit(new jobs.Configure({ ...defaultSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
+  session.submit(new jobs.Configure({ ...firstSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
   for (const process of processes) tester.expire(process)
   session.submit(startWorker(9, 9))
 

@@ -24,7 +24,7 @@ export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCa
 }
 
 /**
- * The code revision of what all resources share: sessions, and the types of values. Each built-in type has a revision of its own.
+ * The newest revision of Copycat: of what all resources share, and of the built-in types, which the cluster switches with it.
  * @experimental
  */
 export const copycatCode: { readonly type: string; readonly revision: number } = { type: 'copycat', revision: 2 }

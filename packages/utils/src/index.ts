@@ -49,6 +49,8 @@ export {
   definedOptions,
 } from './option-checks.ts'
 export type { OptionRule, OptionRules } from './option-checks.ts'
+export { firstRevision, hasRule } from './revisions.ts'
+export type { RevisionRule } from './revisions.ts'
 export { shareClass } from './shared-class.ts'
 export type { InstanceTest } from './shared-class.ts'
 export { SystemContext } from './system-context.ts'

@@ -27,9 +27,19 @@ export const restrictedInTests: readonly RestrictedSyntax[] = [
   },
 ]
 
+/** A comparison of a number with a variable, a property or a call whose name says that it is a revision. */
+const revisionComparison = (['left', 'right'] as const)
+  .flatMap((side) =>
+    ['name', 'property.name', 'callee.name', 'callee.property.name'].map(
+      (name) => `BinaryExpression[operator=/^([<>]=?|[!=]==)$/][${side}.${name}=/revision(Of)?$/i] > Literal[raw=/^[0-9]/]`,
+    ),
+  )
+  .join(', ')
+
 /** Syntax that the sources of published packages must not use. */
 export const restrictedInProducts: readonly RestrictedSyntax[] = [
   ...restrictedEverywhere,
+  { selector: revisionComparison, message: 'Ask for a named rule: see "Adding a revision" in CONTRIBUTING.md.' },
   { selector: 'ExportAllDeclaration', message: 'Name each export.' },
   {
     selector: 'CallExpression[callee.name="Date"], NewExpression[callee.name="Date"][arguments.length=0]',

@@ -29,6 +29,18 @@ const refused: readonly (readonly [string, string, string, string])[] = [
   ['any', product, `export const a: any = 1`, '@typescript-eslint/no-explicit-any'],
   ['a nested await', test, `await (await fetch('a')).text()`, 'no-restricted-syntax'],
   ['variables declared through an array', test, `export const [a, b] = [1, 2]`, 'no-restricted-syntax'],
+  [
+    'a revision compared with a number',
+    product,
+    `export const a = (b: { revision: number }): boolean => b.revision >= 2`,
+    'no-restricted-syntax',
+  ],
+  [
+    'a number compared with a revision',
+    product,
+    `export const a = (revisionOf: () => number): boolean => 2 > revisionOf()`,
+    'no-restricted-syntax',
+  ],
   ['a wrong type', product, `export const a: number = 'a'`, 'typescript(TS2322)'],
   ['a private field that nobody uses', product, `export class A { #a = 1 }`, 'typescript(TS6133)'],
   [

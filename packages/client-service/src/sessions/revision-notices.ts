@@ -1,5 +1,6 @@
 import { encodeRevisionNotice, MessageType } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
+import { firstRevision } from '@copycat/utils'
 
 /**
  * Tells the clients that are connected to this server which revision of Copycat the cluster has switched to, so that they write
@@ -14,7 +15,7 @@ export class RevisionNotices {
     if (this.connections.has(connection) || !connection.isOpen) return
 
     this.connections.add(connection)
-    if (this.revision > 1) this.notify(connection)
+    if (this.revision > firstRevision) this.notify(connection)
   }
 
   closed(connection: Connection): void {

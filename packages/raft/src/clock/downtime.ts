@@ -1,7 +1,6 @@
 import type { RoleEffect } from '@copycat/consensus'
 import { encodeControlRecord, type ReplicatedState } from '@copycat/replicated-state'
-import { copycatRevisionOf } from '@copycat/state-machine/runtime'
-import type { Context, LogIndex } from '@copycat/utils'
+import { type Context, hasRule, type LogIndex } from '@copycat/utils'
 import type { Driver } from '../replication/driver.ts'
 
 /** Milliseconds of downtime below which none is logged, so that an ordinary election costs no further entry. */
@@ -47,7 +46,7 @@ export class Downtime {
   log(missing: number): void {
     const { context, driver, state } = this
     const millis = Math.floor(Math.min(missing, context.monotonic() - this.runningAt))
-    const isUnderstood = copycatRevisionOf(state.control.active) >= 2
+    const isUnderstood = hasRule(state.control.revision, 'loggedDowntime')
 
     this.entryIndex = 0
     if (millis < minDowntime || !isUnderstood || state.nextDelayDue === Infinity) return

@@ -2,7 +2,7 @@ import type { ClientOrigin } from '@copycat/protocol'
 import { originText } from '@copycat/protocol/internal'
 import { decodeError, isRefused, payloadStart, recordEnd, recordSequence, recordSession } from '@copycat/protocol/wire'
 import type { Block, BlockKind, Configuration } from '@copycat/raft-types'
-import type { LogIndex, SessionId, Term } from '@copycat/utils'
+import { firstRevision, type LogIndex, type SessionId, type Term } from '@copycat/utils'
 import { decodeClockChange } from '../entries/clock-change.ts'
 import { decodeConfiguration } from '../entries/configuration.ts'
 import { decodeControlRecord } from '../entries/control-record.ts'
@@ -110,7 +110,7 @@ function controlText(body: Uint8Array): string {
   if (record.kind === 'downtime') return `the cluster was off for ${(record.millis / 1_000).toFixed(1)} s`
   if (record.kind === 'stateHash') return "a hash of the leader's state"
 
-  const raised = [...record.active].filter(([, { revision }]) => revision > 1)
+  const raised = [...record.active].filter(([, { revision }]) => revision > firstRevision)
   return ['active operations', ...raised.map(([type, { revision }]) => `revision ${revision} of ${type}`)].join(', ')
 }
 

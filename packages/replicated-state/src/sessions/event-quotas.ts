@@ -1,5 +1,5 @@
 import type { ClusterLimits } from '@copycat/raft-types'
-import type { LogIndex } from '@copycat/utils'
+import { hasRule, type LogIndex } from '@copycat/utils'
 import { type ClientAccounts, maxEventBytesOf } from './client-accounts.ts'
 import { eventOverhead, type PooledEvent } from './session-events.ts'
 import type { Session } from './session.ts'
@@ -49,7 +49,7 @@ export class EventQuotas {
   }
 
   get hasPool(): boolean {
-    return this.rules.control.revision >= 2
+    return hasRule(this.rules.control.revision, 'eventPool')
   }
 
   /** Keeps an event that the entry at `index` has published, and drops the session's oldest ones if it has too many now. */

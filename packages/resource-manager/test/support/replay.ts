@@ -5,7 +5,7 @@ import { addToGolden, replayAdvice, updatesGolden } from '@copycat-tooling/vites
 import type { ResourceType } from '@copycat/core'
 import { capabilitiesOf } from '@copycat/replicated-state'
 import { ResourceManager } from '@copycat/resource-manager'
-import { capabilitiesAt, hashFormat } from '@copycat/state-machine/runtime'
+import { capabilitiesAt, copycatCode, hashFormat } from '@copycat/state-machine/runtime'
 import { describe, expect, it } from 'vitest'
 import type { StoredEntry } from './checked-in-log.ts'
 import { ObservedMember } from './observed-member.ts'
@@ -62,6 +62,9 @@ export function describeReplay(
   })
 }
 
+/** The revision of Copycat itself in each release that has a file in `golden/operations`. */
+const releasedRevisions: Readonly<Record<string, number>> = { '0.11.3.json': 1, '0.12.0.json': 2 }
+
 /** The revision of each resource type in a release, and the names of its operations. */
 type ReleasedOperations = Record<string, { readonly revision: number; readonly operations: string[] }>
 
@@ -96,13 +99,20 @@ export function describeReleasedOperations(test: string, types: readonly Resourc
     it.each(readdirSync(folder))('are those in %s until the cluster switches to a later revision', (file) => {
       const released = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as ReleasedOperations
 
+      const shared = releasedRevisions[file]!
+      expect(shared, 'Add this release to `releasedRevisions`').toBeDefined()
+
       for (const [type, { revision, operations }] of Object.entries(released)) {
         expect([...capabilities.keys()], 'Logs name the type of a resource, so restore its released name').toContain(type)
 
+        // A built-in type gets the revisions that Copycat has switched to at once, also those that it has skipped.
         const advice =
-          `A new operation of '${type}' needs a \`since\` above ${revision}, or a single call prevents a rollback. Released `
-          + 'operations must stay as they are. See "Adding an operation" in CONTRIBUTING.md'
-        expect(namesAt(type, revision), advice).toEqual(operations)
+          `A change to '${type}' needs a revision above ${shared}, or it prevents a rollback. Released operations must stay as `
+          + 'they are. See "Adding a revision" in CONTRIBUTING.md'
+        const newest = capabilities.get(type)!.revision
+        expect(namesAt(type, shared), advice).toEqual(operations)
+        expect(newest === revision || newest > shared, advice).toBe(true)
+        expect(newest, `'${type}' is ahead of the revision of Copycat`).toBeLessThanOrEqual(copycatCode.revision)
       }
     })
   })

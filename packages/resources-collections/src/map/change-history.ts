@@ -1,6 +1,6 @@
 import { defineScheduledCommand, noField, type ScheduledCommandType, type StoredChange } from '@copycat/kit'
 import { type Executor, hashNumber, mixHash, SnapshotList, type Snapshottable } from '@copycat/state-machine'
-import type { LogIndex } from '@copycat/utils'
+import { hasRule, type LogIndex } from '@copycat/utils'
 
 /** Maximum changes that are kept. */
 // Decides replicated state.
@@ -93,8 +93,9 @@ export class ChangeHistory implements Snapshottable {
 
   add(change: StoredChange): void {
     const { revision, context } = this.executor!
-    this.changes.push(revision >= 2 ? { ...change, at: context.timeOfDay() } : change)
-    if (revision >= 2 && this.changes.length === 1) this.resume()
+    const isDated = hasRule(revision, 'datedChanges')
+    this.changes.push(isDated ? { ...change, at: context.timeOfDay() } : change)
+    if (isDated && this.changes.length === 1) this.resume()
 
     this.bytes += bytesOf(change)
     if (this.changes.length > 2 * maxChanges || this.bytes > 2 * maxBytes) this.trim()

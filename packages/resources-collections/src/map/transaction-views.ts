@@ -2,7 +2,7 @@ import type { Resource, RetentionOptions, TransactionParts } from '@copycat/core
 import { checkArgumentCount, checkedRetention, checkKeyLength, opaqueBytes, opaqueText, type Retention } from '@copycat/kit'
 import { maxListLength } from '@copycat/protocol/codecs'
 import type { Serializer } from '@copycat/serializer'
-import { checkList, ConfigurationError } from '@copycat/utils'
+import { checkList, ConfigurationError, hasRule } from '@copycat/utils'
 import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
 
 /**
@@ -58,7 +58,7 @@ export function viewRules(resource: Resource, canonicalOf: (key: string) => stri
   const { callDefaults, client } = resource['~context']
   return {
     defaults: callDefaults,
-    idOf: (key, { written }) => (client.revision < 2 || written.has(key) ? key : canonicalOf(key)),
+    idOf: (key, { written }) => (!hasRule(client.revision, 'equalSpellings') || written.has(key) ? key : canonicalOf(key)),
   }
 }
 

@@ -22,7 +22,7 @@ import {
   SnapshotList,
   SnapshotParts,
 } from '@copycat/state-machine'
-import type { LogIndex, SessionId } from '@copycat/utils'
+import { hasRule, type LogIndex, type SessionId } from '@copycat/utils'
 import {
   AwaitItem,
   ClearQueue,
@@ -112,7 +112,7 @@ export class QueueStateMachine extends SlicedStateMachine {
     executor.register(QueueSize, () => this.items.size, cannotFail)
     executor.register(ClearQueue, ({ revision }) => {
       this.items.clear()
-      if (revision >= 2) this.clearedThrough = this.lastPosition
+      if (hasRule(revision, 'itemsPutBack')) this.clearedThrough = this.lastPosition
     })
   }
 

@@ -10,7 +10,7 @@ import {
   SnapshotParts,
   VersionedMap,
 } from '@copycat/state-machine'
-import type { SessionId } from '@copycat/utils'
+import { hasRule, type SessionId } from '@copycat/utils'
 import { type Account, AccountTable, limitId, limitOf, parseLimitId } from './account-table.ts'
 import { SharedCounters } from './shared-counters.ts'
 import { backAtOf, expiryOf, remainingOf, type Slot, slotsInUse, timeOfReturn, withTokens } from './slots.ts'
@@ -110,7 +110,7 @@ export class TokenStateMachine extends SlicedStateMachine {
   }
 
   private get hasCounters(): boolean {
-    return this.executor!.revision >= 2
+    return hasRule(this.executor!.revision, 'sharedCounters')
   }
 
   private get usedBytes(): number {

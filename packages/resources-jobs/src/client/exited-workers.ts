@@ -1,5 +1,6 @@
 import { LocateWorker, ReleaseWorker } from '../formats/process-operations.ts'
 import type { WorkerName } from '../formats/worker-operations.ts'
+import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
 
 /**
@@ -8,7 +9,7 @@ import type { QueueConnection } from './queue-connection.ts'
  */
 export async function releaseExitedWorkers(queue: QueueConnection, name: WorkerName): Promise<void> {
   const processes = queue.client.localProcesses?.()
-  if (processes === undefined || queue.client.revision < 2) return
+  if (processes === undefined || !hasQueueRule(queue.client.revision, 'workerProcesses')) return
 
   try {
     const others = await queue.submitWithRetry(

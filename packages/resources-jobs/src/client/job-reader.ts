@@ -5,6 +5,7 @@ import { GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
 import { FindJobs, type FoundJobs, ReadJob, type SearchRequest } from '../formats/selection-operations.ts'
 import { containsText } from '../job-search.ts'
 import type { JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
+import { hasQueueRule } from '../revisions.ts'
 import { infoOf } from './job-values.ts'
 
 export const defaultPageLength = 100
@@ -23,7 +24,8 @@ export class JobReader {
   }
 
   async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
-    const stored = await this.submit(this.context.client.revision < 2 ? new GetJob(selector) : new ReadJob(selector))
+    const hasFailures = hasQueueRule(this.context.client.revision, 'failureHistory')
+    const stored = await this.submit(hasFailures ? new ReadJob(selector) : new GetJob(selector))
     return stored && infoOf(this.context, stored)
   }
 
@@ -34,7 +36,7 @@ export class JobReader {
   }
 
   async find(request: SearchRequest): Promise<FoundJobs> {
-    if (this.context.client.revision >= 2) return this.submit(new FindJobs(request))
+    if (hasQueueRule(this.context.client.revision, 'selections')) return this.submit(new FindJobs(request))
 
     const { jobs, hasMore } = await this.submit(new ListJobs(request))
     return {

@@ -1,5 +1,6 @@
 import { countField, type FieldCodec, type Fields, flagField, optionalField, rangeField, recordField } from '@copycat/kit'
 import type { JobRateLimit } from '../job-types.ts'
+import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { limits, unlimited } from './fields.ts'
 
 /** The settings of a queue as they are stored. The value {@link unlimited} means no limit. */
@@ -22,8 +23,9 @@ export type SettingsChange = { readonly [Name in keyof Settings]?: Settings[Name
 // Decides replicated state.
 export const noRateLimit: JobRateLimit = Object.freeze({ max: unlimited, duration: 1 })
 
+/** The defaults at revision 1. {@link convertSettings} makes those of later revisions. */
 // Decides replicated state.
-export const defaultSettings: Settings = Object.freeze({
+export const firstSettings: Settings = Object.freeze({
   isPaused: false,
   globalConcurrency: unlimited,
   groupConcurrency: unlimited,
@@ -36,9 +38,13 @@ export const defaultSettings: Settings = Object.freeze({
   failedAge: 30 * 86_400_000,
 })
 
-/** Revision 2 keeps failed jobs. Stored settings don't say who chose their 30 days, so those count as the default. */
-export function settingsAtRevision2(settings: Settings): Settings {
-  return settings.failedAge === defaultSettings.failedAge ? { ...settings, failedAge: unlimited } : settings
+/** Makes of the settings at one revision those of a later one. Each conversion runs only at the revision that brings its rule. */
+export function convertSettings(settings: Settings, from: number, to: number): Settings {
+  const gains = (rule: QueueRule): boolean => hasQueueRule(to, rule) && !hasQueueRule(from, rule)
+
+  // Stored settings don't say who chose their 30 days, so those count as the default.
+  const hasDefaultAge = settings.failedAge === firstSettings.failedAge
+  return gains('failedJobsStay') && hasDefaultAge ? { ...settings, failedAge: unlimited } : settings
 }
 
 // Decides replicated state.

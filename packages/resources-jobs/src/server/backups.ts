@@ -5,7 +5,8 @@ import { ConfigureGroup } from '../formats/group-operations.ts'
 import { isPostponed, type JobRecord } from '../formats/job-records.ts'
 import { Add, Configure } from '../formats/operations.ts'
 import { RestoreJob, RestoreKey } from '../formats/restore-operations.ts'
-import { settingsAtRevision2 } from '../formats/settings.ts'
+import { convertSettings } from '../formats/settings.ts'
+import { hasQueueRule } from '../revisions.ts'
 import type { QueueState } from './queue-state.ts'
 import type { Schedules } from './schedules.ts'
 
@@ -17,8 +18,9 @@ import type { Schedules } from './schedules.ts'
  */
 export function recreate(state: QueueState, schedules: Schedules, time: number, revision: number): Iterable<Command<unknown>> {
   const { jobs, keys, groupLimits, settings, executor } = state
-  const needsRevision2 = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
-  if (revision < 2 && needsRevision2) {
+  const isFull = hasQueueRule(revision, 'fullRestores')
+  const needsFull = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
+  if (needsFull && !isFull) {
     const message =
       'the queue has failed jobs, reserved keys or settings of groups, which can be restored only after the cluster has '
       + 'switched to revision 2. The target queue exists now, but nothing was added. '
@@ -27,10 +29,10 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   }
 
   function* commands(): Generator<Command<unknown>, void, undefined> {
-    yield new Configure(executor.revision < 2 ? settingsAtRevision2(settings) : settings)
+    yield new Configure(convertSettings(settings, executor.revision, Infinity))
     for (const [group, own] of groupLimits.entries()) yield new ConfigureGroup({ group, ...own })
     yield* schedules.recreate()
-    yield* revision < 2 ? additionsOf(state) : restorationsOf(state, time)
+    yield* isFull ? restorationsOf(state, time) : additionsOf(state)
   }
   return commands()
 }

@@ -20,8 +20,7 @@ export class GroupLimits {
     this.ownWindows = new RateWindows(nextNumber)
   }
 
-  /** The parts that revision 2 adds. */
-  get laterParts(): Snapshottable[] {
+  get ownLimitParts(): Snapshottable[] {
     return [this.overrides, ...this.ownWindows.parts]
   }
 

@@ -287,13 +287,13 @@ export class JobTransitions {
 
   private endOfDelay(delay: number, runAt: number, { timeOfDay }: DatedPosition): number {
     if (delay === 0) return 0
-    return this.state.executor.revision < 2 ? timeOfDay + delay : byBothClocks(timeOfDay + delay, runAt)
+    return this.state.has('bothClocks') ? byBothClocks(timeOfDay + delay, runAt) : timeOfDay + delay
   }
 
   /** @param dueAt the time of day for which the job has waited. Its worker's clock may not have reached that yet. */
   private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition, dueAt: number = 0): void {
-    const { jobs, keys, ready, executor, nextNumber } = this.state
-    const due = executor.revision < 2 ? 0 : dueAt
+    const { jobs, keys, ready, nextNumber } = this.state
+    const due = this.state.has('bothClocks') ? dueAt : 0
     const place = job.place === 0 ? nextNumber() : job.place
     const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due }
     jobs.set(waiting)

@@ -1,8 +1,10 @@
 import { type Executor, SnapshotList, type Snapshottable } from '@copycat/state-machine'
+import { firstRevision } from '@copycat/utils'
 import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
-import { defaultSettings, type Settings, settingsAtRevision2 } from '../formats/settings.ts'
+import { convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
+import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { GroupLimits } from './group-limits.ts'
 import { HeldResults } from './held-results.ts'
 import { JobKeys } from './job-keys.ts'
@@ -27,8 +29,6 @@ interface Counters {
   /** After the clock has stepped back: the delayed jobs before this `position` are not adjusted yet. 0: all are. */
   unadjustedBefore: number
 }
-
-const initialSettings = settingsAtRevision2(defaultSettings)
 
 /** The tables of a job queue, without its schedules. */
 export class QueueState {
@@ -58,7 +58,7 @@ export class QueueState {
   readonly scheduledJobs: ScheduledJobs = new ScheduledJobs()
 
   get settings(): Settings {
-    return this.currentSettings ?? (this.executor.revision < 2 ? defaultSettings : initialSettings)
+    return this.currentSettings ?? convertSettings(firstSettings, firstRevision, this.executor.revision)
   }
 
   set settings(settings: Settings) {
@@ -79,9 +79,15 @@ export class QueueState {
     return [small, ...tables.flatMap(({ parts }) => parts)]
   }
 
-  /** The parts that revision 2 adds. */
-  get laterParts(): Snapshottable[] {
-    return [...this.heldResults.parts, ...this.ready.laterParts, ...this.jobs.failures.parts, ...this.workers.laterParts]
+  /** The parts that rules have added, in the order of a snapshot. A new one goes last. */
+  get addedParts(): Snapshottable[] {
+    const added: [QueueRule, Snapshottable[]][] = [
+      ['largeResults', this.heldResults.parts],
+      ['groupSettings', this.ready.groupSettingParts],
+      ['failureHistory', this.jobs.failures.parts],
+      ['workerProcesses', this.workers.locationParts],
+    ]
+    return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
 
   /** The first waiting job. If its group is paused, its wait is intended, so the next job to start stands in for it. */
@@ -89,6 +95,11 @@ export class QueueState {
     const first = this.jobs.first('waiting')
     if (first === undefined || !this.groupLimits.of(first.spec.group).isPaused) return first
     return this.jobs.get(this.ready.first ?? 0)
+  }
+
+  /** Whether a rule holds at this queue's revision. */
+  has(rule: QueueRule): boolean {
+    return hasQueueRule(this.executor.revision, rule)
   }
 
   select({ id, key, position }: JobSelector): JobRecord | undefined {

@@ -55,9 +55,10 @@ export function hasSpareResults(state: QueueState): boolean {
   return state.jobs.resultBytes > maxResultBytes(state, true)
 }
 
-function maxResultBytes({ settings: { completedCount }, executor }: QueueState, isOverQuota: boolean): number {
+function maxResultBytes(state: QueueState, isOverQuota: boolean): number {
+  const { completedCount } = state.settings
   const { perJob, minCount, overQuota } = resultBudget
-  if (executor.revision < 2) return Infinity
+  if (!state.has('largeResults')) return Infinity
   if (completedCount > minCount) return completedCount * perJob
   return isOverQuota ? overQuota : minCount * perJob
 }

@@ -246,7 +246,7 @@ export class Schedules {
 
     // The intervals of a cron line vary. The step is within the one that matters if only the last occurrence would repeat.
     const limit = first === through ? smallStepBounds.max : smallStepBounds.min
-    const isSmallStep = through - now <= (this.queue.executor.revision < 2 ? maxSmallStep : limit)
+    const isSmallStep = through - now <= (this.queue.has('stepsByInterval') ? limit : maxSmallStep)
     return isSmallStep ? firstOccurrence(calendar, through + 1) : first
   }
 

@@ -1,7 +1,7 @@
 import { ResourceClient } from '@copycat/core'
 import { DistributedQueue, DistributedSet } from '@copycat/resources-collections'
 import { Serializer } from '@copycat/serializer'
-import { CopycatError } from '@copycat/utils'
+import { CopycatError, hasRule } from '@copycat/utils'
 import { type Actor, type Calls, deadline } from './calls.ts'
 
 const limits = { timeout: deadline }
@@ -39,7 +39,7 @@ export class CollectionUsers {
     if ((await this.calls.attempt('add', actor, () => set.add(stored, limits))) === undefined) return
 
     await actor.world.sleep(actor.random.integer(500))
-    const given = set['~context'].client.revision >= 2 ? actor.random.pick(spellings) : stored
+    const given = hasRule(set['~context'].client.revision, 'equalSpellings') ? actor.random.pick(spellings) : stored
     const wasThere = await this.calls.attempt('delete', actor, () => set.delete(given, limits))
     if (wasThere === false) this.calls.ports.fail('equal-keys', `/spelled lacks key ${id} in one of its spellings`)
   }
@@ -53,7 +53,7 @@ export class CollectionUsers {
     const ttl = actor.random.logBetween(100, 1_000)
     await this.calls.attempt('add', actor, () => set.add(id, { ...limits, ttl }))
 
-    const hasSwitched = set['~context'].client.revision >= 2
+    const hasSwitched = hasRule(set['~context'].client.revision, 'renewedMembers')
     const isNew = await this.calls.attempt('add', actor, () => set.add(id, limits))
     if (isNew === undefined) return
 
@@ -74,7 +74,7 @@ export class CollectionUsers {
     const parcels = await this.calls.create(path, DistributedQueue<unknown>, writer)
     if (parcels === undefined) return
 
-    const hasSwitched = client.revision >= 2
+    const hasSwitched = hasRule(client.revision, 'itemsPutBack')
     const items = await this.calls.attempt('put back', actor, async () => {
       await parcels.add(new Parcel(), limits)
       await parcels.add('next', limits)

@@ -1,0 +1,28 @@
+/** What each revision has changed in the job queue. The numbers are Copycat's, and a released rule keeps its own. */
+const introducedBy = {
+  // Revision 2 came with 0.12.0.
+  /** Failed jobs stay until they are retried or removed. Before, they went after 30 days. */
+  failedJobsStay: 2,
+  /** A job remembers its last failed attempts. */
+  failureHistory: 2,
+  /** A result may be larger than `limits.resultBytes`, and all results together have a budget. */
+  largeResults: 2,
+  /** A group can be paused, and can have limits of its own. */
+  groupSettings: 2,
+  /** Servers filter jobs, and change many in one command. */
+  selections: 2,
+  /** A backup is restored job by job, with failed jobs and reserved keys. */
+  fullRestores: 2,
+  /** A delay lasts in full by the clocks of the caller, the cluster and the worker. */
+  bothClocks: 2,
+  /** How far the clock may step back without repeating an occurrence depends on the schedule's interval. */
+  stepsByInterval: 2,
+  /** The queue knows the process of each worker, so that a successor can release its jobs. */
+  workerProcesses: 2,
+} as const
+
+export type QueueRule = keyof typeof introducedBy
+
+export function hasQueueRule(revision: number, rule: QueueRule): boolean {
+  return revision >= introducedBy[rule]
+}

@@ -1,0 +1,51 @@
+/**
+ * What each revision of Copycat has changed. Copycat and its built-in types share these numbers, and a type skips those that
+ * don't change it. A released rule keeps its number, because old logs are replayed by it. The job queue has its own list.
+ */
+const introducedBy = {
+  // Revision 2 came with 0.12.0.
+  /** Temporal's types, `Float16Array` and `SuppressedError` are values. */
+  temporalValues: 2,
+  /** A client that binds its session says which log index it has seen. */
+  seenIndex: 2,
+  /** The unacknowledged events of all sessions share a pool. */
+  eventPool: 2,
+  /** A new leader logs how long the cluster was off. */
+  loggedDowntime: 2,
+  /** A resource that a member can't read is suspended, and the member goes on. */
+  suspendedResources: 2,
+  /** Values that differ only in their order, or in the sign of zero, are equal. */
+  equalSpellings: 2,
+  /** A map dates its changes, and forgets old ones. */
+  datedChanges: 2,
+  /** Adding a value to a set or multimap again gives it the new time to live. */
+  renewedMembers: 2,
+  /** A sorted map is cleared at once if a range covers all its keys. */
+  rangeClears: 2,
+  /** A queue can take an item back, unless it was cleared meanwhile. */
+  itemsPutBack: 2,
+  /** There are queries for the keys of a multimap, and for the oldest member of a group. */
+  narrowQueries: 2,
+  /** A rate limiter keeps the tokens of evicted keys in shared counters. */
+  sharedCounters: 2,
+} as const
+
+/**
+ * The name of something that a revision of Copycat has changed.
+ * @experimental
+ */
+export type RevisionRule = keyof typeof introducedBy
+
+/**
+ * The revision of a type that was never changed.
+ * @experimental
+ */
+export const firstRevision = 1
+
+/**
+ * Whether a rule holds at this revision of Copycat or of a built-in type. An application's own classes have their own numbers.
+ * @experimental
+ */
+export function hasRule(revision: number, rule: RevisionRule): boolean {
+  return revision >= introducedBy[rule]
+}
