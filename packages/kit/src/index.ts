@@ -85,7 +85,7 @@ export { StoredValues } from './stored-values.ts'
 export type { StoredValue } from './stored-entry.ts'
 
 // Equality of serialized keys and values.
-export { canonicalForm, mayHaveSpellings, isSameValue } from './canonical-form.ts'
+export { canonicalForm, mayHaveSpellings, isSameValue } from '@copycat/serializer/internal'
 export { Spellings } from './spellings.ts'
 export type { KeyFormat, KeyIndex } from './spellings.ts'
 

@@ -1,5 +1,5 @@
+import { canonicalForm, mayHaveSpellings } from '@copycat/serializer/internal'
 import { KeyTable, memoryOf } from '@copycat/state-machine'
-import { canonicalForm, mayHaveSpellings } from './canonical-form.ts'
 
 /** Estimated bytes of memory of one spelling, without its canonical form: a place in the table, and a short array. */
 const spellingBytes = 120

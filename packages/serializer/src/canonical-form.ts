@@ -1,14 +1,16 @@
-/** The bytes before the content of a mark, which wraps what MessagePack cannot represent. The manual describes the format. */
-// Decides replicated state.
-const markPrefix = '\xd4\x43\x00'
+import { builtinIds } from './format.ts'
+import { markType } from './messagepack.ts'
 
-/** The ids of the serializer's own types whose parts need special care, as they are encoded. */
-// Decides replicated state.
-const ids = { reference: '\xcc\x80', map: '\xcc\x81', set: '\xcc\x82', object: '\xcc\x83' } as const
+/** The bytes before the content of a `Mark`. */
+const markPrefix = String.fromCharCode(0xd4, markType, 0)
 
-/** The bytes of one element of a `Float32Array`, a `Float64Array` and a `Float16Array`, by their encoded ids. */
+/** The bytes of one element of the arrays of floats, by their ids. */
 // Decides replicated state.
-const floatWidths: Readonly<Record<string, number>> = { '\xcc\x90': 4, '\xcc\x91': 8, '\xcc\x94': 2 }
+const floatWidths: Readonly<Record<number, number>> = {
+  [builtinIds.float16Array]: 2,
+  [builtinIds.float32Array]: 4,
+  [builtinIds.float64Array]: 8,
+}
 
 /** A value that is nested deeper has only one spelling. The serializer's default limit is 100. */
 // Decides replicated state.
@@ -127,23 +129,21 @@ class Canonicalizer {
       return token === 0 ? '\x00' : undefined
     }
 
-    // The first item names the type.
+    // The first item names the type. Only the serializer's own ids, from 128 to 255, are encoded as a `uint 8`.
     const count = this.count() - 1
-    const idStart = this.offset
+    const id = this.bytes.charCodeAt(this.offset) === 0xcc ? this.bytes.charCodeAt(this.offset + 1) : undefined
     this.skipScalar()
-    const id = this.bytes.slice(idStart, this.offset)
-    if (count < 0 || id === ids.reference) return this.fail()
+    if (count < 0 || id === builtinIds.reference) return this.fail()
 
     const header = this.bytes.slice(start, this.offset)
     return this.ifChanged(start, header + this.contents(id, count, depth).join(''))
   }
 
-  private contents(id: string, count: number, depth: number): string[] {
-    if (id === ids.set) return this.groups(count, 1, depth).sort()
+  private contents(id: number | undefined, count: number, depth: number): string[] {
+    if (id === builtinIds.set) return this.groups(count, 1, depth).sort()
 
-    // Ids from 128 to 255 are the serializer's own. A registered class has names and values of fields, or one pair for its bytes.
-    const hasPairs = id === ids.map || id === ids.object || !id.startsWith('\xcc')
-    if (hasPairs) return this.groups(count, 2, depth).sort()
+    // A registered class has names and values of fields, or one pair for its bytes.
+    if (id === undefined || id === builtinIds.map || id === builtinIds.object) return this.groups(count, 2, depth).sort()
 
     const parts = this.groups(count, 1, depth)
     const width = floatWidths[id]

@@ -1,7 +1,10 @@
-import { Serializer } from '@copycat/serializer'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { canonicalForm, isSameValue, opaqueBytes, opaqueText, Spellings } from '../src/index.ts'
+import { canonicalForm, isSameValue } from '../src/canonical-form.ts'
+import { Serializer } from '../src/index.ts'
+
+const opaqueText = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1')
+const opaqueBytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'latin1'))
 
 class Point {
   constructor(fields: object) {
@@ -76,19 +79,4 @@ describe('canonicalForm', () => {
 
     expect(isSameValue(encode({ a: one, b: two, c: one }), encode({ b: two, a: one, c: two }))).toBe(false)
   })
-})
-
-it('Spellings takes no room for canonical keys, and lists the others in a fixed order', () => {
-  const abc = textOf({ a: 1, b: 2, c: 3 })
-  const bac = textOf({ b: 2, a: 1, c: 3 })
-  const cab = textOf({ c: 3, a: 1, b: 2 })
-  const spellings = new Spellings()
-  for (const key of [abc, textOf('text'), textOf(7)]) spellings.add(key)
-  expect(spellings.memoryBytes()).toBe(0)
-
-  for (const key of [cab, bac]) spellings.add(key)
-  expect(spellings.othersOf(abc)).toEqual([bac, cab])
-
-  for (const key of [cab, bac]) spellings.delete(key)
-  expect({ others: spellings.othersOf(cab), bytes: spellings.memoryBytes() }).toEqual({ others: [abc], bytes: 0 })
 })
