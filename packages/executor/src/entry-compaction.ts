@@ -1,29 +1,15 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
-import type { Serializer } from '@copycat/serializer'
 import { runToEnd, type StateMachine } from '@copycat/state-machine'
 import { stopsServer } from '@copycat/state-machine/runtime'
 import { ConfigurationError } from '@copycat/utils'
-import type { EntryLedger } from './entry-ledger.ts'
 import { replayEntries } from './entry-replay.ts'
 import { operationBytes } from './executor-snapshot.ts'
-import type { HandlerScope } from './handler-scope.ts'
 import { LiveEntries } from './live-entries.ts'
-import type { SessionTable } from './session-table.ts'
-import type { MachineState } from './state/machine-state.ts'
-import type { CapturedTimer, MachineTimers } from './timers/machine-timers.ts'
+import type { MachineParts } from './machine-parts.ts'
+import type { CapturedTimer } from './timers/machine-timers.ts'
 
 /** What runs the entries of a snapshot again. */
-type Replayer = Parameters<typeof replayEntries>[1]
-
-/** The parts of an executor that a replay resets. */
-interface ExecutorParts {
-  readonly state: MachineState
-  readonly scope: HandlerScope
-  readonly serializer: Serializer
-  readonly sessions: SessionTable
-  readonly timers: MachineTimers
-  readonly entries: EntryLedger
-}
+export type Replayer = Parameters<typeof replayEntries>[1]
 
 /**
  * Only entries and timers are replayed, so a server that starts from a snapshot would lack the effects of some hooks.
@@ -41,13 +27,13 @@ export function checkCompaction(machine: StateMachine): void {
 export class EntryCompaction {
   readonly live: LiveEntries
   private readonly executor: Replayer
-  private readonly parts: ExecutorParts
+  private readonly parts: MachineParts
   /** A snapshot of the initial state, from which a replay starts. */
   private readonly initial: readonly Uint8Array[]
   private readonly initialRevision: number
 
   /** Call this before the state machine has run anything. */
-  constructor(executor: Replayer, parts: ExecutorParts) {
+  constructor(executor: Replayer, parts: MachineParts) {
     this.executor = executor
     this.parts = parts
     this.live = new LiveEntries(parts.timers)

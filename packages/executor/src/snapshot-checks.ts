@@ -1,9 +1,9 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { EncodedResult } from '@copycat/protocol'
-import type { StateMachine } from '@copycat/state-machine'
 import { CaptureError, timerAdvice } from './state/capture-error.ts'
 import type { SessionId } from '@copycat/utils'
-import type { MachineState } from './state/machine-state.ts'
+import type { MachineParts } from './machine-parts.ts'
+import type { MachineSnapshots } from './machine-snapshots.ts'
 import { StateField } from './state/state-field.ts'
 
 /** A check stops for good once it meets a larger state, because it would block the event loop. */
@@ -21,13 +21,6 @@ export type Effects =
   | { readonly result: EncodedResult; readonly events: readonly { readonly session: SessionId; readonly event: Uint8Array }[] }
   | undefined
 
-/** What {@link SnapshotChecks} needs of its executor. */
-interface Checked {
-  readonly machine: StateMachine
-  snapshot(): Iterable<Uint8Array>
-  stateHash(): number
-}
-
 /** What a command did on a copy, and the hash of the copy's state afterwards. */
 interface CopyOutcome {
   readonly effects: Effects
@@ -44,15 +37,15 @@ type Trial =
  * Runs the command on a new state machine that starts from these chunks.
  * @returns undefined if there can be no copy.
  */
-type RunOnCopy = (chunks: readonly Uint8Array[]) => CopyOutcome | undefined
+export type RunOnCopy = (chunks: readonly Uint8Array[]) => CopyOutcome | undefined
 
 /**
  * The checks of `checkDeterminism` that find what a snapshot would lose. They only observe, so that servers with and without them
  * reach the same state.
  */
 export class SnapshotChecks {
-  private readonly executor: Checked
-  private readonly state: MachineState
+  private readonly parts: MachineParts
+  private readonly snapshots: MachineSnapshots
   private commandCount = 0
   /** The numbers of the commands at which each check is next due. */
   private nextCopy = 0
@@ -60,35 +53,46 @@ export class SnapshotChecks {
   /** The last report about an unstorable value. Later commands are not to blame for it. */
   private lastValueProblem: string | undefined
 
-  constructor(executor: Checked, state: MachineState) {
-    this.executor = executor
-    this.state = state
+  constructor(parts: MachineParts, snapshots: MachineSnapshots) {
+    this.parts = parts
+    this.snapshots = snapshots
   }
 
-  /**
-   * Call it before a command.
-   * @returns a function to call afterwards, which describes a problem if there is one.
-   */
-  watch(description: string, runOnCopy: RunOnCopy | undefined): (effects: Effects) => string | undefined {
+  /** Call it before a command, and call the result afterwards. That reports a problem if there is one. */
+  watch(description: string, runOnCopy: RunOnCopy | undefined): (effects: Effects) => void {
+    const { state, scope } = this.parts
     this.commandCount += 1
     const trial = this.runTrial(runOnCopy)
-    const findChangedField = this.state.otherFields?.watch(description)
+    const findChangedField = state.otherFields?.watch(description)
 
     return (effects) => {
-      const fieldProblem = findChangedField?.()
-      if (fieldProblem !== undefined) return fieldProblem
+      const problem = findChangedField?.() ?? this.checkValues() ?? this.compareWithTrial(description, trial, effects)
+      if (problem === undefined) return
 
-      const valueProblem = this.checkValues()
-      if (valueProblem !== undefined) return valueProblem
+      scope.host.warn?.(problem)
+      scope.host.checkFailed?.(new TypeError(problem))
+    }
+  }
 
-      return this.compareWithTrial(description, trial, effects)
+  /** Like {@link watch}, but the result throws if the query has changed the state, which would then differ from the others'. */
+  watchQuery(description: string): (() => void) | undefined {
+    const { machine, state } = this.parts
+    if (!(state instanceof StateField)) return undefined
+
+    const before = this.snapshots.stateHash()
+    return () => {
+      this.snapshots.invalidate()
+      if (this.snapshots.stateHash() !== before)
+        throw new TypeError(
+          `${description} changed the state of ${machine.constructor.name}, but queries must not change anything`,
+        )
     }
   }
 
   /** Encodes the plain data if that is due, and describes a value that cannot be stored, unless it is already known. */
   private checkValues(): string | undefined {
-    const { state } = this
-    if (!(state instanceof StateField) || this.executor.machine.compaction === 'entries') return undefined
+    const { machine, state } = this.parts
+    if (!(state instanceof StateField) || machine.compaction === 'entries') return undefined
     if (this.commandCount < this.nextValueCheck) return undefined
 
     let problem: string | undefined
@@ -124,11 +128,11 @@ export class SnapshotChecks {
 
   /** Describes how the real command differs from its trial, if it does. */
   private compareWithTrial(description: string, trial: Trial, effects: Effects): string | undefined {
-    const { name } = this.executor.machine.constructor
+    const { name } = this.parts.machine.constructor
     if (trial.kind === 'skipped') return undefined
     if (trial.kind === 'unrestorable') return `${name} cannot be restored from its own snapshot: ${String(trial.error)}`
 
-    const isSameState = attempt(() => this.executor.stateHash()) === trial.hash
+    const isSameState = attempt(() => this.snapshots.stateHash()) === trial.hash
     if (isSameState && textOf(effects) === trial.effects) return undefined
 
     return (
@@ -142,7 +146,7 @@ export class SnapshotChecks {
     const chunks: Uint8Array[] = []
     let bytes = 0
 
-    for (const chunk of this.executor.snapshot()) {
+    for (const chunk of this.snapshots.take()) {
       bytes += chunk.length
       if (bytes > maxBytes) return 'too large'
       chunks.push(chunk)

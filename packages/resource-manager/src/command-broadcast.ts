@@ -25,6 +25,6 @@ function broadcastOfOperation(resources: ResourceTable, bytes: Uint8Array, start
   const operation = resource?.type['~broadcast']
   if (operation === undefined || operationNameAt(bytes, start + operationHeaderBytes, end) !== operation) return undefined
 
-  const sessions = resources.load(resource!).owningSessions
+  const sessions = resources.load(resource!).hooks.owningSessions
   return sessions === undefined || sessions === 'unknown' ? undefined : { sessions, count: 1, bytes: end - start }
 }

@@ -24,7 +24,7 @@ export class SingleResource extends ResourceManager {
 
   /** What `recreate` of its state machine returns. Undefined: it has no such method. */
   recreate(time: number, revision: number): Iterable<Command<unknown>> | undefined {
-    return this.executor.recreate(time, revision)
+    return this.executor.machine.recreate?.(time, revision)
   }
 
   protected override keeps(path: string): boolean {

@@ -19,7 +19,7 @@ function omitsSubscriber(setup: StateMachineSetup, revision?: number): boolean {
   const { serializer } = setup
   const executor = new StateMachineExecutor(setup.create(), { serializer, host: { publish: () => {} } })
   const hasSubscribers = executor.operations.includes('endSubscriptions')
-  if (!hasSubscribers || !executor.listsOwners) return false
+  if (!hasSubscribers || !executor.hooks.listsOwners) return false
 
   const { type, code } = executor.revisions
   if (revision !== undefined) executor.activate(new Map([[type, { ...code, revision }]]))
@@ -29,5 +29,5 @@ function omitsSubscriber(setup: StateMachineSetup, revision?: number): boolean {
   executor.sessionRegistered(session, { index: 1, time: 0 })
   executor.command(command, 0, command.length, { index: 2, time: 0 }, session)
 
-  return !executor.mayBeOwner(session)
+  return !executor.hooks.mayBeOwner(session)
 }

@@ -35,7 +35,7 @@ export class WatchedSessions {
 
   /** The resource is new, or about to change. */
   invalidate(resource: ManagedResource): void {
-    if (resource.executor?.listsOwners !== true) return
+    if (resource.executor?.hooks.listsOwners !== true) return
 
     this.forgetAnswer(resource)
     this.changed.add(resource)
@@ -60,7 +60,7 @@ export class WatchedSessions {
     this.changed.delete(resource)
     if (!executor.watchesConnection()) return
 
-    const owners = executor.owningSessions
+    const owners = executor.hooks.owningSessions
     if (owners === 'unknown') {
       this.failing.add(resource)
     } else if (owners !== undefined) {
