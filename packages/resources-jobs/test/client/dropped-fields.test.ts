@@ -1,8 +1,8 @@
 import { inspect } from 'node:util'
 import { Serializer } from '@copycat/serializer'
 import { describe, expect, it } from 'vitest'
-import type { Job } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import type { Job } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 class ApiError extends Error {
   readonly response = { status: 503, headers: { authorization: 'Bearer hunter2' } }

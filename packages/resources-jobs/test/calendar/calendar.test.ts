@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Calendar, firstOccurrence, isValidCalendar, lastOccurrence } from '../src/calendar/calendar.ts'
-import { parseSchedule } from '../src/client/parse-schedule.ts'
-import { zoneOffsets } from '../src/calendar/zone-offsets.ts'
+import { type Calendar, firstOccurrence, isValidCalendar, lastOccurrence } from '../../src/calendar/calendar.ts'
+import { parseSchedule } from '../../src/client/parse-schedule.ts'
+import { zoneOffsets } from '../../src/calendar/zone-offsets.ts'
 
 function calendarOf(cron: string, timeZone: string = 'UTC'): Calendar {
   return { ...parseSchedule({ cron, timeZone }).calendar, offsets: zoneOffsets(timeZone, Date.UTC(2024, 5)) }

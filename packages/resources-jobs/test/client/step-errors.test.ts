@@ -4,8 +4,8 @@ import { Serializer } from '@copycat/serializer'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Job, JobHandler, JobInfo } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import type { Job, JobHandler, JobInfo } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 class CardError extends Error {
   readonly status = 402

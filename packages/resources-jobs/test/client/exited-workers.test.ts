@@ -1,6 +1,6 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
-import { openShop, type Shop } from './shop.ts'
+import { openShop, type Shop } from '../shop.ts'
 
 /** Starts a worker in a process for which the kernel says that the processes in `exited` are gone. */
 async function startProcess(shop: Shop, scope: string, self: string, exited: string[] = []) {

@@ -1,7 +1,7 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
-import { UnrecoverableError } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import { UnrecoverableError } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 it('a job remembers its last ten failed attempts, until it is removed', async () => {
   const { shop, client, queue, manualWorker } = await openShop()

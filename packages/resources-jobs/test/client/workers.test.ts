@@ -1,8 +1,8 @@
 import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
 import { dropEvents, reportGap, settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
-import { DistributedJobQueue, type Job, UnrecoverableError } from '../src/index.ts'
-import { openShop, problemsOf } from './shop.ts'
+import { DistributedJobQueue, type Job, UnrecoverableError } from '../../src/index.ts'
+import { openShop, problemsOf } from '../shop.ts'
 
 const lockDuration = 30_000
 /** How long a worker without a session trusts its lock. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { settled } from '@copycat/resource-manager/test/worlds'
-import { DistributedJobQueue } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import { DistributedJobQueue } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 class CreateUser {
   readonly email = 'ada@example.org'

@@ -1,12 +1,12 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
-import { ConfigureGroup, ListGroups } from '../src/formats/group-operations.ts'
-import * as jobs from '../src/formats/operations.ts'
-import { ReadJob } from '../src/formats/selection-operations.ts'
-import { Finish, FinishWithResult } from '../src/formats/worker-operations.ts'
-import type { JobState } from '../src/index.ts'
-import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
-import { byId, input, page, report, startWorker } from './samples.ts'
+import { ConfigureGroup, ListGroups } from '../../src/formats/group-operations.ts'
+import * as jobs from '../../src/formats/operations.ts'
+import { ReadJob } from '../../src/formats/selection-operations.ts'
+import { Finish, FinishWithResult } from '../../src/formats/worker-operations.ts'
+import type { JobState } from '../../src/index.ts'
+import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
+import { byId, input, page, report, startWorker } from '../samples.ts'
 
 function openQueue() {
   const tester = new StateMachineTester(new JobQueueStateMachine())

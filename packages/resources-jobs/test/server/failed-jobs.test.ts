@@ -1,7 +1,7 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
-import { UnrecoverableError } from '../src/index.ts'
-import { openShop, problemsOf } from './shop.ts'
+import { UnrecoverableError } from '../../src/index.ts'
+import { openShop, problemsOf } from '../shop.ts'
 
 const day = 86_400_000
 

@@ -1,6 +1,6 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { openShop, problemsOf } from './shop.ts'
+import { openShop, problemsOf } from '../shop.ts'
 
 const hour = 3_600_000
 

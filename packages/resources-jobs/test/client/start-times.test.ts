@@ -1,7 +1,7 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import type { Job, JobOptions } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import type { Job, JobOptions } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 /** A worker whose clock is `skew` milliseconds ahead of the cluster's. It notes by that clock when its handler begins. */
 async function openWithSkew(skew: number, handle: (job: Job<string>, count: number) => unknown = () => {}) {

@@ -1,8 +1,8 @@
 import { QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { type JobHandler, type JobOptions, UnrecoverableError } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import { type JobHandler, type JobOptions, UnrecoverableError } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 const day = 86_400_000
 const lockDuration = 30_000

@@ -1,10 +1,10 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
-import * as jobs from '../src/formats/operations.ts'
-import { ListSchedules, SetSchedule } from '../src/formats/schedule-operations.ts'
-import { Finish, SaveSteps } from '../src/formats/worker-operations.ts'
-import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
-import { byId, input, page, report, schedule, startWorker } from './samples.ts'
+import * as jobs from '../../src/formats/operations.ts'
+import { ListSchedules, SetSchedule } from '../../src/formats/schedule-operations.ts'
+import { Finish, SaveSteps } from '../../src/formats/worker-operations.ts'
+import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
+import { byId, input, page, report, schedule, startWorker } from '../samples.ts'
 
 describe('the state machine of a job queue', () => {
   it('promotes at most 500 delayed jobs in one step', () => {

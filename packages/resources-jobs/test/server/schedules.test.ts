@@ -2,8 +2,8 @@ import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import type { Schedule } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import type { Schedule } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 const minute = 60_000
 
@@ -29,6 +29,9 @@ async function openWithSchedule(timing: Schedule) {
   const worker = await queue.work(({ schedule }) => void dates.push(hoursAndMinutes(schedule!.scheduledAt)))
   return { ...opened, setClock, passMinutes, worker, ran: () => dates.join(' ') }
 }
+
+const hour = 3_600_000
+const day = 86_400_000
 
 describe('a schedule', () => {
   it.each<Schedule>([{ every: minute }, { cron: '* * * * *', timeZone: 'Europe/Lisbon' }])(
@@ -318,4 +321,21 @@ describe('a schedule', () => {
 
     await expect(queue.schedule('report', timing as Schedule, '')).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
+})
+
+it.each<[Schedule, number[]]>([
+  [{ every: minute, overlap: true }, [0]],
+  [{ every: minute }, [0]],
+  [{ every: 40 * minute, missed: 'none' }, []],
+])('the schedule %j treats an hour with a frozen leader as an outage', async (timing, minutesAgo) => {
+  const { shop, queue } = await openShop()
+  shop.cluster.setTimeOfDay(day + 1)
+  await queue.schedule('report', timing, 'data')
+
+  await shop.pass(hour)
+  const { jobs } = await queue.list('waiting')
+
+  const ages = jobs.map(({ schedule }) => (day + hour - schedule!.scheduledAt) / minute)
+  expect(ages).toEqual(minutesAgo)
+  expect(await queue.schedules()).toMatchObject([{ skipped: 0 }])
 })

@@ -1,8 +1,9 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { openShop, problemsOf, type Run, type Shop } from './shop.ts'
+import { openShop, problemsOf, type Run, type Shop } from '../shop.ts'
 
 const lockDuration = 30_000
+const hour = 3_600_000
 
 describe('interrupted jobs', () => {
   const hour = 3_600_000
@@ -168,5 +169,63 @@ describe('a disconnected worker', () => {
     await queue.counts()
     await settled()
     expect(started()).toEqual(['before', 'during'])
+  })
+})
+
+describe('A job that kills its process', () => {
+  it('jobs that are lost with their worker run again, and only the guilty one fails', async () => {
+    const { shop, queue } = await openShop()
+    const innocent = Array.from({ length: 9 }, (_, n) => `innocent ${n}`)
+    await queue.addBulk(['guilty', ...innocent].map((data) => ({ data, attempts: 1 })))
+
+    // Innocent jobs take five seconds, and the guilty one kills its process at once.
+    const workUntilCrash = async (): Promise<void> => {
+      const party = await shop.party()
+      const { runs } = await party.manualWorker(10)
+      const isGuiltyRunning = (): boolean => runs.some(({ job }) => job.data === 'guilty')
+
+      let ended = 0
+      while (!isGuiltyRunning()) {
+        for (; ended < runs.length; ended++) await runs[ended]!.succeed()
+
+        const { completed } = await queue.counts()
+        if (completed === innocent.length) await shop.pass(hour)
+        await shop.pass(5_000)
+      }
+
+      party.client.end('expired')
+    }
+
+    for (let crashes = 0; crashes < 10; crashes++) {
+      expect(await queue.counts()).toMatchObject({ failed: 0 })
+
+      await workUntilCrash()
+      await shop.pass(lockDuration)
+    }
+
+    expect(await queue.list('failed')).toMatchObject({ jobs: [{ data: 'guilty' }] })
+    expect(await queue.list('completed')).toMatchObject({ jobs: innocent.map(() => ({ attemptsMade: 1 })) })
+  })
+})
+
+describe('The end of a session hands its jobs out', () => {
+  it('never to a worker of the same session, even if that takes several steps', { tags: 'heavy' }, async () => {
+    const { shop, client, queue, manualWorker } = await openShop()
+    const jobs = 900
+    await queue.addBulk(Array.from({ length: jobs }, (_, n) => ({ data: String(n) })))
+    await manualWorker(jobs)
+    await shop.pass(5)
+    await manualWorker(jobs)
+    const other = await shop.party()
+    const { runs, started } = await other.manualWorker(1_000)
+
+    client.end('expired')
+    await shop.pass(lockDuration)
+    await shop.pass(5)
+
+    // After a second stall, the jobs would be delayed.
+    expect(started()).toEqual(Array.from({ length: jobs }, (_, n) => String(n)))
+    expect(runs.every(({ job }) => job.attempt === 1)).toBe(true)
+    expect(await other.queue.counts()).toMatchObject({ active: jobs, workers: 1 })
   })
 })

@@ -1,7 +1,7 @@
 import { NumberMap } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import { describe, expect, it, vi } from 'vitest'
-import { openShop } from './shop.ts'
+import { openShop } from '../shop.ts'
 
 function many(count: number, options: object = {}) {
   return Array.from({ length: count }, (_, n) => ({ data: `job ${n}`, ...options }))

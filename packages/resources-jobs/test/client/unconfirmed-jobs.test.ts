@@ -3,7 +3,7 @@ import { settled } from '@copycat/resource-manager/test/worlds'
 import type { StateMachineClient } from '@copycat/resource-manager/testing'
 import { ClosedError } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
-import { openShop } from './shop.ts'
+import { openShop } from '../shop.ts'
 
 async function runThreeJobs() {
   const { client, copycat, queue, warnings, manualWorker } = await openShop()

@@ -1,6 +1,6 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
-import { openShop } from './shop.ts'
+import { openShop } from '../shop.ts'
 
 const hour = 3_600_000
 

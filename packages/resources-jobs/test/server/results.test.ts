@@ -2,7 +2,7 @@ import { ProtocolError, QuotaError } from '@copycat/protocol'
 import { ConfigurationError, type CopycatError } from '@copycat/utils'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { openShop, type Party, type Shop } from './shop.ts'
+import { openShop, type Party, type Shop } from '../shop.ts'
 
 const mebibyte = 2 ** 20
 const large = 'x'.repeat(mebibyte)

@@ -1,7 +1,7 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import type { JobOptions, Schedule } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import type { JobOptions, Schedule } from '../../src/index.ts'
+import { openShop } from '../shop.ts'
 
 const minute = 60_000
 const hour = 3_600_000

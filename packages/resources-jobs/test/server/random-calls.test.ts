@@ -2,13 +2,13 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'
-import type { JobRecord } from '../src/formats/job-records.ts'
-import * as jobs from '../src/formats/operations.ts'
-import { firstSettings, noRateLimit } from '../src/formats/settings.ts'
-import { Finish, SaveSteps, StopWorker } from '../src/formats/worker-operations.ts'
-import type { JobState } from '../src/index.ts'
-import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
-import { byId, input, page, report, startWorker } from './samples.ts'
+import type { JobRecord } from '../../src/formats/job-records.ts'
+import * as jobs from '../../src/formats/operations.ts'
+import { firstSettings, noRateLimit } from '../../src/formats/settings.ts'
+import { Finish, SaveSteps, StopWorker } from '../../src/formats/worker-operations.ts'
+import type { JobState } from '../../src/index.ts'
+import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
+import { byId, input, page, report, startWorker } from '../samples.ts'
 
 const outcomes = [
   'completed',

@@ -1,0 +1,80 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { JobQueueSettingsChange } from '../../src/job-types.ts'
+import { openShop } from '../shop.ts'
+
+const minute = 60_000
+const day = 86_400_000
+
+it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds at once', async (setting) => {
+  const { shop, queue, manualWorker } = await openShop()
+  await queue.configure({ [setting]: { max: 2, duration: day } })
+  const { runs } = await manualWorker(10)
+  await queue.addBulk(Array.from({ length: 7 }, () => ({ data: 'job', group: 'a' })))
+  await shop.pass(minute)
+  expect(runs).toHaveLength(2)
+
+  await queue.configure({ [setting]: { max: 2, duration: 1_000 } })
+  await shop.pass(999)
+  expect(runs).toHaveLength(4)
+
+  await shop.pass(20)
+  expect(runs).toHaveLength(6)
+})
+
+describe('rate limits', () => {
+  it('let no window have more than max starts, retries included, and are used up when jobs wait', async () => {
+    const limits = fc.record({ max: fc.integer({ min: 1, max: 4 }), duration: fc.integer({ min: 1, max: 3_000 }) })
+    const steps = fc.array(fc.nat(2_500), { minLength: 5, maxLength: 15 })
+    const property = fc.property(limits, fc.boolean(), steps, async (limit, isOfGroup, passing) => {
+      const { shop, queue } = await openShop()
+      await queue.configure(isOfGroup ? { groupRateLimit: limit } : { rateLimit: limit })
+      const starts: number[] = []
+      const failOddJobs = ({ id }: { id: number }): unknown => {
+        starts.push(shop.cluster.time)
+        return id % 2 === 0 ? 0 : Promise.reject(new Error())
+      }
+      await queue.work(failOddJobs, { concurrency: 9 })
+      await queue.addBulk(Array.from({ length: 80 }, () => ({ data: 'job', group: 'g', attempts: 2, backoff: { delay: 0 } })))
+
+      for (const step of passing) await shop.pass(step)
+
+      const before = starts.length
+      await shop.pass(Math.ceil(1.01 * limit.duration))
+
+      expect(starts.length - before).toBe(limit.max)
+
+      const tooEarly = starts.filter((at, n) => n >= limit.max && at - starts[n - limit.max]! <= limit.duration)
+      expect(tooEarly).toEqual([])
+    })
+    await fc.assert(property, { numRuns: runCount(15) })
+  })
+
+  it('of one group do not hold up others, forget the group after the window, and can be removed', async () => {
+    const { shop, queue } = await openShop()
+    await queue.configure({ groupRateLimit: { max: 2, duration: minute } })
+
+    const started: string[] = []
+    await queue.work(({ data }) => void started.push(data))
+    await queue.addBulk([...'aaaab'].map((data) => ({ data, group: data })))
+    await shop.pass(1_000)
+    expect(started.join('')).toBe('aab')
+
+    await queue.configure({ groupRateLimit: null })
+    await shop.pass(minute)
+    expect(started.join('')).toBe('aabaa')
+    expect(shop.cluster.runtime.nextDue).toBe(Infinity)
+  })
+
+  it.each<[JobQueueSettingsChange, string]>([
+    [{ rateLimit: { max: 5 } as never }, 'rateLimit.duration'],
+    [{ groupRateLimit: { max: 0, duration: 5 } }, 'groupRateLimit.max'],
+    [{ retention: { failed: { age: -1 } } }, 'retention.failed.age'],
+    [{ retention: { done: {} } as never }, 'retention.done'],
+  ])('and other settings such as %j are refused by name', async (settings, option) => {
+    const { queue } = await openShop()
+
+    await expect(queue.configure(settings)).rejects.toThrow(option)
+  })
+})
