@@ -6,7 +6,7 @@ const workers = 'resources-jobs/src/server/worker-table.ts'
 const worker = 'resources-jobs/src/client/worker.ts'
 const attempt = 'resources-jobs/src/client/attempt.ts'
 const lock = 'resources-jobs/src/client/worker-lock.ts'
-const workersTest = 'resources-jobs/test/workers.test.ts'
+const workersTest = 'resources-jobs/test/client/workers.test.ts'
 
 /** Bugs in how the attempts of jobs end: when their worker is stopped, is slow, hangs or has crashed. */
 export const jobAttempts: readonly Mutant[] = [

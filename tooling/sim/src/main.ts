@@ -1,7 +1,7 @@
 import { pointsOf } from './coverage-points.ts'
 import { isAsItMustBe, formatComparisons } from './determinism/report.ts'
 import { runDeterminism } from './determinism/run-determinism.ts'
-import { WorkerPool } from './jobs/worker-pool.ts'
+import { WorkerPool } from './pool/worker-pool.ts'
 import { formatMutants, shortcomings } from './mutation/report.ts'
 import { runMutants } from './mutation/run-mutants.ts'
 import { type Command, parseCommand, type SearchCommand, type SeedsCommand, usage } from './options.ts'

@@ -1,8 +1,8 @@
 import { drawOptions, runOnce, type Workload } from '../src/simulator/index.ts'
 import { describe, expect, it } from 'vitest'
-import type { Job } from '../src/jobs/job.ts'
-import { runJob } from '../src/jobs/run-job.ts'
-import { WorkerPool } from '../src/jobs/worker-pool.ts'
+import type { Job } from '../src/pool/job.ts'
+import { runJob } from '../src/pool/run-job.ts'
+import { WorkerPool } from '../src/pool/worker-pool.ts'
 import { StoreWorkload } from '../src/store/store-workload.ts'
 
 /** Runs that are shorter than those of the seeds and have fewer clients, but the same kinds of faults. */

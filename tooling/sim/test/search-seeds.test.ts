@@ -1,6 +1,6 @@
 import { profileNames } from '../src/simulator/index.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { Job, Outcome } from '../src/jobs/job.ts'
+import type { Job, Outcome } from '../src/pool/job.ts'
 import { type SearchOptions, searchSeeds } from '../src/seeds/search-seeds.ts'
 
 beforeEach(() => void vi.useFakeTimers())

@@ -1,7 +1,7 @@
 import { drawOptions } from '../src/simulator/index.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Outcome } from '../src/jobs/job.ts'
-import { WorkerPool } from '../src/jobs/worker-pool.ts'
+import type { Outcome } from '../src/pool/job.ts'
+import { WorkerPool } from '../src/pool/worker-pool.ts'
 import { readRegressions } from '../src/regressions.ts'
 import { failureLine } from '../src/seeds/failure-line.ts'
 

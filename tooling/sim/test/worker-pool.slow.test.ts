@@ -1,7 +1,7 @@
 import { drawOptions } from '../src/simulator/index.ts'
 import { afterEach, describe, expect, it } from 'vitest'
-import type { Job } from '../src/jobs/job.ts'
-import { WorkerPool, type WorkerPoolOptions } from '../src/jobs/worker-pool.ts'
+import type { Job } from '../src/pool/job.ts'
+import { WorkerPool, type WorkerPoolOptions } from '../src/pool/worker-pool.ts'
 
 const pools: WorkerPool[] = []
 

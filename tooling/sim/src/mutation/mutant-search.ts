@@ -1,4 +1,4 @@
-import type { Job, Outcome } from '../jobs/job.ts'
+import type { Job, Outcome } from '../pool/job.ts'
 import type { FaultHint, Mutant } from '../../mutants/mutant.ts'
 import { hintsKey, mutantOptions } from './mutant-options.ts'
 

@@ -1,5 +1,5 @@
-import type { Job } from '../jobs/job.ts'
-import { WorkerPool } from '../jobs/worker-pool.ts'
+import type { Job } from '../pool/job.ts'
+import { WorkerPool } from '../pool/worker-pool.ts'
 import { mutants } from '../../mutants/index.ts'
 import type { Mutant } from '../../mutants/mutant.ts'
 import { Progress } from '../seeds/progress.ts'

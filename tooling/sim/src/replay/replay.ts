@@ -1,9 +1,9 @@
 import path from 'node:path'
 import { drawOptions, drawPlan, type RunResult } from '../simulator/index.ts'
 import { mutants } from '../../mutants/index.ts'
-import { importBundle } from '../jobs/bundle.ts'
-import type * as running from '../jobs/run-job.ts'
-import { runWithResult } from '../jobs/run-job.ts'
+import { importBundle } from '../pool/bundle.ts'
+import type * as running from '../pool/run-job.ts'
+import { runWithResult } from '../pool/run-job.ts'
 import { mutantOptions } from '../mutation/mutant-options.ts'
 import type { Choice } from '../options.ts'
 import { writeCase } from '../shrink/case-file.ts'
@@ -20,7 +20,7 @@ export function caseOf({ seed, profile, mutant: name }: Omit<Choice, 'json'>): C
 /** Repeats a run on this thread, with a chart of its messages. */
 export async function repeat(repeated: Case): Promise<RunResult> {
   const { mutant } = repeated
-  const entry = path.join(import.meta.dirname, '../jobs/run-job.ts')
+  const entry = path.join(import.meta.dirname, '../pool/run-job.ts')
   const run = mutant === undefined ? runWithResult : (await importBundle<typeof running>(entry, { mutant })).runWithResult
   return run(repeated, { hasChart: true })
 }

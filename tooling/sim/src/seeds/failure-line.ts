@@ -1,4 +1,4 @@
-import type { Failure, Job } from '../jobs/job.ts'
+import type { Failure, Job } from '../pool/job.ts'
 
 /** The command that repeats a run, e.g. `pnpm sim --seed 7 --profile default`. */
 export function commandOf({ options: { seed, profile }, mutant }: Job): string {

@@ -1,6 +1,6 @@
 import { type ProfileName, drawOptions, type RunOptions } from '../simulator/index.ts'
-import type { Outcome } from '../jobs/job.ts'
-import { WorkerPool } from '../jobs/worker-pool.ts'
+import type { Outcome } from '../pool/job.ts'
+import { WorkerPool } from '../pool/worker-pool.ts'
 import { failureLine } from './failure-line.ts'
 import { Progress } from './progress.ts'
 import { Tally, type Totals } from './tally.ts'

@@ -1,5 +1,5 @@
 import { drawOptions, type ProfileName, profileNames } from '../simulator/index.ts'
-import type { WorkerPool } from '../jobs/worker-pool.ts'
+import type { WorkerPool } from '../pool/worker-pool.ts'
 import { failureLine } from './failure-line.ts'
 
 /** One of several machines that share a search: number `index` of `count`, from 1. */

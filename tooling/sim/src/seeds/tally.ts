@@ -1,5 +1,5 @@
 import type { FaultClass, ProfileName } from '../simulator/index.ts'
-import type { Outcome } from '../jobs/job.ts'
+import type { Outcome } from '../pool/job.ts'
 import { median } from '../table.ts'
 
 /** How often a class of faults happened, and in how many runs it was enabled. */

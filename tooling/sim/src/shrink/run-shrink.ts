@@ -1,4 +1,4 @@
-import { WorkerPool } from '../jobs/worker-pool.ts'
+import { WorkerPool } from '../pool/worker-pool.ts'
 import type { ShrinkCommand } from '../options.ts'
 import { caseOf } from '../replay/replay.ts'
 import { writeCase } from './case-file.ts'

@@ -1,5 +1,5 @@
 import type { FaultClass, RunOptions, PlannedFault } from '../simulator/index.ts'
-import type { Failure, Job, Outcome } from '../jobs/job.ts'
+import type { Failure, Job, Outcome } from '../pool/job.ts'
 import { ddmin } from './ddmin.ts'
 
 /** A job with a list of its faults. */
