@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm'
 import { afterEach, expect, it, vi } from 'vitest'
-import { zoneOffsets } from '../src/calendar/zone-offsets.ts'
+import { zoneOffsets } from '../../src/calendar/zone-offsets.ts'
 
 afterEach(() => void vi.unstubAllGlobals())
 
