@@ -29,7 +29,40 @@ async function openTopic(listenerCount: number, limits: object = {}) {
     await cluster.until(Promise.all(Array.from({ length: count }, publish)))
   }
 
-  return { cluster, listeners, burst, warnings }
+  /** Adds a listener whose process is busy for `millis` with each message. */
+  const addBusyListener = async (millis: number) => {
+    const client = await cluster.client({ sessionTimeout: 60_000 })
+    const listener = { millis, heard: 0, gaps: 0 }
+    let busyUntil = 0
+    const hear = (): void => {
+      listener.heard += 1
+      busyUntil = Math.max(busyUntil, cluster.now()) + listener.millis
+      if (busyUntil > cluster.now()) cluster.pause(client)
+    }
+
+    const own = await cluster.until(client.create('/news', DistributedTopic<Uint8Array>))
+    await cluster.until(own.onMessage(hear, { onGap: () => void listener.gaps++ }))
+    busy.push(() => void (cluster.now() >= busyUntil && cluster.resume(client)))
+    return listener
+  }
+
+  const busy: (() => void)[] = []
+  const pass = async (millis: number): Promise<void> => {
+    for (const end = cluster.now() + millis; cluster.now() < end; await cluster.advance(5)) for (const wake of busy) wake()
+  }
+
+  /** Returns the milliseconds that a burst takes, and for which it holds up the publisher's other calls. */
+  const timeBurst = async (count: number, bytes: number): Promise<number> => {
+    const start = cluster.now()
+    let end: number | undefined
+    const message = new Uint8Array(bytes)
+    const all = Promise.all(Array.from({ length: count }, () => topic.publish(message))).finally(() => (end = cluster.now()))
+    while (end === undefined) await pass(5)
+    await all
+    return end - start
+  }
+
+  return { cluster, listeners, burst, warnings, addBusyListener, pass, timeBurst }
 }
 
 it.each([
@@ -47,18 +80,61 @@ it.each([
   expect(warnings.filter((warning) => !warning.includes('bootstrapped'))).toEqual([])
 })
 
-it('listeners that are cut off hold up the others for about a second, and then log a gap', async () => {
+it('listeners that are cut off hold up the others for less than half a second, and then log a gap', async () => {
   const { cluster, listeners, burst, warnings } = await openTopic(4, { maxEventsPerSession: 1_000 })
   const cutOff = listeners.slice(1).map(({ client }) => client)
   cluster.partition(cutOff, [1])
   const start = cluster.now()
 
   await burst(1_500, 1)
-  expect(cluster.now() - start).toBeGreaterThanOrEqual(1_000)
-  expect(cluster.now() - start).toBeLessThan(2_000)
+  expect(cluster.now() - start).toBeGreaterThanOrEqual(300)
+  expect(cluster.now() - start).toBeLessThan(500)
 
   cluster.heal()
   await cluster.advance(30_000)
   expect(listeners[0]!.heard).toBe(1_500)
   expect(warnings.filter((warning) => warning.includes('may have missed events'))).toHaveLength(3)
+})
+
+it.each([3, 10, 40])('a listener that needs %d ms for each message delays a burst only briefly', async (millis) => {
+  const { listeners, addBusyListener, timeBurst, pass } = await openTopic(1, { maxEventsPerSession: 600 })
+  await addBusyListener(millis)
+
+  expect(await timeBurst(4_000, 1)).toBeLessThan(750)
+
+  await pass(100)
+  expect(listeners[0]!.heard).toBe(4_000)
+})
+
+it('nobody waits for a slow listener again until it has caught up', async () => {
+  const { addBusyListener, timeBurst, pass } = await openTopic(0, { maxEventsPerSession: 600 })
+  const listener = await addBusyListener(10)
+  await timeBurst(1_000, 1)
+
+  await pass(1_500)
+  expect(await timeBurst(1_000, 1)).toBe(0)
+
+  listener.millis = 0
+  await pass(15_000)
+  expect(await timeBurst(1_000, 1)).toBeGreaterThan(0)
+})
+
+it('a burst waits only briefly for late acknowledgements, and still reaches every idle listener', async () => {
+  const { cluster, listeners, burst } = await openTopic(5, { maxEventsPerSession: 40 })
+  const start = cluster.now()
+
+  await burst(200, 1)
+
+  expect(cluster.now() - start).toBeLessThan(500)
+  expect(listeners.map(({ heard }) => heard)).toEqual(listeners.map(() => 200))
+})
+
+it('a large message does not wait until its listeners have acknowledged the small ones', async () => {
+  const { cluster, listeners, burst, timeBurst } = await openTopic(2)
+  await burst(9, kibibyte)
+
+  expect(await timeBurst(1, 5 * mebibyte)).toBe(0)
+
+  await cluster.advance(100)
+  expect(listeners.map(({ heard }) => heard)).toEqual([10, 10])
 })

@@ -46,12 +46,12 @@ interface HeldAnswer {
  * (milliseconds).
  */
 const maxUnacknowledged = 256
-const maxUnacknowledgedBytes = 1 << 20
-const acknowledgeInterval = 50
+const maxUnacknowledgedBytes = 128 * 1024
+const acknowledgeInterval = 25
 
 /**
- * This many events or bytes are acknowledged within `delay` milliseconds. A publisher may be waiting for it, and the leader gives
- * up on a listener that is silent for a second.
+ * This many events or bytes are acknowledged within `delay` milliseconds. A publisher may be waiting for it, and the leader soon
+ * stops waiting.
  */
 const promptly = { events: 10, bytes: 2_048, delay: 250 } as const
 

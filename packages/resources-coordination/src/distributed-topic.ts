@@ -109,7 +109,7 @@ export class DistributedTopic<T> extends CoordinationResource {
 
   /**
    * Publishes a message. It can be anything that the serializer supports. Resolves when it is committed, not when clients have
-   * it. It waits while a listener is far behind, but only for about a second if that listener acknowledges nothing.
+   * it. It waits up to 400 ms for a listener that is far behind, unless that listener keeps making publishers wait.
    */
   async publish(message: T, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'publish(options)')

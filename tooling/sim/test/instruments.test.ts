@@ -25,6 +25,7 @@ describe('coverage points', () => {
           'bullmq',
           'quiet',
           'quotas',
+          'listeners',
           'partial',
           'appliance',
           'expiry',

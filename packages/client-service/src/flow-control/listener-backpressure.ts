@@ -2,12 +2,16 @@ import type { EventLoad, ReplicatedState, Session } from '@copycat/replicated-st
 import type { Broadcast } from '@copycat/state-machine/runtime'
 import type { Context, LogIndex, SessionId, Timer } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
+import { ListenerLag } from './listener-lag.ts'
 
-/** A listener without room holds up publishers for at most this many milliseconds, unless it acknowledges something meanwhile. */
-const maxSilence = 1_000
+/**
+ * A message waits for listeners until this many milliseconds after its arrival. The later calls of its session wait behind it,
+ * and a rate limit gives up after a second.
+ */
+const maxWait = 400
 
 /** Milliseconds after which a publisher that waits is checked again, even if no entry was applied. */
-const retryInterval = 100
+const retryInterval = 50
 
 /** An upper bound for the bytes by which an event is longer than the command that publishes it. */
 const envelopeBytes = 64
@@ -17,8 +21,8 @@ const noLoad: Readonly<EventLoad> = Object.freeze({ count: 0, bytes: 0, chargedB
 /** What {@link ListenerBackpressure} uses of its leader. */
 export interface BackpressurePorts {
   readonly context: Pick<Context, 'monotonic' | 'timer'>
-  /** Whether an acknowledgement of this session has arrived, but is not applied yet. */
-  readonly isAcknowledging: (session: SessionId) => boolean
+  /** The event index of a session's acknowledgement that has arrived, but is not applied yet. */
+  readonly pendingAcknowledgement: (session: SessionId) => LogIndex | undefined
   /** Lets the commands that wait try again. */
   readonly resume: () => void
 }
@@ -31,15 +35,18 @@ export type Reserve = () => () => void
 
 /**
  * Makes publishers wait on the leader until all their listeners have room for another message. Once a command is in the log, it
- * is too late: a session that is full drops its oldest events. A silent listener is not waited for, and gets a gap.
+ * is too late: a session that is full drops its oldest events.
+ *
+ * Nobody waits for the acknowledgements of a slow listener, and an overdue message waits for none at all. Such messages are still
+ * paced by the log, because what is applied together must fit into a session, or not even a fast connection would get it.
  */
 export class ListenerBackpressure {
   private readonly state: Pick<ReplicatedState, 'sessions' | 'eventQuotas'>
   private readonly ports: BackpressurePorts
   /** The events of the commands that are logged but not applied: for each listener, and in all. */
   private expected = { bySession: new Map<SessionId, EventLoad>(), length: 0, chargedBytes: 0 }
-  /** For each listener without room: what it had acknowledged when it was last heard of, and the monotonic time of that. */
-  private readonly silences = new Map<SessionId, { readonly acknowledged: LogIndex; readonly since: number }>()
+  /** The listeners that have been full, until they have caught up. */
+  private readonly lags = new Map<SessionId, ListenerLag>()
   private timer: Timer | undefined
 
   constructor(state: Pick<ReplicatedState, 'sessions' | 'eventQuotas'>, ports: BackpressurePorts) {
@@ -47,23 +54,35 @@ export class ListenerBackpressure {
     this.ports = ports
   }
 
-  /** Decides whether a command that publishes these messages may be logged now. */
-  admit(broadcast: Broadcast): Reserve | 'wait' {
+  /**
+   * Decides whether a command that publishes these messages may be logged now.
+   * @param arrivedAt the monotonic time at which the command reached this leader.
+   */
+  admit(broadcast: Broadcast, arrivedAt: number): Reserve | 'wait' {
     const { sessions, eventQuotas } = this.state
     const { expected } = this
     const length = broadcast.bytes + broadcast.count * envelopeBytes
     const load = eventQuotas.loadOf({ count: broadcast.count, length }, expected.length)
     const allChargedBytes = expected.chargedBytes + broadcast.sessions.length * load.chargedBytes
+    const now = this.ports.context.monotonic()
+    const isOverdue = now - arrivedAt >= maxWait
 
-    // Check every listener even if one is full, so that several silent ones use up their time together.
+    // Check every listener even if one is full, so that several slow ones use up their time together.
     const listeners: SessionId[] = []
     let mustWait = false
     for (const id of broadcast.sessions) {
       const session = sessions.get(id)
       if (session === undefined) continue
 
-      if (eventQuotas.hasRoom(session, expected.bySession.get(id) ?? noLoad, load, allChargedBytes)) listeners.push(id)
-      else if (!this.isSilent(session)) mustWait = true
+      listeners.push(id)
+      const inFlight = expected.bySession.get(id) ?? noLoad
+      const isFull = !eventQuotas.hasRoom(session, inFlight, load, allChargedBytes)
+      const isSlow = this.updateLag(session, isFull, now)
+      if (!isFull) continue
+
+      const awaitsListener = !isSlow && !isOverdue
+      if (awaitsListener || eventQuotas.isFilledBy(session, inFlight, expected.chargedBytes)) mustWait = true
+      else cover('listener-backpressure.listener-left-behind')
     }
 
     if (!mustWait) return () => this.reserve(listeners, load, length)
@@ -74,31 +93,30 @@ export class ListenerBackpressure {
   }
 
   sessionEnded(session: SessionId): void {
-    this.silences.delete(session)
+    this.lags.delete(session)
   }
 
   /** Called when the leadership ends. */
   clear(): void {
     this.expected = { bySession: new Map(), length: 0, chargedBytes: 0 }
-    this.silences.clear()
+    this.lags.clear()
     this.timer?.cancel()
     this.timer = undefined
   }
 
-  /** Whether a listener without room has held up publishers for too long. The time that the log takes is not its fault. */
-  private isSilent({ id, events }: Session): boolean {
-    if (this.ports.isAcknowledging(id)) {
-      this.silences.delete(id)
-      return false
-    }
+  /** Returns whether the listener is slow. The time that the log takes is not its fault. */
+  private updateLag({ id, events }: Session, isFull: boolean, now: number): boolean {
+    const lag = isFull ? this.lags.getOrInsertComputed(id, () => new ListenerLag()) : this.lags.get(id)
+    if (lag === undefined) return false
 
-    const now = this.ports.context.monotonic()
-    const acknowledged = events?.acknowledged ?? 0
-    const silence = this.silences.get(id)
-    if (silence?.acknowledged === acknowledged) return now - silence.since >= maxSilence
+    const pending = this.ports.pendingAcknowledgement(id)
+    const lastIndex = events?.lastIndex ?? 0
+    const acknowledged = Math.max(events?.acknowledged ?? 0, Math.min(pending ?? 0, lastIndex))
+    const awaitsLog = acknowledged >= lastIndex && (pending !== undefined || this.expected.bySession.has(id))
 
-    if (!this.expected.bySession.has(id)) this.silences.set(id, { acknowledged, since: now })
-    return false
+    lag.update(now, { lastIndex, acknowledged, isFull, awaitsLog })
+    if (lag.hasCaughtUp) this.lags.delete(id)
+    return lag.isSlow
   }
 
   private reserve(listeners: readonly SessionId[], load: EventLoad, length: number): () => void {

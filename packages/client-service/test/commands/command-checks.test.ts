@@ -11,7 +11,7 @@ import {
 import { SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { type Caller, memberCaller, Permissions } from '../../src/auth/permissions.ts'
-import { CommandChecks } from '../../src/commands/command-checks.ts'
+import { CommandChecks, type SentRecords } from '../../src/commands/command-checks.ts'
 import type { ReplicatedLog } from '../../src/interfaces/replicated-log.ts'
 import { fake } from '../fake.ts'
 
@@ -41,6 +41,10 @@ function frameOf({
   return frame
 }
 
+function recordsOf(bytes: Uint8Array, caller: Caller): SentRecords {
+  return { bytes, view: new DataView(bytes.buffer), start: commandFrameHeaderBytes, caller, maxCount: Infinity, arrivedAt: 0 }
+}
+
 describe('a frame of commands for a defined resource', () => {
   /** Checks three commands, each of which takes `millis` to prepare. */
   function check(prepare: (count: number) => 'wait' | undefined, millis = 0, needsAdmin = false) {
@@ -63,7 +67,7 @@ describe('a frame of commands for a defined resource', () => {
 
     return {
       seen,
-      run: (caller: Caller = memberCaller) => checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, caller),
+      run: (caller: Caller = memberCaller) => checks.check(recordsOf(frame, caller)),
     }
   }
 
@@ -111,7 +115,7 @@ describe('a frame of commands that takes more than a block', () => {
     )
     const frame = frameOf({ session: 1, firstSequence: 1, count: 16_000, payloadBytes: 1 })
 
-    const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
+    const { body, count } = checks.check(recordsOf(frame, memberCaller))
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)
     expect(body.length).toBeGreaterThan(maxBlockBytes - 2_000)
 

@@ -48,6 +48,7 @@ class Fixture extends SchedulerBench {
     queries: fake({ receive: () => void this.answers.push(`a query after ${this.next - 1}`) }),
     writeGate: fake({ allowsMore: () => this.hasMemory }),
     isServing: () => true,
+    context: { monotonic: () => 0 },
   })
 
   send(count: number): void {

@@ -81,13 +81,23 @@ export class EventQuotas {
     const bytes = (events?.bytes ?? 0) + expected.bytes
     const isIdle = bytes < idleBytes
 
-    const fitsLimits = count + next.count <= this.rules.limits.maxEventsPerSession / 2 && bytes + next.bytes <= this.maxBytes / 2
+    // A large event may reach into the other half, or it would have to wait until all listeners are idle at the same time.
+    const { maxBytes } = this
+    const fitsBytes = bytes + Math.min(next.bytes, maxBytes / 4) <= maxBytes / 2 && bytes + next.bytes <= maxBytes
+    const fitsLimits = fitsBytes && count + next.count <= this.rules.limits.maxEventsPerSession / 2
     if (!isIdle && !fitsLimits) return false
     if (isIdle && next.chargedBytes < idleBytes) return true
 
     const own = events?.chargedBytes ?? 0
     const quota = this.accounts.eventQuotaOf(account, own, allChargedBytes)
     return own + expected.chargedBytes + next.chargedBytes <= quota / 2
+  }
+
+  /** Whether the `expected` events alone reach half of a session's limits, even if it had acknowledged all others. */
+  isFilledBy({ account, events }: Session, expected: EventLoad, allChargedBytes: number): boolean {
+    if (expected.bytes < idleBytes) return false
+    if (expected.count >= this.rules.limits.maxEventsPerSession / 2 || expected.bytes >= this.maxBytes / 2) return true
+    return expected.chargedBytes >= this.accounts.eventQuotaOf(account, events?.chargedBytes ?? 0, allChargedBytes) / 2
   }
 
   private get maxBytes(): number {

@@ -90,6 +90,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   quiet: {},
   edits: {},
   quotas: {},
+  listeners: {},
   transactions: { shape: { profile: 'transactions', sessionTimeout: 1_500, healedMillis: 24_000, loops: 1, thinkMillis: 600 } },
   passivation: { shape: { always: [passivation] } },
   // Segments are cut from the log as a whole, and only a server that was away needs a snapshot.
@@ -130,6 +131,7 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
   if (hints.includes('bullmq')) return drawOptions(seed, 'bullmq')
   if (hints.includes('quiet')) return drawOptions(seed, 'quiet')
   if (hints.includes('quotas')) return drawOptions(seed, 'quotas')
+  if (hints.includes('listeners')) return drawOptions(seed, 'listeners')
   if (hints.includes('restores')) return withRestores(drawOptions(seed, 'upgrade'))
 
   const drawn = drawOptions(seed, 'default')

@@ -10,6 +10,7 @@ import {
 import { installInstruments } from '@copycat/utils/instruments'
 import { BullMQWorkload } from '../bullmq/bullmq-workload.ts'
 import { JobWorkload } from '../job-queue/job-workload.ts'
+import { ListenerWorkload } from '../listeners/listener-workload.ts'
 import { QuietWorkload } from '../quiet/quiet-workload.ts'
 import { QuotaWorkload } from '../quotas/quota-workload.ts'
 import { EditWorkload } from '../edits/edit-workload.ts'
@@ -45,6 +46,7 @@ function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'edits') return new EditWorkload(options, ports)
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)
   if (options.profile === 'quotas') return new QuotaWorkload(options, ports)
+  if (options.profile === 'listeners') return new ListenerWorkload(options, ports)
   if (options.profile === 'jobs') return new JobWorkload(options, ports)
 
   return options.profile === 'resources' || options.profile === 'upgrade'

@@ -65,5 +65,8 @@ function drawExtraRuns(seed: number, profile: ProfileName): RunOptions[] {
   // Among random faults, an expiry hardly ever races with a command or a renewal.
   if (profile === 'default' && seed % 20 === 0) runs.push(drawOptions(seed / 20, 'expiry'))
 
+  // Only a cluster without other load shows how long a publisher waits for listeners.
+  if (profile === 'resources' && seed % 10 === 0) runs.push(drawOptions(seed / 10, 'listeners'))
+
   return runs
 }

@@ -62,6 +62,7 @@ export const invariants = {
   'exclusive-ownership': 'A lock, permit or queue item has one owner at a time and is never lost, and fencing tokens ascend.',
   'one-leader-per-epoch': 'An election resource has at most one leader, whose session is open, and its epochs ascend.',
   'topic-delivery': 'A listener gets the messages of a topic in order, and misses none without being told of a gap.',
+  'listener-isolation': 'A slow listener delays the calls of another session by less than a second.',
   'group-membership': 'A client that has joined a group is a member for as long as its session lease lasts.',
   'time-to-live': 'A value exists for its own time to live, and is gone soon after.',
   'equal-keys': 'A stored key is found in its own spelling, and from revision 2 on in every other.',

@@ -16,6 +16,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `bullmq`: the same through the backend for BullMQ, with flows and listeners.
  * - `quiet`: minutes or an hour without writes between the faults; delays and schedules must be on time.
  * - `quotas`: servers have little memory, and one resource after the other fills up and drains.
+ * - `listeners`: bursts on a topic with slow listeners, which must harm only themselves.
  * - `snapshots`: servers take snapshots and cut their logs all the time, and followers miss so much that they need one.
  * - `disk`: disks that fill up, fail, or lose and corrupt data.
  * - `membership`: members join, lose and get votes, are removed and come back, also all initial members.
@@ -43,6 +44,7 @@ export const profileNames = [
   'bullmq',
   'quiet',
   'quotas',
+  'listeners',
   'snapshots',
   'disk',
   'partial',

@@ -10,6 +10,7 @@ import type { ProfileName, RunOptions } from '../faults/run-options.ts'
 import { diskOptions, snapshotOptions } from './storage-profiles.ts'
 import { editsOptions } from './edits-profile.ts'
 import { jobsOptions, workerOptions } from './jobs-profile.ts'
+import { listenersOptions } from './listeners-profile.ts'
 import { quietOptions } from './quiet-profile.ts'
 import { quotasOptions } from './quotas-profile.ts'
 import { withRevisions } from './revisions.ts'
@@ -71,6 +72,7 @@ function drawProfile(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'edits') return editsOptions(drawn, SeededRandom.of(seed, 'swarm-edits'))
   if (profile === 'expiry') return expiryOptions(drawn)
   if (profile === 'quiet') return quietOptions(drawn, SeededRandom.of(seed, 'swarm-quiet'))
+  if (profile === 'listeners') return listenersOptions(drawn, SeededRandom.of(seed, 'swarm-listeners'))
   if (profile === 'snapshots') return snapshotOptions(drawn, SeededRandom.of(seed, 'swarm-snapshots'))
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
 
