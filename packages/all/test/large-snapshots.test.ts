@@ -25,6 +25,11 @@ const Documents = defineResource({
   },
 })
 
+// A leader of 0.10.0 logged no mark for a definition's fields, and the sample shows the snapshots of that state.
+const { writes } = (Documents as unknown as { '~definition': { initial: { writes: Map<string, string> } } })['~definition']
+  .initial
+for (const key of writes.keys()) if (key.startsWith('\x04')) writes.delete(key)
+
 const types = [...allResources, Documents]
 const kinds = ['map', 'queue', 'jobs', 'table'] as const
 

@@ -6,6 +6,7 @@ import {
   type Draft,
   type DraftOrigin,
   encodeValue,
+  markValue,
   migrateOperation,
   rowCountKey,
   versionKey,
@@ -14,6 +15,7 @@ import { UnknownOperationError } from '@copycat/protocol'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
 import { failureOf } from './errors.ts'
+import { declaredKey } from './field-marks.ts'
 import { HandlerContext } from './handler-context.ts'
 import { receivedInput } from './input.ts'
 import { type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
@@ -34,7 +36,9 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
     this.operations = new OperationTypes(definition)
 
     const counts = Array.from(tables, (table) => [rowCountKey(table), encodeValue(0)] as const)
-    this.initial = { writes: new Map([[versionKey, encodeValue(version)], ...values, ...counts]), events: [] }
+    const fields = new Map([...values, ...counts])
+    const writes = new Map([[versionKey, encodeValue(version)], [declaredKey(fields.keys()), markValue], ...fields])
+    this.initial = { writes, events: [] }
   }
 
   has(operation: string): boolean {

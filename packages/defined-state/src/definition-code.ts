@@ -35,6 +35,10 @@ export interface DraftOrigin {
   readonly timeLimit: TimeLimit
   /** The active revision of Copycat, which decides the types of values that all members can read. */
   readonly revision: number
+  /** Whether the resource was created before revision 2, when a release that did not notice renamed fields could write it. */
+  readonly isFromRevision1?: boolean
+  /** Called when a handler is not run because a field seems to have been renamed. */
+  readonly onRenamedField?: (error: CopycatError) => void
 }
 
 /** Runs handlers for one resource and one log entry, and collects their changes. It never changes the state that it reads. */

@@ -24,22 +24,26 @@ export type { Changes, EncodedEvent, HandlerOutcome } from './outcome.ts'
 
 // The keys and values of fields, rows, timers and migrations.
 export {
+  afterMarksKey,
   cursorKey,
+  declaredPrefix,
   decodeState,
   decodeValue,
   encodeState,
   encodeValue,
   failedSliceKey,
   fieldOf,
-  firstFieldKey,
   isTimerKey,
+  markValue,
   migrationTimerKeys,
   nextSliceKey,
+  removedPrefix,
   rowCountKey,
   rowKey,
   sessionKey,
   timerKey,
   timerOf,
+  unmarkedBackupKey,
   versionKey,
 } from './stored-form.ts'
 export { encodeTimer, maxTimerMillis } from './timer-table.ts'

@@ -46,9 +46,30 @@ export const versionKey = '\x03'
 // Decides replicated state.
 export const cursorKey = '\x03cursor'
 
-/** All keys from this one on belong to fields and tables. */
+/** All keys from this one on belong to fields and tables, or are marks about them. */
 // Decides replicated state.
 export const firstFieldKey = '\x04'
+
+// A mark says everything in its key, and its value is null. So releases up to 0.12.0 take it for an empty field that the
+// definition lacks, which they ignore, and restore from a backup.
+
+/** The prefix of the mark with a hash of the fields that the definition had at the last command. 0.12.0 wrote none. */
+// Decides replicated state.
+export const declaredPrefix = '\x04'
+
+/** The prefix of the mark with the key of a stored field, or of a table's row count, that a command has run without. */
+// Decides replicated state.
+export const removedPrefix = '\x05'
+
+/** The mark of a resource that was restored from a backup without marks, which 0.11.3 may have written. */
+// Decides replicated state.
+export const unmarkedBackupKey = '\x06'
+
+/** All keys from this one on belong to fields and tables. */
+export const afterMarksKey = '\x07'
+
+/** The value of every mark. */
+export const markValue: string = /* @__PURE__ */ encodeValue(null)
 
 /** The key under which a row of a table is stored. */
 // Decides replicated state.

@@ -5,17 +5,21 @@ import type { Executor } from '@copycat/state-machine'
 import { describe, expect, it, vi } from 'vitest'
 import {
   cursorKey,
+  declaredPrefix,
   DefinedStateMachine,
   type EncodedEvent,
   encodeTimer,
   encodeValue,
   failedSliceKey,
+  markValue,
   nextSliceKey,
+  removedPrefix,
   type Restore,
   rowCountKey,
   rowKey,
   sessionKey,
   timerKey,
+  unmarkedBackupKey,
   versionKey,
 } from '../src/index.ts'
 
@@ -203,6 +207,7 @@ describe('the commands that recreate a resource', () => {
     tester.advance(200)
 
     expect(Object.fromEntries(batchesOf(tester).flat())).toEqual({
+      [unmarkedBackupKey]: markValue,
       [remind]: encodeTimer({ millis: 300 }),
       [release]: encodeTimer({ millis: 1 }),
       [timerKey('', String(session.id))]: encodeTimer({ millis: 1 }),
@@ -217,7 +222,16 @@ describe('the commands that recreate a resource', () => {
 
     expect(batchesOf(tester).map((batch) => batch.map(([key]) => key))).toEqual([
       ['a', 'b'],
-      ['c', cursorKey, versionKey],
+      ['c', unmarkedBackupKey, cursorKey, versionKey],
     ])
+  })
+
+  it('keep the marks of a resource that has some', () => {
+    const { tester, apply } = start()
+    const marks = { [`${declaredPrefix}1`]: markValue, [`${removedPrefix}coupon`]: markValue }
+
+    apply(marks)
+
+    expect(Object.fromEntries(batchesOf(tester).flat())).toEqual(marks)
   })
 })
