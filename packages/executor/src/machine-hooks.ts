@@ -43,7 +43,7 @@ export class MachineHooks {
 
   /** Whether the state machine has deadlines that also pass while the cluster is off. */
   get hasDowntimeHook(): boolean {
-    return this.parts.scope.downtimeHooks.length > 0
+    return this.parts.scope.activeDowntimeHooks.length > 0
   }
 
   /** The result of the state machine's `owningSessions()`, or `unknown` if that fails. Undefined: it has no such method. */
@@ -138,7 +138,7 @@ export class MachineHooks {
     if (!this.hasDowntimeHook || this.parts.timers.size === 0) return
 
     this.catchUp(position)
-    for (const hook of this.parts.scope.downtimeHooks) this.run('onDowntime', position, (dated) => hook(millis, dated))
+    for (const hook of this.parts.scope.activeDowntimeHooks) this.run('onDowntime', position, (dated) => hook(millis, dated))
   }
 
   sessionRegistered(session: ClientSession, position: Position): void {

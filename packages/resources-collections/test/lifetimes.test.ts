@@ -187,16 +187,19 @@ describe("a map's history", () => {
     expect(isKept()).toBe(false)
   })
 
-  it('forgets what revision 1 has recorded, although nobody writes the map', async () => {
-    const { cluster, isKept } = await deleteSecret(1)
-    cluster.advance(20 * minute)
-    expect(isKept()).toBe(true)
+  it.each([2, 3])(
+    'forgets what revision 1 has recorded after a switch to %i, although nobody writes the map',
+    async (revision) => {
+      const { cluster, isKept } = await deleteSecret(1)
+      cluster.advance(20 * minute)
+      expect(isKept()).toBe(true)
 
-    cluster.activate(2)
-    cluster.advance(0)
-    cluster.advance(11 * minute)
-    expect(isKept()).toBe(false)
-  })
+      cluster.activate(revision)
+      cluster.advance(0)
+      cluster.advance(11 * minute)
+      expect(isKept()).toBe(false)
+    },
+  )
 
   it('is upgraded in slices that are the same after a restart', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, string>)

@@ -1,5 +1,5 @@
 /** What each revision has changed in the job queue. The numbers are Copycat's, and a released rule keeps its own. */
-const introducedBy = {
+export const introducedBy = {
   // Revision 2 came with 0.12.0.
   /** Failed jobs stay until they are retried or removed. Before, they went after 30 days. */
   failedJobsStay: 2,
@@ -19,6 +19,16 @@ const introducedBy = {
   stepsByInterval: 2,
   /** The queue knows the process of each worker, so that a successor can release its jobs. */
   workerProcesses: 2,
+
+  // Revision 3 came with 0.13.0.
+  /** A worker that is still connected is not released, because a cloned machine can take it for one of its own processes. */
+  connectedWorkersStay: 3,
+  /** A `keyTtl` and the windows of rate limits also pass while the cluster is off. */
+  downtimeCounts: 3,
+  /** Starts that were made under one rate limit count under the one that replaces it. */
+  startsCarryOver: 3,
+  /** The budget for results removes no job in its first minute, unless the queue is over quota. */
+  freshResultsStay: 3,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

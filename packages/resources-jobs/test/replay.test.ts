@@ -453,6 +453,34 @@ describeReplay(
   1,
 )
 
+/** Keys and starts from before the switch meet downtime and changed limits after it. */
+function switchToRevision3(log: Recorder): void {
+  const queue = log.create(DistributedJobQueue)
+  const addJobs = (): void => {
+    log.send(queue, new jobs.Add(range(6).map((n) => input({ group: 'a', key: `key ${n}`, keyTtl: 7_001 }))))
+    finishActiveJobs(log, queue, 'completed')
+  }
+  log.send(queue, startWorker(10))
+  log.send(queue, new jobs.Configure({ rateLimit: { max: 5, duration: 3_001 }, groupRateLimit: { max: 3, duration: 9_001 } }))
+  addJobs()
+  log.switchOffFor(1_001)
+  log.takeSnapshot()
+
+  log.activate(3)
+  for (const duration of [20_003, 53, 4_001]) {
+    log.switchOffFor(2_003)
+    log.send(queue, new jobs.Configure({ rateLimit: { max: 5, duration }, groupRateLimit: { max: 3, duration } }))
+    log.send(queue, new ConfigureGroup({ group: 'a', rateLimit: { max: duration % 3, duration: 2 * duration } }))
+    log.advance(1_501)
+    addJobs()
+    log.takeSnapshot()
+  }
+  log.advance(hour)
+}
+
+describeReplay(url, 'switch-from-1-to-3', types, switchToRevision3, 1)
+describeReplay(url, 'switch-from-2-to-3', types, switchToRevision3, 2)
+
 describeReplay(url, 'tenants', types, (log) => {
   const queue = log.create(DistributedJobQueue)
   const inGroup = (group: string, count: number, others: Partial<JobInput> = {}): JobInput[] =>

@@ -28,6 +28,10 @@ const introducedBy = {
   narrowQueries: 2,
   /** A rate limiter keeps the tokens of evicted keys in shared counters. */
   sharedCounters: 2,
+
+  // Revision 3 came with 0.13.0.
+  /** The cluster remembers how far its time of day was set back, so that a correction doesn't count as downtime. */
+  earlierTimelines: 3,
 } as const
 
 /**

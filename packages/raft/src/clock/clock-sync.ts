@@ -72,7 +72,7 @@ export class ClockSync {
     this.adjust(precision)
     this.arm()
 
-    return this.offset - this.state.clockOffset.millis - tolerance
+    return this.state.control.passedIn(this.offset - this.state.clockOffset.millis) - tolerance
   }
 
   /** Called when leadership is lost. */

@@ -95,6 +95,24 @@ describe('downtime', () => {
     expect(await downtime()).toBeLessThan(2_000)
   })
 
+  it.each([
+    { boots: 'behind, then right', errors: [-day, 0], counted: 0 },
+    { boots: 'behind, further behind, then less so', errors: [-day, -3 * day, -day], counted: 0 },
+    { boots: 'behind, a night off, then right', errors: [-5 * day, -4 * day, day], counted: day },
+    { boots: 'far ahead, right, then a night off', errors: [10 * day, 0, day], counted: 11 * day },
+  ])('is not the correction of a clock: $boots', async ({ errors, counted }) => {
+    const { cluster, clock, open, ids, downtime } = await start(1)
+
+    for (const error of errors) {
+      await cluster.closeServers()
+      clock.error = error
+      await open(ids)
+      await cluster.time.sleep(3_000)
+    }
+
+    expect(Math.abs((await downtime()) - counted)).toBeLessThan(5_000)
+  })
+
   it('is not a jump of the clocks before a restart', async () => {
     const { cluster, clock, open, ids, downtime } = await start(1)
     clock.error = day

@@ -23,7 +23,7 @@ export const LocateWorker: CommandType<WorkerProcess, readonly WorkerProcess[]> 
   { allowedOverQuota: 'reserve', since: 2 },
 )
 
-/** Ends the lock of a worker whose process has exited, so that its jobs start again. Returns whether there was such a worker. */
+/** Ends the lock of a worker whose process has exited, so that its jobs start again. False: it is unknown, or connected. */
 export const ReleaseWorker: CommandType<WorkerProcess, boolean> = defineCommand(
   'releaseWorker',
   workerProcessField,

@@ -3,21 +3,24 @@ import type { Snapshottable } from '@copycat/state-machine'
 import { definedOptions } from '@copycat/utils'
 import { type GroupChange, type GroupSettings, groupSettingsField, noGroupSettings } from '../formats/group-operations.ts'
 import { noRateLimit, type Settings } from '../formats/settings.ts'
-import { RateWindows } from './rate-windows.ts'
+import type { JobRateLimit } from '../job-types.ts'
+import { RateWindows, type WindowOwner } from './rate-windows.ts'
 
 /** The limits of each group: those of the queue, unless the group has its own. */
 export class GroupLimits {
   /** Counts the starts under the queue's `groupRateLimit`. */
   readonly sharedWindows: RateWindows
   /** Counts the starts under the groups' own limits, by {@link windowName}. */
-  private readonly ownWindows: RateWindows
+  readonly ownWindows: RateWindows
   private readonly overrides = versionedMapOf(groupSettingsField)
   private readonly settings: () => Settings
+  private readonly owner: WindowOwner
 
-  constructor(settings: () => Settings, nextNumber: () => number) {
+  constructor(settings: () => Settings, owner: WindowOwner) {
     this.settings = settings
-    this.sharedWindows = new RateWindows(nextNumber)
-    this.ownWindows = new RateWindows(nextNumber)
+    this.owner = owner
+    this.sharedWindows = new RateWindows(owner)
+    this.ownWindows = new RateWindows(owner)
   }
 
   get ownLimitParts(): Snapshottable[] {
@@ -43,10 +46,20 @@ export class GroupLimits {
     return this.overrides.entries(from)
   }
 
-  change({ group, ...change }: GroupChange): void {
+  change({ group, ...change }: GroupChange, time: number): void {
+    const before = this.windowOf(group)
     const settings = { ...this.of(group), ...(definedOptions(change) as Partial<GroupSettings>) }
     if (settings.isPaused || settings.concurrency !== 0 || settings.rateLimit.max !== 0) this.overrides.set(group, settings)
     else this.overrides.delete(group)
+
+    const { windows, name, limit } = this.windowOf(group)
+    if (this.owner.has('startsCarryOver'))
+      windows.carryOver(name, limit, before.windows.startsOf(before.name, before.limit, time), time)
+  }
+
+  shiftBy(millis: number): void {
+    this.sharedWindows.shiftBy(millis)
+    this.ownWindows.shiftBy(millis)
   }
 
   concurrencyOf(group: string): number {
@@ -58,16 +71,15 @@ export class GroupLimits {
 
   /** How many more jobs of the group its pause and its rate limit allow now. */
   allowedStarts(group: string): number {
-    const { isPaused, rateLimit } = this.of(group)
-    if (isPaused) return 0
-    if (rateLimit.max === 0) return this.sharedWindows.remaining(group, this.settings().groupRateLimit)
-    return this.ownWindows.remaining(windowName(group, rateLimit), rateLimit)
+    if (this.of(group).isPaused) return 0
+
+    const { windows, name, limit } = this.windowOf(group)
+    return windows.remaining(name, limit)
   }
 
   countStart(group: string, time: number, isOverQuota: boolean): void {
-    const { rateLimit } = this.of(group)
-    if (rateLimit.max === 0) this.sharedWindows.add(group, this.settings().groupRateLimit, time, isOverQuota)
-    else this.ownWindows.add(windowName(group, rateLimit), rateLimit, time, isOverQuota)
+    const { windows, name, limit } = this.windowOf(group)
+    windows.add(name, limit, time, isOverQuota)
   }
 
   hasObsolete(time: number): boolean {
@@ -79,8 +91,16 @@ export class GroupLimits {
    * @returns its group.
    */
   removeObsolete(time: number): string {
-    if (this.ownWindows.hasObsolete(noRateLimit, time)) return this.ownWindows.removeObsolete(time).slice(numberKeyLength)
-    return this.sharedWindows.removeObsolete(time)
+    if (!this.ownWindows.hasObsolete(noRateLimit, time))
+      return this.sharedWindows.removeObsolete(this.settings().groupRateLimit, time)
+    return this.ownWindows.removeObsolete(noRateLimit, time).slice(numberKeyLength)
+  }
+
+  /** The rate limit that applies to a group, and where its starts are counted. */
+  private windowOf(group: string): { windows: RateWindows; name: string; limit: JobRateLimit } {
+    const { rateLimit } = this.of(group)
+    if (rateLimit.max === 0) return { windows: this.sharedWindows, name: group, limit: this.settings().groupRateLimit }
+    return { windows: this.ownWindows, name: windowName(group, rateLimit), limit: rateLimit }
   }
 }
 

@@ -6,7 +6,7 @@ import { type HasTime, recordMap } from './tables.ts'
 interface KeyEntry {
   /** The id of the job that owns the deduplication key. 0: none. */
   readonly id: number
-  /** Logged time at which the `keyTtl` of that job ends. 0: the job has not ended. */
+  /** Logged time at which the `keyTtl` of that job ends, less `JobKeys.shift`. 0: the job has not ended. */
   readonly until: number
   /** The id of a job that lost this key through `cancel` or `onDuplicate: 'replace'`, but is still active. 0: none. */
   readonly predecessor: number
@@ -17,6 +17,8 @@ const unused: KeyEntry = { id: 0, until: 0, predecessor: 0 }
 
 /** The keys by which a queue deduplicates jobs. The empty key is never in use. */
 export class JobKeys {
+  /** Milliseconds by which each `keyTtl` ends later than is stored. Downtime makes it negative. */
+  shift = 0
   private readonly entries = versionedMapOf(entryField)
   /** The keys whose `keyTtl` is running, sorted by `until` and job id. */
   private readonly expiries: NumberMap<string> = recordMap(textField)
@@ -27,28 +29,28 @@ export class JobKeys {
 
   /** Logged time at which the next `keyTtl` ends, or `Infinity`. */
   get nextDue(): number {
-    return this.expiries.firstKey
+    return this.expiries.firstKey + this.shift
   }
 
   /** Logged time at which the last `keyTtl` ends, or 0. */
   get lastDue(): number {
-    return this.expiries.lower(Infinity)?.key ?? 0
+    return this.expiries.size === 0 ? 0 : this.expiries.lower(Infinity)!.key + this.shift
   }
 
   /** The keys whose `keyTtl` is running. */
   *reserved(): Generator<{ key: string; id: number; until: number }, void, undefined> {
-    for (const { key: until, subkey: id, value: key } of this.expiries.entries()) yield { key, id, until }
+    for (const { key: until, subkey: id, value: key } of this.expiries.entries()) yield { key, id, until: until + this.shift }
   }
 
   /** Logged time until which a job that has ended keeps its key, or 0. */
   reservedUntil({ id, spec }: JobRecord): number {
     const entry = this.entryOf(spec.key)
-    return entry.id === id ? entry.until : 0
+    return entry.id === id && entry.until !== 0 ? entry.until + this.shift : 0
   }
 
   /** Gives a key to a job that has ended, unless the key is in use. */
   reserve(key: string, id: number, until: number): void {
-    if (key !== '' && this.entryOf(key) === unused) this.change(key, { id, until })
+    if (key !== '' && this.entryOf(key) === unused) this.change(key, { id, until: until - this.shift })
   }
 
   /** The id of the job that has a key, or 0. */
@@ -91,13 +93,23 @@ export class JobKeys {
     if (entry.id !== id) return 0
 
     if (keyTtl === 0 || state === 'cancelled') this.free(key)
-    else this.change(key, { until: time + keyTtl })
+    else this.change(key, { until: time + keyTtl - this.shift })
     return 0
   }
 
   /** Frees the keys whose `keyTtl` is over. */
   expire(time: number, hasTime: HasTime): void {
-    while (this.expiries.firstKey <= time && hasTime()) this.free(this.expiries.firstValue!)
+    while (this.nextDue <= time && hasTime()) this.free(this.expiries.firstValue!)
+  }
+
+  /** Frees one key if its `keyTtl` is over. After downtime there may be so many that {@link expire} takes a while. */
+  expireKey(key: string, time: number): void {
+    const { until } = this.entryOf(key)
+    if (until !== 0 && until + this.shift <= time) this.free(key)
+  }
+
+  shiftBy(millis: number): void {
+    this.shift += millis
   }
 
   private entryOf(key: string): KeyEntry {

@@ -39,6 +39,8 @@ export class JobTransitions {
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
     const { jobs, keys } = this.state
     const { key } = input.spec
+    if (this.state.has('downtimeCounts')) keys.expireKey(key, logEntry.time)
+
     const owner = keys.ownerOf(key)
     if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
 

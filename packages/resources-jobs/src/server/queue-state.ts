@@ -48,10 +48,10 @@ export class QueueState {
   readonly nextNumber = (): number => ++this.counters.lastNumber
   readonly jobs: JobTable = new JobTable(() => void this.executor.consumeStep())
   readonly keys: JobKeys = new JobKeys()
-  readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this.nextNumber)
+  readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this)
   readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)
   /** Counts job starts for the queue-wide `rateLimit`, under the single name `''`. */
-  readonly window: RateWindows = new RateWindows(this.nextNumber)
+  readonly window: RateWindows = new RateWindows(this)
   readonly workers: WorkerTable = new WorkerTable(this.nextNumber)
   readonly heldResults: HeldResults = new HeldResults()
   readonly waiters: ResultWaiters = new ResultWaiters(this.nextNumber, this.heldResults)
@@ -86,15 +86,18 @@ export class QueueState {
       ['groupSettings', this.ready.groupSettingParts],
       ['failureHistory', this.jobs.failures.parts],
       ['workerProcesses', this.workers.locationParts],
+      ['downtimeCounts', [this.shifts]],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
 
-  /** The first waiting job. If its group is paused, its wait is intended, so the next job to start stands in for it. */
-  get firstWaiting(): JobRecord | undefined {
-    const first = this.jobs.first('waiting')
-    if (first === undefined || !this.groupLimits.of(first.spec.group).isPaused) return first
-    return this.jobs.get(this.ready.first ?? 0)
+  private get shifts(): Snapshottable {
+    const { keys, window, groupLimits } = this
+    const windows = [window, groupLimits.sharedWindows, groupLimits.ownWindows]
+    return new SnapshotList<object>(
+      () => [{ shift: keys.shift }, ...windows.map(({ shift, duration }) => ({ shift, duration }))],
+      (stored) => [keys, ...windows].forEach((table, index) => Object.assign(table, stored[index])),
+    )
   }
 
   /** Whether a rule holds at this queue's revision. */

@@ -1,6 +1,6 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { expect, it } from 'vitest'
-import { openShop, type Shop } from '../shop.ts'
+import { openShop, type Party, type Shop } from '../shop.ts'
 
 /** Starts a worker in a process for which the kernel says that the processes in `exited` are gone. */
 async function startProcess(shop: Shop, scope: string, self: string, exited: string[] = []) {
@@ -9,12 +9,17 @@ async function startProcess(shop: Shop, scope: string, self: string, exited: str
   return { ...party, ...(await party.manualWorker()) }
 }
 
+function disconnect({ cluster }: Shop, { client }: Party): void {
+  cluster.runtime.connectionChanged!(client.sessionId, false, { index: ++cluster.index, time: cluster.time })
+}
+
 it.each([true, false])('the jobs of an exited process restart with its successor (session ended: %s)', async (hasEnded) => {
   const { shop, queue } = await openShop()
   const old = await startProcess(shop, 'machine', '1')
   const { id } = await queue.add('a')
   await settled()
   if (hasEnded) old.client.end('expired', true)
+  else disconnect(shop, old)
 
   const successor = await startProcess(shop, 'machine', '2', ['1'])
   await shop.pass(1)
@@ -42,6 +47,31 @@ it.each([
   expect(successor.started()).toEqual(['a'])
 })
 
+it.each([2, 3])('a connected worker on a cloned machine keeps its jobs at revision %i', async (revision) => {
+  const { shop, queue } = await openShop(revision)
+  const twin = await startProcess(shop, 'machine', '1')
+  await queue.add('a')
+  await settled()
+
+  const other = await startProcess(shop, 'machine', '2', ['1'])
+  for (let round = 0; round < 20; round++) await shop.pass(500)
+
+  expect({ started: other.started(), isAborted: twin.runs[0]!.job.signal.aborted }).toEqual({ started: [], isAborted: false })
+})
+
+it('the jobs of an exited process restart if the cluster notices its lost connection only later', async () => {
+  const { shop, queue } = await openShop()
+  const old = await startProcess(shop, 'machine', '1')
+  await queue.add('a')
+  const successor = await startProcess(shop, 'machine', '2', ['1'])
+
+  disconnect(shop, old)
+  await shop.pass(500)
+  await shop.pass(1)
+
+  expect(successor.started()).toEqual(['a'])
+})
+
 it('the queue knows the process of a worker that has registered again in a new session', async () => {
   const { shop, queue } = await openShop()
   const old = await startProcess(shop, 'machine', '1')
@@ -51,6 +81,7 @@ it('the queue knows the process of a worker that has registered again in a new s
   await queue.add('a')
   await settled()
   expect(old.started()).toEqual(['a'])
+  disconnect(shop, old)
 
   const successor = await startProcess(shop, 'machine', '2', ['1'])
   await shop.pass(1)

@@ -73,6 +73,21 @@ it.each([
   expect(await queue.counts()).toMatchObject({ failed: kept })
 })
 
+it.each([
+  { from: 1, age: Infinity },
+  { from: 2, age: 30 * day },
+])('a switch from revision $from to 3 converts a retention of 30 days only if it is the old default', async ({ from, age }) => {
+  const { shop, queue } = await openWithFailures(from)
+  await queue.configure({ retention: { failed: { age: 30 * day } } })
+  const currentAge = async () => (await queue.settings()).retention.failed.age
+
+  shop.cluster.activate(3)
+  const beforeUpgrade = await currentAge()
+  await queue.add('a command')
+
+  expect({ beforeUpgrade, afterUpgrade: await currentAge() }).toEqual({ beforeUpgrade: age, afterUpgrade: age })
+})
+
 it.each(['handler', 'step'])('an UnrecoverableError of a %s is final and kept, although two disposals fail', async (place) => {
   const { queue } = await openShop()
   const failing = (message: string): Disposable => ({

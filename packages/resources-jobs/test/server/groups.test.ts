@@ -99,7 +99,7 @@ describe("a group's own settings", () => {
     expect((await manualWorker(10)).started()).toEqual(['a1'])
   })
 
-  it("have a window that may be longer than the queue's, and a shorter one applies at once", async () => {
+  it("have a window that may be longer than the queue's, and a shorter one applies after its own length", async () => {
     const { shop, queue, manualWorker } = await openShop()
     await queue.configure({ groupRateLimit: { max: 1, duration: 1_000 } })
     await queue.configureGroup('a', { rateLimit: { max: 2, duration: hour } })
@@ -112,7 +112,8 @@ describe("a group's own settings", () => {
     expect(worker.started().slice(4)).toEqual(['a3', 'a4'])
 
     await queue.configureGroup('a', { rateLimit: { max: 1, duration: 100 } })
-    await shop.pass(200)
+    await shop.pass(110)
+    await shop.pass(110)
     expect(worker.started().slice(6)).toEqual(['a5', 'a6'])
   })
 })

@@ -7,7 +7,7 @@ import { openShop } from '../shop.ts'
 const minute = 60_000
 const day = 86_400_000
 
-it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds at once', async (setting) => {
+it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds after one new window at most', async (setting) => {
   const { shop, queue, manualWorker } = await openShop()
   await queue.configure({ [setting]: { max: 2, duration: day } })
   const { runs } = await manualWorker(10)
@@ -16,10 +16,10 @@ it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds at 
   expect(runs).toHaveLength(2)
 
   await queue.configure({ [setting]: { max: 2, duration: 1_000 } })
-  await shop.pass(999)
+  await shop.pass(1_020)
   expect(runs).toHaveLength(4)
 
-  await shop.pass(20)
+  await shop.pass(1_020)
   expect(runs).toHaveLength(6)
 })
 
@@ -76,5 +76,54 @@ describe('rate limits', () => {
     const { queue } = await openShop()
 
     await expect(queue.configure(settings)).rejects.toThrow(option)
+  })
+})
+
+describe('starts count under the limit that replaces theirs', () => {
+  const per = (max: number, minutes: number) => ({ max, duration: minutes * minute })
+
+  /** A group with a backlog, which has just used up the queue's limits of six starts in ten minutes. */
+  async function openAtLimit(setting: 'rateLimit' | 'groupRateLimit' = 'groupRateLimit') {
+    const { shop, queue, manualWorker } = await openShop()
+    await queue.configure({ [setting]: per(6, 10) })
+    const { runs } = await manualWorker(100)
+    await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', group: 'a' })))
+    await shop.pass(1_000)
+
+    const startsAfter = (minutes: number) => shop.pass(minutes * minute).then(() => runs.length)
+    return { queue, startsAfter }
+  }
+
+  it.each([
+    { change: 'lower', limits: [per(3, 10)], quiet: 9, then: 9 },
+    { change: 'longer', limits: [per(6, 20), per(6, 40)], quiet: 39, then: 12 },
+    { change: 'shorter', limits: [per(6, 5)], quiet: 4, then: 12 },
+    { change: 'there and back', limits: [per(6, 20), null, per(6, 20), null], quiet: 9, then: 12 },
+  ])("if a group's own limit is $change", async ({ limits, quiet, then }) => {
+    const { queue, startsAfter } = await openAtLimit()
+
+    for (const rateLimit of limits) await queue.configureGroup('a', { rateLimit })
+
+    expect([await startsAfter(quiet), await startsAfter(3)]).toEqual([6, then])
+  })
+
+  it("if a group returns to the queue's limit after starts under a higher one", async () => {
+    const { queue, startsAfter } = await openAtLimit()
+    await queue.configureGroup('a', { rateLimit: per(8, 10) })
+    expect(await startsAfter(11)).toBe(16)
+
+    await queue.configureGroup('a', { rateLimit: null })
+
+    expect(await startsAfter(1)).toBe(16)
+  })
+
+  describe.each(['rateLimit', 'groupRateLimit'] as const)("if the queue's %s", (setting) => {
+    it.each([5, 40])('gets a window of %i minutes', async (minutes) => {
+      const { queue, startsAfter } = await openAtLimit(setting)
+
+      await queue.configure({ [setting]: per(6, minutes) })
+
+      expect([await startsAfter(minutes - 1), await startsAfter(2)]).toEqual([6, 12])
+    })
   })
 })

@@ -96,15 +96,16 @@ describe('a large result', () => {
 })
 
 describe('the results of completed jobs', () => {
-  it('take at most 64 KiB for each job that the queue may keep, and the oldest go first', async () => {
+  it('take at most 64 KiB for each job that the queue may keep, and the oldest go first after their minute', async () => {
     const opened = await openShop()
-    const ids = await completeJobs(opened, 5, large.repeat(7))
-    await opened.shop.pass(0)
+    const kept = () => Array.fromAsync(opened.queue.jobs('completed'), ({ id }) => id)
+    const ids = await completeJobs(opened, 10, large.repeat(7))
 
-    ids.push(...(await completeJobs(opened, 5, large.repeat(7))))
+    opened.shop.cluster.advance(59_000)
+    expect(await kept()).toEqual(ids)
 
-    const kept = await Array.fromAsync(opened.queue.jobs('completed'), ({ id }) => id)
-    expect(kept).toEqual(ids.slice(2))
+    opened.shop.cluster.advance(2_000)
+    expect(await kept()).toEqual(ids.slice(2))
   })
 
   it.each([

@@ -1,6 +1,11 @@
 import type { Transaction } from '@copycat/core'
 import { JobFailedError, type JobInfo, JobNotFoundError, type JobState } from '@copycat/resources-jobs'
-import type { JobCleanFilter, JobQueueSettingsChange, JobReference } from '@copycat/resources-jobs/test/white-box'
+import {
+  hasQueueRule,
+  type JobCleanFilter,
+  type JobQueueSettingsChange,
+  type JobReference,
+} from '@copycat/resources-jobs/test/white-box'
 import type { SeededRandom } from '../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Calls, deadline } from '../resources/calls.ts'
@@ -40,7 +45,9 @@ export class JobCalls {
   act(client: JobClient): Promise<void> {
     const { add, change, transact, changeInBulk, configure, readByKey, readRetention, schedule } = this
     const actions = [add, add, add, add, add, change, change, change, transact, transact, changeInBulk, configure, configure]
-    const later = this.calls.ports.revision() === 2 ? [this.promote, this.configureGroup, this.configureGroup] : []
+    const later = hasQueueRule(this.calls.ports.revision(), 'groupSettings')
+      ? [this.promote, this.configureGroup, this.configureGroup]
+      : []
     return client.random.pick([...actions, ...later, readByKey, readRetention, schedule]).call(this, client)
   }
 
@@ -215,7 +222,7 @@ export class JobCalls {
     const revision = this.calls.ports.revision()
     const settings = await this.calls.attempt('settings', client, () => client.queue.settings(limits))
     const age = settings?.retention.failed.age ?? Infinity
-    if (revision === 2 && age !== Infinity && age !== shortRetention)
+    if (hasQueueRule(revision, 'failedJobsStay') && age !== Infinity && age !== shortRetention)
       this.calls.ports.fail('job-calls', `failed jobs are kept for ${age} ms, which nobody has asked for`)
   }
 

@@ -1,5 +1,6 @@
 import type { Transaction } from '@copycat/core'
 import { type Job, UnrecoverableError } from '@copycat/resources-jobs'
+import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Calls } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'
@@ -42,7 +43,7 @@ export class JobHandlers {
       if (end === 'unrecoverable') throw new UnrecoverableError('there is no such address')
       if (end === 'failed') throw job.token % 2 === 0 ? new Error('it went wrong') : new TimeoutError('a call has timed out')
 
-      const isLarge = job.token % 16 === 0 && this.calls.ports.revision() === 2
+      const isLarge = job.token % 16 === 0 && hasQueueRule(this.calls.ports.revision(), 'largeResults')
       return isLarge ? String(job.token).padEnd(70_000) : job.token
     } catch (error) {
       // The log stores the stack, which differs between machines and between a search and its replay.

@@ -1,4 +1,5 @@
 import type { AddedJob } from '@copycat/resources-jobs'
+import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { isOpen, maxSkew, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 import type { Outcome } from './queue-observer.ts'
 
@@ -85,7 +86,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   }
 
   const failAttempt = (isFinal: boolean): void => {
-    if (state.revision >= 2) job.failures.push(attempt)
+    if (hasQueueRule(state.revision, 'failureHistory')) job.failures.push(attempt)
 
     const pause = backoff.delay * 2 ** (job.attempts - 1)
     if (isFinal || job.attempts >= attempts) state.end(job, 'failed')

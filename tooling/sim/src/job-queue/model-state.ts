@@ -150,6 +150,10 @@ export class ModelState {
     if (key !== undefined) this.keys.set(key, { id, until: Infinity })
   }
 
+  downtimePassed(millis: number): void {
+    for (const [key, { id, until }] of this.keys) this.keys.set(key, { id, until: until - millis })
+  }
+
   freeKey(key: string): void {
     this.keys.delete(key)
   }

@@ -1,4 +1,5 @@
 import type { AddedJob } from '@copycat/resources-jobs'
+import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { definedOptions } from '@copycat/utils'
 import * as calls from './model-calls.ts'
 import {
@@ -37,7 +38,7 @@ const bulkCalls = { cancelJobs: 'cancel', promoteJobs: 'promote', retryJobs: 're
 /** What the model asks and tells the checks of clients. */
 export interface ModelPorts {
   readonly fail: Fail
-  revision(): 1 | 2
+  revision(): number
   /** The options with which a client has added the job that has this tag. */
   optionsOf(tag: string): TaggedOptions
   added(tag: string, answer: AddedJob): void
@@ -116,6 +117,7 @@ export class QueueModel {
         return
       case 'configureGroup': {
         const { group, ...change } = operation.input
+        if (change.rateLimit !== undefined) this.rules.limitChanged(group)
         return state.configureGroup(group, definedOptions<Partial<GroupSettings>>(change))
       }
       case 'finish':
@@ -145,6 +147,9 @@ export class QueueModel {
       case 'connection':
         for (const worker of state.workers.values()) if (worker.session === session) worker.isConnected = operation.input
         return
+      case 'downtime':
+        this.rules.downtimePassed(operation.input)
+        return state.downtimePassed(operation.input)
       case 'sessionEnd':
         for (const worker of state.workers.values())
           if (worker.session === session) Object.assign(worker, { session: 0, lockedSince: worker.lockedSince ?? state.time })
@@ -173,9 +178,9 @@ export class QueueModel {
     if (job?.options === options && options.runAt !== undefined) this.noteWait(job, Number(options.runAt))
   }
 
-  /** Only at revision 2 does the queue tell a worker for which time a job has waited. */
+  /** Only from revision 2 on does the queue tell a worker for which time a job has waited. */
   private noteWait(job: ModelJob, due: number): void {
-    if (job.state === 'waiting' && this.ports.revision() === 2) job.notBefore = due
+    if (job.state === 'waiting' && hasQueueRule(this.ports.revision(), 'bothClocks')) job.notBefore = due
   }
 
   private change(

@@ -74,6 +74,7 @@ export type QueueOperation =
   | Applied<'releaseWorker', WorkerName, boolean>
   | Applied<'steps', AttemptId & { steps: readonly { name: string }[] }>
   | Applied<'connection', boolean>
+  | Applied<'downtime', number>
   | Applied<'configure', Partial<Settings>>
   | Applied<'schedule' | 'unschedule' | 'sessionEnd' | 'timer', unknown>
 
@@ -153,6 +154,7 @@ export class QueueObserver {
     runtime.command = this.reporting(runtime.command.bind(runtime))
     runtime.advance = this.reporting(runtime.advance.bind(runtime))
     runtime.connectionChanged = this.reporting(runtime.connectionChanged!.bind(runtime))
+    runtime.downtimePassed = this.reporting(runtime.downtimePassed!.bind(runtime))
     runtime.sessionEnded = this.reporting(runtime.sessionEnded.bind(runtime))
   }
 
@@ -195,6 +197,14 @@ export class QueueObserver {
 
     machine.configure = (executor) => {
       revisionOf = () => executor.revision
+
+      const onDowntime = executor.onDowntime.bind(executor)
+      executor.onDowntime = (hook, options) =>
+        onDowntime((millis, at) => {
+          hook(millis, at)
+          applied({ name: 'downtime', input: millis, result: undefined }, 0, at)
+        }, options)
+
       wrapHandlers(executor, ({ operation: name, prototype }, handler) => {
         if (prototype instanceof Query) return queries.set(name, handler).get(name)!
         return (commit) => {

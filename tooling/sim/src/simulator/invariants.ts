@@ -111,7 +111,7 @@ export const invariants = {
   'progress-after-faults': 'After the faults, the cluster acknowledges operations again.',
   'transaction-progress': 'A transaction keeps conflicting only while something that it reads changes.',
   'jobs-finish': 'After the faults, each open worker has a session, and the job queue runs empty.',
-  'quiet-delays': 'In a quiet cluster, ages keep counting, and delays are late by at most the outages and two seconds for each.',
+  'quiet-delays': 'In a quiet cluster, ages keep counting. No delay ends early, or later than its outages and two seconds each.',
   'no-repeated-occurrences': 'Setting the clocks back by less than a minute makes no schedule repeat an occurrence.',
   'schedules-recover': 'Once the clocks are right, a schedule runs within one period, whatever they showed before.',
   'quota-recovery': 'A flooded resource is refused, can be drained, and then accepts writes again.',

@@ -128,7 +128,7 @@ export class Run {
       missed: (startedAt, what) => this.reportFailedOperation(startedAt, what),
       worked: (id, micros) => this.servers.find((server) => server.id === id)?.process.work(micros),
       clocks: () => this.servers.map(({ process }) => process.clock),
-      revision: () => (options.library === 2 ? 2 : this.checks.revisions.builtIn),
+      revision: () => Math.max(options.library, this.checks.revisions.builtIn),
       outages: () => this.checks.time.outages,
       wasEndedByOperator: (session) => this.checks.wasEndedByOperator(session),
     })

@@ -12,13 +12,18 @@ export function isBuiltInType(type: string): boolean {
   return !workloadTypes.has(type) && !type.startsWith(definitionPrefix)
 }
 
-/** Makes a server act like one with a release of Copycat that has only revision 1: it announces no other, and stops at one. */
-export function withOldLibrary(machine: StateMachine | StateMachineRuntime, logger: Logger): StateMachineRuntime {
+/** Makes a server act like one whose release of Copycat ends at `revision`: it announces no later one, and stops at one. */
+export function withOldLibrary(
+  machine: StateMachine | StateMachineRuntime,
+  revision: number,
+  logger: Logger,
+): StateMachineRuntime {
   const onTimerError = (error: unknown): void => logger.error('a state machine timer failed', error)
   const runtime = machine instanceof StateMachine ? new StateMachineExecutor(machine, { onTimerError }) : machine
 
   const capabilities = new Map(capabilitiesOf(runtime))
-  for (const [type, code] of capabilities) if (isBuiltInType(type)) capabilities.set(type, capabilitiesAt(1, code))
+  for (const [type, code] of capabilities)
+    if (isBuiltInType(type)) capabilities.set(type, capabilitiesAt(Math.min(revision, code.revision), code))
 
   return Object.defineProperty(runtime, 'capabilities', { value: capabilities })
 }

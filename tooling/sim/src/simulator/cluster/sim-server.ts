@@ -1,6 +1,6 @@
 import { RaftServer, type RaftServerOptions } from '@copycat/raft'
 import { tuned } from '@copycat/utils/flow'
-import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { copycatCode, type StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { SimContext, type SimDisk, type SimProcess } from '../../env/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { Storage } from '@copycat/storage'
@@ -72,7 +72,7 @@ export class SimServer {
   /** Whether the server was ever started with code release 2. */
   wasUpdated = false
   /** The highest revision of Copycat's own types that the server starts with. The fault `libraryUpdate` changes it. */
-  library: 1 | 2 = 2
+  library: number = copycatCode.revision
   /** Whether the server was ever started with revision 2 of them. */
   hadNewLibrary = false
   /** Path of the backup on the server's disk from which the cluster is restored, if any. */
@@ -98,7 +98,7 @@ export class SimServer {
     this.server = undefined
     this.killedInside = undefined
     this.wasUpdated ||= this.release === 2
-    this.hadNewLibrary ||= this.library === 2
+    this.hadNewLibrary ||= this.library === copycatCode.revision
     this.machine = this.events.machine(this)
 
     const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes: _cache, ...rest } = settings
@@ -115,7 +115,7 @@ export class SimServer {
       context,
       logger,
       transport: this.events.transport(context),
-      stateMachine: this.library === 1 ? withOldLibrary(this.machine, logger) : this.machine,
+      stateMachine: this.library < copycatCode.revision ? withOldLibrary(this.machine, this.library, logger) : this.machine,
       storage: new Storage({
         directory: dataDirectory,
         fileSystem: disk.fileSystem(process, life),

@@ -1,5 +1,5 @@
 import type { Role } from '@copycat/consensus'
-import { OutdatedCodeError } from '@copycat/state-machine/runtime'
+import { copycatCode, OutdatedCodeError } from '@copycat/state-machine/runtime'
 import type { Scheduler, SeededRandom, FaultAtlas } from '../../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { errorText } from '../error-text.ts'
@@ -93,7 +93,7 @@ export class Supervisor {
    * @returns false if the server has the newest code that the cluster can have used.
    */
   private update(server: SimServer): boolean {
-    if (server.library === 1 && this.ports.hasNewLibrary()) server.library = 2
+    if (server.library < copycatCode.revision && this.ports.hasNewLibrary()) server.library = copycatCode.revision
     else if (server.release === 1) server.release = 2
     else return false
 

@@ -73,7 +73,7 @@ export const faultClasses = [
  * - `fullDisks`: the disks of several servers fill up at once, and one of these servers starts again.
  * - `fullLeaderDisk`: the disk of the leader fills up while all other disks have space.
  * - `release`: the next server is restarted with the second release, or one goes back to the first.
- * - `libraryUpdate`: the same with Copycat's own revisions. Once all servers are updated, an operator switches to revision 2.
+ * - `libraryUpdate`: the same with Copycat's own revisions. Once all servers are updated, an operator switches to the newest.
  * - `edit`: a server is restarted with an edited class. `handover`: the leader is closed or drained, and started again.
  * - `transfer`, `leaseSwitch`, `endSession`, `memberChange`: an operator transfers the leadership, switches leader leases on or
  *   off, ends a session, or removes, demotes or promotes a member.

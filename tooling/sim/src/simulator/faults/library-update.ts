@@ -1,13 +1,16 @@
+import { copycatCode } from '@copycat/state-machine/runtime'
 import type { PlannedFault } from './fault-classes.ts'
 import type { FaultWindows } from './fault-windows.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
 import type { Operator } from './operator.ts'
 
-/** Updates Copycat itself on one server after the other, sometimes rolls one back, and then switches to revision 2. */
+/** Updates Copycat itself on one server after the other, sometimes rolls one back, and then switches to the newest revision. */
 export class LibraryUpdate {
   private readonly world: NemesisWorld
   private readonly windows: FaultWindows
   private readonly operator: Operator
+  /** The revision that the servers had at first, and that a rollback returns to. */
+  private oldLibrary = Infinity
 
   constructor(world: NemesisWorld, windows: FaultWindows, operator: Operator) {
     this.world = world
@@ -17,10 +20,11 @@ export class LibraryUpdate {
 
   step({ target, strength, duration }: PlannedFault): void {
     const { servers } = this.world
-    // A cluster that doesn't exist yet would begin at revision 2.
+    // A cluster that doesn't exist yet would begin at the newest revision.
     if (!servers.some(({ clusterId }) => clusterId !== undefined)) return
 
-    const old = servers.filter(({ library }) => library === 1)
+    const old = servers.filter(({ library }) => library < copycatCode.revision)
+    this.oldLibrary = Math.min(this.oldLibrary, ...servers.map(({ library }) => library))
     const isRollback = strength % 10 === 0
     const server = isRollback ? servers[target % servers.length] : old[target % old.length]
 
@@ -28,7 +32,7 @@ export class LibraryUpdate {
     if (server === undefined) return this.operator.upgrade()
 
     server.kill()
-    server.library = isRollback ? 1 : 2
+    server.library = isRollback ? this.oldLibrary : copycatCode.revision
     this.world.revive(server, duration)
     this.windows.count('libraryUpdate')
   }

@@ -16,7 +16,7 @@ const noJump = 500
 /**
  * Draws faults with quiet periods between them: of one to three minutes, and once of an hour in every 32nd seed. Each period ends
  * with the loss of the leader. In half of the periods, all wall clocks are set wrong before that, and then jump several times
- * until they are right again.
+ * until they are right again. Half of the plans end with a start whose clocks are behind, and one at which they are right again.
  */
 export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
   const random = SeededRandom.of(seed, 'plan', 'quiet')
@@ -47,6 +47,18 @@ export function drawQuietPlan(seed: number, servers: number): PlannedFault[] {
     for (let more = random.integer(3); more > 0; more--) setClocks(random.chance(1, 3) ? 0 : wrong())
     setClocks(0)
   }
+
+  if (random.chance(1, 2)) return plan
+
+  // The step back must be longer than the outage, or nothing tells it from a shorter outage.
+  for (const to of [-random.logBetween(5, 249), 0]) {
+    plan.push({ at, fault: random.pick(['killAll', 'powerCutAll']), target: 0, strength: 4, duration: 8_000 })
+    at += 1
+    setClocks(to)
+    at += recoveryMillis + 8_000
+  }
+  at += 60_000
+  setClocks(0)
 
   return plan
 }

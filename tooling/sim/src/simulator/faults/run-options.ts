@@ -134,7 +134,7 @@ export interface RunOptions {
   /** The servers' option `snapshotThresholdBytes`, for scripted runs, which force no `buggify` marks. */
   readonly snapshotThresholdBytes?: number
   /** The highest revision of Copycat's own types that servers have at first. The fault `libraryUpdate` changes it. */
-  readonly library: 1 | 2
+  readonly library: number
   /** Names of the `buggify` points (fault injection hooks in product code) that always take their rare branch in this run. */
   readonly always: readonly string[]
 }

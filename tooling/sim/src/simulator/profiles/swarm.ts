@@ -1,3 +1,4 @@
+import { copycatCode } from '@copycat/state-machine/runtime'
 import { SeededRandom } from '../../env/index.ts'
 import {
   type FaultClass,
@@ -233,7 +234,7 @@ function drawAll(seed: number, profile: ProfileName): RunOptions {
     overload: undefined,
     maxPendingCommands: 65_536,
     always: [],
-    library: 2,
+    library: copycatCode.revision,
     ...(profile === 'overload' ? drawOverload(random) : {}),
     ...(profile === 'resources' ? longHealing : {}),
   }

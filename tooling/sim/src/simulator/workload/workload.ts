@@ -30,7 +30,7 @@ export interface WorkloadPorts {
    * The revision of Copycat's own types, including `copycat`. A call that begins while this is 2 runs at revision 2, and one
    * that has been answered while it is still 1 has run at revision 1. Any other call may have run at either.
    */
-  revision(): 1 | 2
+  revision(): number
   /** The periods without a leader so far, the present one included. */
   outages(): Outages
   /** Whether the log has an entry by which an operator ended this session. Such an end needs no timeout. */

@@ -1,0 +1,30 @@
+/** The most earlier timelines that are remembered. */
+// Decides replicated state.
+const maxTimelines = 8
+
+/**
+ * The timelines that the cluster has left when its clocks were set back, as the milliseconds by which each is ahead of the time
+ * of day, in ascending order. Either side of such a step may be the right one, so a later step forward may only return there.
+ */
+export type Timelines = readonly number[]
+
+/** How much of a step forward is time that has passed: what goes beyond the nearest timeline, which may be the current one. */
+export function passedIn(step: number, timelines: Timelines): number {
+  const nearest = timelines.reduce((best, lead) => (Math.abs(step - lead) <= Math.abs(step - best) ? lead : best), 0)
+  return Math.max(0, step - nearest)
+}
+
+/** The timelines after the time of day has stepped by this many milliseconds. */
+export function afterStep(step: number, timelines: Timelines): Timelines {
+  if (step >= 0) {
+    const corrected = step - passedIn(step, timelines)
+    return timelines.map((lead) => lead - corrected).filter((lead) => lead > 0)
+  }
+
+  const leads = [0, ...timelines].map((lead) => lead - step)
+  if (leads.length <= maxTimelines) return leads
+
+  // Corrections of drift leave many timelines that hardly differ. Measuring from the later of two counts less, which is safe.
+  const gaps = leads.slice(1).map((lead, index) => lead - leads[index]!)
+  return leads.toSpliced(gaps.indexOf(Math.min(...gaps)), 1)
+}
