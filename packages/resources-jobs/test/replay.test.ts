@@ -470,7 +470,7 @@ function switchToRevision3(log: Recorder): void {
   for (const duration of [20_003, 53, 4_001]) {
     log.switchOffFor(2_003)
     log.send(queue, new jobs.Configure({ rateLimit: { max: 5, duration }, groupRateLimit: { max: 3, duration } }))
-    log.send(queue, new ConfigureGroup({ group: 'a', rateLimit: { max: duration % 3, duration: 2 * duration } }))
+    log.send(queue, new groups.ConfigureGroup({ group: 'a', rateLimit: { max: duration % 3, duration: 2 * duration } }))
     log.advance(1_501)
     addJobs()
     log.takeSnapshot()
