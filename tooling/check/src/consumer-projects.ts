@@ -65,7 +65,7 @@ await CopycatClient.open({ transport: new TcpTransport() })
 `
 
 /** What a project that is compiled has beside our packages. */
-export const compilers: Readonly<Record<string, string>> = { typescript: '7.1.2', '@types/node': '26.6.12' }
+export const compilers: Readonly<Record<string, string>> = { typescript: '7.1.2', '@types/node': '26.6.13' }
 
 const compilerOptions = {
   nodenext: { module: 'nodenext', moduleResolution: 'nodenext', target: 'esnext' },
