@@ -17,6 +17,13 @@ const shortOutage = 7_000
 /** Longer than a call waits. */
 const longOutage = 100_000
 
+async function openCluster(): Promise<TestCluster> {
+  // No job here does real I/O. Time would otherwise wait for each of them while an earlier test file has a timer or a socket.
+  const cluster = await TestCluster.open({ size: 1, resources: [BullMQQueues], ioTimeout: 0 })
+  onTestFinished(() => cluster.close())
+  return cluster
+}
+
 /** A process on virtual time. The tests call its backend as BullMQ would, because BullMQ's own timers are real. */
 async function openProcess(cluster: TestCluster, options: BackendOptions, isWorker: boolean) {
   const copycat = await cluster.client({ logger: { warn: () => {} } })
@@ -42,8 +49,7 @@ async function openProcess(cluster: TestCluster, options: BackendOptions, isWork
 
 /** A worker that is running job 1, and a queue in another process. */
 async function withRunningJob(options: BackendOptions = {}) {
-  const cluster = await TestCluster.open({ size: 1, resources: [BullMQQueues] })
-  onTestFinished(() => cluster.close())
+  const cluster = await openCluster()
 
   const { backend: queue } = await openProcess(cluster, {}, false)
   const { backend: worker, copycat } = await openProcess(cluster, { lockDuration: 600_000, ...options }, true)
@@ -148,8 +154,7 @@ describe('a worker that is closing', () => {
 })
 
 it('a call of a queue that is cut off still rejects', async () => {
-  const cluster = await TestCluster.open({ size: 1, resources: [BullMQQueues] })
-  onTestFinished(() => cluster.close())
+  const cluster = await openCluster()
   const { backend: queue, copycat } = await openProcess(cluster, {}, false)
 
   cluster.partition([copycat], cluster.members)

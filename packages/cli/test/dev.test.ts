@@ -1,3 +1,4 @@
+// @module-tag heavy
 // @module-tag linux
 import {
   cpSync,

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { readdirSync } from 'node:fs'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { describe, expect, it } from 'vitest'
 import { createConsole } from '../src/console-handler.ts'
 import { Cluster, failJobs } from './cluster.ts'

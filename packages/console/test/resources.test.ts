@@ -1,3 +1,4 @@
+// @module-tag heavy
 import type { AdminClient } from '@copycat/client'
 import { ProtocolError } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { CopycatClient } from '@copycat/core'
 import { DistributedLeaderElection, DistributedLock, DistributedTopic } from '@copycat/resources-coordination'
 import { Storage } from '@copycat/storage'

@@ -220,7 +220,7 @@ describe('CopycatReplica', () => {
     expect(client.isOpen).toBe(true)
   })
 
-  it('forms a cluster over TCP', async () => {
+  it('forms a cluster over TCP', { tags: 'heavy' }, async () => {
     const ports = await freePorts(3)
     const members = ports.map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
     const replicas = await Promise.all(
@@ -248,7 +248,7 @@ describe('CopycatReplica', () => {
     expect(await clientMap.get('key')).toBe('value')
   })
 
-  it('keeps the address that other members have for it when it listens on all addresses', async () => {
+  it('keeps the address that other members have for it when it listens on all addresses', { tags: 'heavy' }, async () => {
     const [port1, port2] = await freePorts(2)
     const members = [
       { id: 1, host: '127.0.0.1', port: port1! },

@@ -15,7 +15,7 @@ function fail(disk: MemoryFileSystem, failing: 'open' | 'write', files: RegExp, 
 describe.each(Object.entries(quotaErrors))('the %s error of a used-up quota', (_, cause) => {
   const namesQuota = { code: 'COPYCAT_STORAGE_FAILED', message: expect.stringMatching(/: EDQUOT: disk quota exceeded$/), cause }
 
-  it('makes the log wait until there is room again', async () => {
+  it('makes the log wait until there is room again', { tags: 'heavy' }, async () => {
     const disk = new MemoryFileSystem()
     const recorded = new RecordedMember(disk)
     await recorded.open()

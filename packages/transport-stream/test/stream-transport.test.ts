@@ -71,7 +71,7 @@ function silentAddress(hub: PipeHub): Address {
   return { host: 'here', port: hub.bind(0, () => {}) }
 }
 
-describe('StreamTransport', () => {
+describe('StreamTransport', { tags: 'heavy' }, () => {
   testTransport({
     test: { describe, it },
     create: async () => {
@@ -88,7 +88,9 @@ describe('StreamTransport', () => {
       }
     },
   })
+})
 
+describe('StreamTransport', () => {
   it('closes a connection if its callback rejects', async () => {
     const hub = new PipeHub()
     const transport = new Pipes(hub)

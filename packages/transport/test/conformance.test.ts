@@ -1,3 +1,4 @@
+// @module-tag heavy
 // The suite is tested against pipes in memory. They are imported by path, because their package depends on this one.
 import { testTransport } from '../src/conformance/index.ts'
 import { describe, it } from 'vitest'

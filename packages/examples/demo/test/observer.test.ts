@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { type CopycatClient, DistributedAtomicLong, DistributedJobQueue, DistributedMap } from '@copycat/all'
 import type { AdminClient } from '@copycat/client'
 import { TestCluster } from '@copycat/testing'

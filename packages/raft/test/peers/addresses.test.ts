@@ -1,3 +1,4 @@
+// @module-tag heavy
 import type { Address, Connection, ConnectOptions } from '@copycat/transport'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'

@@ -96,17 +96,21 @@ describe('a large result', () => {
 })
 
 describe('the results of completed jobs', () => {
-  it('take at most 64 KiB for each job that the queue may keep, and the oldest go first after their minute', async () => {
-    const opened = await openShop()
-    const kept = () => Array.fromAsync(opened.queue.jobs('completed'), ({ id }) => id)
-    const ids = await completeJobs(opened, 10, large.repeat(7))
+  it(
+    'take at most 64 KiB for each job that the queue may keep, and the oldest go first after their minute',
+    { tags: 'heavy' },
+    async () => {
+      const opened = await openShop()
+      const kept = () => Array.fromAsync(opened.queue.jobs('completed'), ({ id }) => id)
+      const ids = await completeJobs(opened, 10, large.repeat(7))
 
-    opened.shop.cluster.advance(59_000)
-    expect(await kept()).toEqual(ids)
+      opened.shop.cluster.advance(59_000)
+      expect(await kept()).toEqual(ids)
 
-    opened.shop.cluster.advance(2_000)
-    expect(await kept()).toEqual(ids.slice(2))
-  })
+      opened.shop.cluster.advance(2_000)
+      expect(await kept()).toEqual(ids.slice(2))
+    },
+  )
 
   it.each([
     { count: 1_000, kept: 1 },
