@@ -25,7 +25,7 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     const env = Object.fromEntries(manifest.container.env!.map(({ name, value }) => [name, value ?? '']))
     const pods = Array.from({ length: spec.replicas! + 1 }, (_, at) => `${manifest.set.metadata!.name}-${at}`)
     const members = pods.slice(0, -1).map((pod, at) => ({ id: at + 1, host: `${pod}.${spec.serviceName}`, port: 5001 }))
-    expect(await Promise.all(pods.map((pod) => placeOn(pod, { COPYCAT_DATA_DIR: '/nowhere', ...env })))).toMatchObject([
+    expect(pods.map((pod) => placeOn(pod, { COPYCAT_DATA_DIR: '/nowhere', ...env }))).toMatchObject([
       ...members.map(({ id }) => ({ kind: 'member', memberId: id, members })),
       { kind: 'client' },
     ])
@@ -62,7 +62,7 @@ describe('The Deployment of service/kubernetes.yaml', () => {
     expect(spec!.containers).toMatchObject([{ image, env, lifecycle, readinessProbe }])
 
     const variables = Object.fromEntries(env!.map(({ name, value }) => [name, value ?? '']))
-    expect(await placeOn(`${clients!.metadata!.name}-5d9c7b6f4-x2x7k`, variables)).toMatchObject({ kind: 'client' })
+    expect(placeOn(`${clients!.metadata!.name}-5d9c7b6f4-x2x7k`, variables)).toMatchObject({ kind: 'client' })
   })
 
   it('gets requests as the members do, but is outside their name service and their disruption budget', () => {

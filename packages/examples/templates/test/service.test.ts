@@ -6,7 +6,7 @@ describe.each(starts)('service/%s', (_file, instances) => {
   it('gives each instance its place in the list of members, and lets the others reach it', async () => {
     const members = instances.map(({ host }, at) => ({ id: at + 1, host, port: 5001 }))
     for (const [at, { variables, hostname, port }] of instances.entries()) {
-      expect(await placeOn(hostname, variables)).toMatchObject({ kind: 'member', memberId: at + 1, members })
+      expect(placeOn(hostname, variables)).toMatchObject({ kind: 'member', memberId: at + 1, members })
       expect(variables).toMatchObject({ LISTEN_HOST: '0.0.0.0', NODE_ENV: 'production' })
       expect(variables['COPYCAT_SECRET']).toContain('openssl')
       expect(port).toBe(Number(variables['PORT'] ?? 8000))
