@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { CopycatError } from '@copycat/utils'
 import { Command, CommanderError } from 'commander'
 import manifest from '../package.json' with { type: 'json' }
 import { Cli } from './cli.ts'
@@ -41,7 +42,8 @@ Exit codes:
   0  success
   1  failed, and nothing was changed; for \`status\`: cannot accept writes
   2  invalid arguments
-  3  outcome unknown: the change may have taken effect`
+  3  outcome unknown: the change may have taken effect
+  4  for \`init\`: the cluster already exists`
 
 /**
  * Runs one command.
@@ -87,6 +89,7 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
 
     terminal.writeError(paragraph(failureText(error), 'copycat: ', terminal.columns))
     if (cli.options.verbose === true) terminal.writeError(`${inspect(error)}\n`)
+    if (CopycatError.is(error, 'COPYCAT_INIT_REFUSED') && 'clusterId' in error) return ExitCode.exists
     return error instanceof CommandFailure ? error.exitCode : ExitCode.failed
   }
 }

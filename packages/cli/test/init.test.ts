@@ -76,7 +76,7 @@ describe.each([
     const env = await newMember()
 
     expect((await run(env, 'init')).said).toContain('You can start its member now')
-    expect(await run(env, 'init')).toEqual({ code: ExitCode.failed, said: expect.stringContaining('already has the data') })
+    expect(await run(env, 'init')).toEqual({ code: ExitCode.exists, said: expect.stringContaining('already has the data') })
 
     await untilOpen(serve(env))
   })

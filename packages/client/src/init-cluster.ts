@@ -1,5 +1,5 @@
 import { formatAddress } from '@copycat/protocol'
-import { initRefused, type InitStatus } from '@copycat/protocol/internal'
+import { clusterExists, initRefused, type InitStatus } from '@copycat/protocol/internal'
 import type { Address } from '@copycat/transport'
 import {
   checkBoolean,
@@ -112,7 +112,7 @@ async function surveyOf(ports: InitPorts, addresses: readonly Address[]): Promis
       const status = (await ports.call(address, 'initStatus', [])) as InitStatus
       if (status.kind === 'empty') survey.empty.push({ ...status, address })
       else if (status.kind === 'member') survey.founded.push(status)
-      else survey.silent.set(place, `${place} (it is opening its directory)`)
+      else survey.silent.set(place, `${place} (it is opening its directory, or checking its backup)`)
     } catch (error) {
       if (CopycatError.is(error, 'COPYCAT_PROTOCOL'))
         throw initRefused(`${place} runs an older release, whose members create their cluster when they start`)
@@ -155,7 +155,7 @@ function missingMembers(survey: Survey): string[] {
 function checkMayCreate({ empty, founded }: Survey, isRestore: boolean): void {
   const [withData] = founded
   if (withData !== undefined)
-    throw initRefused(`member ${withData.memberId} already has the data of cluster ${withData.clusterId}`)
+    throw clusterExists(`member ${withData.memberId} already has the data of cluster`, withData.clusterId)
 
   const listOf = ({ members }: Empty): string =>
     members
@@ -181,7 +181,7 @@ function checkMayCreate({ empty, founded }: Survey, isRestore: boolean): void {
 /** A member that has lost its disk since the first step may have served the new cluster, so it must not create another one. */
 function checkAreFounders({ empty, founded }: Survey, founders: readonly Empty[]): void {
   const joined = founded.find((member) => founders.some(({ incarnation }) => !member.founders.includes(incarnation)))
-  if (joined !== undefined) throw initRefused(`member ${joined.memberId} has joined the existing cluster ${joined.clusterId}`)
+  if (joined !== undefined) throw clusterExists(`member ${joined.memberId} has joined the existing cluster`, joined.clusterId)
 
   const isSame = (one: Empty, other: Empty): boolean => one.incarnation === other.incarnation && one.backup === other.backup
   const changed = empty.find((member) => !founders.some((founder) => isSame(founder, member)))

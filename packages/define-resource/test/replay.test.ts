@@ -103,3 +103,21 @@ describeReplay(url, 'outdated-outcomes', [Rooms], async (log) => {
   await copycat.transaction(async (t) => t.on(rooms).book(`room ${await t.on(rooms).count()}`))
   log.repeatLastCommand()
 })
+
+describeReplay(
+  url,
+  'downtime',
+  [Rooms],
+  (log) => {
+    const rooms = log.create(Rooms)
+    for (const revision of [2, 3]) {
+      log.activate(revision)
+      log.send(rooms, Rooms.command('hold', [`at ${revision}`]))
+      log.send(rooms, Rooms.command('book', `at ${revision}`.toUpperCase()))
+      log.switchOffFor(701)
+      log.takeSnapshot()
+      log.advance(301)
+    }
+  },
+  2,
+)

@@ -139,13 +139,14 @@ export class CopiedEntries<K, V> {
     return this.ranked.values()
   }
 
-  find(key: K, idOf: (key: K) => string): CopiedEntry<K, V> | undefined {
+  /** @param isExact whether the other spellings of a key are other keys. */
+  find(key: K, idOf: (key: K) => string, isExact: boolean = false): CopiedEntry<K, V> | undefined {
     const table = this.tableOf(key)
     const found = table?.get(String(key))
     if (found !== undefined || (table !== undefined && this.unreadableCount === 0)) return found
 
     const id = idOf(key)
-    const stored = this.byId.has(id) ? id : this.spellings.othersOf(id).find((other) => this.byId.has(other))
+    const stored = isExact || this.byId.has(id) ? id : this.spellings.othersOf(id).find((other) => this.byId.has(other))
     return stored === undefined ? undefined : this.byId.get(stored)
   }
 

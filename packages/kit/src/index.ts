@@ -85,6 +85,8 @@ export { StoredValues } from './stored-values.ts'
 export type { StoredValue } from './stored-entry.ts'
 
 // Equality of serialized keys and values.
+export { batchMeter } from './batch-meter.ts'
+export { isExpectedValue } from './expected-value.ts'
 export { canonicalForm, mayHaveSpellings, isSameValue } from '@copycat/serializer/internal'
 export { Spellings } from './spellings.ts'
 export type { KeyFormat, KeyIndex } from './spellings.ts'

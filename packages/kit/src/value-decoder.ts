@@ -1,4 +1,4 @@
-import type { DecodeErrorOptions, DecodeFailure } from '@copycat/core'
+import type { DecodeErrorOptions, DecodeFailure, ListenerOptions } from '@copycat/core'
 import { SerializationError, type Serializer } from '@copycat/serializer'
 import { formatValue, Listeners, type Logger } from '@copycat/utils'
 import { LogLimit } from '@copycat/utils/flow'
@@ -24,25 +24,29 @@ interface Origin {
 
 /**
  * Decodes the values of one listener. It reports an undecodable value to `onDecodeError`, or else to the log, because a listener
- * has no caller to throw to. For everything else, use {@link ValueDecoder.strict}.
+ * has no caller to throw to. The listener misses that value, so `onGap` is called too.
+ * For everything else, use {@link ValueDecoder.strict}.
  * @experimental
  */
 export class ValueDecoder {
   private readonly origin: Origin
   private readonly listeners: Listeners<DecodeFailure>
+  private readonly gaps: Listeners<void>
   private isStrict = false
   private skippedCount = 0
   private warningLimit: LogLimit | undefined
 
-  constructor(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined) {
+  constructor(resource: { readonly '~context': Origin }, options: Pick<ListenerOptions, 'onDecodeError' | 'onGap'> | undefined) {
     this.origin = resource['~context']
     this.listeners = new Listeners(this.origin.logger)
+    this.gaps = new Listeners(this.origin.logger)
+    if (options?.onGap !== undefined) this.gaps.add(options.onGap)
     if (options?.onDecodeError !== undefined) this.listeners.add(options.onDecodeError)
   }
 
   /** A decoder for an iteration or a local copy. Without `onDecodeError`, it throws `SerializationError` instead of logging. */
   static strict(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined): ValueDecoder {
-    const decoder = new ValueDecoder(resource, options)
+    const decoder = new ValueDecoder(resource, options?.onDecodeError && { onDecodeError: options.onDecodeError })
     decoder.isStrict = true
     return decoder
   }
@@ -84,6 +88,8 @@ export class ValueDecoder {
     if (this.listeners.size > 0) this.listeners.notify(value)
     else if (this.isStrict) throw new SerializationError(`${describe(value)}: ${advice}`, value.error)
     else this.warn(value)
+
+    this.gaps.notify()
   }
 
   private warn(failure: DecodeFailure): void {

@@ -238,3 +238,8 @@ export function unreadableResult(error: unknown): unknown {
 export function initRefused(reason: string): CopycatError {
   return new CopycatError('COPYCAT_INIT_REFUSED', `no cluster was created: ${reason}`, { outcome: 'not-applied' })
 }
+
+/** Like {@link initRefused}, because there is a cluster already. The error has its id as `clusterId`. */
+export function clusterExists(reason: string, clusterId: string): CopycatError {
+  return Object.assign(initRefused(`${reason} ${clusterId}`), { clusterId })
+}

@@ -1,7 +1,7 @@
 import {
   changed,
   type CommitOf,
-  isSameValue,
+  isExpectedValue,
   opaqueText,
   publishedChange,
   type StoredChange,
@@ -21,7 +21,7 @@ import {
   type SnapshotInstallation,
   SnapshotParts,
 } from '@copycat/state-machine'
-import { hasRule, type SessionId } from '@copycat/utils'
+import type { SessionId } from '@copycat/utils'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
 
 /** Key of the only value in `StoredValues`. */
@@ -32,7 +32,7 @@ const key = ''
 export class ValueStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
-  static readonly revision: number = 2
+  static readonly revision: number = 3
 
   private readonly values = new StoredValues((_key, { value }, { index }) => {
     this.publishChange({ type: 'expire', version: index, key, value: undefined, previous: value })
@@ -85,8 +85,7 @@ export class ValueStateMachine extends SlicedStateMachine {
   private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
     const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
-    const isEqual = hasRule(commit.revision, 'equalSpellings') ? isSameValue : Object.is
-    const matches = present === undefined ? acceptsNone : isEqual(present, opaqueText(expected))
+    const matches = present === undefined ? acceptsNone : isExpectedValue(present, expected, commit.revision)
     if (!matches) return false
 
     this.write(commit)

@@ -90,3 +90,19 @@ describeReplay(url, 'new-values', [DistributedAtomicValue], (log) => {
     new Subscribe({ id: 1, topic: '' }),
   ])
 })
+
+describeReplay(
+  url,
+  'ordered-values',
+  [DistributedAtomicValue],
+  async (log) => {
+    const value = await log.connect().create('/value', DistributedAtomicValue<object>)
+    for (const revision of [2, 3]) {
+      log.activate(revision)
+      await value.set({ a: new Set([1, 2]), b: 0 })
+      await value.compareAndSet({ a: new Set([2, 1]), b: 0 }, { a: new Set([1, 2]), b: -0 })
+      await value.compareAndSet({ b: 0, a: new Set([1, 2]) }, {})
+    }
+  },
+  2,
+)

@@ -59,7 +59,7 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
 
   /** Creates an in-process copy of the map for synchronous reads. The copy is kept up to date until it is closed. */
   async local(options?: LocalOptions): Promise<LocalMap<K, V>> {
-    return new LocalMap(await this.copyOf(allKeys, options), (key) => this.encodeKey(key))
+    return new LocalMap(await this.copyOf(allKeys, options), (key) => this.encodeKey(key), this['~context'].client)
   }
 
   /** Removes all keys. */

@@ -7,6 +7,7 @@ import {
   type WriteOptions,
 } from '@copycat/core'
 import {
+  batchMeter,
   callRules,
   canonicalForm,
   changed,
@@ -137,8 +138,9 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkOptions(options, writeRules, 'replaceValues(options)')
 
     const bytes = this.checkedKeyBytes(key)
+    const counted = batchMeter(this)
     const pairs = checkList('replaceValues(values)', values, maxListLength).map((value) =>
-      pairOf(bytes, this.serializer.encode(value)),
+      counted(pairOf(bytes, this.serializer.encode(value))),
     )
     return this.submitDecoded(
       new ReplaceAllOf({ key: bytes, pairs, retention: retentionOf(this.callDefaults, options) }),

@@ -156,7 +156,7 @@ export class DistributedSet<T> extends Resource {
       return value === undecodable ? undecodable : [value, value]
     })
 
-    return new LocalSet(await CopySync.open(this, source, options), (value) => this.bytesOf(value))
+    return new LocalSet(await CopySync.open(this, source, options), (value) => this.bytesOf(value), this['~context'].client)
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */

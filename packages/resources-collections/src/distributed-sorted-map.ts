@@ -88,7 +88,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
   async local(options: LocalOptions & KeyPrefix = {}): Promise<LocalMap<string, V>> {
     checkOptions(options, { ...localRules, ...prefixRules }, 'local(options)')
     const { prefix, ...others } = options
-    return new LocalMap(await this.copyOf(keysWithPrefix(prefix), others), encodeSortedKey)
+    return new LocalMap(await this.copyOf(keysWithPrefix(prefix), others), encodeSortedKey, this['~context'].client)
   }
 
   /**

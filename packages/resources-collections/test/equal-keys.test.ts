@@ -155,3 +155,64 @@ it("a read waits for its client's write of the key in another spelling", () => {
   expect(Get.singleKey!({ input: ab } as never)).toBe(SetValue.singleKey!(write(ba) as never))
   expect(HasPair.singleKey({ input: `\x07${ab}${ba}` })).toBe(AddPair.singleKey(write(`\x07${ba}${ab}`)))
 })
+
+describe('spellings that revision 1 has stored', () => {
+  async function storeBoth() {
+    const { cluster, parties } = await createFixture(DistributedMap<object, number>)
+    const { copycat } = parties[0]!
+    cluster.activate(1)
+    const map = await copycat.create('/old', DistributedMap<object, number>)
+    await map.set(one, 1)
+    await map.set(other, 2)
+    return { cluster, copycat, map }
+  }
+
+  it('are different keys in a local copy until the switch', async () => {
+    const { cluster, map } = await storeBoth()
+    await using copy = await map.local()
+    expect(copy.has(canonical)).toBe(false)
+
+    cluster.activate(3)
+    expect(copy.has(canonical)).toBe(true)
+  })
+
+  it.each<[string, (map: DistributedMap<object, number>) => Promise<unknown>]>([
+    ['update', (map) => map.update(one, () => 3)],
+    ['replace', (map) => map.replace(one, 3)],
+    ['compareAndSet', (map) => map.compareAndSet(one, 1, 3)],
+    ['increment', (map) => map.increment(one, 2)],
+  ])('all get the value of %s', async (_, write) => {
+    const { cluster, map } = await storeBoth()
+    cluster.activate(3)
+
+    await write(map)
+
+    expect({ value: await map.get(other), size: await map.size() }).toEqual({ value: 3, size: 1 })
+  })
+
+  it.each(['set', 'delete'] as const)("all count in a transaction's size after a %s", async (write) => {
+    const { cluster, copycat, map } = await storeBoth()
+    cluster.activate(3)
+
+    const size = await copycat.transaction((t) => {
+      if (write === 'set') t.on(map).set(one, 3)
+      else t.on(map).delete(one)
+      return t.on(map).size()
+    })
+
+    expect(size).toBe(await map.size())
+  })
+})
+
+it.each([
+  { revision: 2, winners: [true, true] },
+  { revision: 3, winners: [true, false] },
+])('a rotated set is another value from revision 3 on: $revision', async ({ revision, winners }) => {
+  const { cluster, parties } = await createFixture(DistributedMap<string, object>)
+  cluster.activate(revision)
+  const map = await parties[0]!.copycat.create('/line', DistributedMap<string, object>)
+  await map.set('k', { line: new Set('abc'), day: 1 })
+  const rotate = () => map.compareAndSet('k', { day: 1, line: new Set('abc') }, { line: new Set('bca'), day: 1 })
+
+  expect([await rotate(), await rotate()]).toEqual(winners)
+})

@@ -46,6 +46,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   get: new map.Get('k'),
   getVersioned: new map.GetVersioned('k'),
   has: new map.Has('k'),
+  spellings: new map.CountSpellings('k'),
   size: new map.Size(),
   getAll: new map.GetAll(['k', '']),
   page: new map.ReadPage({ content: 'versions', after: 1, through: 300, maxCount: 1000 }),

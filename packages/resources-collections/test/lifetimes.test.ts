@@ -201,6 +201,17 @@ describe("a map's history", () => {
     },
   )
 
+  it('keeps the dates of its changes in a switch from revision 2 to 3', async () => {
+    const { cluster, isKept } = await deleteSecret(2)
+    cluster.advance(9 * minute)
+
+    cluster.activate(3)
+    cluster.advance(0)
+    cluster.advance(2 * minute)
+
+    expect(isKept()).toBe(false)
+  })
+
   it('is upgraded in slices that are the same after a restart', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, string>)
     cluster.activate(1)

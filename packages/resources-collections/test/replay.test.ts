@@ -421,3 +421,31 @@ describeReplay(url, 'late-timer-limits', [DistributedMap], async (log) => {
 
   log.advance(11)
 })
+
+describeReplay(
+  url,
+  'switch-to-revision-3',
+  [DistributedMap],
+  async (log) => {
+    const map = await log.connect().create('/map', DistributedMap<object, unknown>)
+    for (const n of range(8))
+      for (const key of [
+        { a: 0, n },
+        { n, a: 0 },
+      ])
+        await map.set(key, n % 4 === 0 ? new Set([1, 2]) : 1)
+
+    for (const [revision, n] of [
+      [2, 0],
+      [3, 4],
+    ] as const) {
+      log.activate(revision)
+      await map.compareAndSet({ a: 0, n }, new Set([2, 1]), 2)
+      await map.update({ a: 0, n: n + 1 }, () => 2)
+      await map.replace({ a: 0, n: n + 2 }, 2)
+      await map.increment({ a: 0, n: n + 3 })
+      log.takeSnapshot()
+    }
+  },
+  1,
+)

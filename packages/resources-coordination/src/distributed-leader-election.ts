@@ -150,7 +150,8 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    */
   async onChange(listener: (leader: Leader<T> | undefined) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onChange', listener, options)
-    const decoder = new ValueDecoder(this, options)
+    // A leader whose data can't be decoded is still reported, so there is no gap.
+    const decoder = new ValueDecoder(this, { ...options, onGap: undefined })
     return this.subscribe(leaderChanged, '', (holder) => listener(this.decodeLeader(holder, decoder)), options)
   }
 

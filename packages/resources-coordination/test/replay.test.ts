@@ -311,3 +311,22 @@ describeReplay(
   },
   1,
 )
+
+describeReplay(
+  url,
+  'downtime',
+  [DistributedRateLimiter],
+  (log) => {
+    const limiter = log.create(DistributedRateLimiter)
+    for (const revision of [2, 3]) {
+      log.activate(revision)
+      for (const millis of [1_001, 2_003, 3_001]) {
+        log.send(limiter, takeTokens({ max: 1, duration: 4_001 }))
+        log.switchOffFor(millis)
+        log.takeSnapshot()
+      }
+    }
+    log.advance(10_000)
+  },
+  2,
+)

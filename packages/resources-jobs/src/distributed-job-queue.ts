@@ -1,5 +1,5 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
-import { callRules, decodeField, readRules } from '@copycat/kit'
+import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
@@ -138,11 +138,14 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async addBulk(jobs: Iterable<NewJob<T>>, options?: CallOptions): Promise<AddedJob[]> {
     checkOptions(options, callRules, 'addBulk(options)')
 
+    const counted = batchMeter(this)
     const inputs = checkList('addBulk(jobs)', jobs, limits.jobs).map((job) => {
       checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
       if (!('data' in job)) throw new ConfigurationError('addBulk(jobs)', job, 'must each have data, as in { data, ...options }')
 
-      return this.inputOf(job.data, job)
+      const input = this.inputOf(job.data, job)
+      counted(input.spec.data)
+      return input
     })
 
     const added = await this.submitJobs(inputs, options)

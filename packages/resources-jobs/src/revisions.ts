@@ -1,5 +1,5 @@
 /** What each revision has changed in the job queue. The numbers are Copycat's, and a released rule keeps its own. */
-export const introducedBy = {
+const introducedBy = {
   // Revision 2 came with 0.12.0.
   /** Failed jobs stay until they are retried or removed. Before, they went after 30 days. */
   failedJobsStay: 2,

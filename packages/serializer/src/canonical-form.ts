@@ -26,16 +26,21 @@ const maxDepth = 128
  * @experimental
  */
 export function canonicalForm(bytes: string): string {
-  const token = bytes.charCodeAt(0)
-  return token !== 0 && mayHaveSpellings(token) ? new Canonicalizer(bytes).run() : bytes
+  return formOf(bytes, false)
 }
 
 /**
  * Whether two serialized values have the same {@link canonicalForm}.
+ * @param isOrdered whether the entries of each `Map` and `Set` must also have the same order.
  * @experimental
  */
-export function isSameValue(a: string, b: string): boolean {
-  return a === b || canonicalForm(a) === canonicalForm(b)
+export function isSameValue(a: string, b: string, isOrdered: boolean = false): boolean {
+  return a === b || formOf(a, isOrdered) === formOf(b, isOrdered)
+}
+
+function formOf(bytes: string, isOrdered: boolean): string {
+  const token = bytes.charCodeAt(0)
+  return token !== 0 && mayHaveSpellings(token) ? new Canonicalizer(bytes, isOrdered).run() : bytes
 }
 
 /**
@@ -50,10 +55,12 @@ export function mayHaveSpellings(token: number): boolean {
 /** Reads one value. Each method that reads a part returns its canonical form, or undefined if it has that form already. */
 class Canonicalizer {
   private readonly bytes: string
+  private readonly isOrdered: boolean
   private offset = 0
 
-  constructor(bytes: string) {
+  constructor(bytes: string, isOrdered: boolean) {
     this.bytes = bytes
+    this.isOrdered = isOrdered
   }
 
   run(): string {
@@ -140,10 +147,13 @@ class Canonicalizer {
   }
 
   private contents(id: number | undefined, count: number, depth: number): string[] {
-    if (id === builtinIds.set) return this.groups(count, 1, depth).sort()
+    if (id === builtinIds.set || id === builtinIds.map) {
+      const entries = this.groups(count, id === builtinIds.set ? 1 : 2, depth)
+      return this.isOrdered ? entries : entries.sort()
+    }
 
     // A registered class has names and values of fields, or one pair for its bytes.
-    if (id === undefined || id === builtinIds.map || id === builtinIds.object) return this.groups(count, 2, depth).sort()
+    if (id === undefined || id === builtinIds.object) return this.groups(count, 2, depth).sort()
 
     const parts = this.groups(count, 1, depth)
     const width = floatWidths[id]

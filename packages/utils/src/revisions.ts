@@ -32,6 +32,12 @@ const introducedBy = {
   // Revision 3 came with 0.13.0.
   /** The cluster remembers how far its time of day was set back, so that a correction doesn't count as downtime. */
   earlierTimelines: 3,
+  /** The windows of rate limiters and the timers of definitions also pass while the cluster is off. */
+  downtimeCounts: 3,
+  /** When values are compared, the order of a `Map` or `Set` matters. In keys it doesn't. */
+  orderedValues: 3,
+  /** A conditional write also deletes the other spellings of its key, and a query counts them. */
+  oneSpelling: 3,
 } as const
 
 /**

@@ -103,7 +103,7 @@ export class Frame {
   }
 }
 
-function tooLargeError(size: string, maxSize: number): ConfigurationError {
+export function tooLargeError(size: string, maxSize: number): ConfigurationError {
   const message =
     `this call's data is ${size} bytes, but the limit is ${maxSize}: `
     + 'send less, store large data elsewhere, or raise maxEntrySize on both the client and the cluster'

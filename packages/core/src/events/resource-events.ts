@@ -18,6 +18,7 @@ import type { OperationClient } from '../operation-client.ts'
 import type { Interest } from './interest-index.ts'
 import { ResourceListeners } from './resource-listeners.ts'
 import type { ResourceId } from '../resource-path.ts'
+import { skipped } from './notifications.ts'
 import { WaitingRequests } from './waiting-requests.ts'
 
 /** Distributes the events of a client's session to the resources that published them. */
@@ -134,7 +135,15 @@ export class ResourceEvents {
     const isKept = this.deleted.get(resource) === false
     if (listeners === undefined && !isKept) return
 
-    const event: unknown = this.serializer.readObject(bytes, 8)
+    let event: unknown
+    try {
+      event = this.serializer.readObject(bytes, 8)
+    } catch (error) {
+      // Nobody knows whom it was for, so all listeners have a gap.
+      listeners?.notify(skipped.of(null))
+      throw error
+    }
+
     if (isKept && deletion.match(event) !== undefined) this.deleted.set(resource, true)
     listeners?.notify(event)
   }

@@ -32,3 +32,14 @@ it('allows a number of requests per window over all instances, and says when to 
   await cluster.advance(1_000 * Number(refused.headers.get('Retry-After')))
   expect((await fetch(other)).status).toBe(200)
 })
+
+it("doesn't blame the visitor if the cluster is unreachable", async () => {
+  await using cluster = await TestCluster.open({ size: 1, resources: [DistributedRateLimiter] })
+  const url = await startInstance(cluster)
+  await cluster.kill(1)
+  await cluster.advance(10_000)
+
+  const response = await cluster.until(fetch(url))
+
+  expect(response.status).toBe(503)
+})

@@ -5,8 +5,8 @@ import type { RequestHandler } from 'express'
 
 export function rateLimit(limit: RateLimit): RequestHandler {
   return async (request, response, next) => {
-    const { allowed, retryAfter } = await limit.take(request.ip ?? '')
+    const { allowed, retryAfter, isUnreachable } = await limit.take(request.ip ?? '')
     if (allowed) next()
-    else response.set('Retry-After', `${Math.ceil(retryAfter / 1000)}`).sendStatus(429)
+    else response.set('Retry-After', `${Math.ceil(retryAfter / 1000)}`).sendStatus(isUnreachable ? 503 : 429)
   }
 }

@@ -185,7 +185,23 @@ export class MachineTimers {
 
   /** The timers as they are now. There may be very many, so one that can never change stands for itself. */
   capture(): CapturedTimer[] {
-    return this.own.toArray().map((timer) => (timer.interval === 0 && this.copy === undefined ? timer : timer.capture()))
+    return this.own.toArray().map((timer) => {
+      if (timer.interval !== 0 || this.copy !== undefined) return timer.capture()
+      return timer.isByDate ? timer : timer.fields()
+    })
+  }
+
+  /** Brings the timers that wait for a delay forward. Only for built-in state machines, whose captures are not shared. */
+  shortenDelays(millis: number): void {
+    const moved: QueuedTimer[] = []
+    for (const timer of this.own) {
+      if (timer.isByDate) continue
+
+      this.hash = (this.hash - timer.hashAt(timer.due) + timer.hashAt(timer.due - millis)) | 0
+      moved.push(timer.queued)
+    }
+
+    if (moved.length > 0) this.queue.move(this.lane(false), moved, -millis)
   }
 
   /**
@@ -337,9 +353,13 @@ export class MachineTimer implements Scheduled, CapturedTimer {
 
   /** The timer as it is now. Its operation is copied only if the timer fires, so that a snapshot begins without a pause. */
   capture(): CapturedTimer {
-    const { due, isByDate, interval, order, operation } = this
-    this.#captured ??= { due, isByDate, interval, order, operation }
+    this.#captured ??= this.fields()
     return this.#captured
+  }
+
+  fields(): CapturedTimer {
+    const { due, isByDate, interval, order, operation } = this
+    return { due, isByDate, interval, order, operation }
   }
 
   /** Gives snapshots their own copy of the operation, because the handler that is about to run may change it. */

@@ -142,6 +142,12 @@ export class TimerQueue {
     this.sort(timer.lane)
   }
 
+  /** Moves all timers of a lane, which keeps their order. */
+  move(lane: TimerLane, timers: readonly QueuedTimer[], millis: number): void {
+    for (const timer of timers) timer.due += millis
+    this.sort(lane)
+  }
+
   /** Cancels the timers of a lane. It takes the same short time whatever their number. */
   cancelAll(lane: TimerLane): void {
     this.count -= lane.timers.size

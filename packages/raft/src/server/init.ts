@@ -1,4 +1,4 @@
-import { initRefused } from '@copycat/protocol/internal'
+import { clusterExists, initRefused } from '@copycat/protocol/internal'
 import type { Backup } from '@copycat/storage/internal'
 import { ConfigurationError } from '@copycat/utils'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
@@ -48,10 +48,13 @@ export async function initDirectory(options: FounderOptions): Promise<string> {
 
   const existing = directory.identity.bootstrap
   if (existing !== undefined)
-    throw initRefused(`member ${memberId} already has the data of cluster ${uniqueIdOf(existing) ?? existing.clusterId}`)
+    throw clusterExists(`member ${memberId} already has the data of cluster`, uniqueIdOf(existing) ?? existing.clusterId)
   checkMayInit(options)
 
   await using backup = await openBackupToRestore(options)
+  // Reading verifies the checksums.
+  for await (const _ of backup?.chunks() ?? []) continue
+
   const bootstrapper = new Bootstrapper(directory.identity, options)
   bootstrapper.permit('init', backup)
   const bootstrap = bootstrapper.bootstrap!

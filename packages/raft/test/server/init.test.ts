@@ -201,6 +201,23 @@ describe('a restore', () => {
     expect(await client.submit(new Get())).toBe(5)
   })
 
+  it('changes nothing and names the cause if one copy is damaged, and works once that is repaired', async () => {
+    const disks = await disksWithBackups()
+    const intact = new Uint8Array(disks[1]!.contentOf('five'))
+    const middle = intact.length >> 1
+    disks[1]!.overwrite('five', intact.with(middle, intact[middle]! ^ 1))
+    const { cluster, admin, startAll, clusterIds } = newSite(disks)
+    startAll(() => ({ restore: 'five' }))
+
+    await expect(admin.init({ restore: true })).rejects.toMatchObject(refused("member 2 can't load the backup five"))
+    expect(await clusterIds()).toEqual(none)
+
+    disks[1]!.overwrite('five', intact)
+    await admin.init({ restore: true })
+    const client = await cluster.client()
+    expect(await client.submit(new Get())).toBe(5)
+  })
+
   it.each([
     ['Add --restore', false, ['five', 'five', 'five']],
     ['has no backup', true, [undefined, undefined, undefined]],

@@ -10,15 +10,18 @@ import {
   opaqueText,
   type PublishedChange,
 } from '@copycat/kit'
+import { hasRule } from '@copycat/utils'
 import type { SendQuery } from './map-pages.ts'
 import type { Selection } from './map-selection.ts'
 
 /** What the local copies of maps and sets have in common. */
 abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
   private readonly idOf: (key: K) => string
+  private readonly client: { readonly revision: number }
 
-  constructor(sync: CopySync<K, V>, encodeKey: (key: K) => Uint8Array) {
+  constructor(sync: CopySync<K, V>, encodeKey: (key: K) => Uint8Array, client: { readonly revision: number }) {
     super(sync)
+    this.client = client
     this.idOf = (key) => opaqueText(encodeKey(key))
   }
 
@@ -38,7 +41,7 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
   }
 
   protected find(key: K): CopiedEntry<K, V> | undefined {
-    return this.content.find(key, this.idOf)
+    return this.content.find(key, this.idOf, !hasRule(this.client.revision, 'equalSpellings'))
   }
 
   /** The result passes on only `next`, so that a `break` doesn't close it. The iterators of a `Map` stay open too. */

@@ -166,6 +166,9 @@ export const GetVersioned: QueryType<Opaque, Versioned | undefined> = defineQuer
 /** Whether a key has a value. */
 export const Has: QueryType<Opaque, boolean> = defineQuery('has', restField, booleanResult, onKey)
 
+/** Returns in how many spellings a key is stored. Only revision 1 can have stored several. */
+export const CountSpellings: QueryType<Opaque, number> = defineQuery('spellings', restField, countResult, { ...onKey, since: 3 })
+
 /** Returns the number of keys. */
 export const Size: QueryType<void, number> = defineQuery('size', noField, countResult)
 

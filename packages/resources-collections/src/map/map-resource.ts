@@ -9,6 +9,7 @@ import {
   type WriteOptions,
 } from '@copycat/core'
 import {
+  batchMeter,
   callRules,
   changed,
   checkArgumentCount,
@@ -129,10 +130,11 @@ export abstract class MapResource<K, V> extends Resource {
   async setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
     checkOptions(options, writeRules, 'setAll(options)')
 
+    const counted = batchMeter(this)
     const fields: Opaque[] = []
     for (const entry of checkList('setAll(entries)', entries, maxListLength / 2)) {
       checkPair(entry)
-      fields.push(checkKeyLength(this.encodeKey(entry[0])), this.bytesOf(entry[1]))
+      fields.push(counted(checkKeyLength(this.encodeKey(entry[0]))), counted(this.bytesOf(entry[1])))
     }
 
     return this.submit(new SetAll({ fields, retention: retentionOf(this.callDefaults, options) }), options)
@@ -153,9 +155,10 @@ export abstract class MapResource<K, V> extends Resource {
   async getAll(keys: Iterable<K>, options?: ReadOptions): Promise<Map<K, V>> {
     checkOptions(options, readRules, 'getAll(options)')
 
+    const counted = batchMeter(this)
     const wanted = checkList('getAll(keys)', keys, maxListLength)
     const values = await this.submitDecoded(
-      new GetAll(wanted.map((key) => this.encodeKey(key))),
+      new GetAll(wanted.map((key) => counted(this.encodeKey(key)))),
       (bytes) =>
         bytes === undefined ? [] : decodeOptionals(bytes, (value) => ({ value: this.serializer.readObject<V>(value) })),
       options,
@@ -197,8 +200,9 @@ export abstract class MapResource<K, V> extends Resource {
   async deleteAll(keys: Iterable<K>, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules, 'deleteAll(options)')
 
+    const counted = batchMeter(this)
     return this.submit(
-      new DeleteAll(checkList('deleteAll(keys)', keys, maxListLength).map((key) => this.encodeKey(key))),
+      new DeleteAll(checkList('deleteAll(keys)', keys, maxListLength).map((key) => counted(this.encodeKey(key)))),
       options,
     )
   }

@@ -3,7 +3,7 @@ import { checkArgumentCount, checkedRetention, checkKeyLength, opaqueBytes, opaq
 import { maxListLength } from '@copycat/protocol/codecs'
 import type { Serializer } from '@copycat/serializer'
 import { checkList, ConfigurationError, hasRule } from '@copycat/utils'
-import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
+import { CountSpellings, Delete, GetVersioned, Has, SetIfAbsent, SetValue, Size } from './map-operations.ts'
 
 /**
  * A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts.
@@ -51,6 +51,8 @@ interface ViewRules {
   readonly defaults: RetentionOptions
   /** The name of a key among the writes of a transaction. */
   readonly idOf: (key: string, parts: TransactionParts) => string
+  /** Reads how many stored keys equal this one. */
+  readonly count: (key: string, parts: TransactionParts) => Promise<number>
 }
 
 /** Until the cluster has switched to revision 2, which may happen during a transaction, each spelling is a key of its own. */
@@ -59,10 +61,13 @@ export function viewRules(resource: Resource, canonicalOf: (key: string) => stri
   return {
     defaults: callDefaults,
     idOf: (key, { written }) => (!hasRule(client.revision, 'equalSpellings') || written.has(key) ? key : canonicalOf(key)),
+    count: (key, parts) =>
+      hasRule(client.revision, 'oneSpelling') ? parts.read(new CountSpellings(key)) : parts.read(new Has(key)).then(Number),
   }
 }
 
-export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8Array, { defaults, idOf }: ViewRules): SetView<T> {
+export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8Array, rules: ViewRules): SetView<T> {
+  const { defaults, idOf } = rules
   return {
     has: async (value) => {
       const key = opaqueText(encode(value))
@@ -71,9 +76,9 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
     },
     size: async () => {
       const changes = Array.from(parts.written, async ([key, own]) => {
-        const willExist = !(own instanceof Delete)
-        const exists = await parts.read(new Has(String(key)))
-        return Number(willExist) - Number(exists)
+        const before = await rules.count(String(key), parts)
+        if (own instanceof SetIfAbsent) return before === 0 ? 1 : 0
+        return (own instanceof Delete ? 0 : 1) - before
       })
 
       const counts = await Promise.all([parts.read(new Size()), ...changes])

@@ -1,12 +1,14 @@
 import { type CommitOf, notifyDeletion } from '@copycat/kit'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import {
+  type Commit,
   type DatedPosition,
   type Executor,
   type Position,
   SharedEvent,
   SlicedStateMachine,
   type SnapshotInstallation,
+  SnapshotList,
   SnapshotParts,
   VersionedMap,
 } from '@copycat/state-machine'
@@ -37,6 +39,9 @@ const maxRefusedSessions = 1_000
 // Decides replicated state.
 const minExpiryInterval = 1_000
 
+/** A commit whose `time` includes the downtime. */
+type Call<O> = Pick<Commit<O>, 'operation' | 'session' | 'index' | 'time' | 'timeOfDay'>
+
 /** What the limiter remembers while it is over quota. */
 interface Eviction {
   /** Estimated memory of the table when the quota alarm began. Keys are evicted to keep the table at this size. */
@@ -61,22 +66,25 @@ interface Eviction {
 export class TokenStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
-  static readonly revision: number = 2
+  static readonly revision: number = 3
 
   private readonly table = new AccountTable()
   /** Holds a single entry, under the key `''`, while the limiter is over quota. Empty otherwise. */
   private readonly eviction = new VersionedMap<Eviction>()
   /** Grouped by the name of the limit. */
   private readonly counters = new SharedCounters()
+  /** Milliseconds for which the cluster was off. The times of all slots are logged times plus this. */
+  private downtime = 0
   private executor: Executor | undefined
 
   configure(executor: Executor): void {
     this.executor = executor
-    executor.register(TakeTokens, this.take)
+    executor.register(TakeTokens, (commit) => this.take(this.withDowntime(commit)))
     executor.register(ReturnTokens, this.returnTokens)
-    executor.register(ResetKey, this.reset)
-    executor.register(ExpireKeys, this.expire)
-    executor.register(ExpireCounters, this.expireCounters)
+    executor.register(ResetKey, (commit) => this.reset(this.withDowntime(commit)))
+    executor.register(ExpireKeys, (commit) => this.expire(this.withDowntime(commit)))
+    executor.register(ExpireCounters, (commit) => this.expireCounters(this.withDowntime(commit)))
+    executor.onDowntime((millis) => void (this.downtime += millis), { since: 3 })
   }
 
   override summarize(): StateSummary {
@@ -106,7 +114,21 @@ export class TokenStateMachine extends SlicedStateMachine {
 
   /** A getter and not a field, because the memory measurement would otherwise count the table twice. */
   private get parts(): SnapshotParts {
-    return new SnapshotParts(...this.table.parts, this.eviction, ...(this.hasCounters ? this.counters.parts : []))
+    const downtime = new SnapshotList(
+      () => [this.downtime],
+      ([millis]) => (this.downtime = millis!),
+    )
+
+    return new SnapshotParts(
+      ...this.table.parts,
+      this.eviction,
+      ...(this.hasCounters ? this.counters.parts : []),
+      ...(hasRule(this.executor!.revision, 'downtimeCounts') ? [downtime] : []),
+    )
+  }
+
+  private withDowntime<O>({ operation, session, index, time, timeOfDay }: Commit<O>): Call<O> {
+    return { operation, session, index, time: time + this.downtime, timeOfDay }
   }
 
   private get hasCounters(): boolean {
@@ -117,7 +139,7 @@ export class TokenStateMachine extends SlicedStateMachine {
     return this.table.memoryBytes() + this.counters.memoryBytes()
   }
 
-  private take(commit: CommitOf<typeof TakeTokens>): Grant | Refusal {
+  private take(commit: Call<typeof TakeTokens.prototype>): Grant | Refusal {
     checkRequest(commit.operation.input)
     this.followAlarm()
     const response = this.grantOrRefuse(commit)
@@ -125,7 +147,7 @@ export class TokenStateMachine extends SlicedStateMachine {
     return response
   }
 
-  private grantOrRefuse({ operation, session, index, time }: CommitOf<typeof TakeTokens>): Grant | Refusal {
+  private grantOrRefuse({ operation, session, index, time }: Call<typeof TakeTokens.prototype>): Grant | Refusal {
     const { name, key, max, duration, life, least, needed, wanted } = operation.input
     const id = accountId(name, key)
     const known = this.table.get(id)
@@ -180,7 +202,7 @@ export class TokenStateMachine extends SlicedStateMachine {
     this.notifyRefused(id, account)
   }
 
-  private reset(commit: CommitOf<typeof ResetKey>): void {
+  private reset(commit: Call<typeof ResetKey.prototype>): void {
     const { name, key } = commit.operation.input
     const id = accountId(name, key)
     const account = this.table.get(id)
@@ -198,12 +220,12 @@ export class TokenStateMachine extends SlicedStateMachine {
     this.evict(commit)
   }
 
-  private expireCounters({ operation, time }: CommitOf<typeof ExpireCounters>): void {
+  private expireCounters({ operation, time }: Call<typeof ExpireCounters.prototype>): void {
     const next = this.counters.expire(operation.input, time, () => this.executor!.consumeStep())
     if (next !== undefined) this.executor!.schedule(next - time, operation)
   }
 
-  private expire({ operation, time }: CommitOf<typeof ExpireKeys>): void {
+  private expire({ operation, time }: Call<typeof ExpireKeys.prototype>): void {
     const { table, executor } = this
     this.followAlarm()
 
