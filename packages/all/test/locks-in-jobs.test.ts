@@ -71,10 +71,7 @@ describe('a job that finishes in the last second of a drain', () => {
   it.each<[string, Handler]>([
     ['uses no lock', ({ lastSecond }) => lastSecond],
     ['takes a free lock at its end', ({ lock, lastSecond }) => lastSecond.then(() => lock.withLock(ignore))],
-    [
-      "watches its lock's signal",
-      ({ lock, lastSecond }) => lock.withLock((handle) => Promise.race([lastSecond, workUntilLost(handle)])),
-    ],
+    ['holds a lock until then', ({ lock, lastSecond }) => lock.withLock(() => lastSecond)],
   ])('runs only once if it %s', async (_, handler) => {
     expect(await deployDuring(handler)).toEqual({ state: 'completed', redone: 0 })
   })

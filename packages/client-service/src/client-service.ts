@@ -22,6 +22,7 @@ import { guarded } from './flow-control/guarded.ts'
 import type { Alarm } from './interfaces/alarm.ts'
 import type { ClientRequest } from './interfaces/leader-link.ts'
 import type { SeenIndex } from './queries/follower-reads.ts'
+import { DrainingClients } from './sessions/draining-clients.ts'
 import type { EventFilter } from './sessions/event-delivery.ts'
 
 /** The message types of clients, each with the name under which the leader serves it. */
@@ -61,6 +62,7 @@ interface Client {
  * A server accepts connections before it has recovered its log. Until {@link attach}, every request gets `NotLeaderError`.
  */
 export class ClientService {
+  readonly drainingClients: DrainingClients
   private readonly options: ClientServiceOptions
   private readonly permissions: Permissions
   private readonly traffic: ClientTraffic
@@ -68,6 +70,7 @@ export class ClientService {
 
   constructor(options: ClientServiceOptions) {
     this.options = options
+    this.drainingClients = new DrainingClients(options.context)
     this.permissions = new Permissions(options)
     this.traffic = new ClientTraffic(
       options,
@@ -119,7 +122,10 @@ export class ClientService {
       })
     }
 
+    connection.handle(MessageType.draining, () => this.drainingClients.announced(connection))
+
     const closed = (): void => {
+      this.drainingClients.left(connection)
       traffic.close()
       this.attached?.delivery.closed(connection)
       this.attached?.revisionNotices.closed(connection)
@@ -145,13 +151,23 @@ export class ClientService {
     if (attached === undefined) throw new NotLeaderError(undefined)
 
     const { seen, caller } = client
-    const answer = bindingFor(attached, client, request, sent, respond)
+    const reply = request === 'unregister' ? this.noteUnregistration(client.connection, respond) : respond
+    const answer = bindingFor(attached, client, request, sent, reply)
     const bytes = request === 'register' ? withAddress(client.address, sent) : sent
     if (attached.member.leader.serveAsLeader(request, bytes, answer, caller)) return
 
     const forwardFrame = (frame: Uint8Array): void => forward(attached, client, type, frame, answer)
     if (request === 'queries') attached.followerReads.serve(bytes, { respond: answer, seen, caller, forwardFrame })
     else forwardFrame(bytes)
+  }
+
+  /** @returns the function to respond with. */
+  private noteUnregistration(connection: Connection, respond: Respond): Respond {
+    this.drainingClients.finished(connection)
+    return (parts) => {
+      this.drainingClients.left(connection)
+      respond(parts)
+    }
   }
 }
 

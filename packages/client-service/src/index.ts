@@ -26,3 +26,4 @@ export type { CalledFrame, DeniedEvent, Permission } from './auth/permissions.ts
 export { decodeReadIndexRequest, encodeReadIndex } from './queries/read-index.ts'
 export type { SessionListRequest } from './sessions/session-list.ts'
 export { LeaderCalls } from './leader-calls.ts'
+export { type DrainingClients, reconnectGrace } from './sessions/draining-clients.ts'

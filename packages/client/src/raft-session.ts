@@ -297,6 +297,11 @@ export class SessionTracker implements RaftSessionSource {
     )
   }
 
+  /** Whether the application holds a lock or the like. */
+  get hasHolds(): boolean {
+    return this.holds.size > 0
+  }
+
   private hold(): Listener {
     const hold = this.addHold()
     this.holds.add(hold)

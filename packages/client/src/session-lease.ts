@@ -47,6 +47,7 @@ export class SessionLease {
    * Declares that something, such as a lock, would be lost with this lease. Until the result is closed, the client renews the
    * session every tenth of its timeout instead of every third, so that the lease survives a longer stall. If the lease ends
    * meanwhile, the next calls may rely on what was lost, so they fail with the session instead of waiting for a new one.
+   * A drain waits until the result is closed.
    */
   hold(): Listener {
     return this.addHold()

@@ -144,9 +144,12 @@ describe('a client whose session expires', () => {
 
 describe('a client stays silent', () => {
   it.each(['close', 'drain'] as const)('in an ordinary %s', async (method) => {
-    const { cluster, client, warnings } = await openHolder()
+    const { cluster, client, warnings, hold } = await openHolder()
 
-    await Promise.all([client[method](), cluster.context.advance(5_000)])
+    const closed = client[method]()
+    await cluster.context.advance(1_000)
+    hold.close()
+    await Promise.all([closed, cluster.context.advance(5_000)])
 
     expect(warnings).toEqual([])
   })

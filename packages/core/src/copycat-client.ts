@@ -163,6 +163,11 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     this.parts?.client.quiesce()
   }
 
+  /** @internal Lets members that drain know of a drain that has not begun yet. */
+  '~announceDrain'(): void {
+    this.parts?.client.announceDrain()
+  }
+
   /** Waits for work in progress and calls in flight to finish, then closes, like `RaftClient.drain`. */
   drain(options?: ClientDrainOptions): Promise<void> {
     if (this.closing !== undefined) return this.closing

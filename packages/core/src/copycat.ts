@@ -68,8 +68,8 @@ export interface Copycat extends AsyncDisposable {
   onFailure(callback: (failure: Error) => void): Listener
   /**
    * Graceful shutdown. No new work starts: workers and map watches stop, and election listeners are signaled to stop. It waits
-   * for these listeners and for running jobs, up to the timeout, and accepts calls until then. Finally it lets the calls in
-   * flight settle, and releases what the session holds.
+   * for these listeners, for running jobs, and for locks, permits and leaderships to be released, up to the timeout, and accepts
+   * calls until then. Finally it lets the calls in flight settle, and releases what the session holds.
    */
   drain(options?: ClientDrainOptions): Promise<void>
   /**
@@ -77,7 +77,7 @@ export interface Copycat extends AsyncDisposable {
    * ends the session and releases all resources of the process. Closing twice does nothing.
    */
   close(): Promise<void>
-  /** Calls {@link drain} at the end of an `await using` block. */
+  /** Calls {@link drain} at the end of an `await using` block, but does not wait for handles that were not released. */
   [Symbol.asyncDispose](): Promise<void>
   /** True after opening and until closing begins. */
   readonly isOpen: boolean

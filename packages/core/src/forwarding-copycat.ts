@@ -1,4 +1,6 @@
+import type { ClientDrainOptions } from '@copycat/client'
 import { type InstanceTest, shareClass } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import type { Copycat } from './copycat.ts'
 import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'
 import type { ResourceType } from './resource-type.ts'
@@ -44,11 +46,12 @@ export abstract class ForwardingCopycat implements ResourceCalls {
   abstract close(): Promise<void>
 
   /** Lets running work finish, and then closes. */
-  abstract drain(): Promise<void>
+  abstract drain(options?: ClientDrainOptions): Promise<void>
 
-  /** Calls {@link drain} at the end of an `await using` block. */
+  /** Calls {@link drain} at the end of an `await using` block, but does not wait for handles that were not released. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.drain()
+    // The block has ended, so nobody is left to release a handle that it has kept.
+    return this.drain(tuned({ waitsForHolds: false }))
   }
 
   /**

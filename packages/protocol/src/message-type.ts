@@ -14,6 +14,7 @@ export const MessageType: Readonly<{
   admin: 9
   readSnapshot: 10
   revision: 11
+  draining: 12
 }> = Object.freeze({
   /** From a client: registers a session. Answered with {@link RegisterResponse}. */
   register: 1,
@@ -40,4 +41,6 @@ export const MessageType: Readonly<{
   readSnapshot: 10,
   /** From a server, without an answer: the revision of Copycat that the cluster has switched to, if it is above 1. */
   revision: 11,
+  /** From a client, without an answer or bytes: it is finishing its work, and will then end its session. */
+  draining: 12,
 })

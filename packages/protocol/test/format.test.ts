@@ -162,5 +162,6 @@ it('messages keep their type numbers', () => {
     admin: 9,
     readSnapshot: 10,
     revision: 11,
+    draining: 12,
   })
 })

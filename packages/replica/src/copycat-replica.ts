@@ -95,6 +95,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   private readonly failures: Listeners<Error>
   /** Aborts the opening. Closing a replica must not wait until an opening has found the other members. */
   private readonly opening = new ContextFreeAbortController()
+  /** Ends the time for which a draining member stays for the others. */
+  private readonly staying = new ContextFreeAbortController()
   private running: Running | undefined
   /** The server while it is opening. */
   private openingServer: OpeningServer | undefined
@@ -253,23 +255,37 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     this.running?.client.quiesce()
   }
 
+  /** @internal Lets members that drain know of a drain that has not begun yet. */
+  '~announceDrain'(): void {
+    this.running?.client['~announceDrain']()
+  }
+
   /**
    * Shuts the replica down gracefully, as described under {@link Copycat.drain}. It waits for the application's work in progress,
-   * ends the session, which releases what it holds, transfers leadership if it is the leader, and closes. That takes at most
-   * about a second longer than `timeout`, even without a majority.
+   * ends the session, which releases what it holds, transfers leadership if it is the leader, and closes. A voter stays while
+   * other members or clients drain and need it for a majority. All that takes at most about a second longer than `timeout`, even
+   * without a majority.
    * @throws (rejects) {ConfigurationError}
    */
   async drain(options: ClientDrainOptions = {}): Promise<void> {
     const timeout = checkDuration('timeout', options.timeout ?? this.#options.drainTimeout ?? 10_000, { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
-    const leave = (client: CopycatClient): Promise<void> => client.drain({ timeout: timeout - transfer })
+    const leave = (client: CopycatClient): Promise<void> => client.drain({ ...options, timeout: timeout - transfer })
+
+    // Stay longer than the other members work, but leave time to close before a supervisor with the same timeout kills us.
+    const stayEnd = this.context.monotonic() + timeout - transfer / 2
+    const depart = (): DrainOptions => ({
+      timeout: transfer,
+      stayTimeout: Math.max(0, stayEnd - this.context.monotonic()),
+      signal: this.staying.signal,
+    })
 
     this.draining ??= this.running?.client
     // Start the client's drain at once, before the lifecycle runs `stop`, so that workers fetch no more jobs.
     const left = this.draining === undefined ? undefined : leave(this.draining)
 
     this.opening.abort()
-    await this.lifecycle.close(() => this.stop((client) => left ?? leave(client), { timeout: transfer }))
+    await this.lifecycle.close(() => this.stop((client) => left ?? leave(client), depart))
   }
 
   /**
@@ -389,15 +405,16 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    */
   private end(failure?: Error): Promise<void> {
     this.opening.abort()
+    this.staying.abort()
     this.draining?.close(failure).catch((error: unknown) => this.logger.error('the draining replica could not be closed', error))
     return this.lifecycle.close(() => this.stop((client) => client.close(failure)))
   }
 
   /**
    * Ends the client with `leave`, then closes the server.
-   * @param transfer if given, leadership is transferred first, within its timeout.
+   * @param depart if given, the server drains with the options that it returns.
    */
-  private async stop(leave: (client: CopycatClient) => Promise<void>, transfer?: DrainOptions): Promise<void> {
+  private async stop(leave: (client: CopycatClient) => Promise<void>, depart?: () => DrainOptions): Promise<void> {
     this.changedAt = Math.round(this.context.wall())
     const { running } = this
     if (running === undefined) return
@@ -406,7 +423,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     try {
       await leave(running.client)
     } finally {
-      await running.host.close(transfer)
+      await running.host.close(depart?.())
     }
   }
 }

@@ -147,6 +147,10 @@ class Shutdown {
     drains.inFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
 
+    // Members that got the same signal may be done with their own `before` long before this one is.
+    const announcing = this.copycat as { '~announceDrain'?(): void }
+    announcing['~announceDrain']?.()
+
     await this.runBefore().catch((error: unknown) => this.report('the `before` function failed', error))
     await this.drain().catch((error: unknown) => this.report('the drain failed', error))
 

@@ -1,4 +1,6 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { LockLostError } from '@copycat/core'
+import { ClosedError } from '@copycat/utils'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { drainOnSignals } from '../src/index.ts'
 
 // What happens to the process is tested with the first service of the manual, in tooling/chaos.
@@ -40,4 +42,25 @@ it('refuses wrong options at once, and leaves no listener behind when it is clos
 
   listener.close()
   expect(process.listenerCount('SIGTERM')).toBe(count)
+})
+
+it('a holder that a drain has stopped does not crash the process, but a lock that was lost otherwise does', () => {
+  const listener = drainOnSignals({ drain: () => new Promise(() => {}) })
+  onTestFinished(() => listener.close())
+
+  process.emit('SIGTERM', 'SIGTERM')
+  const handle = process.listeners('uncaughtException').find((each) => 'copycat' in each)!
+
+  const crashes = (error: Error): boolean => {
+    using listenerCount = vi.spyOn(process, 'listenerCount')
+    listenerCount.mockReturnValue(1)
+    using rethrow = vi.spyOn(process, 'nextTick').mockImplementation(() => undefined)
+    handle(error, 'uncaughtException')
+    return rethrow.mock.calls.length > 0
+  }
+  const notice = new LockLostError('stop', { cause: new ClosedError('shutting down', { outcome: 'not-applied' }) })
+  const abort = Object.assign(new Error('aborted', { cause: notice }), { name: 'AbortError' })
+
+  expect([notice, abort, new SuppressedError(notice, abort)].map(crashes)).toEqual([false, false, false])
+  expect([new LockLostError('lost'), new SuppressedError(notice, new TypeError('a typo'))].map(crashes)).toEqual([true, true])
 })

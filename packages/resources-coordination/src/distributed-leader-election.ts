@@ -6,6 +6,7 @@ import {
   checkCallback,
   checkOptions,
   ConfigurationError,
+  ContextFreeAbortController,
   type InstanceTest,
   type Listener,
   listenerOf,
@@ -14,9 +15,11 @@ import {
   type OptionRules,
   type SessionId,
   shareClass,
+  withoutAsyncContext,
 } from '@copycat/utils'
 import { Candidacy, type CandidacyPorts, type ElectionListener, type Leadership } from './permits/candidacy.ts'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
+import { onDrainNotice } from './permits/drain-notice.ts'
 import { ElectionStateMachine, leaderChanged } from './permits/election-state-machine.ts'
 import { NotHeldError } from './errors.ts'
 import { type Holder, Holders } from './permits/permit-operations.ts'
@@ -85,7 +88,11 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     checkOptions(options, campaignRules, 'campaign(options)')
 
     const { data, ...acquireOptions } = options
-    return this.waitForLeadership({ ...acquireOptions, data: this.encoded(data) })
+    const handle = await this.waitUntilElected({ ...acquireOptions, data: this.encoded(data) })
+    return this.createLeadership(
+      handle,
+      withoutAsyncContext(() => this.signalWithDrain(handle)),
+    )
   }
 
   /**
@@ -109,7 +116,10 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     checkOptions(options, candidacyRules, 'onElection(options)')
 
     const data = this.encoded(options.data)
-    const campaign: CandidacyPorts['campaign'] = (limits) => this.waitForLeadership({ ...limits, data })
+    const campaign: CandidacyPorts['campaign'] = async (limits) => {
+      const handle = await this.waitUntilElected({ ...limits, data })
+      return this.createLeadership(handle, handle.signal)
+    }
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
     const candidacy = new Candidacy({
       campaign,
@@ -200,9 +210,19 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     return this.decodeLeader(holder, new ValueDecoder(this, undefined))
   }
 
-  private async waitForLeadership(options: ObtainOptions): Promise<Leadership> {
-    const handle = await this.obtain(1, 'forever', { ...options, operation: 'campaign', isForWork: true })
-    return this.createLeadership(handle!)
+  private async waitUntilElected(options: ObtainOptions): Promise<LeasedLockHandle> {
+    return (await this.obtain(1, 'forever', { ...options, operation: 'campaign', isForWork: true }))!
+  }
+
+  /** A signal that fires with the handle's, or when a drain begins. A leader's work is endless, so it can't be waited out. */
+  private signalWithDrain(handle: LeasedLockHandle): AbortSignal {
+    const { signal: ended } = handle
+    if (ended.aborted) return ended
+
+    const stopping = new ContextFreeAbortController()
+    ended.addEventListener('abort', () => stopping.abort(ended.reason), { once: true })
+    handle.closeAtEnd(onDrainNotice(this['~context'], 'closing', (reason) => stopping.abort(reason)))
+    return stopping.signal
   }
 
   private encoded(data: T | undefined): Uint8Array | undefined {
@@ -217,10 +237,10 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     return { epoch, session, data: data === undecodable ? undefined : data }
   }
 
-  private createLeadership(handle: LeasedLockHandle): Leadership {
-    const { granted, signal } = handle
+  private createLeadership(handle: LeasedLockHandle, signal: AbortSignal): Leadership {
+    const { granted } = handle
     let isResigned = false
-    signal.addEventListener(
+    handle.signal.addEventListener(
       'abort',
       () => {
         if (!isResigned) this.losses.notify(granted)

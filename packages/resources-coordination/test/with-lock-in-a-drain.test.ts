@@ -35,15 +35,28 @@ describe('withLock during a drain', () => {
     expect(client.hasWork).toBe(false)
   })
 
-  it('keeps the lock, and does not fire its signal, when jobs are told to stop', async () => {
+  it('keeps the lock when jobs are told to stop, and resolves if its callback ignores the signal', async () => {
     const { lock, otherLock, stopping } = await openDraining()
 
     await lock.withLock(async (handle) => {
       stopping.abort()
 
       expect(await otherLock.holders()).toMatchObject([{ token: handle.token }])
-      expect(handle.signal.aborted).toBe(false)
     })
+  })
+
+  it('fires its signal when jobs are told to stop, and then rejects, because the work may be incomplete', async () => {
+    const { lock, otherLock, stopping } = await openDraining()
+    const seen: boolean[] = []
+
+    const booking = lock.withLock(async ({ signal }) => {
+      stopping.abort()
+      seen.push(signal.aborted, await otherLock.isLocked())
+    })
+
+    await expect(booking).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
+    expect(seen).toEqual([true, true])
+    expect(await otherLock.isLocked()).toBe(false)
   })
 
   it('keeps waiting when jobs are told to stop', async () => {

@@ -58,6 +58,13 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [{ file: 'client/src/draining.ts', replace: 'Math.min(stopNotice, timeout / 2)', by: '0' }],
   },
   {
+    name: 'idle-members-leave-at-once',
+    bug: 'When all members drain together, the idle ones take the majority away from clients that are finishing their jobs.',
+    caughtBy: ['drain-keeps-majority'],
+    profile: ['jobs'],
+    edits: [{ file: 'raft/src/server/raft-server.ts', replace: 'stayWhileNeeded(stayTimeout,', by: 'stayWhileNeeded(0,' }],
+  },
+  {
     name: 'short-drain-signals-at-once',
     bug: 'A drain with a short timeout fires the signals at once.',
     caughtBy: ['job-signal'],

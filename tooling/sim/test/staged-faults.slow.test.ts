@@ -48,7 +48,8 @@ describe('staged faults', () => {
   it('all happen on request, and a correct cluster survives them', { timeout: 120_000 }, async () => {
     // A restore loses writes on purpose, so it needs the workload of `tooling/sim`, and is tested there.
     // The steps of deploying an edited class are planned, and tested, only by the profile `edits`.
-    const elsewhere: readonly StagedFaultClass[] = ['restore', 'edit', 'handover']
+    // Only the workload of `jobs` drains its clients.
+    const elsewhere: readonly StagedFaultClass[] = ['restore', 'edit', 'handover', 'drainAll']
     const others = stagedFaultClasses.filter((fault) => ![...elsewhere, ...groups.flat()].includes(fault))
     for (const classes of [...groups, others]) {
       const { violation, faults } = await runWith(classes)

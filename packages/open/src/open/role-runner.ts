@@ -147,16 +147,20 @@ export class RoleRunner {
     if (this.hasOpened) this.current.quiesce()
   }
 
-  /** @param timeout milliseconds for the work in progress. */
-  async drain(timeout: number): Promise<void> {
+  announceDrain(): void {
+    if (this.hasOpened) this.current['~announceDrain']()
+  }
+
+  /** @param options with the milliseconds for the work in progress. */
+  async drain(options: { readonly timeout: number }): Promise<void> {
     if (!this.hasOpened) return this.close()
 
-    const end = performance.now() + timeout
+    const end = performance.now() + options.timeout
     const left = (): number => Math.max(0, end - performance.now())
 
     this.quiesce()
     if (this.memberFile !== undefined) await this.memberFile.close()
-    await this.current.drain({ timeout: left() })
+    await this.current.drain({ ...options, timeout: left() })
     await this.standby?.stop()
     await this.replica?.drain({ timeout: Math.max(left(), 1_000) })
     await this.close()

@@ -44,6 +44,13 @@ export interface DrainOptions {
    * @default 4000
    */
   readonly timeout?: Duration
+  /**
+   * Milliseconds for which a voter first stays, while a client of any member drains and would have no majority without it.
+   * @default 0
+   */
+  readonly stayTimeout?: Duration
+  /** Ends that stay. */
+  readonly signal?: AbortSignal
 }
 
 /** Builds the report that operators get about a server. */

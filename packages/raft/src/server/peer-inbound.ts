@@ -20,6 +20,7 @@ import type { LeaderRequest } from '../base/feature.ts'
 import { forwardToLeader } from '../peers/forward-to-leader.ts'
 import { decodeRaftMessage } from '../wire/raft-message.ts'
 import { forwardedOffset, leaderRequestTypes, notificationTypes, ServerMessageType } from '../wire/server-message-type.ts'
+import type { Departure } from './departure.ts'
 import type { RaftNode } from './raft-node.ts'
 import type { ServerPhase } from './server-phase.ts'
 
@@ -40,7 +41,11 @@ const storedTypes: ReadonlySet<number> = new Set([
 
 /** The message types that other servers send to this server's core. */
 const raftTypes: readonly number[] = Object.values(ServerMessageType).filter(
-  (type) => type !== ServerMessageType.hello && !notificationTypes.has(type) && !leaderRequestTypes.has(type),
+  (type) =>
+    type !== ServerMessageType.hello
+    && type !== ServerMessageType.drainStatus
+    && !notificationTypes.has(type)
+    && !leaderRequestTypes.has(type),
 )
 
 /** The most by which another server's term may exceed this server's. A hundred years of elections would not get this far. */
@@ -53,17 +58,20 @@ const maxTermsAhead = 2 ** 36
 export class PeerInbound {
   private readonly phase: () => ServerPhase
   private readonly clients: ClientService
+  private readonly departure: Departure
   private readonly context: Pick<Context, 'checksum'>
   private readonly logger: Pick<Logger, 'warn'>
 
   constructor(
     phase: () => ServerPhase,
     clients: ClientService,
+    departure: Departure,
     context: Pick<Context, 'checksum'>,
     logger: Pick<Logger, 'warn'>,
   ) {
     this.phase = phase
     this.clients = clients
+    this.departure = departure
     this.context = context
     this.logger = logger
   }
@@ -83,6 +91,19 @@ export class PeerInbound {
       guarded((bytes, respond) => this.serveMembership(connection, caller, bytes, respond)),
     )
     this.serveRequest(connection, ServerMessageType.membership + forwardedOffset, 'membership', forwarded)
+
+    connection.handle(
+      ServerMessageType.drainStatus,
+      guarded((bytes, respond) => this.serveDrainStatus(connection, bytes, respond)),
+    )
+  }
+
+  private serveDrainStatus(connection: Connection, bytes: Uint8Array, respond: Respond): void {
+    const phase = this.phase()
+    const server = phase.kind === 'running' ? phase.peers.serverOf(connection) : undefined
+    if (server === undefined) throw new ProtocolError('only running members may exchange their drain status')
+
+    respond(encodeOk(this.departure.exchange(server, bytes)))
   }
 
   /** Serves a request from another server if this one leads. It is never forwarded again, so it cannot travel in a circle. */

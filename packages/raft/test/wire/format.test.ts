@@ -11,6 +11,7 @@ import {
   type FilledAppendEntries,
   type FilledInstallSnapshot,
 } from '../../src/wire/raft-message.ts'
+import { decodeDrainStatus, encodeDrainStatus } from '../../src/wire/drain-status.ts'
 import { forwardedOffset, ServerMessageType } from '../../src/wire/server-message-type.ts'
 import { decodeStopNotification, encodeStopNotification } from '../../src/wire/stop-notification.ts'
 
@@ -152,5 +153,15 @@ it('messages keep their type numbers', () => {
     removed: 80,
     stopped: 91,
     unreadable: 92,
+    drainStatus: 93,
   })
+})
+
+it.each([
+  [0, { isLeaving: false, hasWork: false }],
+  [1, { isLeaving: true, hasWork: false }],
+  [2, { isLeaving: false, hasWork: true }],
+])('a drain status has its bits in the byte %i, and may get more', (byte, status) => {
+  expect(encodeDrainStatus(status)).toEqual(Uint8Array.of(byte))
+  expect(decodeDrainStatus(Uint8Array.of(byte | 4, 9))).toEqual(status)
 })

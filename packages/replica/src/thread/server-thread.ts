@@ -236,7 +236,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     if (!this.isClosing && !this.hasEnded) {
       this.isClosing = true
       try {
-        await this.inTime(this.call('close', drain), closeTimeout + toMilliseconds('timeout', drain?.timeout ?? 0))
+        await this.closeServer(drain)
         await this.inTime(this.ended, closeTimeout)
       } catch (error) {
         this.logger.warn("the replica's thread did not exit in time and is being terminated", error)
@@ -246,6 +246,18 @@ export class ServerThread implements ReplicaServer, HostedServer {
 
     await this.transport.close()
     await this.ended
+  }
+
+  private async closeServer(drain: DrainOptions | undefined): Promise<void> {
+    const { signal, timeout = 0, stayTimeout = 0 } = drain ?? {}
+    const limit = Math.max(toMilliseconds('timeout', timeout), toMilliseconds('stayTimeout', stayTimeout))
+
+    // A signal cannot be sent to a thread.
+    const abandon = (): void => void this.call('abandon', undefined).catch(() => undefined)
+    if (signal?.aborted === true) abandon()
+    else signal?.addEventListener('abort', abandon, { once: true })
+
+    await this.inTime(this.call('close', drain && { timeout, stayTimeout }), closeTimeout + limit)
   }
 
   private call<M extends keyof ThreadCalls>(

@@ -31,7 +31,7 @@ export interface ServerUpdate {
 
 /** The calls that the application's thread makes. Each gets an answer. */
 export interface ThreadCalls {
-  /** Aborts the opening of the server. */
+  /** Aborts the opening of the server, or its stay in a drain. */
   abandon(argument: undefined): void
   /** Turns the forwarding of metric events on or off. */
   measure(isOn: boolean): void

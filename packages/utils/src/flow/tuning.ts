@@ -17,6 +17,8 @@ export interface Tuning {
   readonly leaseTimeout?: number
   /** Client: whether it goes wherever its server goes. A replica's server checks for itself which cluster it belongs to. */
   readonly followsServer?: boolean
+  /** Client: whether a drain waits until locks, permits and leaderships are released. */
+  readonly waitsForHolds?: boolean
   /** Storage: bytes of the log's end that stay in memory. Entries that are not synced yet stay in any case. */
   readonly cacheBytes?: number
 }

@@ -110,6 +110,7 @@ export const invariants = {
   'overload-recovery': 'After an overload, throughput returns to about what it was before.',
   'progress-after-faults': 'After the faults, the cluster acknowledges operations again.',
   'transaction-progress': 'A transaction keeps conflicting only while something that it reads changes.',
+  'drain-keeps-majority': 'Within its timeout, no draining server takes the majority from a client that drains too.',
   'jobs-finish': 'After the faults, each open worker has a session, and the job queue runs empty.',
   'quiet-delays': 'In a quiet cluster, ages keep counting. No delay ends early, or later than its outages and two seconds each.',
   'no-repeated-occurrences': 'Setting the clocks back by less than a minute makes no schedule repeat an occurrence.',

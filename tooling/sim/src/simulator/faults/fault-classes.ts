@@ -75,6 +75,7 @@ export const faultClasses = [
  * - `release`: the next server is restarted with the second release, or one goes back to the first.
  * - `libraryUpdate`: the same with Copycat's own revisions. Once all servers are updated, an operator switches to the newest.
  * - `edit`: a server is restarted with an edited class. `handover`: the leader is closed or drained, and started again.
+ * - `drainAll`: all clients and servers drain together, and start again.
  * - `transfer`, `leaseSwitch`, `endSession`, `memberChange`: an operator transfers the leadership, switches leader leases on or
  *   off, ends a session, or removes, demotes or promotes a member.
  */
@@ -104,6 +105,7 @@ export const stagedFaultClasses = [
   'libraryUpdate',
   'edit',
   'handover',
+  'drainAll',
 ] as const
 
 /** Name of a class of {@link stagedFaultClasses}. */

@@ -1,4 +1,5 @@
 import { SeededRandom } from '../../env/index.ts'
+import { drainAllMillis } from './drain-all.ts'
 import { drawEditPlan, editPhases } from './edited-deploy.ts'
 import type { FaultClass, PlannedFault } from './fault-classes.ts'
 import { drawQuietPlan } from './quiet-plan.ts'
@@ -10,6 +11,7 @@ const longest: Readonly<Partial<Record<FaultClass, number>>> = {
   release: 600,
   libraryUpdate: 600,
   killAll: 1_500,
+  drainAll: 1_500,
   powerCutAll: 1_500,
   flapping: 3_000,
   diskHang: 2_500,
@@ -73,10 +75,11 @@ export function drawPlan(options: RunOptions): PlannedFault[] {
 
 function drawAtRandom({ seed, profile, faultMillis, faultFreeMillis, faults, rates }: RunOptions): PlannedFault[] {
   const plan: PlannedFault[] = []
-  const spanMillis = Math.max(1, faultMillis - faultFreeMillis - endMarginMillis)
 
   for (const fault of faults) {
     const random = SeededRandom.of(seed, 'plan', profile, fault)
+    const marginMillis = fault === 'drainAll' ? drainAllMillis : endMarginMillis
+    const spanMillis = Math.max(1, faultMillis - faultFreeMillis - marginMillis)
     const perMinute = rates[fault] ?? 1
     const count = Math.max(1, Math.round((perMinute * faultMillis) / 60_000))
 

@@ -130,6 +130,8 @@ export class Nemesis {
     // data.
     if (lastingFaultClasses.has(fault) && !world.isBootstrapped()) return
 
+    this.staged.drainAll.notice(planned)
+
     const server = this.serverFor(target, strength)
     const client = world.clients[target % world.clients.length]!
     switch (fault) {

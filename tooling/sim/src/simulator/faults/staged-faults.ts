@@ -1,5 +1,6 @@
 import { defaultLatency, SeededRandom } from '../../env/index.ts'
 import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
+import { DrainAll } from './drain-all.ts'
 import { EditedDeploy } from './edited-deploy.ts'
 import type { FaultClass, PlannedFault, StagedFaultClass } from './fault-classes.ts'
 import type { FaultWindows } from './fault-windows.ts'
@@ -25,6 +26,7 @@ const maxWait: Readonly<Record<CrashPoint, number>> = { crashAtTruncation: 300_0
 export class StagedFaults {
   readonly update: RollingUpdate
   readonly deploy: EditedDeploy
+  readonly drainAll: DrainAll
   private readonly world: NemesisWorld
   private readonly windows: FaultWindows
   private readonly network: NetworkFaults
@@ -51,6 +53,7 @@ export class StagedFaults {
     this.update = new RollingUpdate(world, windows, this.operator)
     this.library = new LibraryUpdate(world, windows, this.operator)
     this.deploy = new EditedDeploy(world, windows)
+    this.drainAll = new DrainAll(world, windows)
     this.snapshots = new SnapshotFaults(world, windows, network, leader)
     this.lateReads = new LateReads(world, windows, network, this.operator, leader)
     this.fullDisks = new FullDisks(world, windows, leader)
@@ -107,6 +110,8 @@ export class StagedFaults {
         return this.deploy.update(planned)
       case 'handover':
         return this.deploy.handOver(this.leader(), planned)
+      case 'drainAll':
+        return this.drainAll.begin(planned)
       case 'memberChange':
         return this.operator.changeMembers(planned)
     }

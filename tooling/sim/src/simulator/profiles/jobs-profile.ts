@@ -1,4 +1,5 @@
 import type { SeededRandom } from '../../env/index.ts'
+import { harmlessToDrains } from '../faults/drain-all.ts'
 import type { RunOptions } from '../faults/run-options.ts'
 import { transactionsOptions } from './transactions-profile.ts'
 
@@ -30,7 +31,7 @@ export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOpt
   const { seed } = resources
   const options = workerOptions(resources, random)
   return {
-    ...(seed % 5 === 2 ? withFullLeaderDisk(options) : options),
+    ...(seed % 5 === 2 ? withFullLeaderDisk(options) : seed % 5 === 4 ? withDrainAll(options) : options),
     profile: 'jobs',
     clients: random.pick([2, 3, 3, 4]),
     thinkMillis: 500,
@@ -40,6 +41,13 @@ export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOpt
     // Some runs are long enough for a worker to abandon more than 100 handlers.
     healedMillis: seed % 8 === 3 ? 40_000 : 28_000,
   }
+}
+
+/** Adds drains of all processes together. Every other run keeps only the faults that excuse no server for leaving early. */
+function withDrainAll(options: RunOptions): RunOptions {
+  const kept = options.faults.filter((fault) => options.seed % 2 === 1 || harmlessToDrains.has(fault))
+  const rates = Object.fromEntries(kept.map((fault) => [fault, options.rates[fault]]))
+  return { ...options, faults: [...kept, 'drainAll'], rates: { ...rates, drainAll: 10 } }
 }
 
 /**
