@@ -233,15 +233,19 @@ describe('a schedule', () => {
     [{ cron: '0 13 * * *' }, '13:00:05', '12:00:05', '13:00'],
     [{ cron: '0,50,55 12-13 * * *' }, '13:55:05', '13:54:00', '13:55'],
     [{ cron: '0,50,55 12-13 * * *' }, '13:55:05', '13:45:00', '13:55 13:50 13:55'],
-  ])('%j repeats occurrences only after a step beyond its interval: from %s back to %s', async (timing, from, to, expected) => {
-    const { setClock, passMinutes, ran } = await openWithSchedule(timing)
-    await setClock(from)
+  ])(
+    '%j repeats occurrences only after a step beyond its interval: from %s back to %s',
+    { tags: 'heavy' },
+    async (timing, from, to, expected) => {
+      const { setClock, passMinutes, ran } = await openWithSchedule(timing)
+      await setClock(from)
 
-    await setClock(to)
-    await passMinutes(65)
+      await setClock(to)
+      await passMinutes(65)
 
-    expect(ran()).toBe(expected)
-  })
+      expect(ran()).toBe(expected)
+    },
+  )
 
   it.each([
     { every: 1_000, step: minute, pause: minute + 1_000 },
