@@ -159,6 +159,8 @@ export class ElectionChecks {
     const { process } = view.server
     const now = process.clock.monotonic()
     if (now - view.contactCheckedAt < contactInterval) return
+    // A server that is closing has no timers and no connections, but the end of a write may still reach its core.
+    if (view.server.server?.state === 'closed') return
 
     view.contactCheckedAt = now
     const earliest = now - (electionTimeout + 2 * heartbeatInterval + stepDownSlack)
