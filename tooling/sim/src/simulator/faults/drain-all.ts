@@ -68,13 +68,17 @@ export class DrainAll {
     this.windows.count('drainAll')
 
     const isWhole = servers.every(({ server }) => server?.leader !== undefined)
+    const announceBy = this.now + headStart / 2
     const draining = new Map<SimClient, ClientCore>()
     for (const simClient of clients) {
       const { client, process } = simClient
       if (client?.isOpen !== true) continue
 
-      process.after(0, 'timer', () => client.quiesce())
-      if (isWhole && client.session.state === 'CONNECTED') draining.set(simClient, client)
+      process.after(0, 'timer', () => {
+        client.quiesce()
+        // A handler may have blocked the process, and servers don't wait for a drain that hasn't begun.
+        if (isWhole && this.now < announceBy && client.session.state === 'CONNECTED') draining.set(simClient, client)
+      })
     }
 
     // The servers get their signals at the same moment, or one after the other.
