@@ -203,7 +203,7 @@ describe('a restore', () => {
 
   it('changes nothing and names the cause if one copy is damaged, and works once that is repaired', async () => {
     const disks = await disksWithBackups()
-    const intact = new Uint8Array(disks[1]!.contentOf('five'))
+    const intact = new Uint8Array(disks[1]!.contentOf('five')!)
     const middle = intact.length >> 1
     disks[1]!.overwrite('five', intact.with(middle, intact[middle]! ^ 1))
     const { cluster, admin, startAll, clusterIds } = newSite(disks)
