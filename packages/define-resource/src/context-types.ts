@@ -14,8 +14,22 @@ export type Frozen<T> = T extends Date | ArrayBufferView | { readonly [Symbol.to
 export interface TableRange {
   /** Only keys that begin with this. */
   readonly prefix?: string | undefined
-  /** Only keys that come after this one. Pass the last key of a page to get the next page. */
+  /** Only keys that are higher than this one. Pass the last key of a page to get the next page. */
   readonly after?: string | undefined
+  /** Only this key and higher ones, even with `reverse`. */
+  readonly from?: string | undefined
+  /** Only keys that are lower than this one, even with `reverse`. In reverse, pass a page's last key to get the next page. */
+  readonly to?: string | undefined
+  /**
+   * Begins with the highest key of the range.
+   * @default false
+   */
+  readonly reverse?: boolean | undefined
+  /**
+   * Stops after this many rows.
+   * @default `Infinity`
+   */
+  readonly limit?: number | undefined
 }
 
 /**
@@ -31,6 +45,7 @@ export interface ReadonlyTable<V> {
   /**
    * The rows in the order of their keys, by UTF-16 code units. The table may change during the iteration. Each row counts as one
    * of the handler's 10,000 steps.
+   * @throws {ConfigurationError} for an unknown option.
    */
   entries(range?: TableRange): Iterable<[key: string, value: Frozen<V>]>
 }
@@ -89,7 +104,8 @@ export interface QueryContext<State, Code extends string = never> {
   /** The caller's session. In `onSessionEnd` it is the session that has ended; in a timer and in a migration it is 0. */
   readonly session: SessionId
   /**
-   * Ends the handler and drops its changes. The caller gets an `ApplicationError` with this code and the outcome `not-applied`.
+   * Ends the handler and drops its changes, even if the handler catches what this throws. The caller gets an `ApplicationError`
+   * with this code and the outcome `not-applied`.
    * Write `return c.fail(…)`, or TypeScript does not narrow types after the call.
    * @param message @default the code
    * @param data becomes `error.data`: plain data of at most 2,048 bytes.

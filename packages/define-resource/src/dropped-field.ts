@@ -58,9 +58,9 @@ function findUnreadFields(input: unknown, validate: (input: unknown) => unknown)
   const unread: Set<string>[] = []
 
   for (const object of objectsIn(copy)) {
-    if (Array.isArray(object)) continue
-
-    const names = new Set(Object.keys(object).filter((name) => object[name] !== undefined))
+    // A tuple that drops items leaves the last one unread, and watching every item of a long list would be slow.
+    const watched = Array.isArray(object) ? [String(object.length - 1)] : Object.keys(object)
+    const names = new Set(watched.filter((name) => object[name] !== undefined))
     unread.push(names)
     for (const name of names) {
       let value = object[name]

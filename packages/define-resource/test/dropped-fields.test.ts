@@ -146,3 +146,19 @@ it('an input of more than 100,000 parts is too large, and not worth a retry', ()
 
   expect(error).toMatchObject({ code: 'COPYCAT_TOO_LARGE', retryable: false, message: expect.stringContaining('100000 parts') })
 })
+
+describe('an item of a list', () => {
+  it("is refused if the member's tuple would drop it", () => {
+    const calls = { member: v.tuple([v.string()]), caller: v.tuple([v.string(), v.number()]), input: ['seat', 2] }
+
+    expect(outcomesOf(calls)).toMatchObject([{ code: 'COPYCAT_INVALID_INPUT' }, { code: 'COPYCAT_INVALID_INPUT' }])
+  })
+
+  it.each<[string, InputSchema]>([
+    ['a tuple that the caller has too', v.tuple([v.string()])],
+    ['a filter', z.array(z.string()).transform((items) => items.filter((item) => item !== 'b').map((item) => `${item}!`))],
+    ['a count', z.any().transform((items: string[]) => ({ count: items.length }))],
+  ])('may be dropped by %s', (_, member) => {
+    expect(outcomesOf({ member, input: ['a', 'b'] }).filter(Error.isError)).toEqual([])
+  })
+})

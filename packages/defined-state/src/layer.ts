@@ -5,7 +5,11 @@ export interface StateView {
   get(key: string): string | undefined
   /** The first key from `from` on. */
   nextKey(from: string): string | undefined
+  /** The last key before `to`. */
+  previousKey(to: string): string | undefined
 }
+
+type Direction = 'up' | 'down'
 
 /** Writes on top of the applied state, or of another layer. Handlers only write to layers, so nothing ever has to be undone. */
 export class Layer implements StateView {
@@ -16,10 +20,10 @@ export class Layer implements StateView {
   /** The keys that this layer has given a value. Built when a handler first iterates over a table, which most never do. */
   private sorted: SortedKeys | undefined
   /**
-   * For a deleted key, the last one in the run of deleted keys that it starts. Without it, a loop that takes and deletes a
-   * table's first row would pass all earlier rows each time.
+   * For a deleted key, the last one in the run of deleted keys that it starts, in each direction. Without it, a loop that takes
+   * and deletes a table's first row would pass all earlier rows each time.
    */
-  private deletedThrough: Map<string, string> | undefined
+  private deletedThrough: Partial<Record<Direction, Map<string, string>>> | undefined
 
   constructor(below: StateView) {
     this.below = below
@@ -31,12 +35,21 @@ export class Layer implements StateView {
   }
 
   nextKey(from: string): string | undefined {
-    const other = this.nextKeyBelow(from)
+    const other = this.skipDeleted(this.below.nextKey(from), 'up')
     if (this.writes.size === 0) return other
 
     this.sorted ??= sortKeys(this.writes)
     const own = this.sorted.next(from, true)
     return own === undefined || (other !== undefined && other < own) ? other : own
+  }
+
+  previousKey(to: string): string | undefined {
+    const other = this.skipDeleted(this.below.previousKey(to), 'down')
+    if (this.writes.size === 0) return other
+
+    this.sorted ??= sortKeys(this.writes)
+    const own = this.sorted.previous(to)
+    return own === undefined || (other !== undefined && other > own) ? other : own
   }
 
   put(key: string, value: string | null): void {
@@ -52,18 +65,18 @@ export class Layer implements StateView {
   }
 
   /** Skips the deleted keys. It may also skip one that has been set again since, because {@link sorted} has that one. */
-  private nextKeyBelow(from: string): string | undefined {
-    let key = this.below.nextKey(from)
+  private skipDeleted(first: string | undefined, direction: Direction): string | undefined {
+    let key = first
     if (key === undefined || this.writes.get(key) !== null) return key
 
-    this.deletedThrough ??= new Map<string, string>()
-    const runs = this.deletedThrough
+    this.deletedThrough ??= {}
+    const runs = (this.deletedThrough[direction] ??= new Map<string, string>())
     const passed: string[] = []
     let last = key
     while (key !== undefined && this.writes.get(key) === null) {
       passed.push(key)
       last = runs.get(key) ?? key
-      key = this.below.nextKey(`${last}\0`)
+      key = direction === 'up' ? this.below.nextKey(`${last}\0`) : this.below.previousKey(last)
     }
 
     for (const start of passed) runs.set(start, last)

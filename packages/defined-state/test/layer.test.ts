@@ -2,7 +2,7 @@ import { SeededRandom } from '@copycat/utils/testing'
 import { describe, expect, it } from 'vitest'
 import { Layer, type StateView } from '../src/layer.ts'
 
-const empty: StateView = { get: () => undefined, nextKey: () => undefined }
+const empty: StateView = { get: () => undefined, nextKey: () => undefined, previousKey: () => undefined }
 
 describe('a layer', () => {
   it.each(['', 'z'])('takes linear time to find and delete the first key again and again (adding "%s")', (added) => {
@@ -12,6 +12,7 @@ describe('a layer', () => {
     let lookups = 0
     const layer = new Layer({
       get: (key) => rows.get(key),
+      previousKey: (to) => rows.previousKey(to),
       nextKey: (from) => {
         lookups++
         return rows.nextKey(from)
@@ -42,6 +43,7 @@ describe('a layer', () => {
         layer.forget(key)
       } else layer.put(key, action === 'set' ? 'value' : null)
       expect(layer.nextKey(from)).toBe(keys.find((each) => each >= from && layer.get(each) !== undefined))
+      expect(layer.previousKey(from)).toBe(keys.findLast((each) => each < from && layer.get(each) !== undefined))
     }
   })
 })

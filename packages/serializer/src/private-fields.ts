@@ -1,3 +1,5 @@
+import { withPrivateFieldsRestored } from './compiled-private-fields.ts'
+
 /** Comments and string literals, in which `#name` is only text. */
 const commentsAndStrings = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[^]|[^`\\])*`/g
 
@@ -8,7 +10,7 @@ type FieldTest = (name: string, code: string) => boolean
 
 /**
  * Finds a `#private` field that a class or one of its base classes declares and uses. No reflection shows such fields, so this
- * reads the source text, and misses fields that a compiler has turned into `WeakMap`s.
+ * reads the source text, also if a compiler has turned the fields into `WeakMap`s.
  * @param counts gets each field with the source of its class, without comments and the text of strings.
  * @returns the name of the field, with its `#`.
  */
@@ -25,10 +27,11 @@ export function findPrivateField(type: unknown, counts: FieldTest = () => true):
 }
 
 function findInSource(source: string, counts: FieldTest): string | undefined {
-  if (!source.includes('.#')) return undefined
+  if (!/\.#|private/i.test(source)) return undefined
 
-  const code = source.replace(commentsAndStrings, withoutText)
-  return code.match(declarations)?.find((name) => source.includes(`.${name}`) && counts(name, code))
+  const code = withPrivateFieldsRestored(source.replace(commentsAndStrings, withoutText))
+  const isUsed = (name: string): boolean => source.includes(`.${name}`) || code.includes(`.${name}`)
+  return code.match(declarations)?.find((name) => isUsed(name) && counts(name, code))
 }
 
 /** Drops a comment, and empties a string. The substitutions of a template stay, because they are code. */

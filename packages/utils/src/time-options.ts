@@ -19,6 +19,9 @@ type TemporalOption = Exclude<Duration | PointInTime, number | Date>
 
 const millisPerDay = 86_400_000
 
+/** As seconds, these numbers are the years 2001 to 5138. As milliseconds, they are before March 1973. */
+const secondsRange = { min: 1e9, max: 1e11 }
+
 /**
  * Converts a `Temporal.Duration` to milliseconds. Any other value is returned as it is, for the caller to check.
  * @throws {ConfigurationError} if the duration has months or years.
@@ -59,4 +62,25 @@ export function withoutTemporal<Options extends object>(options: Options): Witho
     toDate(toMilliseconds(option, value)),
   ])
   return Object.fromEntries(entries) as WithoutTemporal<Options>
+}
+
+/**
+ * Refuses a date that can only be in seconds, or a duration. Either would be in the past, and so mean "now".
+ * @param now a test's clock may begin in 1970, and then any number can be a date.
+ * @throws {ConfigurationError}
+ */
+export function checkIsDate(option: string, millis: number, now: number): void {
+  if (millis <= 0 || millis >= secondsRange.max || now < secondsRange.max) return
+
+  const mistake = millis >= secondsRange.min ? 'seconds (multiply by 1000)' : 'a duration (add the current time)'
+  throw new ConfigurationError(option, millis, `must be in milliseconds since 1970, not ${mistake}`)
+}
+
+/**
+ * Refuses a duration that is about as long as the time since 1970, because it would never end.
+ * @throws {ConfigurationError}
+ */
+export function checkIsNoDate(option: string, millis: number, now: number): void {
+  if (now >= secondsRange.max && Math.abs(millis - now) < now / 4)
+    throw new ConfigurationError(option, millis, 'must be a duration in milliseconds, not a date')
 }

@@ -12,10 +12,12 @@ describe('options that would be misread', () => {
   it.each<[JobOptions, RegExp]>([
     [{ runAt: now / 1_000 }, /runAt .* not seconds/],
     [{ runAt: new Date(now / 1_000) }, /runAt .* not seconds/],
+    [{ runAt: hour }, /runAt .* not a duration/],
     [{ backoff: { delay: hour, factor: 8 } }, /requires backoff.maxDelay/],
     [{ delay: Temporal.Duration.from({ months: 1 }) }, /delay .* months or years/],
   ])('are refused for a job: %j', async (options, message) => {
-    const { queue } = await openShop()
+    const { shop, queue } = await openShop()
+    shop.cluster.setTimeOfDay(now)
 
     await expect(queue.add('job', options)).rejects.toThrow(message)
   })
