@@ -1,11 +1,14 @@
 // A step's stored error has only primitive fields, because nested ones often hold credentials. It also lists the names of the
 // others, so that a handler never takes a dropped field for one that the error didn't have.
 
-/** What a dropped field held. A `value` is anything that is not known to be an object, such as a method or a getter's result. */
-type FieldKind = 'object' | 'array' | 'value'
+/** What a dropped field held. A `value` is anything that is not known to be an object or a method, such as a getter's result. */
+type FieldKind = 'object' | 'array' | 'function' | 'value'
+
+/** An inherited field stays inherited, because loggers read all of an error's own properties. */
+type DroppedField = FieldKind | `inherited ${FieldKind}`
 
 /** The fields that are not stored, by name. */
-export type DroppedFields = Readonly<Record<string, FieldKind>>
+export type DroppedFields = Readonly<Record<string, DroppedField>>
 
 /** Throws, because the handler has read a dropped field in a replay. May return if nothing depends on the field any more. */
 export type OnDroppedRead = (field: string) => void
@@ -17,48 +20,56 @@ const maxNameLength = 64
 /** Loggers, `await` and Copycat itself read these of any error. */
 const probedNames = new Set(['stack', 'code', 'cause', 'then', 'toJSON'])
 
+/** Loggers read this of any object, to recognize a stream. */
+const streamProbe = 'pipe'
+
 /** Lists the fields of an error, own or inherited, that its stored form lacks. Calls no getter. */
 export function droppedFieldsOf(error: object, stored: object): DroppedFields | undefined {
-  const kinds = new Map<string, FieldKind>()
+  const fields = new Map<string, DroppedField>()
 
-  for (let owner: unknown = error; owner !== null && kinds.size < maxNames; owner = Object.getPrototypeOf(owner))
+  for (let owner: unknown = error; owner !== null && fields.size < maxNames; owner = Object.getPrototypeOf(owner))
     for (const [name, field] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
-      const isKept = name in stored || name in Error.prototype || probedNames.has(name)
+      const kind = kindOf(name, field.value)
+      const isProbed = probedNames.has(name) && !(name === 'code' && kind === 'object')
+      const isKept = name in stored || name in Error.prototype || isProbed
       const isEmpty = field.value === undefined && field.get === undefined
-      if (isKept || isEmpty || name.length > maxNameLength || kinds.size === maxNames) continue
+      if (isKept || isEmpty || name.length > maxNameLength || fields.size === maxNames) continue
 
-      if (!kinds.has(name)) kinds.set(name, kindOf(field.value))
+      if (!fields.has(name)) fields.set(name, owner === error ? kind : `inherited ${kind}`)
     }
 
-  return kinds.size === 0 ? undefined : Object.fromEntries(kinds)
+  return fields.size === 0 ? undefined : Object.fromEntries(fields)
 }
 
 /** Lets a copy read the dropped fields from the error that the step has thrown. */
 export function forwardFields(copy: Error, fields: DroppedFields, original: object): void {
-  for (const name of Object.keys(fields))
-    addField(copy, name, () => {
-      const value: unknown = Reflect.get(original, name)
-      return typeof value === 'function' ? value.bind(original) : value
-    })
+  addFields(copy, fields, (name) => () => {
+    const value: unknown = Reflect.get(original, name)
+    return typeof value === 'function' ? value.bind(original) : value
+  })
 }
 
 /** Makes a replayed error report each use of a dropped field. */
 export function guardFields(copy: Error, fields: DroppedFields, onRead: OnDroppedRead): void {
-  for (const [name, kind] of Object.entries(fields)) {
+  addFields(copy, fields, (name, kind) => {
     const report = (): void => onRead(name)
-    // Loggers go through `errors` if it is an array.
-    const placeholder = placeholderOf(kind === 'array' && name !== 'errors' ? [] : {}, report)
-    addField(copy, name, kind === 'value' ? report : () => placeholder)
-  }
+    if (kind === 'value') return report
+
+    const placeholder = kind === 'function' ? report : placeholderOf(name, kind === 'array' ? [] : {}, report)
+    return () => placeholder
+  })
 }
 
-function kindOf(value: unknown): FieldKind {
+function kindOf(name: string, value: unknown): FieldKind {
+  // Loggers read `errors` of any error, and go through it if it is an array.
+  if (name === 'errors') return 'object'
   if (Array.isArray(value)) return 'array'
+  if (typeof value === 'function') return 'function'
   return typeof value === 'object' && value !== null ? 'object' : 'value'
 }
 
 /** Stands for an object. Code may test whether it is there, and print it, but can't look inside. */
-function placeholderOf(target: object, report: () => void): object {
+function placeholderOf(name: string, target: object, report: () => void): object {
   const reporting =
     <A extends unknown[], R>(trap: (...call: A) => R) =>
     (...call: A): R => {
@@ -67,19 +78,31 @@ function placeholderOf(target: object, report: () => void): object {
     }
 
   return new Proxy(target, {
-    get: (_, key) => (key === 'toJSON' ? () => '[not stored]' : report()),
+    get: (_, key) => {
+      if (key === 'toJSON') return () => '[not stored]'
+      return key === streamProbe ? undefined : report()
+    },
     has: reporting(Reflect.has),
     ownKeys: reporting(Reflect.ownKeys),
     getOwnPropertyDescriptor: reporting(Reflect.getOwnPropertyDescriptor),
-    getPrototypeOf: reporting(Reflect.getPrototypeOf),
+    // Loggers test the class of `errors`.
+    getPrototypeOf: name === 'errors' ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
   })
 }
 
-/** The field is not enumerable, so it stays out of logs and stored values. A registered class keeps what it has restored. */
-function addField(copy: Error, name: string, get: () => unknown): void {
-  const own = Object.getOwnPropertyDescriptor(copy, name)
-  if (own === undefined ? name in copy : own.value !== undefined || !own.configurable) return
+/** The fields are not enumerable, so they stay out of logs and stored values. A registered class keeps what it has restored. */
+function addFields(copy: Error, fields: DroppedFields, getterOf: (name: string, kind: FieldKind) => () => unknown): void {
+  const prototype = Object.create(Object.getPrototypeOf(copy) as object) as object
 
-  const set = (value: unknown): void => void Object.defineProperty(copy, name, { value, writable: true, enumerable: true })
-  Object.defineProperty(copy, name, { get, set, enumerable: false, configurable: true })
+  for (const [name, field] of Object.entries(fields)) {
+    const own = Object.getOwnPropertyDescriptor(copy, name)
+    if (own === undefined ? name in copy : own.value !== undefined || !own.configurable) continue
+
+    const kind = field.replace('inherited ', '') as FieldKind
+    const owner = kind === field || own !== undefined ? copy : prototype
+    const set = (value: unknown): void => void Object.defineProperty(copy, name, { value, writable: true, enumerable: true })
+    Object.defineProperty(owner, name, { get: getterOf(name, kind), set, enumerable: false, configurable: true })
+  }
+
+  if (Reflect.ownKeys(prototype).length > 0) Object.setPrototypeOf(copy, prototype)
 }

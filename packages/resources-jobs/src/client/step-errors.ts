@@ -18,6 +18,8 @@ const unreadable = JSON.stringify({ name: 'Error', message: 'the step threw a va
 /** The stored form of an error. Its other properties are the error's fields. */
 interface PlainError extends StoredClass {
   readonly '~dropped'?: DroppedFields | undefined
+  /** The fields that are `NaN` or infinite, which JSON writes as `null`. */
+  readonly '~numbers'?: Readonly<Record<string, string>> | undefined
 }
 
 /** Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it. */
@@ -65,9 +67,11 @@ function toPlain(value: unknown, depth: number, budget: { errors: number }, seri
   const fields = Object.entries({ name, message, code, ...others })
     .filter(([key, field]) => isPrimitive(field) && !key.startsWith('~'))
     .slice(0, maxFields)
+  const numbers = fields.filter(([, field]) => typeof field === 'number' && !Number.isFinite(field))
   const plain = {
     ...Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth, budget, serializer)])),
     ...storedClassOf(value, serializer),
+    ...(numbers.length > 0 && { '~numbers': Object.fromEntries(numbers.map(([key, field]) => [key, String(field)])) }),
   }
 
   budget.errors -= 1
@@ -93,7 +97,8 @@ function fromPlain(
 
   const source = Object(original) as Record<string | number, unknown>
   const inner = (value: unknown, key: string | number): unknown => fromPlain(value, source[key], serializer, addDropped)
-  if (Array.isArray(plain)) return [...plain.map(inner), ...(Array.isArray(original) ? original.slice(plain.length) : [])]
+  const listed: readonly unknown[] = Array.isArray(original) ? original : []
+  if (Array.isArray(plain)) return [...plain.map(inner), ...listed.slice(plain.length)]
 
   const stored = plain as PlainError
   const copy = createError(stored, serializer)
@@ -102,6 +107,7 @@ function fromPlain(
     if (!key.startsWith('~'))
       Object.defineProperty(copy, key, { value: inner(value, key), writable: true, enumerable: true, configurable: true })
 
+  for (const [key, text] of Object.entries(stored['~numbers'] ?? {})) Object.defineProperty(copy, key, { value: Number(text) })
   addDropped(copy, stored['~dropped'] ?? {}, source)
   return copy
 }

@@ -11,6 +11,8 @@ class ApiError extends Error {
   readonly retryAt = new Date(1_000)
   readonly body = `${'x'.repeat(2_000)} overloaded`
   readonly request: object | undefined = undefined
+  readonly code = { http: 503 }
+  readonly retryAfter = NaN
   readonly #status = 503
 
   get status(): number {
@@ -52,6 +54,7 @@ const reads: [field: string, read: Use][] = [
   ['errors', (error) => error.errors[0]?.field === 'card'],
   ['bounced', (error) => Array.isArray(error.bounced) && error.bounced.length === 2],
   ['retryAt', (error) => error.retryAt instanceof Date],
+  ['code', (error) => error.code.http === 503],
   ['status', (error) => error.status === 503],
   ['isRetryable', (error) => error.isRetryable()],
 ]
@@ -98,10 +101,33 @@ describe("a field that a step's stored error lacks", () => {
   it.each<[string, Use]>([
     ['the console', (error) => inspect(error, { showHidden: true }) + inspect(error.response)],
     ['JSON', (error) => JSON.stringify({ error, response: error.response })],
+    ['a list of all its properties', (error) => JSON.stringify(error, Object.getOwnPropertyNames(error))],
+    [
+      'a logger that looks for bytes and streams',
+      ({ errors }) => errors instanceof Uint8Array || Reflect.get(errors, 'pipe') === 1,
+    ],
     ['a logger of aggregates', (error) => (Array.isArray(error.errors) ? error.errors.map(String).join() : error.message)],
-    ['a test of its presence', (error) => (error.response && !error.request ? 'answered' : Promise.reject(error))],
+    [
+      'a test of its presence',
+      (error) => (Boolean(error.response) && error.request === undefined ? 'answered' : Promise.reject(error)),
+    ],
   ])('is not read by %s', async (_, print) => {
     expect(await runJob(afterSleep(print))).toMatchObject({ state: 'completed' })
+  })
+
+  it('is not read by the console if it is a getter named errors', async () => {
+    class Invalid extends Error {
+      get errors(): string[] {
+        return [this.message]
+      }
+    }
+
+    const job = await runJob(
+      afterSleep((error) => inspect(error)),
+      new Invalid('no card'),
+    )
+
+    expect(job.result).toContain('no card')
   })
 
   it('is not read by a logger that lists all properties', async () => {
@@ -115,4 +141,8 @@ describe("a field that a step's stored error lacks", () => {
 
 it('a long text is whole in the attempt in which the step failed', async () => {
   expect(await runJob((error) => error.body.endsWith('overloaded'))).toMatchObject({ result: true })
+})
+
+it('a field that is NaN stays so in a replay', async () => {
+  expect(await runJob(afterSleep((error) => Number.isNaN(error.retryAfter)))).toMatchObject({ result: true })
 })
