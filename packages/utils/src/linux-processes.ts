@@ -67,8 +67,14 @@ function hasOrphan(files: Files, group: number, start: number): boolean {
   for (let { pid } = globalThis.process; !ownLineage.has(pid); pid = processes.get(pid)?.parent ?? pid) ownLineage.add(pid)
 
   // The first process of a container adopts orphans, and is often in their group.
-  const isAdopted = ({ parent }: Status): boolean => parent === 1 || !members.has(parent)
-  return members.entries().some(([pid, status]) => status.start >= start && isAdopted(status) && !ownLineage.has(pid))
+  const isAdopted = (pid: number, { parent }: Status): boolean =>
+    (parent === 1 || !members.has(parent)) && !isClusterWorker(files, pid)
+  return members.entries().some(([pid, status]) => status.start >= start && !ownLineage.has(pid) && isAdopted(pid, status))
+}
+
+/** A worker of `node:cluster` exits with its primary, so it is no orphan. Its own children don't inherit this variable. */
+function isClusterWorker(files: Files, pid: number): boolean {
+  return `\0${files.readFileSync(`/proc/${pid}/environ`, 'utf8')}`.includes('\0NODE_UNIQUE_ID=')
 }
 
 function allProcesses(files: Files): Map<number, Status> {

@@ -30,6 +30,17 @@ onLinux('a process has not exited while a child that it has started still runs',
   await expect.poll(() => own.hasExited(other.self), { timeout: 10_000 }).toBe(true)
 })
 
+onLinux('a worker of node:cluster in its group does not count as its child', async () => {
+  const options = "{ stdio: 'ignore', env: { ...process.env, NODE_UNIQUE_ID: '2' } }"
+  const { child, other } = await startProcess(`child_process.spawn('sleep', ['60'], ${options})`)
+  onTestFinished(() => void process.kill(-child.pid!, 'SIGKILL'))
+
+  child.kill('SIGKILL')
+  await once(child, 'exit')
+
+  expect(linuxProcesses()!.hasExited(other.self)).toBe(true)
+})
+
 onLinux('a process has exited once it is killed, but not while it is frozen', async () => {
   const { child, other } = await startProcess()
   const own = linuxProcesses()!
