@@ -208,6 +208,27 @@ describe('a cluster and its project', () => {
     expect([await colorIn(renamed), await colorIn(folder)]).toEqual([undefined, 'blue'])
   })
 
+  it('a package that git has renamed without its id is refused until the id follows', async () => {
+    const { folder } = await usedProject()
+    const [blog, news] = [join(folder, 'blog'), join(folder, 'news')]
+    writeFileSync(join(folder, 'pnpm-workspace.yaml'), '')
+    mkdirSync(blog)
+    writeFileSync(join(blog, 'package.json'), '{}')
+    await usedProject(blog)
+    mkdirSync(news)
+    renameSync(join(blog, 'package.json'), join(news, 'package.json'))
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(news)
+    onTestFinished(() => cwd.mockRestore())
+
+    expect(await colorIn(news)).toContain('may have been renamed')
+    await runCli(['dev', '--reset'], new FakeTerminal())
+    expect(await colorIn(folder)).toBe('blue')
+
+    renameSync(join(blog, '.copycat-dev'), join(news, '.copycat-dev'))
+    await runCli(['dev'], new FakeTerminal())
+    expect(await colorIn(news)).toBe('blue')
+  })
+
   it('`git clean` changes nothing', async ({ skip }) => {
     const { folder, dev } = await usedProject()
     skip(statSync(folder).birthtimeMs === 0, 'this file system has no creation times')

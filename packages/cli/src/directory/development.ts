@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   belongsToAnother,
+  doubtAboutPackage,
   ensureLocalCluster,
   hasOwnCluster,
   localDirectoryOf,
@@ -109,7 +110,11 @@ async function prepareDirectory(cli: Cli, project: string, directory: string, fl
 
 function findProject(): string {
   const folders = projectFolders(resolve())
-  return folders.find((folder) => hasOwnCluster(folder) || existsSync(join(folder, projectDirectory))) ?? folders.at(-1)!
+  const project = folders.find((folder) => hasOwnCluster(folder) || existsSync(join(folder, projectDirectory))) ?? folders.at(-1)!
+
+  const doubt = doubtAboutPackage(folders, project)
+  if (doubt !== undefined) throw new CommandFailure(`${doubt.reason}. Please ${doubt.advice}.`)
+  return project
 }
 
 async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {

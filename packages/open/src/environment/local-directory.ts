@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { defaultDirectoryOf, localDirectoryOf } from './data-folder.ts'
-import { belongsToAnother, readMarker } from './project-link.ts'
+import { belongsToAnother, isPackage, markerLeftBehind, readMarker } from './project-link.ts'
 
 /** The directory of a project's development cluster, or why it has none that it may use, and what to do about that. */
 export type LocalDirectory =
@@ -19,6 +19,8 @@ export function findLocalDirectory(start: string = resolve()): LocalDirectory {
     return { reason: 'this user has no home folder for a development cluster', advice }
   }
 
+  const doubt = doubtAboutPackage(folders, folder)
+  if (doubt !== undefined) return doubt
   if (!existsSync(directory)) return explainMissing(folder, directory)
   if (!belongsToAnother(directory, folder)) return { directory }
 
@@ -32,6 +34,21 @@ export function findLocalDirectory(start: string = resolve()): LocalDirectory {
 export function hasOwnCluster(folder: string): boolean {
   const directories = [localDirectoryOf(folder), defaultDirectoryOf(folder)]
   return readMarker(folder) !== undefined || directories.some((directory) => directory !== undefined && existsSync(directory))
+}
+
+/** Says why the nearest package among `folders` can't use the cluster of `project`, if it may have had its own under another name. */
+export function doubtAboutPackage(folders: readonly string[], project: string): { reason: string; advice: string } | undefined {
+  const folder = folders.slice(0, folders.indexOf(project)).find(isPackage)
+  const directory = localDirectoryOf(project)
+  if (folder === undefined || directory === undefined) return undefined
+
+  const marker = markerLeftBehind(project, directory, folder)
+  if (marker === undefined) return undefined
+
+  return {
+    reason: `${dirname(marker)} had its own development cluster, and may have been renamed to ${folder}`,
+    advice: `move ${marker} there and run \`npx copycat dev\`, or delete it if that is another package`,
+  }
 }
 
 function explainMissing(folder: string, directory: string): LocalDirectory {
@@ -63,7 +80,7 @@ function explainMissing(folder: string, directory: string): LocalDirectory {
 /** The real paths from `start` up to the root of its workspace, or else up to the nearest `package.json`, if there is one. */
 export function projectFolders(start: string): string[] {
   const folders = foldersUpFrom(realpathSync.native(start))
-  const root = findWorkspace(folders) ?? folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? folders[0]!
+  const root = findWorkspace(folders) ?? folders.find(isPackage) ?? folders[0]!
   return folders.slice(0, folders.indexOf(root) + 1)
 }
 

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
 // eslint-disable-next-line no-restricted-syntax -- Unlike our data files, the marker must be readable by other users.
 import { mkdir, rename, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { NodeFileSystem } from '@copycat/storage'
 import { publishFile } from '@copycat/storage/internal'
@@ -23,6 +23,8 @@ interface ClusterOwner {
   readonly folder: string
   /** See {@link checkoutOf}. */
   readonly checkout?: string | undefined
+  /** Whether the folder had a `package.json`. */
+  readonly isPackage: boolean
 }
 
 /** It has a folder of its own, for its `.gitignore`, and no extension, so that formatters leave it alone. */
@@ -43,9 +45,9 @@ export function readMarker(folder: string): ProjectMarker | undefined {
 
 /** @returns undefined if the file is missing or damaged. */
 function readOwner(directory: string): ClusterOwner | undefined {
-  const { id, folder, checkout } = readObject(ownerFile(directory))
+  const { id, folder, checkout, isPackage } = readObject(ownerFile(directory))
   if (typeof id !== 'string' || typeof folder !== 'string') return undefined
-  return { id, folder, checkout: typeof checkout === 'string' ? checkout : undefined }
+  return { id, folder, checkout: typeof checkout === 'string' ? checkout : undefined, isPackage: isPackage === true }
 }
 
 /** Whether the cluster in `directory` was made for another project than the one that is now in `folder`. */
@@ -71,6 +73,32 @@ function checkoutOf(folder: string): string | undefined {
   return stats.map(({ ino, birthtimeNs }) => `${ino}@${birthtimeNs}`).join()
 }
 
+/**
+ * Git leaves the marker behind when it renames a package. Finds such a marker from before `folder` was made.
+ * @param directory where the cluster of the workspace's root belongs.
+ */
+export function markerLeftBehind(root: string, directory: string, folder: string): string | undefined {
+  const { birthtimeMs } = statSync(folder)
+
+  for (const cluster of clustersBeside(directory)) {
+    const owner = readOwner(cluster)
+    if (owner?.isPackage !== true || !owner.folder.startsWith(root + sep) || isPackage(owner.folder)) continue
+
+    const isOlder = birthtimeMs === 0 || statSync(ownerFile(cluster)).mtimeMs <= birthtimeMs
+    if (isOlder && readMarker(owner.folder)?.id === owner.id) return dirname(markerFile(owner.folder))
+  }
+  return undefined
+}
+
+export function isPackage(folder: string): boolean {
+  return existsSync(join(folder, 'package.json'))
+}
+
+function clustersBeside(directory: string): string[] {
+  const dataFolder = dirname(directory)
+  return existsSync(dataFolder) ? readdirSync(dataFolder).map((name) => join(dataFolder, name)) : []
+}
+
 /** What the project's marker says about the other clusters in the user's data folder. */
 export interface Origin {
   /** The directory of the project's cluster, if the project has moved since that was made. */
@@ -82,10 +110,9 @@ export interface Origin {
 /** @param directory where the cluster of a project at this path belongs. */
 export function originOf(project: string, directory: string): Origin {
   const id = readMarker(project)?.id
-  const clusters = readdirSync(dirname(directory)).map((name) => join(dirname(directory), name))
 
   let movedFrom: string | undefined
-  for (const cluster of clusters) {
+  for (const cluster of clustersBeside(directory)) {
     const owner = readOwner(cluster)
     if (owner === undefined || owner.id !== id || cluster === directory) continue
 
@@ -117,7 +144,7 @@ export async function markProject(project: string, directory: string, { isCopy }
 
 /** Records in a cluster's directory which project it belongs to. */
 export function recordOwner(directory: string, project: string, id: string): Promise<void> {
-  const owner: ClusterOwner = { id, folder: project, checkout: checkoutOf(project) }
+  const owner: ClusterOwner = { id, folder: project, checkout: checkoutOf(project), isPackage: isPackage(project) }
   const bytes = Buffer.from(`${JSON.stringify(owner)}\n`)
   return publishFile(new NodeFileSystem(), ownerFile(directory), (file) => file.write(bytes, 0))
 }
