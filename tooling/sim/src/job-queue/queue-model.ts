@@ -334,8 +334,8 @@ export class QueueModel {
         this.fail('attempt-accounting', `${describe(job)} remembers the failed attempts [${remembered}], not [${failed}]`)
     }
 
-    // Several timers may run in one entry, and only one of them frees keys.
-    for (const key of operation.name === 'timer' ? [] : sharedKeys) {
+    // Several timers may run in one entry, and only one of them frees keys. After downtime, that one has yet to run.
+    for (const key of operation.name === 'timer' || operation.name === 'downtime' ? [] : sharedKeys) {
       if (ownerOf(key) !== state.ownerOf(key))
         this.fail('job-calls', `job ${ownerOf(key)} has the key ${key}, instead of job ${state.ownerOf(key)}`)
     }

@@ -110,8 +110,8 @@ describe('drawOptions', () => {
   it.each(['default', 'resources', 'jobs'] as const)('has runs of %s at each revision, and some that switch', (profile) => {
     const kinds = runsOf(profile).map(({ library, faults }) => (faults.includes('libraryUpdate') ? 'switch' : library))
 
-    for (const kind of [1, 2, 'switch'])
-      expectNear(String(kind), kinds.filter((one) => one === kind).length / kinds.length, { about: 1 / 3, within: 0.2 })
+    for (const [kind, about] of Object.entries({ 1: 1 / 8, 2: 1 / 8, 3: 3 / 8, switch: 3 / 8 }))
+      expectNear(kind, kinds.filter((one) => String(one) === kind).length / kinds.length, { about, within: about / 2 })
   })
 
   it.each(['sessions', 'events'] as const)('lets an operator end sessions in most runs of %s', (profile) => {
