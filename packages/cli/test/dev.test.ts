@@ -210,7 +210,8 @@ describe('a cluster and its project', () => {
 
   it('a package that git has renamed without its id is refused until the id follows', async () => {
     const { folder } = await usedProject()
-    const [blog, news] = [join(folder, 'blog'), join(folder, 'news')]
+    const blog = join(folder, 'blog')
+    const news = join(folder, 'news')
     writeFileSync(join(folder, 'pnpm-workspace.yaml'), '')
     mkdirSync(blog)
     writeFileSync(join(blog, 'package.json'), '{}')

@@ -36,7 +36,7 @@ export function hasOwnCluster(folder: string): boolean {
   return readMarker(folder) !== undefined || directories.some((directory) => directory !== undefined && existsSync(directory))
 }
 
-/** Says why the nearest package among `folders` can't use the cluster of `project`, if it may have had its own under another name. */
+/** Says why the nearest package among `folders` can't use the cluster of `project`, if it may once have had its own. */
 export function doubtAboutPackage(folders: readonly string[], project: string): { reason: string; advice: string } | undefined {
   const folder = folders.slice(0, folders.indexOf(project)).find(isPackage)
   const directory = localDirectoryOf(project)

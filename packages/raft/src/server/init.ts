@@ -53,7 +53,7 @@ export async function initDirectory(options: FounderOptions): Promise<string> {
 
   await using backup = await openBackupToRestore(options)
   // Reading verifies the checksums.
-  for await (const _ of backup?.chunks() ?? []) continue
+  await Array.fromAsync(backup?.chunks() ?? [], () => undefined)
 
   const bootstrapper = new Bootstrapper(directory.identity, options)
   bootstrapper.permit('init', backup)

@@ -45,7 +45,7 @@ export function droppedFieldsOf(error: object, stored: object): DroppedFields | 
 export function forwardFields(copy: Error, fields: DroppedFields, original: object): void {
   addFields(copy, fields, (name) => () => {
     const value: unknown = Reflect.get(original, name)
-    return typeof value === 'function' ? value.bind(original) : value
+    return typeof value === 'function' ? (value.bind(original) as unknown) : value
   })
 }
 
