@@ -1,9 +1,11 @@
 import { numberKey, numberKeyLength, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import { definedOptions } from '@copycat/utils'
+import { unlimited } from '../formats/fields.ts'
 import { type GroupChange, type GroupSettings, groupSettingsField, noGroupSettings } from '../formats/group-operations.ts'
 import { noRateLimit, type Settings } from '../formats/settings.ts'
 import type { JobRateLimit } from '../job-types.ts'
+import { BucketIndex } from './bucket-index.ts'
 import { RateWindows, type WindowOwner } from './rate-windows.ts'
 
 /** The limits of each group: those of the queue, unless the group has its own. */
@@ -12,6 +14,8 @@ export class GroupLimits {
   readonly sharedWindows: RateWindows
   /** Counts the starts under the groups' own limits, by {@link windowName}. */
   readonly ownWindows: RateWindows
+  /** Only the own windows have one, because a group can change their duration again and again. */
+  readonly ownIndex: BucketIndex = new BucketIndex()
   private readonly overrides = versionedMapOf(groupSettingsField)
   private readonly settings: () => Settings
   private readonly owner: WindowOwner
@@ -20,7 +24,7 @@ export class GroupLimits {
     this.settings = settings
     this.owner = owner
     this.sharedWindows = new RateWindows(owner)
-    this.ownWindows = new RateWindows(owner)
+    this.ownWindows = new RateWindows(owner, this.ownIndex)
   }
 
   get ownLimitParts(): Snapshottable[] {
@@ -53,8 +57,11 @@ export class GroupLimits {
     else this.overrides.delete(group)
 
     const { windows, name, limit } = this.windowOf(group)
-    if (this.owner.has('startsCarryOver'))
-      windows.carryOver(name, limit, before.windows.startsOf(before.name, before.limit, time), time)
+    if (!this.owner.has('startsCarryOver') || limit.max === unlimited || (windows === before.windows && name === before.name))
+      return
+
+    windows.carryOver(name, limit, before.windows.startsOf(before.name, before.limit, time), time)
+    if (windows === before.windows) windows.clear(before.name)
   }
 
   shiftBy(millis: number): void {

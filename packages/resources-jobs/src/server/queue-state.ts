@@ -87,6 +87,7 @@ export class QueueState {
       ['failureHistory', this.jobs.failures.parts],
       ['workerProcesses', this.workers.locationParts],
       ['downtimeCounts', [this.shifts]],
+      ['startsCarryOver', this.groupLimits.ownIndex.parts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }

@@ -3,6 +3,7 @@ import type { Snapshottable } from '@copycat/state-machine'
 import { unlimited } from '../formats/fields.ts'
 import type { JobRateLimit } from '../job-types.ts'
 import type { QueueRule } from '../revisions.ts'
+import type { BucketIndex } from './bucket-index.ts'
 import { recordMap } from './tables.ts'
 
 /** The number of jobs started under one name (a group, or `''` for the queue) in one hundredth of the rate limit's window. */
@@ -25,8 +26,8 @@ export interface WindowOwner {
   has(rule: QueueRule): boolean
 }
 
-/** The starts in a window, and a logged time that none of them is after. */
-export interface Starts {
+/** Some starts, and a logged time that none of them is after. */
+interface Starts {
   readonly count: number
   readonly latest: number
 }
@@ -47,9 +48,12 @@ export class RateWindows {
   /** The buckets of all windows, keyed by the logged time at which they expire, less {@link shift}, and a sequence number. */
   private readonly buckets = recordMap(bucketField)
   private readonly owner: WindowOwner
+  private readonly index: BucketIndex | undefined
 
-  constructor(owner: WindowOwner) {
+  /** @param index lets the starts of a window keep their times when they are carried over. */
+  constructor(owner: WindowOwner, index?: BucketIndex) {
     this.owner = owner
+    this.index = index
   }
 
   get parts(): Snapshottable[] {
@@ -83,9 +87,26 @@ export class RateWindows {
     if (from !== 0) this.shiftBy(this.duration - from)
   }
 
-  startsOf(name: string, { duration }: JobRateLimit, time: number): Starts {
+  /** The starts in a window, oldest first. Those that are not in the index count as if they had come with the latest. */
+  startsOf(name: string, { duration }: JobRateLimit, time: number): Starts[] {
     const { count = 0, expiry = 0 } = this.windows.get(name) ?? {}
-    return { count, latest: Math.min(time, expiry + this.shift - duration) }
+    const latestOf = (key: number): number => Math.min(time, key + this.shift - duration)
+
+    const indexed = (this.index?.bucketsOf(name) ?? []).map(({ key, number }) => ({
+      count: this.buckets.get(key, number)!.count,
+      latest: latestOf(key),
+    }))
+    return [...indexed, { count: count - totalOf(indexed), latest: latestOf(expiry) }]
+  }
+
+  /** Forgets a window, unless it has starts from before the index. */
+  clear(name: string): void {
+    const indexed = this.index?.bucketsOf(name) ?? []
+    const count = totalOf(indexed.map(({ key, number }) => this.buckets.get(key, number)!))
+    if (count !== this.windows.get(name)?.count) return
+
+    for (const { key, number } of indexed) this.deleteBucket(key, number)
+    this.windows.delete(name)
   }
 
   /**
@@ -96,12 +117,22 @@ export class RateWindows {
     if (limit.max !== unlimited) this.addToBucket(name, 1, expiryOf(limit, time), mustNotGrow)
   }
 
-  /** Makes a window count the starts that were made under another limit, as if they had all come with the latest. */
-  carryOver(name: string, limit: JobRateLimit, { count, latest }: Starts, time: number): void {
-    // After an earlier change, the window may still have some of them.
-    const missing = count - this.startsOf(name, limit, time).count
-    const expiry = expiryOf(limit, latest)
-    if (limit.max !== unlimited && missing > 0 && expiry > time) this.addToBucket(name, missing, expiry, true)
+  /** Makes a window count the starts that were made under another limit. */
+  carryOver(name: string, limit: JobRateLimit, starts: readonly Starts[], time: number): void {
+    // After an earlier change, the window may still have the oldest of them.
+    let known = this.windows.get(name)?.count ?? 0
+    let previous: number | undefined
+
+    for (const { count, latest } of starts) {
+      const missing = count - known
+      known = Math.max(0, -missing)
+      if (missing <= 0 || latest + limit.duration <= time) continue
+
+      // The expiry is not rounded up, or frequent changes would keep a start for ever.
+      const last = this.windows.has(name) ? this.windows.get(name)!.expiry + this.shift : 0
+      this.addToBucket(name, missing, Math.max(last, latest + limit.duration), expiryOf(limit, latest) === previous)
+      previous = expiryOf(limit, latest)
+    }
   }
 
   /**
@@ -120,18 +151,33 @@ export class RateWindows {
   removeObsolete(limit: JobRateLimit, time: number): string {
     const hasExpired = this.firstExpiry <= time
     const { key, subkey, value } = hasExpired ? this.buckets.ceiling()! : this.buckets.lower(Infinity)!
-    const { name, count } = value
-    const window = this.windows.get(name)!
-    this.buckets.delete(key, subkey)
+    const { name } = this.deleteBucket(key, subkey)
 
     if (!hasExpired && this.owner.has('startsCarryOver')) {
       const expiry = this.keyOf(expiryOf(limit, time))
-      this.buckets.set(expiry, value, subkey)
+      const window = this.windows.get(name)!
+      this.setBucket(expiry, subkey, value)
       if (window.number === subkey) this.windows.set(name, { ...window, expiry })
-    } else if (window.count === count) this.windows.delete(name)
-    else this.windows.set(name, { ...window, count: window.count - count })
+    } else this.subtract(value)
 
     return name
+  }
+
+  private subtract({ name, count }: Bucket): void {
+    const window = this.windows.get(name)!
+    if (window.count === count) this.windows.delete(name)
+    else this.windows.set(name, { ...window, count: window.count - count })
+  }
+
+  private setBucket(key: number, number: number, bucket: Bucket): void {
+    this.buckets.set(key, bucket, number)
+    if (this.owner.has('startsCarryOver')) this.index?.set(bucket.name, { key, number })
+  }
+
+  private deleteBucket(key: number, number: number): Bucket {
+    const bucket = this.buckets.delete(key, number)!
+    this.index?.delete(bucket.name, number)
+    return bucket
   }
 
   private addToBucket(name: string, count: number, loggedExpiry: number, mustNotGrow: boolean): void {
@@ -141,15 +187,19 @@ export class RateWindows {
     const expiry = this.keyOf(loggedExpiry)
     const isMerged = window !== undefined && (window.expiry === expiry || mustNotGrow)
     const number = isMerged ? window.number : this.owner.nextNumber()
-    const earlier = isMerged ? this.buckets.delete(window.expiry, number) : undefined
+    const earlier = isMerged ? this.deleteBucket(window.expiry, number) : undefined
 
-    this.buckets.set(expiry, { name, count: (earlier?.count ?? 0) + count }, number)
+    this.setBucket(expiry, number, { name, count: (earlier?.count ?? 0) + count })
     this.windows.set(name, { count: (window?.count ?? 0) + count, expiry, number })
   }
 
   private keyOf(loggedExpiry: number): number {
     return Math.max(0, loggedExpiry - this.shift)
   }
+}
+
+function totalOf(starts: readonly { readonly count: number }[]): number {
+  return starts.reduce((total, { count }) => total + count, 0)
 }
 
 /** The logged time until which a start at `time` counts. */

@@ -117,6 +117,18 @@ describe('starts count under the limit that replaces theirs', () => {
     expect(await startsAfter(1)).toBe(16)
   })
 
+  it('and end in time if the window changes again and again', async () => {
+    const { shop, queue, manualWorker } = await openShop()
+    const { runs } = await manualWorker(100)
+
+    for (let added = 1; added <= 40; added++) {
+      await queue.configureGroup('a', { rateLimit: { max: 14, duration: minute - added * 10 } })
+      await queue.add('job', { group: 'a' })
+      await shop.pass(5_000)
+      expect(runs).toHaveLength(added)
+    }
+  })
+
   describe.each(['rateLimit', 'groupRateLimit'] as const)("if the queue's %s", (setting) => {
     it.each([5, 40])('gets a window of %i minutes', async (minutes) => {
       const { queue, startsAfter } = await openAtLimit(setting)
