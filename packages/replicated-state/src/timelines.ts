@@ -8,10 +8,20 @@ const maxTimelines = 8
  */
 export type Timelines = readonly number[]
 
-/** How much of a step forward is time that has passed: what goes beyond the nearest timeline, which may be the current one. */
+/** A timeline that is further ahead than a wrong time zone may come from one wrong start, and must not swallow all downtime. */
+// Decides replicated state.
+const maxZoneError = 26 * 60 * 60 * 1_000
+
+/** A step of less than this part of the way to such a timeline is no correction. */
+// Decides replicated state.
+const partOfCorrection = 5
+
+/** How much of a step forward is time that has passed. None of it has if it may be a correction, even an incomplete one. */
 export function passedIn(step: number, timelines: Timelines): number {
-  const nearest = timelines.reduce((best, lead) => (Math.abs(step - lead) <= Math.abs(step - best) ? lead : best), 0)
-  return Math.max(0, step - nearest)
+  const reached = timelines.findLast((lead) => lead <= step) ?? 0
+  const next = timelines.find((lead) => lead > step) ?? Infinity
+  const mayBeCorrection = next - reached <= Math.max(maxZoneError, (step - reached) * partOfCorrection)
+  return mayBeCorrection ? 0 : Math.max(0, step - reached)
 }
 
 /** The timelines after the time of day has stepped by this many milliseconds. */

@@ -21,3 +21,15 @@ it('many small corrections do not push out a large one', () => {
 
   expect(passedIn(50_200_000, timelines)).toBe(0)
 })
+
+it.each([
+  { behind: 14, step: 1, passed: 0 },
+  { behind: 14, step: 6, passed: 0 },
+  { behind: 14, step: 15, passed: 1 },
+  { behind: 8_760, step: 2_000, passed: 0 },
+  { behind: 8_760, step: 60, passed: 60 },
+])('after $behind hours back, $passed of $step hours forward have passed', ({ behind, step, passed }) => {
+  const hour = 3_600_000
+
+  expect(passedIn(step * hour, afterStep(-behind * hour, []))).toBe(passed * hour)
+})
