@@ -3,6 +3,7 @@ import type { Broadcast } from '@copycat/state-machine/runtime'
 import type { Context, LogIndex, SessionId, Timer } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { ListenerLag } from './listener-lag.ts'
+import { PublisherPatience, type Wait } from './publisher-patience.ts'
 
 /**
  * A message waits for listeners until this many milliseconds after its arrival. The later calls of its session wait behind it,
@@ -47,6 +48,8 @@ export class ListenerBackpressure {
   private expected = { bySession: new Map<SessionId, EventLoad>(), length: 0, chargedBytes: 0 }
   /** The listeners that have been full, until they have caught up. */
   private readonly lags = new Map<SessionId, ListenerLag>()
+  /** The publishers that have waited for late listeners. */
+  private readonly publishers = new Map<SessionId, PublisherPatience>()
   private timer: Timer | undefined
 
   constructor(state: Pick<ReplicatedState, 'sessions' | 'eventQuotas'>, ports: BackpressurePorts) {
@@ -58,7 +61,7 @@ export class ListenerBackpressure {
    * Decides whether a command that publishes these messages may be logged now.
    * @param arrivedAt the monotonic time at which the command reached this leader.
    */
-  admit(broadcast: Broadcast, arrivedAt: number): Reserve | 'wait' {
+  admit(broadcast: Broadcast, arrivedAt: number, publisher: SessionId): Reserve | 'wait' {
     const { sessions, eventQuotas } = this.state
     const { expected } = this
     const length = broadcast.bytes + broadcast.count * envelopeBytes
@@ -66,10 +69,12 @@ export class ListenerBackpressure {
     const allChargedBytes = expected.chargedBytes + broadcast.sessions.length * load.chargedBytes
     const now = this.ports.context.monotonic()
     const isOverdue = now - arrivedAt >= maxWait
+    const isImpatient = this.publishers.get(publisher)?.isSpentAt(now) === true
 
     // Check every listener even if one is full, so that several slow ones use up their time together.
     const listeners: SessionId[] = []
     let mustWait = false
+    let awaitsLateOne = false
     for (const id of broadcast.sessions) {
       const session = sessions.get(id)
       if (session === undefined) continue
@@ -80,11 +85,15 @@ export class ListenerBackpressure {
       const isSlow = this.updateLag(session, isFull, now)
       if (!isFull) continue
 
-      const awaitsListener = !isSlow && !isOverdue
+      const isLate = this.lags.get(id)?.isLate === true
+      const awaitsListener = !isSlow && !isOverdue && !(isLate && isImpatient)
+      awaitsLateOne ||= awaitsListener && isLate
       if (awaitsListener || eventQuotas.isFilledBy(session, inFlight, expected.chargedBytes)) mustWait = true
       else cover('listener-backpressure.listener-left-behind')
     }
 
+    const wait = mustWait ? 'other' : 'nothing'
+    this.recordWait(publisher, awaitsLateOne ? 'late listener' : wait, now)
     if (!mustWait) return () => this.reserve(listeners, load, length)
 
     cover('listener-backpressure.publisher-waits')
@@ -94,12 +103,14 @@ export class ListenerBackpressure {
 
   sessionEnded(session: SessionId): void {
     this.lags.delete(session)
+    this.publishers.delete(session)
   }
 
   /** Called when the leadership ends. */
   clear(): void {
     this.expected = { bySession: new Map(), length: 0, chargedBytes: 0 }
     this.lags.clear()
+    this.publishers.clear()
     this.timer?.cancel()
     this.timer = undefined
   }
@@ -117,6 +128,14 @@ export class ListenerBackpressure {
     lag.update(now, { lastIndex, acknowledged, isFull, awaitsLog })
     if (lag.hasCaughtUp) this.lags.delete(id)
     return lag.isSlow
+  }
+
+  private recordWait(publisher: SessionId, wait: Wait, now: number): void {
+    if (wait === 'late listener') this.publishers.getOrInsertComputed(publisher, () => new PublisherPatience())
+
+    const patience = this.publishers.get(publisher)
+    patience?.waitsFor(wait, now)
+    if (patience?.isWhole === true) this.publishers.delete(publisher)
   }
 
   private reserve(listeners: readonly SessionId[], load: EventLoad, length: number): () => void {

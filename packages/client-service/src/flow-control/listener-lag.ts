@@ -7,7 +7,7 @@ const graceMillis = 100
 const maxLag = 250
 
 /** The most milliseconds that one check adds. After a longer pause nobody was waiting, or the leader itself was paused. */
-const maxStep = 100
+export const maxStep = 100
 
 /** What the leader sees of a listener when a message for it arrives. */
 export interface ListenerSample {
@@ -36,6 +36,11 @@ export class ListenerLag {
   /** Whether nothing counts against the listener any more. */
   get hasCaughtUp(): boolean {
     return this.backlog === undefined && this.millis === 0
+  }
+
+  /** Whether its time to acknowledge is used up. */
+  get isLate(): boolean {
+    return this.backlog?.graceLeft === 0
   }
 
   update(now: number, { lastIndex, acknowledged, isFull, awaitsLog }: ListenerSample): void {

@@ -3,10 +3,10 @@ import { ListenerBackpressure } from '../../src/flow-control/listener-backpressu
 
 /** A leader with one listener, whose room and acknowledgements the test decides. */
 function openLeader() {
-  const leader = { now: 0, hasRoom: false, isLogFull: false, pending: undefined as number | undefined }
+  const leader = { now: 0, listener: 1, hasRoom: false, isLogFull: false, pending: undefined as number | undefined }
   const events = { lastIndex: 10, acknowledged: 0 }
   const state = {
-    sessions: new Map([[1, { id: 1, events }]]),
+    sessions: new Map([1, 2, 3].map((id) => [id, { id, events }])),
     eventQuotas: {
       loadOf: () => ({ count: 1, bytes: 1, chargedBytes: 1 }),
       hasRoom: () => leader.hasRoom,
@@ -20,7 +20,7 @@ function openLeader() {
   })
 
   const waits = (arrivedAt: number = leader.now): boolean =>
-    backpressure.admit({ sessions: [1], count: 1, bytes: 1 }, arrivedAt) === 'wait'
+    backpressure.admit({ sessions: [leader.listener], count: 1, bytes: 1 }, arrivedAt, 9) === 'wait'
 
   /** Keeps the listener full for `millis`, after which it acknowledges everything. Returns for how long publishers waited. */
   const round = (millis: number): number => {
@@ -58,6 +58,18 @@ it('the waits for a slow listener add up, although it is empty after each', () =
   const { round } = openLeader()
 
   expect([round(200), round(200), round(200), round(200)]).toEqual([200, 200, 150, 0])
+})
+
+it('after one slow listener, a publisher gives the next ones only their grace period', () => {
+  const { leader, round } = openLeader()
+
+  const waits = [1, 2, 3].map((listener) => {
+    leader.listener = listener
+    return round(350)
+  })
+
+  expect(waits[0]).toBe(350)
+  expect(waits[1]! + waits[2]!).toBeLessThan(350)
 })
 
 it('a slow listener is waited for again once it has caught up', () => {
