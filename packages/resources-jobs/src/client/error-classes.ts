@@ -21,6 +21,9 @@ const knownClasses: ReadonlyMap<string, new (...parameters: never[]) => Error> =
 /** Begins the symbols by which `instanceof` recognizes Copycat's own classes: see `shareClass`. */
 const brandPrefix = 'copycat.'
 
+/** The most markers that are kept of one error. */
+const maxMarkers = 8
+
 /** The most bytes that are kept of an instance of a registered class. */
 const maxInstanceBytes = 2_048
 
@@ -30,6 +33,8 @@ export interface StoredClass {
   readonly '~class'?: string | undefined
   /** The brands of Copycat's own classes, separated by spaces. */
   readonly '~brands'?: string | undefined
+  /** The keys of the registered symbols by which other libraries recognize their errors. */
+  readonly '~markers'?: readonly string[] | undefined
   /** An instance of a class that is registered with the serializer, in Base64. */
   readonly '~instance'?: string | undefined
 }
@@ -40,10 +45,12 @@ export function storedClassOf(error: unknown, serializer: Serializer): StoredCla
   if (!isError(error) && !(error instanceof Error)) return {}
 
   const [name, type = Error] = knownClasses.entries().find(([, each]) => error instanceof each) ?? []
-  if (error.constructor === type) return { '~class': name }
+  const markers = markersOf(error).slice(0, maxMarkers)
+  const known = { '~class': name, '~markers': markers.length === 0 ? undefined : markers }
+  if (error.constructor === type) return known
 
   const brands = brandsOf(error).join(' ')
-  return { '~class': name, '~brands': brands === '' ? undefined : brands, '~instance': instanceOf(error, serializer) }
+  return { ...known, '~brands': brands === '' ? undefined : brands, '~instance': instanceOf(error, serializer) }
 }
 
 /**
@@ -51,12 +58,17 @@ export function storedClassOf(error: unknown, serializer: Serializer): StoredCla
  * @throws {SerializationError} if the class was registered where it was stored, but is not here.
  */
 export function createError(stored: StoredClass, serializer: Serializer): Error {
-  const { '~class': name = '', '~brands': brands, '~instance': instance } = stored
-  if (instance !== undefined) return serializer.readObject<Error>(Uint8Array.fromBase64(instance))
+  const { '~class': name = '', '~brands': brands, '~markers': markers = [], '~instance': instance } = stored
 
   const type = name === 'SuppressedError' ? globalThis.SuppressedError : knownClasses.get(name)
-  const error = Reflect.construct<[], Error>(Error, [], type ?? Error)
-  for (const brand of brands?.split(' ') ?? []) Object.defineProperty(error, Symbol.for(brandPrefix + brand), { value: true })
+  const error =
+    instance === undefined
+      ? Reflect.construct<[], Error>(Error, [], type ?? Error)
+      : serializer.readObject<Error>(Uint8Array.fromBase64(instance))
+
+  const keys = [...markers, ...(brands?.split(' ') ?? []).map((brand) => brandPrefix + brand)]
+  for (const symbol of keys.map((key) => Symbol.for(key)))
+    if (!(symbol in error)) Object.defineProperty(error, symbol, { value: true })
   return error
 }
 
@@ -66,6 +78,16 @@ function brandsOf(object: object | null): string[] {
   const keys = Object.getOwnPropertySymbols(object).map((symbol) => Symbol.keyFor(symbol) ?? '')
   const own = keys.filter((key) => key.startsWith(brandPrefix)).map((key) => key.slice(brandPrefix.length))
   return [...own, ...brandsOf(Object.getPrototypeOf(object) as object | null)]
+}
+
+function markersOf(error: object): string[] {
+  const markers: string[] = []
+  for (let owner: object | null = error; owner !== null; owner = Object.getPrototypeOf(owner) as object | null)
+    for (const symbol of Object.getOwnPropertySymbols(owner)) {
+      const key = Symbol.keyFor(symbol)
+      if (key !== undefined && !key.startsWith(brandPrefix) && Reflect.get(error, symbol) === true) markers.push(key)
+    }
+  return markers
 }
 
 /** Prefers an instance without fields, because nested ones may hold credentials, or objects of classes that aren't registered. */

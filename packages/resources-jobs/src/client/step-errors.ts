@@ -95,6 +95,8 @@ function fromPlain(
 ): unknown {
   if (isPrimitive(plain)) return isPrimitive(original) ? original : plain
 
+  if (Array.isArray(original) && !Array.isArray(plain)) return original
+
   const source = Object(original) as Record<string | number, unknown>
   const inner = (value: unknown, key: string | number): unknown => fromPlain(value, source[key], serializer, addDropped)
   const listed: readonly unknown[] = Array.isArray(original) ? original : []
@@ -106,6 +108,11 @@ function fromPlain(
   for (const [key, value] of Object.entries(stored))
     if (!key.startsWith('~'))
       Object.defineProperty(copy, key, { value: inner(value, key), writable: true, enumerable: true, configurable: true })
+
+  // Loggers read these of any error, so a replay can't refuse them.
+  for (const key of ['message', 'cause'])
+    if (!Object.hasOwn(stored, key) && source[key] !== undefined)
+      Object.defineProperty(copy, key, { value: source[key], writable: true, configurable: true })
 
   for (const [key, text] of Object.entries(stored['~numbers'] ?? {})) Object.defineProperty(copy, key, { value: Number(text) })
   addDropped(copy, stored['~dropped'] ?? {}, source)

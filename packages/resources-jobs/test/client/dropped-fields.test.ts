@@ -146,3 +146,33 @@ it('a long text is whole in the attempt in which the step failed', async () => {
 it('a field that is NaN stays so in a replay', async () => {
   expect(await runJob(afterSleep((error) => Number.isNaN(error.retryAfter)))).toMatchObject({ result: true })
 })
+
+it("a library's marker stays in a replay", async () => {
+  const marker = Symbol.for('library.error')
+  const use = afterSleep((error) => Reflect.get(error, marker))
+
+  expect(await runJob(use, Object.assign(new Error('down'), { [marker]: true }))).toMatchObject({ result: true })
+})
+
+it.each<[string, unknown, (error: Error) => unknown]>([
+  ['a list as its message', { message: ['taken'] }, ({ message }) => Array.isArray(message)],
+  ['a list as its cause', new Error('down', { cause: ['taken'] }), ({ cause }) => Array.isArray(cause)],
+  ['a long chain of causes', chainOf(9), (error) => depthOf(error) === 9],
+])('an error has %s in the attempt in which the step failed', async (_, thrown, read) => {
+  expect(await runJob(read, thrown)).toMatchObject({ result: true })
+})
+
+it('an error with inherited fields can be stored in a resource', async () => {
+  const serializer = new Serializer()
+  const store: Use = (error) => serializer.readObject<Error>(serializer.encode(error)).message
+
+  expect(await runJob(store, new DOMException('too slow', 'TimeoutError'))).toMatchObject({ result: 'too slow' })
+})
+
+function chainOf(length: number): Error {
+  return new Error('down', length === 1 ? {} : { cause: chainOf(length - 1) })
+}
+
+function depthOf(error: unknown): number {
+  return error instanceof Error ? 1 + depthOf(error.cause) : 0
+}
