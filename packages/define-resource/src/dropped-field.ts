@@ -2,17 +2,20 @@ import { copyOf } from './plain-value.ts'
 
 type Fields = Record<string, unknown>
 
+export const itemMark = '#'
+
 /**
  * The names of the fields, at any depth, that a schema has dropped from an input. A transform may have turned a missing field
  * into something else, so the schema runs once more to show which fields it reads. A name is listed as `?name` if the schema
  * neither reads it nor passes it on, and as `-name` if it is missing from an object that has gained no field in its place.
+ * The last item of a list is listed as `#index` if the schema neither reads it nor passes it on.
  * @param input must be plain data.
  */
 export function findDroppedFields(input: unknown, output: unknown, validate: (input: unknown) => unknown): string[] {
   const dropped = new Set<string>()
   if (isKept(input, output, dropped)) return []
 
-  for (const name of findUnreadFields(input, validate)) dropped.add(`?${name}`)
+  for (const name of findUnreadFields(input, validate)) dropped.add(name)
   return [...dropped]
 }
 
@@ -55,13 +58,13 @@ export function promisesIn(value: unknown): Promise<unknown>[] {
 
 function findUnreadFields(input: unknown, validate: (input: unknown) => unknown): string[] {
   const copy = copyOf(input)
-  const unread: Set<string>[] = []
+  const unread: { mark: string; names: Set<string> }[] = []
 
   for (const object of objectsIn(copy)) {
     // A tuple that drops items leaves the last one unread, and watching every item of a long list would be slow.
     const watched = Array.isArray(object) ? [String(object.length - 1)] : Object.keys(object)
     const names = new Set(watched.filter((name) => object[name] !== undefined))
-    unread.push(names)
+    unread.push({ mark: Array.isArray(object) ? itemMark : '?', names })
     for (const name of names) {
       let value = object[name]
       const get = (): unknown => {
@@ -79,7 +82,7 @@ function findUnreadFields(input: unknown, validate: (input: unknown) => unknown)
     // The schema's first run has changed the input in place.
     return []
   }
-  return unread.flatMap((names) => [...names])
+  return unread.flatMap(({ mark, names }) => Array.from(names, (name) => mark + name))
 }
 
 /** The objects that can be reached from a value, including the value itself. */

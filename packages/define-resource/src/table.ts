@@ -78,7 +78,8 @@ export function createTable(field: string, reading: () => StateStore, changing: 
 }
 
 /** The stored keys of a range are those from `start` on that are lower than `end`. */
-function boundsOf(field: string, { prefix = '', after, from = '', to }: TableRange): { start: string; end: string } {
+function boundsOf(field: string, { after, from = '', to, ...range }: TableRange): { start: string; end: string } {
+  const prefix = range.prefix ?? ''
   const keyOf = (key: string): string => rowKey(field, checkedKey(key))
   const starts = [keyOf(prefix), keyOf(from), ...(after === undefined ? [] : [`${keyOf(after)}\0`])]
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import type { InputSchema } from '../src/definition.ts'
 import { defineResource } from '../src/index.ts'
+import { receivedInput } from '../src/input.ts'
 import { forged } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 
@@ -152,6 +153,13 @@ describe('an item of a list', () => {
     const calls = { member: v.tuple([v.string()]), caller: v.tuple([v.string(), v.number()]), input: ['seat', 2] }
 
     expect(outcomesOf(calls)).toMatchObject([{ code: 'COPYCAT_INVALID_INPUT' }, { code: 'COPYCAT_INVALID_INPUT' }])
+  })
+
+  it('may be unread if a caller that reports no items can have the same transform', () => {
+    const member = z.object({ euros: z.number() }).transform(({ euros }) => ({ cents: euros * 100 }))
+    const sent = { input: { euros: 2, tags: ['a', 'b'] }, dropped: ['?tags'] }
+
+    expect(receivedInput('place', member, sent)).toEqual({ cents: 200 })
   })
 
   it.each<[string, InputSchema]>([

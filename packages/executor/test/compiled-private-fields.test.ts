@@ -42,3 +42,10 @@ describe.each(Object.entries(compilers))('a field that %s has compiled', (_, [de
     expect(find('5 * minute', `executor.schedule(${read}, new Take())`)).toBeUndefined()
   })
 })
+
+it('the set by which esbuild finds private methods is no field', () => {
+  const code =
+    '(class { constructor() { __privateAdd(this, _M_instances); } set(n) { __privateSet(this, _M_instances, n, a_set); } })'
+
+  expect(findPrivateData(runInNewContext(code))).toBeUndefined()
+})

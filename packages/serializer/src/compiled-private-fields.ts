@@ -27,6 +27,9 @@ export function withPrivateFieldsRestored(code: string): string {
 }
 
 function syntaxOf(action: string, receiver: string, field: string, value: string | undefined): string {
+  // Private methods and accessors share one set of instances, which holds no data.
+  if (/\w_(instances|brand)\d*$/.test(field)) return 'undefined'
+
   if (action === 'get') return `${receiver}.${field}`
   if (action === 'set') return `${receiver}.${field} = ${value};`
   if (action === 'wrapper' || action === 'update') return `${receiver}.${field}++`

@@ -76,11 +76,14 @@ export function checkIsDate(option: string, millis: number, now: number): void {
   throw new ConfigurationError(option, millis, `must be in milliseconds since 1970, not ${mistake}`)
 }
 
+/** A year, so that a round number of decades can still mean "never". */
+const maxDateDistance = 366 * 24 * 60 * 60 * 1_000
+
 /**
  * Refuses a duration that is about as long as the time since 1970, because it would never end.
  * @throws {ConfigurationError}
  */
 export function checkIsNoDate(option: string, millis: number, now: number): void {
-  if (now >= secondsRange.max && Math.abs(millis - now) < now / 4)
+  if (now >= secondsRange.max && Math.abs(millis - now) < maxDateDistance)
     throw new ConfigurationError(option, millis, 'must be a duration in milliseconds, not a date')
 }
