@@ -32,7 +32,7 @@ export class StateMachineClient implements OperationClient {
   private readonly batches = new Listeners<readonly Uint8Array[]>(warningLogger())
   /** Id of the current session. */
   sessionId: SessionId
-  private readonly stop = new ContextFreeAbortController()
+  private stop = new ContextFreeAbortController()
   private endedAt = 0
   private currentLease = new TestLease()
   private lastRequest = 0
@@ -227,6 +227,7 @@ export class StateMachineClient implements OperationClient {
   /** Registers a new session in place of one that has ended. */
   recover(): void {
     this.isEnded = false
+    if (this.stop.signal.aborted) this.stop = new ContextFreeAbortController()
     this.currentLease = new TestLease()
     this.sessionId = this.register()
     this.gaps.notify()
