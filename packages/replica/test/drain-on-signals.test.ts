@@ -45,7 +45,9 @@ it('refuses wrong options at once, and leaves no listener behind when it is clos
 })
 
 it('a holder that a drain has stopped does not crash the process, but a lock that was lost otherwise does', () => {
-  const listener = drainOnSignals({ drain: () => new Promise(() => {}) })
+  const drained = Promise.withResolvers<void>()
+  const listener = drainOnSignals({ drain: () => drained.promise })
+  onTestFinished(() => drained.resolve())
   onTestFinished(() => listener.close())
 
   process.emit('SIGTERM', 'SIGTERM')

@@ -9,7 +9,7 @@ it('the process exits only after the drains of all copies of the package', { tag
   const otherCopy = (await import(specifier)) as typeof ownCopy
 
   // A drain of an earlier test in this process still counts for a moment.
-  await expect.poll(() => shareState('drains', { inFlight: 0 }).inFlight).toBe(0)
+  await expect.poll(() => shareState('drains', { inFlight: 0 }).inFlight, { timeout: 10_000 }).toBe(0)
 
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never)
   onTestFinished(() => exit.mockRestore())
