@@ -4,8 +4,10 @@ import type { Copycat } from '@copycat/core'
 import type { MemberReport } from '@copycat/protocol'
 import { ConfigurationError, CopycatError } from '@copycat/utils'
 import type { Command } from 'commander'
+import { lostDataAdvice } from './advice.ts'
 import { type ConnectionOptions, openConnection } from './connection.ts'
 import { ClusterClients } from './cluster-clients.ts'
+import { diagnose } from './diagnosis.ts'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure, failureText } from './failure.ts'
 import { paragraph } from './table.ts'
@@ -35,6 +37,7 @@ export class Cli {
   private readonly program: Command
   private origin: string | undefined
   private hasNamedCluster = false
+  private hasCheckedLeader = false
 
   constructor(program: Command, terminal: Terminal, writeRaw: Terminal['write'] = (data) => terminal.write(data)) {
     this.writeRaw = writeRaw
@@ -61,20 +64,40 @@ export class Cli {
     return this.useClients((clients) => use(clients.admin(timeout)))
   }
 
+  /**
+   * Reads what one member knows, which it tells even if the cluster is down. In that case, this warns and sets the exit code.
+   * @param what shown in the message "waiting for …".
+   * @throws (rejects) {CommandFailure} if the answer could come from a member without data.
+   */
+  inspect<T>(what: string, read: (admin: AdminClient) => Promise<T>): Promise<T> {
+    return this.useAdmin(async (admin) => {
+      if (!this.hasCheckedLeader) await this.wait(what, this.checkLeader(admin))
+      this.hasCheckedLeader = true
+      return this.wait(what, read(admin))
+    })
+  }
+
   /** Runs `use` with a client that has a session. */
   useResources<T>(use: (copycat: Copycat) => Promise<T>): Promise<T> {
     return this.useClients(async (clients) => use(await this.wait('a session', clients.copycat())))
   }
 
   /**
-   * The reports of the members that respond, most up to date first.
+   * The reports of the members that respond, most up to date first. Without a leader, it warns or fails as {@link inspect} does.
    * @param what shown in the message "waiting for …".
    */
   async reports(what: string): Promise<MemberReport[]> {
+    const { asked, reports } = await this.askMembers(what)
+    if (reports.every(({ leader }) => leader === undefined)) this.doubt(asked, reports.some(hasState))
+    return reports
+  }
+
+  /** Like {@link reports}, whatever state the cluster is in. */
+  async askMembers(what: string): Promise<{ asked: MemberReportResult[]; reports: MemberReport[] }> {
     const asked = await this.useAdmin((admin) => this.wait(what, admin.reports()))
     const reports = asked.flatMap(({ report }) => report ?? [])
     if (reports.length === 0) this.failWithoutReports(asked)
-    return reports.sort((a, b) => b.lastApplied - a.lastApplied)
+    return { asked, reports: reports.sort((a, b) => b.lastApplied - a.lastApplied) }
   }
 
   /** Ends a command that got no report. A member that denies the permission has responded, so its error is passed on. */
@@ -151,6 +174,31 @@ export class Cli {
     this.notify(`This command is using ${this.origin}.`)
   }
 
+  private async checkLeader(admin: AdminClient): Promise<void> {
+    try {
+      await admin.confirmLeader()
+    } catch (error) {
+      if (!CopycatError.is(error, 'COPYCAT_TIMEOUT')) throw error
+
+      const asked = await admin.reports()
+      const reports = asked.flatMap(({ report }) => report ?? [])
+      if (reports.length === 0) throw error
+      this.doubt(asked, reports.every(hasState))
+    }
+  }
+
+  /** Warns that the result may be out of date, or ends the command if it can't be known at all. */
+  private doubt(asked: readonly MemberReportResult[], isKnown: boolean): void {
+    const { summary, problems } = diagnose(asked)
+    const lost = problems.find(({ advice }) => advice === lostDataAdvice)
+    const reason = lost === undefined ? summary : `The majority is lost: ${lost.message}. ${lostDataAdvice}`
+    if (!isKnown || lost !== undefined)
+      throw new CommandFailure(`${reason} What the cluster holds is not known. Run \`copycat status\` for details.`)
+
+    this.notify(`${reason} The following may be out of date or incomplete.`)
+    this.exitCode = ExitCode.failed
+  }
+
   private async showProgress(describe: () => string, signal: AbortSignal): Promise<void> {
     try {
       await delay(firstProgressDelay, undefined, { signal, ref: false })
@@ -163,4 +211,8 @@ export class Cli {
       // The delay was aborted because the awaited promise has settled.
     }
   }
+}
+
+function hasState({ lastApplied }: MemberReport): boolean {
+  return lastApplied > 0
 }

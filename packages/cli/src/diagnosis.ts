@@ -1,7 +1,7 @@
 import type { MemberReportResult } from '@copycat/client'
 import { type ClusterMember, formatAddress, type HealthProblem, type MemberReport, type RevisionStatus } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
-import { isSameAddress } from '@copycat/protocol/internal'
+import { isSameAddress, lostVoters } from '@copycat/protocol/internal'
 import { adviceFor, lostDataAdvice } from './advice.ts'
 
 type Address = MemberReportResult['address']
@@ -261,22 +261,8 @@ function severalClusters(asked: readonly MemberReportResult[]): ClusterProblem[]
 
 /** Names the members without data, if there are so many that starting all other members would not make a majority. */
 function lostData(asked: readonly MemberReportResult[], newest: readonly MemberReport[]): ClusterProblem[] {
-  // A member that is starting or has failed reports neither its real log nor who votes.
-  const running = newest.filter(({ state, health }) => health.isLive && state !== 'starting')
-  const empty = running.filter(({ state, term, lastIndex }) => state === 'follower' && term === 0 && lastIndex === 0)
-  const emptyIds = empty.map(({ memberId }) => memberId).sort((a, b) => a - b)
-  if (emptyIds.length < 2) return []
-
-  // This list may be older than the cluster's, so any other address may belong to a voter that has the data.
-  const { members } = running[0]!
-  const knownIds = new Set([...members.map(({ id }) => id), ...emptyIds])
-  const unknown = asked.filter(({ address, report }) =>
-    report === undefined ? memberAt(address, members) === undefined : !knownIds.has(report.memberId),
-  )
-
-  const voters = members.filter(({ type }) => type === 'voter')
-  const emptyVoters = voters.filter(({ id }) => emptyIds.includes(id))
-  if (2 * emptyVoters.length < voters.length + unknown.length) return []
+  const emptyIds = lostVoters(asked, newest)
+  if (emptyIds.length === 0) return []
 
   const ids = new Intl.ListFormat('en-GB').format(emptyIds.map(String))
   const message = `members ${ids} have no data, so too few voters are left to elect a leader`

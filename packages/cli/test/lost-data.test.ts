@@ -3,6 +3,7 @@ import timers from 'node:timers/promises'
 import { AdminClient, type MemberReportResult } from '@copycat/client'
 import type { ClusterMember, MemberReport } from '@copycat/protocol'
 import { TransportError } from '@copycat/transport'
+import { TimeoutError } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type ClusterStatus, diagnose } from '../src/diagnosis.ts'
 import { ExitCode, runCli } from '../src/index.ts'
@@ -162,5 +163,41 @@ describe('copycat status', () => {
 
   it('does not pause in other outages', async () => {
     expect(await statusOf([['intact', 'empty', 'stopped']])).toMatchObject({ pauses: [] })
+  })
+})
+
+describe('the commands that read what one member knows', () => {
+  /** The members answer that there is nothing, as those of 0.12.0 do if they have no data. */
+  async function runWithoutLeader(asked: MemberReportResult[], command: string) {
+    vi.spyOn(AdminClient.prototype, 'reports').mockResolvedValue(asked)
+    vi.spyOn(AdminClient.prototype, 'resources').mockResolvedValue([])
+    vi.spyOn(AdminClient.prototype, 'confirmLeader').mockRejectedValue(new TimeoutError('no leader'))
+    onTestFinished(() => void vi.restoreAllMocks())
+
+    const terminal = new FakeTerminal({ COPYCAT_MEMBERS: '127.0.0.1:5001' })
+    const exitCode = await runCli(command.split(' '), terminal)
+    return { exitCode, output: terminal.output, errors: terminal.errors.replaceAll(/\s+/g, ' ') }
+  }
+
+  it.each(['resources list', 'resources show /mails', 'resources top', 'clients', 'limits'])(
+    '`%s` says that the majority is lost, and prints no result',
+    async (command) => {
+      expect(await runWithoutLeader(reportsOf(['intact', 'empty', 'empty']), command)).toEqual({
+        exitCode: ExitCode.failed,
+        output: '',
+        errors: expect.stringMatching(/The majority is lost: members 2 and 3 have no data.*"Lost majority"/),
+      })
+    },
+  )
+
+  it('warn and fail if a member has its data, but no leader', async () => {
+    const [first, ...others] = reportsOf(['intact', 'stopped', 'stopped'])
+    const asked = [{ ...first!, report: { ...first!.report!, lastApplied: 120 } }, ...others]
+
+    expect(await runWithoutLeader(asked, 'resources list')).toEqual({
+      exitCode: ExitCode.failed,
+      output: expect.stringContaining('0 resources'),
+      errors: expect.stringContaining('may be out of date or incomplete'),
+    })
   })
 })

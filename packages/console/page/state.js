@@ -145,7 +145,8 @@ function update({ cluster, history, sessions, queues, manageJobs, isReadOnly }) 
   state.sessions.update(sessions)
   state.queues.update(queues)
   if (!value.isAnswering) for (const fact of [state.memory, state.slow]) fact.cutOff()
-  if (!value.isAnswering || value.lostMajority) for (const fact of [state.sessions, state.queues]) fact.cutOff()
+  if (!value.isAnswering || value.lostMajority || value.lostData || value.awaitsInit)
+    for (const fact of [state.sessions, state.queues]) fact.cutOff()
 
   const earlier = state.points.filter(({ at }) => at >= history.from && at < history.points[0].at)
   state.points = [...earlier, ...history.points]

@@ -1,6 +1,7 @@
 import type { AdminClient } from '@copycat/client'
 import { type ResourceStatus, type ResourceUserStatus, UnknownOperationError } from '@copycat/protocol'
 import { ifSupported } from '@copycat/protocol/internal'
+import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Page, RequestQuery } from './request-query.ts'
 import { line } from './printable.ts'
 
@@ -24,9 +25,11 @@ export async function listResources(admin: AdminClient, parameters: RequestQuery
   const after = path === undefined ? undefined : { path, sizeBytes: parameters.optionalNumber('afterBytes') ?? 0 }
 
   const isBySize = parameters.text('sort') === 'size'
-  const found = await (isBySize
-    ? ifSupported(admin.largestResources({ ...options, after }))
-    : admin.resources({ ...options, after: path }))
+  const found = await readResources(
+    admin,
+    () => (isBySize ? ifSupported(admin.largestResources({ ...options, after })) : admin.resources({ ...options, after: path })),
+    (resources) => resources?.length === 0,
+  )
   if (found === undefined) throw new UnknownOperationError('the member cannot sort resources by size')
 
   const last = found.length > pageSize ? found[pageSize - 1] : undefined
@@ -39,14 +42,30 @@ export async function describeResource(admin: AdminClient, parameters: RequestQu
   const path = parameters.text('path')
   const offset = parameters.optionalNumber('after') ?? 0
 
-  const [[status], users] = await Promise.all([
-    admin.resources({ prefix: path, limit: 1 }),
-    ifSupported(admin.resourceUsers(path, { key: parameters.optionalText('key'), offset, limit: pageSize + 1 })),
-  ])
+  const page = { key: parameters.optionalText('key'), offset, limit: pageSize + 1 }
+  const [[status], users] = await readResources(
+    admin,
+    () => Promise.all([admin.resources({ prefix: path, limit: 1 }), ifSupported(admin.resourceUsers(path, page))]),
+    ([[first]]) => first?.path !== path,
+  )
   if (status?.path !== path) return null
   if (users === undefined) return { status, users: { items: status.users ?? [], next: undefined }, isSummary: true }
 
   const items = users.slice(0, pageSize).map((user) => (user.key === undefined ? user : { ...user, key: line(user.key) }))
   const hasNext = users.length > pageSize && offset + pageSize <= maxUserOffset
   return { status, users: { items, next: hasNext ? { after: String(offset + pageSize) } : undefined }, isSummary: false }
+}
+
+/** A member without data may answer that there is nothing. So that answer counts only after a majority has confirmed a leader. */
+async function readResources<T>(admin: AdminClient, read: () => Promise<T>, isNothing: (answer: T) => boolean): Promise<T> {
+  try {
+    const answer = await read()
+    if (!isNothing(answer)) return answer
+
+    await admin.confirmLeader()
+    return await read()
+  } catch (cause) {
+    if (!CopycatError.is(cause, 'COPYCAT_TIMEOUT')) throw cause
+    throw new TimeoutError('The resources are not known at the moment, because the cluster cannot answer.', { cause })
+  }
 }

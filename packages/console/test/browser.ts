@@ -1,9 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { chromium, type Page } from 'playwright-core'
 import { expect, onTestFinished } from 'vitest'
-import { Cluster } from './cluster.ts'
+import { Cluster, temporaryDirectory } from './cluster.ts'
 
 export const token = 'a token that nobody guesses'
 
@@ -39,9 +38,7 @@ export async function checkLayout(page: Page, name: string): Promise<void> {
 }
 
 export function openCluster(): Promise<Cluster> {
-  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-console-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  return Cluster.open(directory)
+  return Cluster.open(temporaryDirectory())
 }
 
 /** @returns the page with its login form, and the errors in the browser's console. */

@@ -71,6 +71,25 @@ describe('the view of a cluster', () => {
     expect(withoutLeader(missing(2), missing(3))).toMatchObject({ lostMajority: { online: 1, voters: 3 } })
   })
 
+  it('does not count a silent member as online before the cluster has had time to miss it', () => {
+    const asked = [answer(1, { state: 'leader' }), silence(2), answer(3)]
+    const first = clusterView(asked, 0)
+
+    expect(first.members.map(({ isOnline }) => isOnline)).toEqual([true, undefined, true])
+    expect(clusterView(asked, 5_000, first).members[1]).toHaveProperty('isOnline', true)
+  })
+
+  it('tells lost volumes from a new cluster that has yet to hold its first election', () => {
+    const health = { isLive: true, isReady: false, canWrite: false, problems: [] }
+    const empty = (id: number): MemberReportResult => answer(id, { health, term: 0, lastIndex: 0 })
+    const allEmpty = [1, 2, 3].map(empty)
+    const first = clusterView(allEmpty, 0)
+
+    expect(clusterView([answer(1, { health }), empty(2), empty(3)], 0).lostData).toMatchObject({ members: [2, 3], isCertain: true })
+    expect(first.lostData).toHaveProperty('isCertain', false)
+    expect(clusterView(allEmpty, 5_000, first).lostData).toHaveProperty('isCertain', true)
+  })
+
   it('does not believe a leader of an older term', () => {
     const view = clusterView([answer(1, { state: 'leader', term: 3 }), answer(2), answer(3)], now)
 
@@ -94,7 +113,8 @@ describe('the view of a cluster', () => {
   })
 
   it('believes a follower if the others are out of reach, as through a port forward', () => {
-    const view = clusterView([answer(1, { leader: 2 }), silence(2), silence(3)], now)
+    const asked = [answer(1, { leader: 2 }), silence(2), silence(3)]
+    const view = clusterView(asked, 5_000, clusterView(asked, 0))
 
     expect(view).toMatchObject({ leader: 2, canWrite: true, members: [{ id: 1 }, { isReached: true }, { isReached: true }] })
     expect(view.problems).toMatchObject([{ message: expect.stringContaining('cannot reach members 2, 3, but the cluster can') }])

@@ -1,12 +1,31 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import path from 'node:path'
 import type { AdminClientOptions } from '@copycat/client'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
-import { DistributedLock } from '@copycat/resources-coordination'
+import { DistributedLock, DistributedReadWriteLock, DistributedSemaphore } from '@copycat/resources-coordination'
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
+import { onTestFinished } from 'vitest'
+
+type Access = Pick<AdminClientOptions, 'members' | 'transport'>
+
+const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
+
+function memberOptions(id: number, directory: string | undefined) {
+  return {
+    memberId: id,
+    members,
+    storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: path.join(directory, String(id)) }),
+    resources: [DistributedMap, DistributedLock, DistributedReadWriteLock, DistributedSemaphore, DistributedJobQueue],
+    electionTimeout: 300,
+    heartbeatInterval: 60,
+    logger: silentLogger,
+  }
+}
 
 /** Three replicas in this process, on a network of their own. */
 export class Cluster implements AsyncDisposable {
@@ -31,21 +50,10 @@ export class Cluster implements AsyncDisposable {
   /** @param directory for the logs. Without it, they are in memory, which each member reports as a problem. */
   static async open(directory?: string): Promise<Cluster> {
     const network = new LocalNetwork()
-    const members = [1, 2, 3].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const transports = [...members, undefined].map(() => new LocalTransport({ network, logger: silentLogger }))
     const replicas = await Promise.all(
       members.map(({ id }) =>
-        CopycatReplica.open({
-          memberId: id,
-          members,
-          transport: transports[id - 1]!,
-          bootstrap: 'all',
-          storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: path.join(directory, String(id)) }),
-          resources: [DistributedMap, DistributedLock, DistributedJobQueue],
-          electionTimeout: 300,
-          heartbeatInterval: 60,
-          logger: silentLogger,
-        }),
+        CopycatReplica.open({ ...memberOptions(id, directory), transport: transports[id - 1]!, bootstrap: 'all' }),
       ),
     )
 
@@ -90,4 +98,50 @@ export async function failJobs(
   await Promise.allSettled(added.map(({ id }) => mails.result(id)))
   await worker.close()
   return mails
+}
+
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-console-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  return directory
+}
+
+/** How to reach all members, or only member 2, as through a port forward. */
+interface WaitingMembers {
+  readonly access: Access
+  readonly portForward: Access
+}
+
+/** Starts three members as in production, without `bootstrap`, and doesn't wait for them to form a cluster. */
+export function startMembers(directory: string): WaitingMembers {
+  const network = new LocalNetwork()
+  const newTransport = (host?: string): LocalTransport =>
+    new LocalTransport({ network, ...(host !== undefined && { host }), logger: silentLogger })
+
+  const stop = new AbortController()
+  const openings = members.map(({ id }) =>
+    CopycatReplica.open({ ...memberOptions(id, directory), transport: newTransport(), signal: stop.signal }).catch(() => undefined),
+  )
+  onTestFinished(async () => {
+    stop.abort()
+    for (const replica of await Promise.all(openings)) await replica?.close()
+  })
+
+  network.partition(['laptop'], ['member-1', 'member-3'])
+  return {
+    access: { members, transport: newTransport() },
+    portForward: { members: [members[1]!], transport: newTransport('laptop') },
+  }
+}
+
+/** A cluster with the queue `/mails` that was stopped, and started again after members 2 and 3 had lost their volumes. */
+export async function loseTwoVolumes(): Promise<WaitingMembers> {
+  const directory = temporaryDirectory()
+  {
+    await using cluster = await Cluster.open(directory)
+    await failJobs(cluster, 1)
+  }
+
+  for (const id of ['2', '3']) rmSync(path.join(directory, id), { recursive: true })
+  return startMembers(directory)
 }

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { PageState } from '../src/console-handler.ts'
 import { serveConsole } from '../src/index.ts'
 import { checkLayout, executablePath, goTo, logIn, openCluster, openPage, skipped, token, visit } from './browser.ts'
-import { type Cluster, failJobs } from './cluster.ts'
+import { type Cluster, failJobs, loseTwoVolumes, startMembers, temporaryDirectory } from './cluster.ts'
 import { handlerOf, listen } from './hosting.ts'
 
 /** Serves a console behind `route`, which stands for a tunnel, a proxy or an application. @returns the server's URL. */
@@ -63,6 +63,38 @@ describe.skipIf(executablePath === undefined)(`the page during an incident${skip
     await page.getByText('The list of sessions is not known').waitFor()
     await goTo(page, 'overview')
     await checkLayout(page, 'no-majority')
+  })
+
+  it('says that the majority is lost, and never that the cluster is empty, after two volumes were lost', async () => {
+    const cluster = await loseTwoVolumes()
+    await using served = await serveConsole({ ...cluster.access, token })
+    const page = await visit(served.url)
+    const main = page.locator('main')
+
+    await page.locator('#verdict').getByText('The cluster has lost its majority: members 2 and 3 have no data').waitFor()
+    expect(await main.innerText()).not.toContain('online')
+    await checkLayout(page, 'empty-volumes')
+
+    for (const [view, id] of Object.entries({ '#resources': '#resource-list', '#resource?path=/mails': '#users' })) {
+      await page.goto(served.url + view)
+      await page.locator(id).getByText('The resources are not known at the moment').waitFor()
+      expect(await main.innerText()).toMatch(/^The cluster has lost its majority/)
+    }
+
+    const opened = page.context().waitForEvent('page')
+    await page.getByRole('link', { name: 'Runbook: Lost majority' }).click()
+    const runbook = await opened
+    await runbook.getByText('copycat recover').waitFor()
+    await checkLayout(runbook, 'runbook')
+  })
+
+  it('says what to run, and when not to, while the members wait for `copycat init`', async () => {
+    const cluster = startMembers(temporaryDirectory())
+    await using served = await serveConsole({ ...cluster.access, token })
+    const page = await visit(served.url)
+
+    await page.getByText(/run copycat init once\. If it has ever had data, don't run it/).waitFor()
+    await checkLayout(page, 'awaits-init')
   })
 
   it('shows a working cluster and its queues through a port forward to a follower', async () => {

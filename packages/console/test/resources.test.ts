@@ -1,13 +1,14 @@
 // @module-tag heavy
-import type { AdminClient } from '@copycat/client'
+import { AdminClient } from '@copycat/client'
 import { ProtocolError } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
+import { TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { serveConsole } from '../src/index.ts'
 import { RequestQuery } from '../src/request-query.ts'
 import { describeResource, listResources } from '../src/resources-api.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, loseTwoVolumes } from './cluster.ts'
 
 const token = 'a token that nobody guesses'
 
@@ -30,6 +31,33 @@ it('pages through the resources by path and by size', { tags: 'heavy' }, async (
   const cursor = new URLSearchParams(next as Record<string, string>).toString()
   const second = await json(`${served.url}resources?sort=size&${cursor}`)
   expect(second).toMatchObject({ items: { length: 1 } })
+})
+
+it('does not call a cluster empty through a port forward to a member that has lost its volume', async () => {
+  const { portForward } = await loseTwoVolumes()
+  await using served = await serveConsole({ ...portForward, token })
+  const headers = { 'x-copycat-token': encodeURIComponent(token) }
+
+  await expect.poll(() => json(`${served.url}state`), { timeout: 20_000 }).toHaveProperty('cluster.value.isAnswering', true)
+
+  const requests = ['resources', 'resources?sort=size', 'resource?path=/mails']
+  const responses = await Promise.all(requests.map((request) => fetch(served.url + request, { headers })))
+
+  for (const response of responses) expect(await response.text()).toContain('The resources are not known')
+
+  await using admin = new AdminClient({ ...portForward, timeout: 100 })
+  await expect(admin.resources()).rejects.toThrow('"Lost majority"')
+})
+
+it('does not believe an empty answer, as 0.12.0 gives without data, unless a majority confirms a leader', async () => {
+  const admin = {
+    resources: () => Promise.resolve([]),
+    resourceUsers: () => Promise.resolve([]),
+    confirmLeader: () => Promise.reject(new TimeoutError('no leader')),
+  } as unknown as AdminClient
+
+  for (const read of [listResources, describeResource])
+    await expect(read(admin, new RequestQuery(new URLSearchParams('path=/mails')))).rejects.toThrow('not known')
 })
 
 it('names the holder of each key of a lock, page by page', async () => {

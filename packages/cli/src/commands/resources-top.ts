@@ -17,8 +17,8 @@ export interface TopOptions {
 
 /** Shows memory use, and one page of the resources by size. */
 export async function printTop(cli: Cli, options: TopOptions): Promise<void> {
+  const largest = await cli.inspect('the list of resources', (admin) => ifSupported(admin.largestResources(options)))
   const memory = await fetchMemory(cli)
-  const largest = await cli.useAdmin((admin) => cli.wait('the list of resources', ifSupported(admin.largestResources(options))))
   if (largest === undefined) {
     const reported = { ...memory, resources: memory.resources.filter(({ path }) => path.startsWith(options.prefix)) }
     const note = 'Resources below 1 % of the quota are listed once the members are upgraded.\n'

@@ -18,7 +18,7 @@ export function addToken(program: Command, cli: Cli): void {
     .action(async () => {
       const token = await cli.useClients(({ secrets, isLocal }) => {
         if (isLocal) throw noTokenWithoutAddress()
-        return issueJoinToken(secrets, async () => (await cli.reports('the members'))[0]!)
+        return issueJoinToken(secrets, async () => (await cli.askMembers('the members')).reports[0]!)
       })
       cli.print({ token }, `${token}\n`)
     })

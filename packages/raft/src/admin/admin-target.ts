@@ -18,6 +18,8 @@ export interface AdminTarget {
   readonly peers: Peers
   readonly leadership: { readonly isEstablished: boolean; whenServing(): Promise<void> }
   readonly settings: Pick<SettingsChanges, 'setLimits' | 'setClientLimits' | 'setLeaseReads' | 'assignId'>
+  /** Whether this server has caught up since it started. */
+  readonly hasCaughtUp: boolean
   /** The member is closed, or about to be. */
   readonly isStopped: boolean
   /** This server was a member, and has been removed from the cluster. */

@@ -1,0 +1,33 @@
+import type { MemberId } from '@copycat/utils'
+import type { MemberReport } from './admin-methods.ts'
+import { type ClusterMember, isSameAddress } from './member.ts'
+
+/** An address that was asked for its report. */
+interface Asked {
+  readonly address: Pick<ClusterMember, 'host' | 'port'>
+  readonly report?: MemberReport
+}
+
+/**
+ * The members without data, if there are so many that starting all other members would not make a majority. Otherwise none. A new
+ * cluster looks the same until its first election.
+ * @param newest the reports, the most up-to-date one first.
+ */
+export function lostVoters(asked: readonly Asked[], newest: readonly MemberReport[]): MemberId[] {
+  // A member that is starting or has failed reports neither its real log nor who votes.
+  const running = newest.filter(({ state, health }) => health.isLive && state !== 'starting')
+  const empty = running.filter(({ state, term, lastIndex }) => state === 'follower' && term === 0 && lastIndex === 0)
+  const emptyIds = [...new Set(empty.map(({ memberId }) => memberId))].sort((a, b) => a - b)
+  if (emptyIds.length < 2) return []
+
+  // This list may be older than the cluster's, so any other address may belong to a voter that has the data.
+  const { members } = running[0]!
+  const knownIds = new Set([...members.map(({ id }) => id), ...emptyIds])
+  const unknown = asked.filter(({ address, report }) =>
+    report === undefined ? !members.some((member) => isSameAddress(member, address)) : !knownIds.has(report.memberId),
+  )
+
+  const voters = members.filter(({ type }) => type === 'voter')
+  const emptyVoters = voters.filter(({ id }) => emptyIds.includes(id))
+  return 2 * emptyVoters.length < voters.length + unknown.length ? [] : emptyIds
+}
