@@ -1,6 +1,6 @@
 import type { SessionOrigin } from '@copycat/protocol'
-import type { JobError, JobGroup, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
-import { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from '@copycat/resources-jobs/internal'
+import type { JobError, JobGroup, JobInfo, JobQueueSettings, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import { errorChainOf, framesOf, mayHaveDroppedData, queueLimitsOf, titleOf, visibleName } from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
 import { countText, durationText, timeText } from './quantities.ts'
@@ -65,7 +65,7 @@ export function jobText(job: ListedJob): string {
     stopping: job.stopReason === undefined ? undefined : `told to stop by a ${job.stopReason}, but its handler is still running`,
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
-    attempts: `${job.attemptsMade}${limit}${interruptions}`,
+    attempts: `${job.attemptsMade}${limit}${job.atMostOnce === true ? ' (atMostOnce)' : ''}${interruptions}`,
     session: job.session,
     client: job.worker?.name,
     priority: job.priority,
@@ -86,7 +86,7 @@ export function jobText(job: ListedJob): string {
   }
 
   return [
-    ...Object.entries(facts).flatMap(([name, fact]) => (fact === undefined ? [] : [`${name.padEnd(10)}${fact}`])),
+    ...Object.entries(facts).flatMap(([name, fact]) => (fact === undefined ? [] : [name.padEnd(10) + visibleName(String(fact))])),
     ...Object.entries(sections).flatMap(([head, lines]) =>
       lines.length === 0 ? [] : ['', head, ...lines.map((line) => `  ${line}`)],
     ),
@@ -133,6 +133,12 @@ export function groupsText(groups: readonly JobGroup[]): string {
 
   const heads = ['GROUP', ...states.map((state) => state.toUpperCase()), 'OLDEST', 'PAUSED', 'CONCURRENCY', 'RATE LIMIT']
   return `${table(heads, rows)}${countText(rows.length, 'group')}\n`
+}
+
+/** The limits of a queue in one line, or nothing if it has none. */
+export function queueLimitsText(settings: JobQueueSettings): string {
+  const limits = queueLimitsOf(settings)
+  return limits.length === 0 ? '' : `The queue's limits: ${limits.join('; ')}.\n\n`
 }
 
 function stepText(step: ListedJob['steps'][number]): string {

@@ -37,16 +37,28 @@ export function memoryText({ usedBytes, quotaBytes, isOverQuota, resources }: Me
 }
 
 /** Who holds something in a resource, waits or listens. `NAME` is self-reported, and `CLIENT` is authenticated. */
-export function userTable(users: readonly ResourceUserStatus[], columns?: number): string {
+export function userTable(users: readonly ResourceUserStatus[], type: string): string {
   const hasKeys = users.some(({ key }) => key !== undefined)
-  const rows = users.map(({ key = '', role, place, since, session, origin }) => [
+  // Only members of 0.13.0 and later report permits, so their absence tells nothing unless another user has them.
+  const hasPermits = users.some(({ permits }) => permits !== undefined)
+  const permitsText = (permits: number): string | number => {
+    if (type !== 'read-write-lock') return permits
+    return permits === 1 ? 'read' : 'write'
+  }
+
+  const rows = users.map(({ key = '', role, place, permits = 1, since, session, origin }) => [
     ...(hasKeys ? [key] : []),
     place === undefined ? role : `${role} ${place}`,
+    ...(hasPermits ? [permitsText(permits)] : []),
     since === undefined ? '' : timeText(since),
     session,
     ...(origin === undefined ? ['', '', '', ''] : [origin.name, origin.account, origin.address, timeText(origin.startedAt)]),
   ])
-  return table([...(hasKeys ? ['KEY'] : []), 'ROLE', 'SINCE', 'SESSION', 'NAME', 'CLIENT', 'FROM', 'STARTED'], rows, columns)
+  const permitsHead = hasPermits ? [type === 'read-write-lock' ? 'MODE' : 'PERMITS'] : []
+  return table(
+    [...(hasKeys ? ['KEY'] : []), 'ROLE', ...permitsHead, 'SINCE', 'SESSION', 'NAME', 'CLIENT', 'FROM', 'STARTED'],
+    rows,
+  )
 }
 
 function sizeText({ sizeBytes }: Pick<ResourceStatus, 'sizeBytes'>): string {

@@ -1,3 +1,4 @@
+import { visibleName } from '@copycat/resources-jobs/internal'
 import { escapeControls } from '@copycat/utils/internal'
 
 const gap = '  '
@@ -11,7 +12,7 @@ const quantity = /^(\d[\d.]*( \w+)?)?$/
  * @param columns characters in a line: the longest texts are shortened until the table fits. Undefined: no limit.
  */
 export function table(head: readonly string[], rows: readonly (readonly (string | number)[])[], columns?: number): string {
-  const texts = [head, ...rows].map((row) => row.map((text) => escapeControls(String(text))))
+  const texts = [head, ...rows].map((row) => row.map((text) => visibleName(String(text))))
 
   // No spread into `Math.max`: very many rows would overflow the stack.
   const widths = head.map((_, column) => texts.reduce((widest, row) => Math.max(widest, row[column]!.length), 0))

@@ -87,12 +87,49 @@ describe('the commands for jobs', () => {
     expect((await mails.groups()).groups[0]).toMatchObject({ isPaused: false, concurrency: null, rateLimit: null })
   })
 
+  it('refuse what would not have the effect that it names', async () => {
+    const { run, fail, mails } = await openFailed()
+    await mails.configure({ orderedGroups: true })
+    const handler = Promise.withResolvers<void>()
+    await mails.work(() => handler.promise)
+    const { id } = await mails.add({ to: 'bank' }, { group: 'acme', atMostOnce: true })
+
+    expect(await fail('jobs', 'pause', '/mails', '--group', 'acme ')).toContain(
+      "No group named 'acme␣' has jobs. Did you mean 'acme'?",
+    )
+    expect(await fail('jobs', 'configure-group', '/mails', 'acme', '--concurrency', '4')).toContain('are ordered')
+    expect(await fail('jobs', 'requeue', '/mails', String(id))).toContain('would fail instead of running again')
+    expect(await run('jobs', 'resume', '/mails', '--group', 'acme')).toContain('was not paused')
+    expect(await mails.groups()).toMatchObject({ groups: [{ name: 'acme', isPaused: false, concurrency: null }] })
+    expect(await mails.get(id)).not.toHaveProperty('stopReason')
+
+    expect(await run('jobs', 'requeue', '/mails', String(id), '--force')).toContain('and then fails')
+    await run('jobs', 'pause', '/mails', '--group', 'new ', '--force')
+    expect(await run('jobs', 'groups', '/mails', '--only', 'paused')).toMatch(/^The queue's limits: ordered.*^new␣ .*^1 group$/ms)
+    handler.resolve()
+  })
+
+  it('count the jobs of a bulk change first, and say what keeps them from starting', async () => {
+    const { env, fail, mails } = await openFailed()
+    await mails.add({ to: 'later' }, { group: 'acme', delay: 3_600_000 })
+    await mails.pause({ group: 'acme' })
+    const notesOf = async (...args: string[]): Promise<string> => {
+      const terminal = new FakeTerminal(env)
+      await runCli(['jobs', 'promote', '/mails', '--all', ...args], terminal)
+      return terminal.errors
+    }
+
+    expect(await notesOf('--state', 'retrying')).toContain('This changes 0 retrying jobs in /mails.')
+    expect(await notesOf('--state', 'delayed')).toMatch(/changes 1 delayed job .+No job of the paused group 'acme' starts/s)
+    expect(await fail('jobs', 'clean', '/mails', 'failed', '--name', 'to ada')).toContain('removes 1 failed job in /mails with')
+  })
+
   it('show the failed attempts of a job', async () => {
     const { run, ids } = await openFailed()
 
     expect(await run('jobs', 'show', '/mails', ids.ada)).toMatch(
       new RegExp(
-        String.raw`^Failed attempts\n  1\. ${time} for .+ in session \d+: UnrecoverableError.*mailbox\\u001b of ada$`,
+        String.raw`^Failed attempts\n  1\. ${time} for .+ in session \d+: .*mailbox\\u001b of ada; caused by .+ refused$`,
         'm',
       ),
     )
@@ -125,16 +162,17 @@ describe('the commands for jobs', () => {
 
   it('keep the timeout for each call of a bulk change, so that they end if the cluster stops answering', async () => {
     const { run } = await openFailed()
-    const retryAll = vi.spyOn(DistributedJobQueue.prototype, 'retryAll')
-    const clean = vi.spyOn(DistributedJobQueue.prototype, 'clean')
+    const bulkChange = vi.spyOn(DistributedJobQueue.prototype, '~bulkChange')
     onTestFinished(() => void vi.restoreAllMocks())
 
     await run('jobs', 'retry', '/mails', '--all')
     await run('jobs', 'clean', '/mails', 'waiting', '--yes')
 
     // Neither call overrides the timeout of the client.
-    expect(retryAll).toHaveBeenCalledExactlyOnceWith({})
-    expect(clean).toHaveBeenCalledExactlyOnceWith({ state: 'waiting' })
+    expect(bulkChange.mock.calls).toEqual([
+      ['retryAll', {}],
+      ['clean', { state: 'waiting' }],
+    ])
   })
 
   it('search page after page', async () => {

@@ -1,5 +1,6 @@
 /** @import { Attributes, Column, Content, Tone } from './types.ts' */
 import { keepingFocus } from './focus.js'
+import { printable } from './format.js'
 
 // JavaScript, because browsers load these files as they are. What comes from the cluster becomes text or the value of an
 // attribute, never HTML.
@@ -97,7 +98,7 @@ const keyOf = (node) => (node instanceof HTMLElement ? node.dataset.key : undefi
 function nodesOf(content) {
   if (content instanceof Node) return [content]
   if (content instanceof Array) return content.flatMap(nodesOf)
-  return isPresent(content) ? [document.createTextNode(String(content))] : []
+  return isPresent(content) ? [document.createTextNode(printable(String(content)))] : []
 }
 
 /**

@@ -75,3 +75,25 @@ export function linkTo(view, parameters) {
  * @type {Record<string, Tone>}
  */
 export const countTones = { failed: 'bad', retrying: 'warning' }
+
+/**
+ * Text in which control characters are escaped, because they are invisible, and some reverse the text that follows.
+ * @param {string} text
+ */
+export const printable = (text) => text.replace(/[\p{Bidi_Control}\u2028\u2029]|[^\P{Cc}\n\t]/gu, escaped)
+
+/**
+ * A name that the console sends unchanged, such as a path, with its outer spaces and invisible characters shown.
+ * @param {string} name
+ */
+export function visibleName(name) {
+  const isOuter = (/** @type {number} */ at) => at < name.length - name.trimStart().length || at >= name.trimEnd().length
+  return printable(
+    name.replace(/ /g, (space, at) => (isOuter(at) ? '␣' : space)).replace(/[^\S ]|[\u00ad\u200b\u2060]/g, escaped),
+  )
+}
+
+/** @param {string} character */
+function escaped(character) {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+}

@@ -1,7 +1,7 @@
-/** @import { GroupRow, JobRow, JobState, Query, Scope } from './types.ts' */
+/** @import { GroupRow, JobRow, JobState, Preview, Query, Scope } from './types.ts' */
+import { askForAge, askForLimits } from './dialogs.js'
 import { element, h, render } from './elements.js'
-import { counted } from './format.js'
-import { askForLimits } from './limits-dialog.js'
+import { counted, visibleName } from './format.js'
 import { request, requestTimeout } from './requests.js'
 
 /** What a person can do with a job in each state. */
@@ -15,17 +15,25 @@ const actions = {
   cancelled: ['remove'],
 }
 
-/** @type {Record<string, { label: string, done: string, question?: string }>} */
+/** @type {Record<string, { label: string, question?: string }>} */
 const words = {
-  retry: { label: 'Retry', done: 'was requeued' },
-  promote: { label: 'Promote', done: 'was promoted, and can start now' },
-  requeue: { label: 'Requeue', done: 'was stopped and will run again', question: 'Stop job # and run it again?' },
-  remove: { label: 'Remove', done: 'was removed', question: 'Permanently remove job #?' },
-  cancel: { label: 'Cancel', done: 'was cancelled', question: 'Cancel job #?' },
+  retry: { label: 'Retry' },
+  promote: { label: 'Promote' },
+  requeue: { label: 'Requeue', question: 'Stop job # and run it again?' },
+  fail: { label: 'Stop', question: 'Stop job #? It is atMostOnce, so it will fail, and not run again unless you retry it.' },
+  remove: { label: 'Remove', question: 'Permanently remove job #?' },
+  cancel: { label: 'Cancel', question: 'Cancel job #?' },
+  pause: { label: 'Pause' },
+  resume: { label: 'Resume' },
+  configureGroup: { label: 'Limits' },
 }
 
-const stopping = "was told to stop. It stays active until its handler returns, or its worker's lockDuration has passed"
-const unchanged = 'was not changed. Its state has changed since, or another job now has its key'
+/** @type {Record<string, { label: string, verb: string, states: string[] }>} */
+const bulkActions = {
+  retryAll: { label: 'Retry all', verb: 'Retry', states: ['failed'] },
+  promoteAll: { label: 'Promote all', verb: 'Promote', states: ['delayed', 'retrying'] },
+  clean: { label: 'Remove old', verb: 'Permanently remove', states: ['failed', 'completed', 'cancelled'] },
+}
 
 /** Milliseconds for which the outcome of an action is shown. */
 const noticeDuration = 8_000
@@ -35,11 +43,12 @@ let noticeTimer
 
 /**
  * @param {string} path
- * @param {Pick<JobRow, 'id' | 'state'> & { stopReason?: JobRow['stopReason'] }} job
+ * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce'> & { stopReason?: JobRow['stopReason'] }} job
  */
-export function jobButtons(path, { id, state, stopReason }) {
+export function jobButtons(path, { id, state, stopReason, atMostOnce }) {
   const possible = actions[state].filter((action) => stopReason !== 'cancel' && action !== stopReason)
-  return possible.map((action) => {
+  return possible.map((usual) => {
+    const action = usual === 'requeue' && atMostOnce ? 'fail' : usual
     const { label } = words[action]
     return h(
       'button',
@@ -50,17 +59,19 @@ export function jobButtons(path, { id, state, stopReason }) {
 }
 
 /**
- * The button that acts on all jobs of a tab, if it has one.
+ * The buttons that act on all jobs of a tab.
  * @param {string} tab
  * @param {Scope} scope
  * @param {Record<JobState, number>} counts
  */
-export function bulkButton(tab, scope, counts) {
-  if (tab === 'failed' && counts.failed > 0)
-    return h('button.primary', { ...dataOf('retryAll', scope), 'data-count': counts.failed }, 'Retry all')
-  if ((tab === 'delayed' || tab === 'retrying') && counts[tab] > 0)
-    return h('button.primary', { ...dataOf('promoteAll', scope), 'data-count': counts.delayed + counts.retrying }, 'Promote all')
-  return undefined
+export function bulkButtons(tab, scope, counts) {
+  const possible = Object.entries(bulkActions).filter(([, { states }]) => states.includes(tab))
+  return (
+    counts[/** @type {JobState} */ (tab)] > 0
+    && possible.map(([action, { label }]) =>
+      h(action === 'clean' ? 'button' : 'button.primary', { ...dataOf(action, scope), 'data-state': tab }, label),
+    )
+  )
 }
 
 /**
@@ -112,59 +123,65 @@ function dataOf(action, { path, group }) {
 /** Does what one of these buttons says, and shows the outcome. @param {DOMStringMap} data of the button. */
 export async function act(data) {
   const { action = '', path = '', id = '', group } = data
-  const { subject, question, timeout, outcome } = planOf(data)
-  if (question !== undefined && !confirm(question)) return
+  const isBulk = Object.hasOwn(bulkActions, action)
+  const subject = `${(isBulk ? bulkActions : words)[action].label}${id === '' ? '' : ` job ${id}`}`
+  const target = { path, action, id, ...(group !== undefined && { group: decodeURIComponent(group) }) }
 
-  /** @type {Query | undefined} */
-  const settings = action === 'configureGroup' ? await askForLimits(data) : {}
-  if (settings === undefined) return
-
-  notify(`${subject} …`, Infinity)
+  let isSent = false
   try {
-    const signal = timeout === undefined ? null : AbortSignal.timeout(timeout)
-    const parameters = { path, action, id, ...(group !== undefined && { group: decodeURIComponent(group) }), ...settings }
-    notify(outcome(await request('jobs', parameters, { method: 'POST', signal })))
+    const details = await (isBulk ? confirmBulk(target, data) : confirmSingle(data))
+    if (details === undefined) return
+
+    notify(`${subject} …`, Infinity)
+    isSent = true
+    // Changing all jobs has no timeout, because it takes as long as there are jobs.
+    const signal = isBulk ? null : AbortSignal.timeout(requestTimeout)
+    notify(await request('jobs', { ...target, ...details }, { method: 'POST', signal }))
   } catch (error) {
     const { message, status = 500 } = /** @type {Error & { status?: number }} */ (error)
     const reason = message.trim().replace(/\.?$/, '.')
-    notify(`${subject}: ${reason}${status >= 500 ? ' The change may or may not have been made.' : ''}`)
+    notify(`${subject}: ${reason}${isSent && status >= 500 ? ' The change may or may not have been made.' : ''}`)
   }
 }
 
 /**
  * @param {DOMStringMap} data of a button.
- * @returns {{ subject: string, question?: string | undefined, timeout?: number, outcome: (result: unknown) => string }}
+ * @returns {Promise<Query | undefined>} further parameters of the request. Undefined: nothing is to be done.
  */
-function planOf({ action = '', path, id = '', count, label: group }) {
-  // Changing all jobs has no timeout, because it takes as long as there are jobs.
-  if (action === 'retryAll' || action === 'promoteAll') {
-    const [verb, done, noun] =
-      action === 'retryAll' ? ['Retry', 'Retried', 'failed job'] : ['Promote', 'Promoted', 'delayed or retrying job']
-    const question = `${verb} ${counted(Number(count), noun)} of ${group === undefined ? '' : `the group ${group} in `}${path}?`
-    return { subject: `${verb} all`, question, outcome: (jobs) => `${done} ${counted(Number(jobs), 'job')}.` }
-  }
+async function confirmSingle(data) {
+  const { action = '', id = '' } = data
+  if (action === 'configureGroup') return askForLimits(data)
 
-  const timeout = requestTimeout
-  const target = group === undefined ? 'The queue' : `The group ${group}`
-  if (action === 'pause') return { subject: 'Pause', timeout, outcome: () => `${target} was paused. Active jobs keep running.` }
-  if (action === 'resume') return { subject: 'Resume', timeout, outcome: () => `${target} was resumed.` }
-  if (action === 'configureGroup') return { subject: 'Limits', timeout, outcome: () => `${target} has its new limits.` }
+  const { question } = words[action]
+  return question === undefined || confirm(question.replace('#', id)) ? {} : undefined
+}
 
-  const { label, done, question } = words[action]
-  return {
-    subject: `${label} job ${id}`,
-    question: question?.replace('#', id),
-    timeout,
-    outcome(result) {
-      if (result === 'stopping') return `Job ${id} ${stopping}.`
-      return `Job ${id} ${result === true ? done : unchanged}.`
-    },
-  }
+/**
+ * Counts the jobs, and asks whether to change them.
+ * @param {Query} target
+ * @param {DOMStringMap} data of a button.
+ * @returns {Promise<Query | undefined>} as {@link confirmSingle} does.
+ */
+async function confirmBulk(target, { action = '', path = '', state = '', label: group }) {
+  const age = action === 'clean' ? await askForAge(state) : { millis: 0, text: '' }
+  if (age === undefined) return undefined
+
+  notify('Counting jobs …', Infinity)
+  const filter = { state, age: String(age.millis) }
+  /** @type {Preview} */
+  const { count, extent } = await request('preview', { ...target, ...filter }, {})
+
+  const where = `${group === undefined ? '' : `the group ${group} in `}${visibleName(path)}`
+  const jobs = `${counted(count, `${state} job`)}${age.millis === 0 ? '' : ` older than ${age.text}`} of ${where}`
+  notify(count === 0 ? `There are ${jobs}, so nothing was changed.` : '')
+
+  const isConfirmed = count > 0 && confirm(`${bulkActions[action].verb} ${jobs}?`)
+  return isConfirmed ? { ...filter, ...extent, count: String(count) } : undefined
 }
 
 /** @param {string} text */
 function notify(text, duration = noticeDuration) {
-  render(element('notice'), text)
+  render(element('notice'), text !== '' && text)
   clearTimeout(noticeTimer)
   if (duration !== Infinity) noticeTimer = setTimeout(() => render(element('notice')), duration)
 }

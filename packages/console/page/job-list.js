@@ -37,6 +37,8 @@ export async function loadJobs(get, place, state) {
   const jobs = []
   /** @type {Query | undefined} */
   let next = { after: place.after }
+  /** @type {boolean} */
+  let skipsAttempts
   const startedAt = Date.now()
   do {
     if (isFirstSearch) render(target, jobs.length > 0 && tableOf(jobs, ''), h('p.empty', {}, 'Searching …'))
@@ -45,14 +47,25 @@ export async function loadJobs(get, place, state) {
     const page = await get('jobs', { path, state: tab, group, search, ...next }, search === '' ? undefined : searchTimeout)
     jobs.push(...page.items)
     next = page.next
+    skipsAttempts = page.skipsAttempts === true
   } while (search !== '' && next !== undefined && jobs.length < wanted)
 
   const kind = `${place.after === '' ? '' : 'older '}${tab}`
   const where = group === '' ? '' : ' in this group'
   const empty = search === '' ? `No ${kind} jobs${where}.` : `No ${kind} job${where} contains this text.`
-  const coverage = 'The search covers the first 4,000 characters of data and results.'
-  const found = search !== '' && h('p.note', {}, `${count(jobs.length)} found at ${clock(startedAt)}. ${coverage}`)
-  render(target, tableOf(jobs, empty), found, pager(next, { first: 'Newest jobs', next: 'Older jobs' }))
+  const isWhole = place.after === '' && next === undefined
+  const notes = [
+    `${count(jobs.length)} found ${isWhole ? 'in all' : 'on this page'} at ${clock(startedAt)}.`,
+    next !== undefined && ' Older jobs have not been searched yet.',
+    ' The search covers the first 4,000 characters of data and results.',
+    skipsAttempts && ' It covers the errors of earlier attempts once the cluster is upgraded.',
+  ]
+  render(
+    target,
+    tableOf(jobs, empty),
+    search !== '' && h('p.note', {}, notes),
+    pager(next, { first: 'Newest jobs', next: 'Older jobs' }),
+  )
 }
 
 /**

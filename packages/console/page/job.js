@@ -1,6 +1,6 @@
 /** @import { Column, Content, JobDetails, Query, State, Tone } from './types.ts' */
 import { badge, detail, element, h, render, table } from './elements.js'
-import { count, dateAndClock, duration, linkTo, relative } from './format.js'
+import { count, dateAndClock, duration, linkTo, relative, visibleName } from './format.js'
 import { jobButtons } from './job-actions.js'
 import { stoppingBadge, workerOf } from './job-list.js'
 import { Latest } from './requests.js'
@@ -21,7 +21,7 @@ export function showJob(state, { path = '', id = '' }, isNew) {
   requests.turnTo({ path, id })
   requests.refresh({ isNew }, async (get) => {
     const job = await get('job', { path, id })
-    const queue = h('a', { href: linkTo('queue', { path, tab: job?.state ?? 'failed' }) }, path)
+    const queue = h('a', { href: linkTo('queue', { path, tab: job?.state ?? 'failed' }) }, visibleName(path))
     const trail = h('p.trail', {}, h('a', { href: '#queues' }, 'Jobs'), ' › ', queue)
     const gone = h('section.card', {}, h('p.empty', {}, `The queue has no job ${id}. It was removed or is no longer kept.`))
     render(element('job-view'), trail, job === null ? gone : pageOf(path, job, state))
@@ -118,6 +118,7 @@ function detailsOf(path, job, state) {
     Attempts: `${count(job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
     'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,
+    'At most once': job.atMostOnce ? 'yes' : undefined,
     Priority: String(job.priority),
     Key: job.key,
     Group: group && h('a', { href: linkTo('queue', { path, tab: job.state, group }) }, job.group),

@@ -36,7 +36,9 @@ function logInFromAddress() {
 
 form.addEventListener('submit', (event) => {
   event.preventDefault()
-  void logIn(input.value)
+  // People also paste the whole address that `copycat console` has printed.
+  const [, fragment] = /^\s*https?:\/\/\S*?#(token=\S+)\s*$/.exec(input.value) ?? []
+  void logIn(new URLSearchParams(fragment).get('token') ?? input.value)
 })
 // This script has loaded, so relative addresses lead to the console.
 form.querySelector('button')?.removeAttribute('disabled')

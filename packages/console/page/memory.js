@@ -1,6 +1,6 @@
 /** @import { Column, Memory } from './types.ts' */
 import { badge, h, table } from './elements.js'
-import { bytes, linkTo } from './format.js'
+import { bytes, linkTo, visibleName } from './format.js'
 
 /** Resources that are listed for their size alone. */
 const maxLargest = 5
@@ -41,6 +41,6 @@ export function memoryOf({ usedBytes, quotaBytes, isOverQuota, resources }) {
 
 /** @param {Memory['resources'][number]} resource */
 function nameOf({ path, isOverQuota }) {
-  const link = h('a', { href: linkTo('resource', { path }) }, h('code', {}, path))
+  const link = h('a', { href: linkTo('resource', { path }) }, h('code', {}, visibleName(path)))
   return [path === '' ? 'The table of resources' : link, isOverQuota && [' ', badge('over quota', 'bad')]]
 }

@@ -1,9 +1,10 @@
 /** @import { JobState, QueueHead, Query, State } from './types.ts' */
 import { badge, element, h, input, parentOf, render } from './elements.js'
-import { count, counted, countTones, duration, linkTo } from './format.js'
-import { limitsOf, loadGroups } from './groups.js'
-import { bulkButton, limitsButton, pauseButton } from './job-actions.js'
+import { count, counted, countTones, duration, linkTo, visibleName } from './format.js'
+import { kindLinks, limitsOf, loadGroups } from './groups.js'
+import { bulkButtons, limitsButton, pauseButton } from './job-actions.js'
 import { loadJobs } from './job-list.js'
+import { linkWith } from './place.js'
 import { Latest } from './requests.js'
 import { loadSchedules } from './schedules.js'
 
@@ -30,12 +31,13 @@ let pointerMovedAt = 0
  * @param {boolean} isNew whether the person has just come here, or has changed a job.
  */
 export function showQueue(state, parameters, isNew) {
-  const { path = '', tab = 'failed', group = '', search = '', after = '' } = parameters
+  const { path = '', tab = 'failed', group = '', search = '', only = '', after = '' } = parameters
   const isJobList = tab !== 'groups' && tab !== 'schedules'
-  const place = { path, tab, group: isJobList ? group : '', search: search.trim(), after }
+  const place = { path, tab, group: isJobList ? group : '', search: search.trim(), only: tab === 'groups' ? only : '', after }
 
-  render(element('queue-title'), path)
-  parentOf('search').hidden = tab === 'schedules'
+  render(element('queue-title'), visibleName(path))
+  render(element('group-kinds'), tab === 'groups' && kindLinks(only))
+  parentOf('search').hidden = tab === 'schedules' || place.only !== ''
   input('group').hidden = !isJobList
   input('search').placeholder = isJobList ? 'Search id, error, data …' : 'Name begins with …'
   input('search').ariaLabel = isJobList ? 'Search jobs' : 'Search groups'
@@ -107,8 +109,12 @@ function showTabs({ path, tab, group, search }, state) {
 
   // Beside the results of a search, "all" would seem to mean only these.
   const mayActOnAll = counts !== undefined && search === '' && !state.isReadOnly
-  render(element('queue-actions'), mayActOnAll && bulkButton(tab, { path, group: head?.group }, counts))
-  render(element('group-facts'), head?.group && groupFactsOf(path, head.group, state))
+  render(element('queue-actions'), mayActOnAll && bulkButtons(tab, { path, group: head?.group }, counts))
+  render(element('group-facts'), head?.group && groupFactsOf(path, head.group, head.noJobs, state))
+
+  const limits = head && `The queue's limits: ${head.limits.join(' · ') || 'none'}.`
+  render(element('queue-limits'), (tab === 'groups' || group !== '') && limits)
+  render(element('limits-of-queue'), limits)
 }
 
 /**
@@ -127,13 +133,24 @@ function factsOf(path, { workers, oldestWaitingAge, isPaused }, { isReadOnly }) 
 /**
  * @param {string} path
  * @param {NonNullable<QueueHead['group']>} group
+ * @param {QueueHead['noJobs']} noJobs
  * @param {State} state
  */
-function groupFactsOf(path, group, { isReadOnly }) {
+function groupFactsOf(path, group, noJobs, { isReadOnly }) {
+  const links = noJobs?.similar.map(({ name, encodedName }, at) => [
+    at === 0 ? ' Did you mean ' : ' or ',
+    h('a', { href: linkWith({ group: decodeURIComponent(encodedName) }) }, name),
+    at === noJobs.similar.length - 1 && '?',
+  ])
+  const hint = noJobs && h('span', {}, 'No group named ', h('strong', {}, group.name), ' has jobs.', links)
+  // Pausing a mistyped name would only create a group, while the real one goes on.
+  if (noJobs?.isKnown === false) return hint
+
   const facts = [...limitsOf(group), ...(group.oldestAge >= 1_000 ? [`oldest job added ${duration(group.oldestAge)} ago`] : [])]
   const name = ['Group ', h('strong', {}, group.name), ' ', group.isPaused && [badge('paused', 'warning'), ' ']]
   return [
     h('span', {}, name, h('span.quiet', {}, facts.join(' · '))),
+    hint,
     !isReadOnly && h('span.actions', {}, pauseButton({ path, group }, group.isPaused), limitsButton(path, group)),
   ]
 }

@@ -50,7 +50,7 @@ export class Latest {
   /** @type {AbortController | undefined} */
   #controller
 
-  /** @param {Element} target shows the error if a load fails. */
+  /** @param {HTMLElement} target shows the error if a load fails. */
   constructor(target) {
     this.#target = target
   }
@@ -72,6 +72,7 @@ export class Latest {
     this.#subject = JSON.stringify(subject)
     this.abort()
     render(this.#target)
+    this.#target.style.minHeight = ''
     return true
   }
 
@@ -97,9 +98,14 @@ export class Latest {
         const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(timeout)]) }
         return request(name, parameters, options).finally(() => signal.throwIfAborted())
       })
+      this.#target.style.minHeight = ''
       if (isCostly) this.#dueAt = performance.now() + cooldownFactor * (performance.now() - start)
     } catch (error) {
-      if (!signal.aborted) render(this.#target, h('p.empty.bad', {}, /** @type {Error} */ (error).message))
+      if (signal.aborted) return
+
+      // A shorter page would scroll to its top, and the person would have lost their place when the list comes back.
+      this.#target.style.minHeight = `${this.#target.getBoundingClientRect().height}px`
+      render(this.#target, h('p.empty.bad', {}, /** @type {Error} */ (error).message))
     } finally {
       if (!signal.aborted) this.#controller = undefined
     }

@@ -1,6 +1,6 @@
 /** @import { Column, Query, Resource, ResourceDetails, ResourceUser, State } from './types.ts' */
 import { badge, detail, element, h, input, render, table } from './elements.js'
-import { bytes, clientOf, dateAndClock, duration, linkTo } from './format.js'
+import { bytes, clientOf, count, dateAndClock, duration, linkTo, visibleName } from './format.js'
 import { pager } from './place.js'
 import { Latest } from './requests.js'
 import { contentOf } from './resources.js'
@@ -17,7 +17,7 @@ const requests = new Latest(element('users'))
  * @param {boolean} isNew
  */
 export function showResource(state, { path = '', key = '', after = '' }, isNew) {
-  render(element('resource-title'), path)
+  render(element('resource-title'), visibleName(path))
 
   const place = { path, key, after }
   if (requests.turnTo(place)) render(element('resource-facts'))
@@ -30,7 +30,7 @@ export function showResource(state, { path = '', key = '', after = '' }, isNew) 
     input('key').hidden = details?.status.type !== 'lock' || details.isSummary
     render(element('resource-facts'), details !== null && factsOf(details.status, state))
     const gone = h('p.empty', {}, 'There is no resource at this path. It may have been deleted.')
-    render(element('users'), details === null ? gone : usersOf(details, key, state))
+    render(element('users'), details === null ? gone : usersOf(details, place, state))
   })
 }
 
@@ -48,10 +48,10 @@ function factsOf({ path, type, counts, sizeBytes, isOverQuota }, { manageJobs })
 
 /**
  * @param {ResourceDetails} details
- * @param {string} key
+ * @param {Query} place
  * @param {State} state
  */
-function usersOf({ status, users: { items, next }, isSummary }, key, { now }) {
+function usersOf({ status, users: { items, next }, isSummary, isCut }, { key, after }, { now }) {
   /** @type {Column<ResourceUser>} */
   const keyColumn = { head: 'Key', style: 'wrap.key', cell: keyOf }
   /** @param {ResourceUser} user */
@@ -63,19 +63,32 @@ function usersOf({ status, users: { items, next }, isSummary }, key, { now }) {
       head: 'Role',
       cell: ({ role, place }) => badge(place === undefined ? role : `${role} ${place}`, role === 'holder' ? 'accent' : ''),
     },
+    // Members of 0.12.0 report no permits, so their absence tells nothing unless another user has them.
+    ...(items.some((user) => user.permits !== undefined) ? [permitsColumn(status)] : []),
     { head: 'Client', style: 'grow', cell: ({ origin, session }) => [origin && clientOf(origin), detail(`session ${session}`)] },
     { head: 'For', style: 'number', cell: timeOf },
   ]
 
-  const empty = key === '' ? 'No client holds it, waits for it or listens to it.' : 'Nobody holds this key or waits for it.'
+  const nobody = key === '' ? 'No client holds it, waits for it or listens to it.' : 'Nobody holds this key or waits for it.'
+  const empty = after === '' ? nobody : 'The list has become shorter, and ends before this page.'
   const hasLines = typesWithLines.has(status.type)
   const notes = [
     hasLines && isSummary && 'Keys and complete lines are shown once the members are upgraded.',
+    isCut && 'There are more, but the members list no further.',
     !hasLines && items.length >= 10 && 'Only the first sessions in each role are listed.',
   ]
   /** @param {ResourceUser} user */
   const row = ({ place }) => ({ class: place !== undefined && 'waiter' })
   return [table(columns, items, { empty, row }), notes.map((note) => note && h('p.note', {}, note)), pager(next)]
+}
+
+/**
+ * @param {Resource} resource
+ * @returns {Column<ResourceUser>}
+ */
+function permitsColumn({ type }) {
+  if (type === 'read-write-lock') return { head: 'Mode', cell: ({ permits = 1 }) => (permits === 1 ? 'read' : 'write') }
+  return { head: 'Permits', style: 'number', cell: ({ permits = 1 }) => count(permits) }
 }
 
 /** @param {ResourceUser} user */

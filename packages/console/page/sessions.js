@@ -1,15 +1,41 @@
-/** @import { Column, Session, State } from './types.ts' */
+/** @import { Column, Content, Query, Session, State } from './types.ts' */
 import { element, h, render, table } from './elements.js'
 import { clientOf, count, counted, dateAndClock, duration } from './format.js'
+import { pager } from './place.js'
+import { Latest } from './requests.js'
 
-/** @param {State} state */
-export function showSessions({ cluster, sessions }) {
+/** The sessions that come with the console's state. */
+const firstPageSize = 200
+
+const requests = new Latest(element('session-list'))
+
+/**
+ * @param {State} state
+ * @param {Query} parameters
+ * @param {boolean} isNew
+ */
+export function showSessions({ cluster, sessions }, { after = '' }, isNew) {
   const total = cluster.latest?.sessions ?? 0
-  const content = sessions.present((shown) => [
-    table(sessionColumns, shown, { empty: 'No client has a session.' }),
-    total > shown.length && h('p.note', {}, `${count(shown.length)} of ${counted(total, 'session')} are shown.`),
-  ])
-  render(element('session-list'), content)
+  /** @type {(shown: readonly Session[], next: Query | undefined) => Content} */
+  const pageOf = (shown, next) => [
+    (after !== '' || next !== undefined)
+      && h('p.note', {}, `This page shows ${count(shown.length)} of ${counted(total, 'session')}.`),
+    table(sessionColumns, shown, { empty: after === '' ? 'No client has a session.' : 'There are no more sessions.' }),
+    pager(next),
+  ]
+
+  requests.turnTo({ after })
+  if (after === '') {
+    /** @param {readonly Session[]} shown */
+    const nextOf = (shown) => (shown.length >= firstPageSize ? { after: String(shown.at(-1)?.id) } : undefined)
+    const content = sessions.present((shown) => pageOf(shown, nextOf(shown)))
+    return render(element('session-list'), content)
+  }
+
+  requests.refresh({ isNew }, async (get) => {
+    const { items, next } = await get('sessions', { after })
+    render(element('session-list'), pageOf(items, next))
+  })
 }
 
 /** @type {Column<Session>[]} */

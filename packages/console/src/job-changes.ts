@@ -1,62 +1,106 @@
-import type { DistributedJobQueue } from '@copycat/resources-jobs'
-import { ConfigurationError } from '@copycat/utils'
+import type { DistributedJobQueue, JobState } from '@copycat/resources-jobs'
+import { obstacles, stopOutcome } from '@copycat/resources-jobs/internal'
+import { checkInteger, ConfigurationError } from '@copycat/utils'
+import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
 import type { RequestQuery } from './request-query.ts'
 
-/**
- * What an action has done: whether it changed anything, or how many jobs. `'stopping'`: the job was told to stop, but is still
- * active.
- */
-export type ChangeResult = boolean | number | 'stopping'
+/** Makes a change, and says in sentences what has happened. */
+type Change = (queue: DistributedJobQueue, parameters: RequestQuery) => Promise<readonly string[]>
 
-type GroupSettings = Parameters<DistributedJobQueue['configureGroup']>[1]
-type Change = (queue: DistributedJobQueue, parameters: RequestQuery) => Promise<ChangeResult | void>
+type BulkChange = ReturnType<DistributedJobQueue['~bulkChange']>
+
+/** What each action does to one job. `fail` is the `requeue` of a job that is `atMostOnce`. */
+const jobActions = {
+  retry: { method: 'retry', done: 'was requeued' },
+  promote: { method: 'promote', done: 'was promoted' },
+  remove: { method: 'remove', done: 'was removed' },
+  requeue: { method: 'requeue', done: 'was stopped and will run again' },
+  fail: { method: 'requeue', done: 'was stopped' },
+  cancel: { method: 'cancel', done: 'was cancelled' },
+} as const
+
+/** The states in which each bulk action works. It changes the jobs of one, as a page shows them. */
+const bulkActions = {
+  retryAll: { states: ['failed'], done: 'Retried' },
+  promoteAll: { states: ['delayed', 'retrying'], done: 'Promoted' },
+  clean: { states: ['failed', 'completed', 'cancelled'], done: 'Removed' },
+} as const
 
 const changes: Readonly<Record<string, Change>> = {
-  retry: (queue, parameters) => queue.retry(parameters.number('id')),
-  promote: (queue, parameters) => queue.promote(parameters.number('id')),
-  remove: (queue, parameters) => queue.remove(parameters.number('id')),
-  requeue: (queue, parameters) => stop(queue, 'requeue', parameters.number('id')),
-  cancel: (queue, parameters) => stop(queue, 'cancel', parameters.number('id')),
-  retryAll: (queue, parameters) => queue.retryAll(scopeOf(parameters)),
-  promoteAll: (queue, parameters) => queue.promoteAll(scopeOf(parameters)),
-  pause: (queue, parameters) => queue.pause(scopeOf(parameters)),
-  resume: (queue, parameters) => queue.resume(scopeOf(parameters)),
-  configureGroup: (queue, parameters) => queue.configureGroup(parameters.text('group'), groupSettingsOf(parameters)),
+  ...Object.fromEntries(Object.keys(jobActions).map((action) => [action, changeOne])),
+  ...Object.fromEntries(Object.keys(bulkActions).map((action) => [action, changeAll])),
+  pause: (queue, parameters) => setPaused(queue, parameters, true),
+  resume: (queue, parameters) => setPaused(queue, parameters, false),
+  configureGroup,
 }
 
 /**
  * Runs the `action` of a request on the queue that `openQueue` returns.
+ * @returns what has happened, for display.
  * @throws (rejects) {ConfigurationError} if the request makes no sense, and as the calls of a client do.
  */
 export async function changeJobs(
   openQueue: (path: string) => Promise<DistributedJobQueue>,
   parameters: RequestQuery,
-): Promise<ChangeResult> {
-  const action = parameters.text('action')
-  if (!Object.hasOwn(changes, action))
-    throw new ConfigurationError('action', action, `must be one of ${Object.keys(changes).join(', ')}`)
-
+): Promise<string> {
+  const action = actionOf(changes, parameters)
   const queue = await openQueue(parameters.text('path'))
-  return (await changes[action]!(queue, parameters)) ?? true
+  const sentences = await changes[action]!(queue, parameters)
+  return sentences.join(' ')
 }
 
-async function stop(queue: DistributedJobQueue, method: 'cancel' | 'requeue', id: number): Promise<ChangeResult> {
-  if (!(await queue[method](id))) return false
+/** @throws {ConfigurationError} */
+export function bulkChangeOf(queue: DistributedJobQueue, parameters: RequestQuery, signal?: AbortSignal): BulkChange {
+  const action = actionOf(bulkActions, parameters)
+  const states: readonly JobState[] = bulkActions[action].states
+  const state = states.find((each) => each === parameters.text('state'))
+  if (state === undefined) throw new ConfigurationError('state', parameters.text('state'), `must be one of ${states.join(', ')}`)
 
-  const job = await queue.get(id)
-  return job?.stopReason === undefined ? true : 'stopping'
+  const filter = { ...scopeOf(parameters), ...(action === 'clean' && { age: parameters.number('age') }) }
+  return queue['~bulkChange'](action, action === 'retryAll' ? filter : { ...filter, state }, signal && { signal })
 }
 
-/** An empty group is passed on, for the queue to reject. It must not widen an action to all groups. */
-function scopeOf(parameters: RequestQuery): { group?: string } {
-  return parameters.has('group') ? { group: parameters.text('group') } : {}
+function actionOf<Name extends string>(actions: Readonly<Record<Name, unknown>>, parameters: RequestQuery): Name {
+  const action = parameters.text('action')
+  if (Object.hasOwn(actions, action)) return action as Name
+
+  throw new ConfigurationError('action', action, `must be one of ${Object.keys(actions).join(', ')}`)
 }
 
-/** A limit that is left empty returns to that of the queue. */
-function groupSettingsOf(parameters: RequestQuery): GroupSettings {
-  const max = parameters.optionalNumber('max')
-  return {
-    concurrency: parameters.text('concurrency') === 'unlimited' ? Infinity : (parameters.optionalNumber('concurrency') ?? null),
-    rateLimit: max === undefined ? null : { max, duration: parameters.number('duration') },
-  }
+async function changeOne(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
+  const action = actionOf(jobActions, parameters)
+  const { method, done } = jobActions[action]
+  const id = parameters.number('id')
+
+  const before = await queue.get(id)
+  if (action === 'requeue' && before?.atMostOnce === true)
+    return [`Job ${id} was not changed. It is atMostOnce, so it would fail instead of running again.`]
+  if (!(await queue[method](id)))
+    return [`Job ${id} was not changed. Its state has changed since, or another job now has its key.`]
+
+  const outcome = method === 'cancel' || method === 'requeue' ? stopOutcome(method, await queue.get(id)) : undefined
+  const willRun = action === 'retry' || action === 'promote' || action === 'requeue'
+  const notes = willRun ? await obstacles(queue, before?.group === undefined ? [] : [before.group]) : []
+  return [outcome ?? `Job ${id} ${done}.`, ...notes]
+}
+
+/** Changes only the jobs that the preview has counted, however long the person took to confirm. */
+async function changeAll(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
+  const action = actionOf(bulkActions, parameters)
+  const change = bulkChangeOf(queue, parameters)
+  const [last, enteredBy, expected] = ['last', 'enteredBy', 'count'].map((name) => {
+    checkInteger(name, parameters.number(name), 0)
+    return parameters.number(name)
+  }) as [number, number, number]
+
+  const count = await change.run([{ state: parameters.text('state') as JobState, last, enteredBy }])
+
+  const { group } = scopeOf(parameters)
+  const others =
+    action === 'retryAll' ? 'The others have changed since, or another job has their key.' : 'The others have changed since.'
+  return [
+    `${bulkActions[action].done} ${count} ${count === 1 ? 'job' : 'jobs'}.`,
+    ...(count < expected ? [others] : []),
+    ...(action === 'clean' || count === 0 ? [] : await obstacles(queue, group === undefined ? undefined : [group])),
+  ]
 }

@@ -2,7 +2,7 @@ import type { JobGroup, JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
 import { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
-import { line, lines, wholeLine } from './printable.ts'
+import { line, lines, shortName, wholeLine, wholeName } from './printable.ts'
 
 // A job's strings and values are untrusted input. So each is converted to a bounded string here, without control characters.
 
@@ -15,6 +15,7 @@ interface JobLabels {
   /** The exact name of the group, encoded as in a URL. */
   readonly encodedGroup: string | undefined
   readonly mayHaveDroppedData: boolean
+  readonly atMostOnce: boolean
 }
 
 /** A job in a list. */
@@ -58,7 +59,7 @@ export function jobRow(job: AnyJob): JobRow {
     dueAt,
     session,
     stopReason,
-    ...labelsOf(job, line),
+    ...labelsOf(job, shortName),
     error: ifPresent(error, (present) => line(titleOf(present))),
     data: ifPresent(data, valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
     result: ifPresent(result, valueLine),
@@ -70,18 +71,18 @@ export function jobDetails(whole: AnyJob): JobDetails {
   const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
     ...job,
-    ...labelsOf(whole, wholeLine),
-    key: ifPresent(job.key, wholeLine),
+    ...labelsOf(whole, wholeName),
+    key: ifPresent(job.key, wholeName),
     traceContext: ifPresent(job.traceContext, wholeLine),
-    schedule: ifPresent(job.schedule?.name, wholeLine),
+    schedule: ifPresent(job.schedule?.name, wholeName),
     data: ifPresent(job.data, block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
     steps: job.steps.map(({ name, value, error }) => ({
-      name: line(name),
+      name: shortName(name),
       value: error ? `failed with ${line(titleOf(error))}` : escapeControls(displayValue(value, maxLength.step)),
     })),
-    failures: job.failures.map((failure) => ({ ...failure, error: line(failure.error) })),
+    failures: job.failures.map((failure) => ({ ...failure, error: wholeLine(failure.error) })),
     errors: errorChainOf(error).map((each) => ({
       title: lines(titleOf(each)),
       stack: lines(framesOf(each).replace(/^ +/gm, '')),
@@ -93,13 +94,13 @@ export function jobDetails(whole: AnyJob): JobDetails {
 }
 
 export function scheduleRow(schedule: ScheduleInfo<unknown>): ScheduleInfo<string> {
-  return { ...schedule, name: line(schedule.name), data: ifPresent(schedule.data, valueLine) }
+  return { ...schedule, name: shortName(schedule.name), data: ifPresent(schedule.data, valueLine) }
 }
 
 export function groupRow({ name, concurrency, ...group }: JobGroup): GroupRow {
   return {
     ...group,
-    name: line(name),
+    name: shortName(name),
     encodedName: encodeURIComponent(name),
     concurrency: concurrency === Infinity ? 'unlimited' : concurrency,
   }
@@ -111,6 +112,7 @@ function labelsOf(job: AnyJob, format: (text: string) => string): JobLabels {
     group: ifPresent(job.group, format),
     encodedGroup: ifPresent(job.group, encodeURIComponent),
     mayHaveDroppedData: mayHaveDroppedData(job),
+    atMostOnce: job.atMostOnce === true,
   }
 }
 

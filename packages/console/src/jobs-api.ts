@@ -1,5 +1,8 @@
-import type { DistributedJobQueue, JobCounts, JobGroupPage, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import type { DistributedJobQueue, JobCounts, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import { findGroup, groupsFrom, hasJobs, hasSwitchedTo, queueLimitsOf, similarGroups } from '@copycat/resources-jobs/internal'
+import { bulkChangeOf } from './job-changes.ts'
 import { type GroupRow, groupRow, type JobDetails, jobDetails, type JobRow, jobRow, scheduleRow } from './job-views.ts'
+import { shortName } from './printable.ts'
 import type { Page, RequestQuery } from './request-query.ts'
 import type { QueueSession } from './queue-session.ts'
 
@@ -7,12 +10,15 @@ import type { QueueSession } from './queue-session.ts'
 export interface QueueHead extends JobCounts {
   /** Present if the request names a group. */
   readonly group?: GroupRow
+  /** Present if that group has no jobs. `isKnown`: it has settings. */
+  readonly noJobs?: { readonly isKnown: boolean; readonly similar: readonly Pick<GroupRow, 'name' | 'encodedName'>[] }
+  /** The limits of the queue, in phrases. */
+  readonly limits: readonly string[]
 }
 
-const pageSize = 50
+type GroupKind = NonNullable<Parameters<DistributedJobQueue['groups']>[0]>['only']
 
-/** The most bytes in the name of a group. */
-const maxNameBytes = 1_024
+const pageSize = 50
 
 const emptyGroup = {
   ...{ waiting: 0, delayed: 0, retrying: 0, active: 0, completed: 0, failed: 0, cancelled: 0 },
@@ -31,23 +37,43 @@ export class JobsApi {
    * The matching jobs in one state, newest first.
    * @param signal ends a search, which may have to go through the whole queue.
    */
-  async jobs(parameters: RequestQuery, signal: AbortSignal): Promise<Page<JobRow>> {
+  async jobs(parameters: RequestQuery, signal: AbortSignal): Promise<Page<JobRow> & { readonly skipsAttempts?: true }> {
     const queue = await this.session.queue(parameters.text('path'))
     const state = parameters.text('state') as JobState
     const filter = { group: parameters.optionalText('group'), search: parameters.optionalText('search') }
 
     const after = parameters.optionalNumber('after')
     const { jobs, next } = await queue.list(state, { ...filter, after, limit: pageSize, reverse: true, signal })
-    return { items: jobs.map(jobRow), next: next === undefined ? undefined : { after: String(next) } }
+    const skipsAttempts = filter.search !== undefined && !hasSwitchedTo(queue, 'failureCauses')
+    return {
+      items: jobs.map(jobRow),
+      next: next === undefined ? undefined : { after: String(next) },
+      ...(skipsAttempts && { skipsAttempts }),
+    }
   }
 
   async counts(parameters: RequestQuery): Promise<QueueHead> {
     const queue = await this.session.queue(parameters.text('path'))
     const name = parameters.optionalText('group')
-    if (name === undefined) return queue.counts()
+    const [counts, settings] = await Promise.all([queue.counts(), queue.settings()])
+    const head = { ...counts, limits: queueLimitsOf(settings) }
+    if (name === undefined) return head
 
-    const [counts, { groups }] = await Promise.all([queue.counts(), groupsFrom(queue, name, 2)])
-    return { ...counts, group: groupRow(groups.find((group) => group.name === name) ?? { ...emptyGroup, name }) }
+    const found = await findGroup(queue, name)
+    const group = groupRow(found ?? { ...emptyGroup, name })
+    if (hasJobs(found)) return { ...head, group }
+
+    const names = await similarGroups(queue, name)
+    const similar = names.map((each) => ({ name: shortName(each), encodedName: encodeURIComponent(each) }))
+    return { ...head, group, noJobs: { isKnown: found !== undefined, similar } }
+  }
+
+  /** How many jobs a bulk action would change, and the parameters that keep it to these. */
+  async preview(parameters: RequestQuery, signal: AbortSignal): Promise<{ count: number; extent: Record<string, string> }> {
+    const queue = await this.session.queue(parameters.text('path'))
+    const { count, extents } = await bulkChangeOf(queue, parameters, signal).preview()
+    const { last, enteredBy } = extents[0]!
+    return { count, extent: { last: String(last), enteredBy: String(enteredBy) } }
   }
 
   /** Null: the queue does not have this job. */
@@ -57,11 +83,20 @@ export class JobsApi {
     return job === undefined ? null : jobDetails(job)
   }
 
-  /** The groups whose names begin with `search`, in the order of their names. */
-  async groups(parameters: RequestQuery): Promise<Page<GroupRow>> {
+  /** The groups whose names begin with `search`, in the order of their names, or else those that `only` selects. */
+  async groups(parameters: RequestQuery): Promise<Page<GroupRow> & { readonly isCut?: boolean }> {
     const queue = await this.session.queue(parameters.text('path'))
     const prefix = parameters.text('search')
     const after = parameters.optionalText('after')
+
+    const only = parameters.optionalText('only') as GroupKind | undefined
+    if (only !== undefined) {
+      const { groups } = await queue.groups({ only, after, limit: pageSize + 1 })
+      const items = groups.slice(0, pageSize).map(groupRow)
+      const hasMore = groups.length > pageSize
+      if (only !== 'paused') return { items, next: undefined, isCut: hasMore }
+      return { items, next: hasMore ? { after: groups[pageSize - 1]!.name } : undefined }
+    }
 
     const { groups, next } = await (after === undefined
       ? groupsFrom(queue, prefix, pageSize)
@@ -81,18 +116,4 @@ export class JobsApi {
     const next = found.length > pageSize ? { after: found[pageSize - 1]!.name } : undefined
     return { items: found.slice(0, pageSize).map(scheduleRow), next }
   }
-}
-
-/** A page of groups that begins at a name. The queue only lists those after a name, so this passes one that sorts just before. */
-function groupsFrom(queue: DistributedJobQueue, name: string, limit: number): Promise<JobGroupPage> {
-  const characters = Array.from(name)
-  const last = characters.pop()?.codePointAt(0) ?? 0
-
-  // Names are compared by UTF-16 code units, and must not contain half of a surrogate pair.
-  const previous = { 0: '', 0xe000: '\u{10ffff}', 0x10000: '\ud7ff' }[last] ?? String.fromCodePoint(last - 1)
-  const stem = characters.join('')
-  const candidates = previous === '' ? [stem] : [`${stem}${previous}\uffff`, `${stem}${previous}`, stem]
-
-  const after = candidates.find((each) => new TextEncoder().encode(each).length <= maxNameBytes) ?? name
-  return queue.groups({ after: after === '' ? undefined : after, limit })
 }

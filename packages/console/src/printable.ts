@@ -1,3 +1,4 @@
+import { visibleName } from '@copycat/resources-jobs/internal'
 import { escapeControls } from '@copycat/utils/internal'
 
 /** Maximum characters of a text in a table. */
@@ -10,7 +11,17 @@ export function wholeLine(text: string): string {
 
 /** Like {@link wholeLine}, but shortened for a table. */
 export function line(text: string): string {
-  return wholeLine(text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text)
+  return wholeLine(shortened(text))
+}
+
+/** A name on one line, in which outer spaces can be seen. */
+export function wholeName(text: string): string {
+  return visibleName(text.replace(/\r\n?|\n/g, '↵'))
+}
+
+/** Like {@link wholeName}, but shortened for a table. */
+export function shortName(text: string): string {
+  return wholeName(shortened(text))
 }
 
 /** Untrusted text that keeps its line breaks. */
@@ -19,4 +30,8 @@ export function lines(text: string): string {
     .split(/\r\n?|\n/)
     .map(wholeLine)
     .join('\n')
+}
+
+function shortened(text: string): string {
+  return text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text
 }

@@ -3,7 +3,7 @@ import { type ResourceStatus, type ResourceUserStatus, UnknownOperationError } f
 import { ifSupported } from '@copycat/protocol/internal'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Page, RequestQuery } from './request-query.ts'
-import { line } from './printable.ts'
+import { shortName } from './printable.ts'
 
 /** A resource, and a page of those who use it. */
 export interface ResourceDetails {
@@ -11,6 +11,8 @@ export interface ResourceDetails {
   readonly users: Page<ResourceUserStatus>
   /** Whether `users` are only the few that the status names, without keys, because the member can't list them all. */
   readonly isSummary: boolean
+  /** Present if there are more users, but members list no further. */
+  readonly isCut?: true
 }
 
 const pageSize = 100
@@ -51,9 +53,10 @@ export async function describeResource(admin: AdminClient, parameters: RequestQu
   if (status?.path !== path) return null
   if (users === undefined) return { status, users: { items: status.users ?? [], next: undefined }, isSummary: true }
 
-  const items = users.slice(0, pageSize).map((user) => (user.key === undefined ? user : { ...user, key: line(user.key) }))
+  const items = users.slice(0, pageSize).map((user) => (user.key === undefined ? user : { ...user, key: shortName(user.key) }))
   const hasNext = users.length > pageSize && offset + pageSize <= maxUserOffset
-  return { status, users: { items, next: hasNext ? { after: String(offset + pageSize) } : undefined }, isSummary: false }
+  const next = hasNext ? { after: String(offset + pageSize) } : undefined
+  return { status, users: { items, next }, isSummary: false, ...(users.length > pageSize && !hasNext && { isCut: true }) }
 }
 
 /** A member without data may answer that there is nothing. So that answer counts only after a majority has confirmed a leader. */

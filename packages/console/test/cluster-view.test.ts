@@ -85,7 +85,10 @@ describe('the view of a cluster', () => {
     const allEmpty = [1, 2, 3].map(empty)
     const first = clusterView(allEmpty, 0)
 
-    expect(clusterView([answer(1, { health }), empty(2), empty(3)], 0).lostData).toMatchObject({ members: [2, 3], isCertain: true })
+    expect(clusterView([answer(1, { health }), empty(2), empty(3)], 0).lostData).toMatchObject({
+      members: [2, 3],
+      isCertain: true,
+    })
     expect(first.lostData).toHaveProperty('isCertain', false)
     expect(clusterView(allEmpty, 5_000, first).lostData).toHaveProperty('isCertain', true)
   })

@@ -120,7 +120,9 @@ export function startMembers(directory: string): WaitingMembers {
 
   const stop = new AbortController()
   const openings = members.map(({ id }) =>
-    CopycatReplica.open({ ...memberOptions(id, directory), transport: newTransport(), signal: stop.signal }).catch(() => undefined),
+    CopycatReplica.open({ ...memberOptions(id, directory), transport: newTransport(), signal: stop.signal }).catch(
+      () => undefined,
+    ),
   )
   onTestFinished(async () => {
     stop.abort()

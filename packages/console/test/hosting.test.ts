@@ -34,12 +34,12 @@ describe.each(Object.entries({ 'under Express': underExpress, 'behind a proxy wi
     await using cluster = await Cluster.open()
     const mails = await failJobs(cluster, 2, (data) => `tenant/${data}`)
     const url = await host({ ...cluster.access, token, manageJobs: true })
-    const retry = `${url}/jobs?path=%2Fmails&action=retryAll&group=tenant%2F1`
+    const retry = `${url}/jobs?path=%2Fmails&action=retryAll&state=failed&count=1&last=999&enteredBy=0&group=tenant%2F1`
 
     expect(await json(`${url}/state`)).toMatchObject({ cluster: { value: { isAnswering: true } } })
     expect(await json(`${url}/groups?path=%2Fmails`)).toMatchObject({ items: [{ name: 'tenant/0' }, { name: 'tenant/1' }] })
     expect(await fetch(retry, { method: 'POST' })).toHaveProperty('status', 401)
-    expect(await json(retry, 'POST')).toBe(1)
+    expect(await json(retry, 'POST')).toContain('Retried 1 job.')
     expect(await mails.counts()).toMatchObject({ failed: 1, waiting: 1 })
   })
 })

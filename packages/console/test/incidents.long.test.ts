@@ -150,7 +150,7 @@ describe.skipIf(executablePath === undefined)(`the page during an incident${skip
     await page.getByRole('link', { name: 'Show failed jobs' }).click()
     await page.getByRole('button', { name: /^Retry job/ }).click()
 
-    await page.getByText(/^Job \d+ was requeued\.$/).waitFor()
+    await page.getByText(/^Job \d+ was requeued\./).waitFor()
   })
 
   it('lists 200 queues whose paths take more than a megabyte', async () => {

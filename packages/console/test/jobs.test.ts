@@ -16,6 +16,8 @@ const expectStatus = async (request: Promise<Response>, status: number): Promise
   expect(await request).toHaveProperty('status', status)
 }
 
+const textOf = async (request: Promise<Response>): Promise<string> => (await request).text()
+
 /** A queue with two failed jobs, and a console that a person looks at. It may always read, and write if `mayWrite`. */
 async function open({ manageJobs = true, mayWrite = true }: { manageJobs?: boolean | 'read-only'; mayWrite?: boolean } = {}) {
   const replica = await CopycatReplica.open({
@@ -56,6 +58,13 @@ async function open({ manageJobs = true, mayWrite = true }: { manageJobs?: boole
       const response = await fetch(`${served.url}${address}`, { headers: own })
       return response.json()
     },
+    /** Counts the jobs of a bulk action. @returns a function that confirms it, and resolves with its message. */
+    preview: async (query: string) => {
+      const counted = await fetch(`${served.url}preview?path=/mails&${query}`, { headers: own })
+      const { count, extent } = (await counted.json()) as { count: number; extent: Record<string, string> }
+      const url = `${served.url}jobs?path=/mails&${query}&count=${count}&${new URLSearchParams(extent).toString()}`
+      return { count, confirm: () => textOf(fetch(url, { method: 'POST', headers: own })) }
+    },
     change: (action: string, id: unknown, headers: Record<string, string> = own) =>
       fetch(`${served.url}jobs?path=/mails&action=${action}&id=${String(id)}`, { method: 'POST', headers }),
   }
@@ -81,10 +90,10 @@ it('retries, cancels and removes jobs, and says whether a job changed', { tags: 
     return response.json()
   }
 
-  expect(await resultOf('retry', ids.short)).toBe(true)
-  expect(await resultOf('retry', ids.short)).toBe(false)
-  expect(await resultOf('cancel', ids.short)).toBe(true)
-  expect(await resultOf('remove', ids.long)).toBe(true)
+  expect(await resultOf('retry', ids.short)).toBe(`Job ${ids.short} was requeued. The queue has no worker.`)
+  expect(await resultOf('retry', ids.short)).toContain('was not changed')
+  expect(await resultOf('cancel', ids.short)).toContain('was cancelled')
+  expect(await resultOf('remove', ids.long)).toContain('was removed')
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
 })
 
@@ -186,34 +195,42 @@ it('says that a hung job was only told to stop', async () => {
 
   for (const action of ['requeue', 'cancel']) {
     const response = await change(action, id)
-    expect(await response.json()).toBe('stopping')
+    expect(await response.json()).toContain('was told to stop')
     expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({ state: 'active', stopReason: action })
   }
   handler.resolve()
 })
 
 it('promotes one job, or those of a group', async () => {
-  const { mails, change } = await open()
+  const { mails, change, preview } = await open()
   const [first] = await mails.addBulk(['a', 'a', 'a', 'b'].map((group) => ({ data: '', group, delay: 3_600_000 })))
 
-  const one = await change('promote', first!.id)
-  const all = await change('promoteAll&group=a', '')
+  await mails.pause({ group: 'a' })
 
-  expect([await one.json(), await all.json()]).toEqual([true, 2])
+  expect(await textOf(change('promote', first!.id))).toContain("was promoted. No job of the paused group 'a' starts.")
+  const { confirm } = await preview('action=promoteAll&state=delayed&group=a')
+  expect(await confirm()).toContain("Promoted 2 jobs. No job of the paused group 'a' starts.")
   expect(await mails.counts()).toMatchObject({ waiting: 3, delayed: 1 })
 })
 
 it('pauses and configures one group, and never takes an empty name for the whole queue', async () => {
   const { mails, get, change } = await open()
 
+  const { id } = await mails.add('', { group: 'a' })
+  expect(await textOf(change('pause&group=a%20', ''))).toContain("No group named 'a␣' has jobs. Did you mean 'a'?")
   await expectStatus(change('pause&group=a', ''), 200)
   await expectStatus(change('configureGroup&group=a&concurrency=unlimited&max=5&duration=2000', ''), 200)
   const group = { isPaused: true, concurrency: 'unlimited', rateLimit: { max: 5, duration: 2_000 } }
   expect(await get('counts?path=/mails&group=a')).toMatchObject({ isPaused: false, group })
 
+  await expectStatus(change('configureGroup&group=a&max=6', ''), 200)
+  expect(await mails.groups()).toMatchObject({ groups: [{ concurrency: Infinity, rateLimit: { max: 6, duration: 2_000 } }] })
+  expect(await get('groups?path=/mails&only=paused')).toMatchObject({ items: [{ name: 'a' }] })
+
   await expectStatus(change('configureGroup&group=a&concurrency=&max=', ''), 200)
   await expectStatus(change('resume&group=a', ''), 200)
-  expect(await mails.groups()).toMatchObject({ groups: [] })
+  expect(await mails.groups()).toMatchObject({ groups: [{ isPaused: false, concurrency: null, rateLimit: null }] })
+  await mails.cancel(id)
 
   for (const action of ['pause', 'retryAll', 'configureGroup']) await expectStatus(change(`${action}&group=`, ''), 400)
   await expectStatus(change('configureGroup&group=a&concurrency=many', ''), 400)
@@ -246,13 +263,26 @@ it('pages through the groups whose names begin with a text, and through the sche
 })
 
 it('retries all failed jobs', { tags: 'heavy' }, async () => {
-  const { mails, get, change } = await open()
+  const { mails, get, preview } = await open()
   await mails.add('already waiting')
 
-  const retryResponse = await change('retryAll', '')
+  const { count, confirm } = await preview('action=retryAll&state=failed')
 
-  expect(await retryResponse.json()).toBe(2)
+  expect([count, await confirm()]).toEqual([2, expect.stringContaining('Retried 2 jobs.')])
   expect(await get('counts?path=/mails')).toMatchObject({ failed: 0, waiting: 3 })
+})
+
+it('removes only the old jobs that it has counted', async () => {
+  const { mails, preview } = await open()
+  expect(await preview('action=clean&state=failed&age=3600000')).toHaveProperty('count', 0)
+  const { count, confirm } = await preview('action=clean&state=failed&age=0')
+
+  await mails.work(() => Promise.reject(new UnrecoverableError('later')))
+  const { id } = await mails.add('fails while the person reads the question')
+  await mails.result(id).catch(() => undefined)
+
+  expect([count, await confirm()]).toEqual([2, '"Removed 2 jobs."'])
+  expect(await mails.list('failed')).toMatchObject({ jobs: [{ id }] })
 })
 
 it('answers null for a job that does not exist', { tags: 'heavy' }, async () => {
@@ -297,8 +327,9 @@ it.each([
   for (const action of [
     'remove',
     'retry',
-    'retryAll',
-    'promoteAll',
+    'retryAll&state=failed&count=2&last=999&enteredBy=0',
+    'promoteAll&state=delayed&count=1&last=999&enteredBy=0',
+    'clean&state=failed&age=0&count=2&last=999&enteredBy=0',
     'pause',
     'pause&group=a',
     'configureGroup&group=a&concurrency=1',

@@ -137,6 +137,8 @@ export interface ResourceUser {
   readonly key?: string
   /** A waiter's place in line, where 1 is next. Only `resourceUsers` reports it. */
   readonly place?: number
+  /** How many permits it holds or waits for, unless that is one. The writer of a read-write lock has all of them. */
+  readonly permits?: number
 }
 
 /**

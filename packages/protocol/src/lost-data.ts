@@ -1,10 +1,10 @@
 import type { MemberId } from '@copycat/utils'
 import type { MemberReport } from './admin-methods.ts'
-import { type ClusterMember, isSameAddress } from './member.ts'
+import { isSameAddress } from './member.ts'
 
 /** An address that was asked for its report. */
 interface Asked {
-  readonly address: Pick<ClusterMember, 'host' | 'port'>
+  readonly address: Pick<MemberReport['members'][number], 'host' | 'port'>
   readonly report?: MemberReport
 }
 

@@ -3,7 +3,7 @@ import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
-import { changeAll } from './client/bulk-change.ts'
+import { BulkChange } from './client/bulk-change.ts'
 import { groupChangeOf, pausingOf, publicGroupOf } from './client/groups.ts'
 import {
   addRules,
@@ -33,7 +33,7 @@ import { startWorker } from './client/start-worker.ts'
 import { Tracing } from './client/tracing.ts'
 import { JobFailedError, JobNotFoundError } from './errors.ts'
 import { limits } from './formats/fields.ts'
-import { ConfigureGroup, CountGroup, ListGroups } from './formats/group-operations.ts'
+import { ConfigureGroup, CountGroup, FindGroups, ListGroups } from './formats/group-operations.ts'
 import { type JobEnd, jobEndField, type JobInput, jobStates } from './formats/job-records.ts'
 import {
   Add,
@@ -56,6 +56,7 @@ import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from
 import { decodeError } from './formats/stored-error.ts'
 import type {
   AddedJob,
+  JobBulkChange,
   JobCleanFilter,
   JobCountOptions,
   JobCounts,
@@ -69,6 +70,7 @@ import type {
   JobOptions,
   JobPage,
   JobPauseOptions,
+  JobPromoteFilter,
   JobQueueSettings,
   JobQueueSettingsChange,
   JobQueueView,
@@ -256,9 +258,13 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async groups(options: JobGroupListOptions = {}): Promise<JobGroupPage> {
     checkOptions(options, groupListRules, 'groups(options)')
 
-    const { after = '', limit = defaultPageLength, ...readOptions } = options
-    const { groups, hasMore } = await this.submit(new ListGroups({ after, limit }), readOptions)
-    return { groups: groups.map(publicGroupOf), next: hasMore ? groups.at(-1)!.name : undefined }
+    const { only, after = '', limit = defaultPageLength, ...readOptions } = options
+    const isTopList = only === 'failing' || only === 'behind'
+    if (isTopList && after !== '') throw new ConfigurationError('after', after, `must be left out with only: '${only}'`)
+
+    const query = only === undefined ? new ListGroups({ after, limit }) : new FindGroups({ kind: only, after, limit })
+    const { groups, hasMore } = await this.submit(query, readOptions)
+    return { groups: groups.map(publicGroupOf), next: hasMore && !isTopList ? groups.at(-1)!.name : undefined }
   }
 
   /**
@@ -305,9 +311,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
   async retryAll(filter: JobFilter = {}, options?: CallOptions): Promise<number> {
-    checkOptions(filter, filterRules, 'retryAll(filter)')
-    checkOptions(options, callRules, 'retryAll(options)')
-    return this.changeAll(['failed'], filter, { bulk: RetryJobs, single: Retry }, options)
+    return this['~bulkChange']('retryAll', filter, options).run()
   }
 
   /**
@@ -325,10 +329,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * Promotes the retrying and delayed jobs that match, and returns how many. It makes multiple calls, as {@link retryAll} does.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
-  async promoteAll(filter: JobFilter = {}, options?: CallOptions): Promise<number> {
-    checkOptions(filter, filterRules, 'promoteAll(filter)')
-    checkOptions(options, callRules, 'promoteAll(options)')
-    return this.changeAll(['retrying', 'delayed'], filter, { bulk: PromoteJobs }, options)
+  async promoteAll(filter: JobPromoteFilter = {}, options?: CallOptions): Promise<number> {
+    return this['~bulkChange']('promoteAll', filter, options).run()
   }
 
   /**
@@ -337,14 +339,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`: a missing variable must not widen the filter.
    */
   async clean(filter: JobCleanFilter, options?: CallOptions): Promise<number> {
-    checkOptions(filter ?? null, { ...filterRules, state: true }, 'clean(filter)')
-    checkOptions(options, callRules, 'clean(options)')
-    const { state } = filter
-    checkState('state', state)
-
-    const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
-    const commands = hasFinished ? { bulk: RemoveJobs, single: Remove } : { bulk: CancelJobs, single: Cancel }
-    return this.changeAll([state], filter, commands, options)
+    return this['~bulkChange']('clean', filter, options).run()
   }
 
   /** No job of the queue, or of one group, starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
@@ -464,6 +459,27 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     }
   }
 
+  /** What `retryAll`, `promoteAll` or `clean` does, for the console and the `copycat` command, which count the jobs first. */
+  '~bulkChange'(
+    method: 'retryAll' | 'promoteAll' | 'clean',
+    filter: JobFilter & { state?: JobState },
+    options?: CallOptions,
+  ): JobBulkChange {
+    const stateRules = { retryAll: {}, promoteAll: { state: oneOf(['delayed', 'retrying']) }, clean: { state: true } } as const
+    checkOptions(filter ?? null, { ...filterRules, ...stateRules[method] }, `${method}(filter)`)
+    checkOptions(options, callRules, `${method}(options)`)
+
+    const { state } = filter
+    if (method === 'retryAll') return this.bulkChange(['failed'], filter, { bulk: RetryJobs, single: Retry }, options)
+    if (method === 'promoteAll')
+      return this.bulkChange(state === undefined ? ['retrying', 'delayed'] : [state], filter, { bulk: PromoteJobs }, options)
+
+    checkState('state', state)
+    const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
+    const commands = hasFinished ? { bulk: RemoveJobs, single: Remove } : { bulk: CancelJobs, single: Cancel }
+    return this.bulkChange([state!], filter, commands, options)
+  }
+
   /** Reads a large result, which the queue holds until `request` is withdrawn. */
   private async fetchResult(id: number, request: number, options: WaitOptions): Promise<R> {
     const context = this['~context']
@@ -507,16 +523,16 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /** @param single changes one job, for a cluster that is still at revision 1. */
-  private changeAll(
+  private bulkChange(
     states: readonly JobState[],
     filter: JobFilter,
     { bulk, single }: { bulk: BulkCommand; single?: typeof Cancel },
     options: CallOptions | undefined,
-  ): Promise<number> {
+  ): BulkChange {
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
 
-    return changeAll(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, (selectors) => {
+    return new BulkChange(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, (selectors) => {
       if (single === undefined || hasQueueRule(this['~context'].client.revision, 'selections'))
         return this.submit(new bulk(selectors), options)
       return Promise.all(selectors.map((selector) => this.submit(new single(selector), options)))

@@ -3,6 +3,11 @@
 // The `copycat` command and the console display jobs in the same way.
 export { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from './job-search.ts'
 
+// They also check actions, and report their effects, in the same way.
+export { hasSwitchedTo, obstacles, orderedGroupsText, queueLimitsOf, stopOutcome, untilStopped } from './operator/effects.ts'
+export { findGroup, groupsFrom, hasJobs, noJobsText, similarGroups } from './operator/group-lookup.ts'
+export { visibleName } from './operator/visible-name.ts'
+
 // `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'
 export type { JobsEvent } from './jobs-channel.ts'

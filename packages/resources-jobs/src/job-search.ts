@@ -4,12 +4,12 @@ import type { JobError, JobInfo } from './job-types.ts'
 /** A search scans at most this many characters of a job's data, and of its result. */
 const maxSearchedLength = 4_000
 
-type SearchedJob = Pick<JobInfo<unknown, unknown>, 'id' | 'name' | 'key' | 'group' | 'error' | 'data' | 'result'>
+type SearchedJob = Pick<JobInfo<unknown, unknown>, 'id' | 'name' | 'key' | 'group' | 'error' | 'failures' | 'data' | 'result'>
 
-/** Whether the id (also as `#7`), name, key, group, error, data or result of a job contains `text`, in any case. */
-export function containsText({ id, name, key, group, error, data, result }: SearchedJob, text: string): boolean {
+/** Whether the id (also as `#7`), name, key, group, errors, data or result of a job contains `text`, in any case. */
+export function containsText({ id, name, key, group, error, failures, data, result }: SearchedJob, text: string): boolean {
   const wanted = text.toLowerCase()
-  const texts = [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf)]
+  const texts = [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf), ...failures.map((failure) => failure.error)]
   if (texts.some((each) => each?.toLowerCase().includes(wanted) === true)) return true
 
   // The text may be part of a string, which is printed with escapes, or be copied from a value as it is printed on several lines.

@@ -29,6 +29,10 @@ const introducedBy = {
   startsCarryOver: 3,
   /** The budget for results removes no job in its first minute, unless the queue is over quota. */
   freshResultsStay: 3,
+  /** A failed attempt keeps the causes of its error, and a search covers the failed attempts. */
+  failureCauses: 3,
+  /** Servers find the groups that are failing, behind or paused. */
+  groupRanks: 3,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

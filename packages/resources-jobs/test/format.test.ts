@@ -80,6 +80,7 @@ const operations = {
   locateWorker: new LocateWorker({ ...workerName, scope: 'sé', process: 'p' }),
   releaseWorker: new ReleaseWorker({ ...workerName, scope: 'sé', process: 'p' }),
   groupCounts: new groups.CountGroup('g'),
+  findGroups: new groups.FindGroups({ kind: 'behind', after: 'g', limit: 300 }),
   groups: new groups.ListGroups({ after: 'g', limit: 300 }),
 }
 

@@ -2,6 +2,8 @@ import { describeOptions } from '@copycat/resource-manager/test/options'
 import * as exported from '../src/index.ts'
 
 describeOptions(import.meta.url, exported, {
+  // It checks the options of `retryAll`, `promoteAll` and `clean`.
+  synchronous: ['~bulkChange'],
   argumentsOf: {
     list: ['failed'],
     jobs: ['failed'],

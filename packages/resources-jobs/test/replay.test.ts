@@ -559,3 +559,29 @@ describeReplay(url, 'clock-steps', types, (log) => {
     }
   }
 })
+
+describeReplay(
+  url,
+  'causes',
+  types,
+  (log) => {
+    const queue = log.create(DistributedJobQueue)
+    log.send(queue, startWorker(1))
+    log.send(queue, new jobs.Add([input({ maxAttempts: 9, backoffDelay: 0 })]))
+
+    const fail = (message: string): void => {
+      const { id, token } = listJobs(log, queue, 'active')[0]!
+      const cause = { name: 'Error', code: 'E', message, cause: { name: 'Root', message } }
+      log.send(
+        queue,
+        new workers.Finish(report({ id, token, outcome: 'failed', error: `Error\n${JSON.stringify({ message, cause })}` })),
+      )
+    }
+
+    fail('before the switch')
+    log.activate(3)
+    for (const message of ['one\ntwo', 'x'.repeat(300), '😀'.repeat(300)]) fail(message)
+    log.takeSnapshot()
+  },
+  2,
+)

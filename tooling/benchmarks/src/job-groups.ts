@@ -18,6 +18,9 @@ const calls: Readonly<Record<string, Call>> = {
   counts: (queue, group) => queue.counts({ group }),
   list: (queue, group) => queue.list('waiting', { group }),
   groups: (queue, group) => queue.groups({ after: group, limit: 10 }),
+  'groups, failing': (queue) => queue.groups({ only: 'failing', limit: 10 }),
+  'groups, behind': (queue) => queue.groups({ only: 'behind', limit: 10 }),
+  'groups, paused': (queue, group) => queue.groups({ only: 'paused', after: group, limit: 10 }),
   'pause and resume': (queue, group) => queue.pause({ group }).then(() => queue.resume({ group })),
   configureGroup: (queue, group) =>
     queue.configureGroup(group, { concurrency: 1 }).then(() => queue.configureGroup(group, { concurrency: null })),

@@ -171,12 +171,13 @@ export class PermitStateMachine extends SlicedStateMachine {
     const queue = this.queues.get(key)
     if (queue === undefined) return
 
-    for (const { session, since } of queue.holders.values()) yield { session, role: 'holder', since }
+    const userOf = ({ session, since, permits }: Request) => ({ session, since, ...(permits !== 1 && { permits }) })
+    for (const request of queue.holders.values()) yield { ...userOf(request), role: 'holder' }
 
     let place = 0
-    for (const { session, since } of queue.waiters.values()) {
+    for (const request of queue.waiters.values()) {
       place += 1
-      yield { session, role: 'waiter', since, place }
+      yield { ...userOf(request), role: 'waiter', place }
     }
   }
 

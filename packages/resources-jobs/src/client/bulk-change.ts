@@ -1,45 +1,76 @@
 import { toMilliseconds } from '@copycat/utils'
 import type { JobSelector } from '../formats/operations.ts'
-import type { JobFilter, JobState } from '../job-types.ts'
+import type { JobBulkChange, JobExtent, JobFilter, JobState } from '../job-types.ts'
 import type { JobReader } from './job-reader.ts'
 
 /** Jobs changed per command. Other calls wait for it, so pages are small. */
 const pageLength = 250
 
 /** Changes some or all of the jobs, beginning with the first, and says for each of those whether it did. */
-export type Change = (selectors: readonly JobSelector[]) => Promise<readonly boolean[]>
+type Change = (selectors: readonly JobSelector[]) => Promise<readonly boolean[]>
 
 /**
  * Changes the jobs in some states that match a filter, page by page. It stops at the jobs that were last at the start, so it also
  * ends if retried jobs fail again at once, or if new ones keep coming.
- * @returns how many it has changed.
  */
-export async function changeAll(
-  reader: JobReader,
-  states: readonly JobState[],
-  { name = '', group = '', age = 0 }: JobFilter,
-  change: Change,
-): Promise<number> {
-  const minAge = toMilliseconds('age', age)
-  const ends = await Promise.all(states.map(async (state) => ({ state, ...(await reader.endOf(state)) })))
+export class BulkChange implements JobBulkChange {
+  private readonly reader: JobReader
+  private readonly states: readonly JobState[]
+  private readonly filter: JobFilter
+  private readonly change: Change
 
-  let count = 0
-  for (const { state, last, timeOfDay } of ends) {
-    const enteredBy = minAge === 0 ? 0 : Math.max(1, Math.floor(timeOfDay - minAge))
-    const request = { state, limit: pageLength, reverse: false, isBrief: true, name, group, enteredBy, text: '' }
-
-    for (let after = 0; after < last;) {
-      const { jobs, next } = await reader.find({ ...request, after })
-      let selectors = jobs.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
-
-      while (selectors.length > 0) {
-        const answers = await change(selectors)
-        count += answers.filter(Boolean).length
-        selectors = selectors.slice(answers.length)
-      }
-      after = next === 0 ? last : next
-    }
+  constructor(reader: JobReader, states: readonly JobState[], filter: JobFilter, change: Change) {
+    this.reader = reader
+    this.states = states
+    this.filter = { ...filter }
+    this.change = change
   }
 
-  return count
+  async preview(): Promise<{ count: number; extents: JobExtent[] }> {
+    const { name = '', group = '' } = this.filter
+    const extents = await this.currentExtents()
+    const counts = name === '' && extents[0]!.enteredBy === 0 ? await this.reader.counts(group) : undefined
+
+    const count =
+      counts === undefined
+        ? await this.forEachPage(extents, (selectors) => Promise.resolve(selectors.map(() => true)))
+        : this.states.reduce((sum, state) => sum + counts[state], 0)
+    return { count, extents }
+  }
+
+  async run(extents?: readonly JobExtent[]): Promise<number> {
+    return this.forEachPage(extents ?? (await this.currentExtents()), this.change)
+  }
+
+  private currentExtents(): Promise<JobExtent[]> {
+    const minAge = toMilliseconds('age', this.filter.age ?? 0)
+    const extents = this.states.map(async (state) => {
+      const { last, timeOfDay } = await this.reader.endOf(state)
+      return { state, last, enteredBy: minAge === 0 ? 0 : Math.max(1, Math.floor(timeOfDay - minAge)) }
+    })
+    return Promise.all(extents)
+  }
+
+  private async forEachPage(extents: readonly JobExtent[], change: Change): Promise<number> {
+    const { name = '', group = '' } = this.filter
+
+    let count = 0
+    for (const { state, last, enteredBy } of extents) {
+      const request = { state, limit: pageLength, reverse: false, isBrief: true, name, group, enteredBy, text: '' }
+
+      for (let after = 0; after < last;) {
+        const { jobs, next } = await this.reader.find({ ...request, after })
+        let selectors = jobs.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
+
+        while (selectors.length > 0) {
+          const answers = await change(selectors)
+          count += answers.filter(Boolean).length
+          selectors = selectors.slice(answers.length)
+        }
+        after = next === 0 ? last : next
+      }
+    }
+
+    return count
+  }
 }

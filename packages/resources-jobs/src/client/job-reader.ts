@@ -1,10 +1,11 @@
 import type { ResourceContext } from '@copycat/core'
 import type { Query, ResultOf } from '@copycat/protocol'
+import { CountGroup } from '../formats/group-operations.ts'
 import { meets } from '../formats/job-filter.ts'
-import { GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
+import { CountJobs, GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
 import { FindJobs, type FoundJobs, ReadJob, type SearchRequest } from '../formats/selection-operations.ts'
 import { containsText } from '../job-search.ts'
-import type { JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
+import type { JobCounts, JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
 import { hasQueueRule } from '../revisions.ts'
 import { infoOf } from './job-values.ts'
 
@@ -33,6 +34,12 @@ export class JobReader {
   async endOf(state: JobState): Promise<{ last: number; timeOfDay: number }> {
     const { jobs, timeOfDay } = await this.submit(new ListJobs({ state, after: 0, limit: 1, reverse: true, isBrief: true }))
     return { last: jobs[0]?.job.position ?? 0, timeOfDay }
+  }
+
+  /** The counts of a group, or for `''` of the queue. Undefined while the members can't count a group. */
+  async counts(group: string): Promise<JobCounts | undefined> {
+    if (group === '') return this.submit(new CountJobs())
+    return hasQueueRule(this.context.client.revision, 'groupSettings') ? this.submit(new CountGroup(group)) : undefined
   }
 
   async find(request: SearchRequest): Promise<FoundJobs> {

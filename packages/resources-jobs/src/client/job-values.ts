@@ -73,6 +73,7 @@ export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | Detai
     group: optionalText(spec.group),
     priority: spec.priority,
     maxAttempts: publicLimit(spec.maxAttempts),
+    ...(spec.atMostOnce && { atMostOnce: true }),
     addedAt: job.addedAt,
     schedule: occurrenceOf(spec),
     traceContext: optionalText(spec.traceContext),

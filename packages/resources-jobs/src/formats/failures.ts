@@ -14,7 +14,7 @@ export interface Failure {
   readonly startedAt: number
   readonly duration: number
   readonly session: SessionId
-  /** The error's name, code and message, on one line. */
+  /** The error's name, code and message, and from revision 3 those of its causes, on one line. */
   readonly error: string
 }
 

@@ -1,4 +1,5 @@
 import {
+  choiceField,
   type CommandType,
   countField,
   defineCommand,
@@ -79,9 +80,19 @@ const groupField = recordField<StoredGroup>({
   settings: groupSettingsField,
 })
 
+const groupsField = recordField<StoredGroups>({ groups: listField(groupField, limits.jobs), hasMore: flagField })
+
 export const ListGroups: QueryType<{ after: string; limit: number }, StoredGroups> = defineQuery(
   'groups',
   { after: nameField, limit: rangeField(1, limits.jobs) },
-  recordField<StoredGroups>({ groups: listField(groupField, limits.jobs), hasMore: flagField }),
+  groupsField,
   { since: 2 },
 )
+
+export const groupKinds = ['failing', 'behind', 'paused'] as const
+
+/** The groups that may need attention. `after` applies only to the paused ones, which are in the order of their names. */
+export const FindGroups: QueryType<{ kind: (typeof groupKinds)[number]; after: string; limit: number }, StoredGroups> =
+  defineQuery('findGroups', { kind: choiceField(groupKinds), after: nameField, limit: rangeField(1, limits.jobs) }, groupsField, {
+    since: 3,
+  })

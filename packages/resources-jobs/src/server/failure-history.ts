@@ -2,6 +2,7 @@ import type { NumberMap } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import { type Failure, failureField, failureLimits } from '../formats/failures.ts'
 import { decodeError } from '../formats/stored-error.ts'
+import type { JobError } from '../job-types.ts'
 import { recordMap } from './tables.ts'
 
 /** The last failed attempts of each job. They are kept apart from the jobs, so that a job without any pays nothing. */
@@ -39,10 +40,24 @@ export class FailureHistory {
 
 /** The first line of a stored error, shortened. This text is stored, so it decides replicated state. */
 export function briefError(stored: string): string {
-  const { name, code, message } = decodeError(stored)
-  const text = `${name}${code === undefined ? '' : ` [${code}]`}${message === '' ? '' : `: ${message}`}`
-  const line = text.split('\n', 1)[0]!.slice(0, failureLimits.errorLength)
+  return Array.from(firstLineOf(decodeError(stored))).join('')
+}
 
-  // Rebuild it from its characters: in V8, a sliced string would keep the whole original string in memory.
-  return Array.from(line.toWellFormed()).join('')
+/** Like {@link briefError}, followed by the error's causes. Each gets an equal share of the bytes that a failure can store. */
+export function briefErrorWithCauses(stored: string): string {
+  const separator = '; caused by '
+  const lines: string[] = []
+  for (let error: JobError | undefined = decodeError(stored); error !== undefined; error = error.cause)
+    lines.push(firstLineOf(error))
+
+  const available = 3 * failureLimits.errorLength - separator.length * (lines.length - 1)
+  const buffer = new Uint8Array(Math.floor(available / lines.length))
+  const shortened = lines.map((line) => line.slice(0, new TextEncoder().encodeInto(line, buffer).read))
+  return Array.from(shortened.join(separator)).join('')
+}
+
+/** Rebuild the result from its characters before storing it: in V8, a sliced string keeps the whole original in memory. */
+function firstLineOf({ name, code, message }: JobError): string {
+  const text = `${name}${code === undefined ? '' : ` [${code}]`}${message === '' ? '' : `: ${message}`}`
+  return text.split('\n', 1)[0]!.slice(0, failureLimits.errorLength).toWellFormed()
 }

@@ -1,6 +1,6 @@
 import { opaqueBytes } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
-import type { DetailedJob } from '../formats/failures.ts'
+import type { DetailedJob, Failure } from '../formats/failures.ts'
 import { meets } from '../formats/job-filter.ts'
 import { type JobRecord, noSteps, type StoredJob, wakeUpStep } from '../formats/job-records.ts'
 import type { FoundJobs, SearchRequest } from '../formats/selection-operations.ts'
@@ -27,6 +27,7 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
   let bytes = 0
   let last = 0
 
+  const searchesFailures = text !== '' && queue.has('failureCauses')
   const isByAge = enteredBy !== 0 && !reverse
   const candidates = isByAge
     ? queue.jobs.oldInState(state, after, group, enteredBy)
@@ -37,8 +38,10 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
 
     last = job.position
     const isCandidate = meets(job, request)
-    if (!isCandidate || (text !== '' && !mayContain(job, text))) {
-      bytes += isCandidate ? searchBytes + job.spec.data.length + job.output.length + job.error.length : examineBytes
+    const failures = isCandidate && searchesFailures ? queue.jobs.failures.of(job.id) : []
+    if (!isCandidate || (text !== '' && !mayContain(job, failures, text))) {
+      const searched = job.spec.data.length + job.output.length + job.error.length + bytesOfFailures(failures)
+      bytes += isCandidate ? searchBytes + searched : examineBytes
       continue
     }
 
@@ -71,19 +74,23 @@ function bytesOf({ job, steps, failures }: DetailedJob): number {
 
   // Encoding even a tiny step takes as much CPU time as 64 bytes.
   const stepBytes = steps.length === 0 ? 0 : job.stepBytes + 64 * steps.length
-  const failureBytes = failures.reduce((sum, { error }) => sum + 64 + error.length, 0)
-  return texts + data.length + job.output.length + stepBytes + failureBytes
+  return texts + data.length + job.output.length + stepBytes + bytesOfFailures(failures)
+}
+
+function bytesOfFailures(failures: readonly Failure[]): number {
+  return failures.reduce((sum, { error }) => sum + 64 + error.length, 0)
 }
 
 /** False only if the job surely lacks the text. Only the client may be able to decode a value, such as one of its own classes. */
-function mayContain({ id, spec, state, error, output }: JobRecord, text: string): boolean {
+function mayContain({ id, spec, state, error, output }: JobRecord, failures: readonly Failure[], text: string): boolean {
   const values = [spec.data, state === 'completed' ? output : '']
   if (values.some(({ length }) => length > maxDecodedBytes)) return true
 
   try {
     const [data, result] = values.map((value) => (value === '' ? undefined : serializer.readObject(opaqueBytes(value))))
     const { name, key, group } = spec
-    return containsText({ id, name, key, group, error: error === '' ? undefined : decodeError(error), data, result }, text)
+    const decoded = error === '' ? undefined : decodeError(error)
+    return containsText({ id, name, key, group, error: decoded, failures, data, result }, text)
   } catch {
     return true
   }

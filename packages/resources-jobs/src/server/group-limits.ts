@@ -1,5 +1,5 @@
 import { numberKey, numberKeyLength, versionedMapOf } from '@copycat/kit'
-import type { Snapshottable } from '@copycat/state-machine'
+import type { SnapshotInstallation, Snapshottable } from '@copycat/state-machine'
 import { definedOptions } from '@copycat/utils'
 import { unlimited } from '../formats/fields.ts'
 import { type GroupChange, type GroupSettings, groupSettingsField, noGroupSettings } from '../formats/group-operations.ts'
@@ -7,6 +7,9 @@ import { noRateLimit, type Settings } from '../formats/settings.ts'
 import type { JobRateLimit } from '../job-types.ts'
 import { BucketIndex } from './bucket-index.ts'
 import { RateWindows, type WindowOwner } from './rate-windows.ts'
+import { sortedNames } from './tables.ts'
+
+const groupsPerSlice = 1_000
 
 /** The limits of each group: those of the queue, unless the group has its own. */
 export class GroupLimits {
@@ -17,6 +20,8 @@ export class GroupLimits {
   /** Only the own windows have one, because a group can change their duration again and again. */
   readonly ownIndex: BucketIndex = new BucketIndex()
   private readonly overrides = versionedMapOf(groupSettingsField)
+  /** Follows from `overrides`, most of which may be limits. */
+  private readonly paused = sortedNames()
   private readonly settings: () => Settings
   private readonly owner: WindowOwner
 
@@ -50,11 +55,30 @@ export class GroupLimits {
     return this.overrides.entries(from)
   }
 
+  /** The paused groups whose names sort after this one. */
+  *pausedAfter(after: string): Generator<string, void, undefined> {
+    yield* this.paused.keys(`${after}\0`)
+  }
+
+  /** Derives what snapshots don't have from the installed settings. */
+  *rebuild(): SnapshotInstallation {
+    this.paused.clear()
+
+    let count = 0
+    for (const [group, { isPaused }] of this.overrides.entries()) {
+      if (isPaused) this.paused.set(group, true)
+      if (++count % groupsPerSlice === 0) yield
+    }
+  }
+
   change({ group, ...change }: GroupChange, time: number): void {
     const before = this.windowOf(group)
     const settings = { ...this.of(group), ...(definedOptions(change) as Partial<GroupSettings>) }
     if (settings.isPaused || settings.concurrency !== 0 || settings.rateLimit.max !== 0) this.overrides.set(group, settings)
     else this.overrides.delete(group)
+
+    if (settings.isPaused) this.paused.set(group, true)
+    else this.paused.delete(group)
 
     const { windows, name, limit } = this.windowOf(group)
     if (!this.owner.has('startsCarryOver') || limit.max === unlimited || (windows === before.windows && name === before.name))

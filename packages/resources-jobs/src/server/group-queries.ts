@@ -1,4 +1,4 @@
-import { CountGroup, ListGroups, type StoredGroup, type StoredGroups } from '../formats/group-operations.ts'
+import { CountGroup, FindGroups, ListGroups, type StoredGroup, type StoredGroups } from '../formats/group-operations.ts'
 import { jobStates } from '../formats/job-records.ts'
 import type { JobState } from '../job-types.ts'
 import { countsOf } from './queue-queries.ts'
@@ -13,6 +13,12 @@ export function registerGroupQueries(state: QueueState): void {
     return { ...countsOf(state, timeOfDay), ...counts, isPaused: settings.isPaused }
   })
   state.executor.register(ListGroups, ({ operation: { input }, timeOfDay }) => pageOf(state, input.after, input.limit, timeOfDay))
+  state.executor.register(FindGroups, ({ operation: { input }, timeOfDay }) => {
+    const { kind, after, limit } = input
+    const found = kind === 'paused' ? state.groupLimits.pausedAfter(after) : state.jobs.groupRanks[kind]()
+    const names = found.take(limit + 1).toArray()
+    return { groups: names.slice(0, limit).map((name) => groupOf(state, name, timeOfDay)), hasMore: names.length > limit }
+  })
 }
 
 function pageOf(state: QueueState, after: string, limit: number, timeOfDay: number): StoredGroups {

@@ -15,6 +15,7 @@ import type { JobState } from '../job-types.ts'
 import { AgeOrder } from './age-order.ts'
 import { FailureHistory } from './failure-history.ts'
 import { GroupIndex } from './group-index.ts'
+import { GroupRanks } from './group-ranks.ts'
 import { idMap, recordMap } from './tables.ts'
 
 /** Estimated bytes of memory for a job record, not counting its strings. */
@@ -56,6 +57,7 @@ export class JobTable {
   private readonly steps = recordMap(stepField)
   readonly failures: FailureHistory = new FailureHistory()
   readonly groups: GroupIndex = new GroupIndex(this.jobs)
+  readonly groupRanks: GroupRanks = new GroupRanks(this.groups, this.jobs)
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
   private readonly consumeStep: () => void
@@ -81,6 +83,7 @@ export class JobTable {
   *rebuild(): SnapshotInstallation {
     this.resultBytes = 0
     this.groups.clear()
+    this.groupRanks.clear()
 
     let count = 0
     for (const state of jobStates) {
@@ -88,6 +91,7 @@ export class JobTable {
       for (const job of this.inState(state)) {
         this.resultBytes += resultBytesOf(job)
         this.groups.add(job)
+        this.groupRanks.onChange(undefined, job)
         this.ages[state].add(job)
         if (++count % jobsPerSlice === 0) yield
       }
@@ -167,6 +171,7 @@ export class JobTable {
       if (before === undefined) this.groups.add(job)
       else this.groups.move(before, job)
     }
+    if (hasMoved || before.since !== job.since) this.groupRanks.onChange(before, job)
 
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before)?.delete(before.due, id)
     if (due !== 0) this.dueIndexOf(job)?.set(due, id, id)
@@ -183,6 +188,7 @@ export class JobTable {
     this.states[job.state].delete(job.position)
     this.ages[job.state].delete(job)
     this.groups.delete(job)
+    this.groupRanks.onChange(job, undefined)
     this.removeSteps(job)
     this.failures.remove(job.id)
   }

@@ -54,3 +54,21 @@ it.each([
 
   expect(warnings).toEqual([expect.stringContaining(line)])
 })
+
+it('a failed attempt keeps the causes of its error, by which a search finds the job', async () => {
+  const { queue, manualWorker } = await openShop()
+  const worker = await manualWorker()
+  const { id } = await queue.add('a', { backoff: { delay: 0 } })
+  await settled()
+  const cause = Object.assign(new Error('connect to 10.0.0.7'), { code: 'ECONNREFUSED' })
+  await worker.runs[0]!.fail(new TypeError('fetch failed', { cause }))
+  await worker.runs[1]!.fail(new Error('語'.repeat(500), { cause: new Error('root') }))
+  await worker.runs[2]!.succeed()
+
+  const { jobs } = await queue.list('completed', { search: 'econnrefused' })
+  expect(jobs).toMatchObject([{ id }])
+  expect(jobs[0]!.failures.map(({ error }) => error)).toEqual([
+    'TypeError: fetch failed; caused by Error [ECONNREFUSED]: connect to 10.0.0.7',
+    expect.stringMatching(/^Error: 語+; caused by Error: root$/),
+  ])
+})

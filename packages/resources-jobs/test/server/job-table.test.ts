@@ -54,6 +54,20 @@ describe('the table of jobs', () => {
     return fc.assert(property)
   })
 
+  it('ranks the groups as a search of all jobs does', () => {
+    const property = fc.property(tables, (table) => {
+      const failures = (name: string): number => table.groups.count(name, 'failed')
+      const failing = ['g', 'h'].filter((name) => failures(name) > 0).sort((a, b) => failures(b) - failures(a))
+      const firstJobs = ['g', 'h'].flatMap((name) => table.inState('waiting', 0, false, name).take(1).toArray())
+      firstJobs.sort((a, b) => (a.since === b.since ? a.id - b.id : a.since - b.since))
+
+      expect([...table.groupRanks.failing()]).toEqual(failing)
+      expect([...table.groupRanks.behind()]).toEqual(firstJobs.map(({ spec }) => spec.group))
+    })
+
+    return fc.assert(property)
+  })
+
   it('indexes a group with one job in little more memory than its name takes', () => {
     const { groups } = new JobTable(() => {})
     const add = (id: number) => groups.add(jobOf(`g${id}`, { id, position: id, state: 'waiting', since: 0 }))

@@ -1,0 +1,220 @@
+import type { DistributedJobQueue, JobFilter, JobInfo, JobState } from '@copycat/resources-jobs'
+import { stopOutcome, untilStopped, visibleName } from '@copycat/resources-jobs/internal'
+import { Argument, type Command, Option } from 'commander'
+import { parseDuration, parseId } from '../arguments.ts'
+import type { Cli } from '../cli.ts'
+import { ExitCode } from '../exit-code.ts'
+import { CommandFailure } from '../failure.ts'
+import { countText, durationText } from '../quantities.ts'
+import { noteObstacles, noteUnknownGroup, useQueue } from './job-groups.ts'
+
+interface ChangeOptions extends JobFilter {
+  readonly state?: JobState
+  readonly all?: boolean
+  readonly force?: boolean
+}
+
+/** A subcommand that changes jobs: the queue method that it calls, and its help and result messages. */
+interface Change {
+  readonly method: 'retry' | 'promote' | 'requeue' | 'remove' | 'cancel'
+  readonly description: string
+  readonly done: string
+  /** The reason to print when the queue leaves a job unchanged. */
+  readonly refusal: string
+  /** The method for `--all`, and the jobs that it changes. */
+  readonly bulk?: { readonly method: 'retryAll' | 'promoteAll'; readonly jobs: string }
+}
+
+const changes: readonly Change[] = [
+  {
+    method: 'retry',
+    description: 'Requeues failed jobs and resets their attempt counts.',
+    done: 'Retried',
+    refusal: 'it is not a failed job, or another job now has its key',
+    bulk: { method: 'retryAll', jobs: 'failed' },
+  },
+  {
+    method: 'promote',
+    description: 'Ends the delay, backoff or sleep of jobs, as if their time had come.',
+    done: 'Promoted',
+    refusal: 'it is neither delayed nor retrying',
+    bulk: { method: 'promoteAll', jobs: 'delayed and retrying' },
+  },
+  {
+    method: 'requeue',
+    description: 'Tells active jobs to stop, and then requeues them without using up an attempt.',
+    done: 'Requeued',
+    refusal: 'it is not active',
+  },
+  {
+    method: 'remove',
+    description: 'Permanently removes finished jobs, such as failed ones.',
+    done: 'Removed',
+    refusal: 'it does not exist or has not finished',
+  },
+  {
+    method: 'cancel',
+    description:
+      "Cancels jobs. An active job's signal is aborted, and the job ends when its handler returns or its worker's "
+      + 'lockDuration has passed.',
+    done: 'Cancelled',
+    refusal: 'it does not exist or has already finished',
+  },
+]
+
+/** Maximum job commands in flight at a time. */
+const batchSize = 100
+
+/** Adds the commands that change jobs. */
+export function addJobChanges(jobs: Command, cli: Cli, states: readonly string[]): void {
+  for (const change of changes) addChange(jobs, cli, change)
+  addClean(jobs, cli, states)
+}
+
+function addChange(jobs: Command, cli: Cli, change: Change): void {
+  const { method, bulk } = change
+  const canBeAll = bulk !== undefined
+  const command = jobs.command(`${method} <path>`).description(change.description)
+  command.argument('[ids...]', 'the jobs', (text, earlier: number[]) => [...earlier, parseId(text)], [])
+  if (canBeAll) addFilterOptions(command.option('--all', `all ${bulk.jobs} jobs that match the following options`))
+  if (method === 'promote')
+    command.addOption(new Option('--state <state>', 'only jobs in this state').choices(['delayed', 'retrying']))
+  if (method === 'requeue') command.option('--force', 'also stop jobs that are atMostOnce, which makes them fail')
+
+  command.action(async (path: string, ids: number[], { all = false, force = false, ...filter }: ChangeOptions) => {
+    const hasIds = ids.length > 0
+    if (all === hasIds) throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
+
+    const [option] = Object.keys(filter)
+    if (!all && option !== undefined) throw new CommandFailure(`--${option} requires --all.`, ExitCode.usage)
+
+    await useQueue(cli, path, async (queue) => {
+      if (all) return changeAll(cli, queue, change, filter)
+
+      if (method === 'requeue' && !force) await checkRequeue(cli, queue, ids)
+      return changeEach(cli, queue, change, [...new Set(ids)])
+    })
+  })
+}
+
+async function changeAll(cli: Cli, queue: DistributedJobQueue, { bulk, done }: Change, filter: ChangeOptions): Promise<void> {
+  const change = queue['~bulkChange'](bulk!.method, filter)
+  const { count: matching, extents } = await cli.wait('the jobs', change.preview())
+  cli.notify(`This changes ${selectionText(matching, filter.state ?? bulk!.jobs, queue.path, filter)}.`)
+
+  const count = await cli.change('the queue', change.run(extents))
+  cli.print({ count }, `${done} ${countText(count, 'job')}.\n`)
+
+  if (matching === 0) await noteUnknownGroup(cli, queue, filter.group)
+  if (count > 0) await noteObstacles(cli, queue, filter.group === undefined ? undefined : [filter.group])
+}
+
+/** @throws (rejects) {CommandFailure} if a job would fail instead of running again. */
+async function checkRequeue(cli: Cli, queue: DistributedJobQueue, ids: readonly number[]): Promise<void> {
+  const jobs = await cli.wait('the jobs', readJobs(queue, ids))
+  const job = jobs.find(({ state, atMostOnce }) => state === 'active' && atMostOnce === true)
+  if (job === undefined) return
+
+  throw new CommandFailure(
+    `Job ${job.id} is atMostOnce, so it would fail instead of running again. Nothing was changed. Add --force to stop it anyway.`,
+  )
+}
+
+async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, ids: readonly number[]): Promise<void> {
+  const { method, done, refusal } = change
+  const changed: number[] = []
+  const unchanged: number[] = []
+
+  try {
+    for (let index = 0; index < ids.length; index += batchSize) {
+      const calls = ids.slice(index, index + batchSize).map(async (id) => {
+        const isChanged = await queue[method](id)
+        if (isChanged) changed.push(id)
+        else unchanged.push(id)
+      })
+      await cli.change('the queue', Promise.all(calls))
+    }
+  } catch (failure) {
+    if (changed.length > 0) cli.notify(`${done} ${countText(changed.length, 'job')} before this error:`)
+    throw failure
+  }
+
+  const jobs = method === 'remove' ? [] : await cli.change('the jobs', readJobs(queue, changed))
+  const outcomes = method === 'cancel' || method === 'requeue' ? jobs.flatMap((job) => stopOutcome(method, job) ?? []) : []
+  const lines = [...unchanged.map((id) => `Job ${id} was not changed: ${refusal}.`), ...outcomes]
+  if (outcomes.length === 0 || changed.length > outcomes.length)
+    lines.push(`${done} ${countText(changed.length - outcomes.length, 'job')}.`)
+
+  const stopping = jobs.filter(({ stopReason }) => stopReason !== undefined).map(({ id }) => id)
+  cli.print({ changed, unchanged, ...(stopping.length > 0 && { stopping }) }, `${lines.join('\n')}\n`)
+  if (changed.length === 0) cli.exitCode = ExitCode.failed
+
+  const groups = jobs.flatMap(({ group }) => group ?? [])
+  if (method !== 'cancel' && jobs.length > 0) await noteObstacles(cli, queue, groups)
+}
+
+async function readJobs(queue: DistributedJobQueue, ids: readonly number[]): Promise<JobInfo<unknown, unknown>[]> {
+  const found: JobInfo<unknown, unknown>[] = []
+  for (let index = 0; index < ids.length; index += batchSize) {
+    const jobs = await Promise.all(ids.slice(index, index + batchSize).map((id) => queue.get(id)))
+    found.push(...jobs.filter((job) => job !== undefined))
+  }
+  return found
+}
+
+function addClean(jobs: Command, cli: Cli, states: readonly string[]): void {
+  const command = jobs
+    .command('clean <path>')
+    .description('Removes all jobs in a state that match the options. Jobs that have not finished are cancelled instead.')
+    .addArgument(new Argument('<state>', 'the state of the jobs').choices(states))
+
+  addFilterOptions(command)
+    .option('--yes', 'do not ask for confirmation')
+    .action(async (path: string, state: JobState, { yes, ...filter }: JobFilter & { yes?: boolean }) => {
+      const isFinished = ['completed', 'failed', 'cancelled'].includes(state)
+      const does = isFinished ? 'removes' : 'cancels'
+      const done = isFinished ? 'Removed' : 'Cancelled'
+
+      const count = await useQueue(cli, path, async (queue) => {
+        const change = queue['~bulkChange']('clean', { ...filter, state })
+        const { count: matching, extents } = await cli.wait('the jobs', change.preview())
+        if (matching === 0) {
+          await noteUnknownGroup(cli, queue, filter.group)
+          return 0
+        }
+
+        const warning = `This permanently ${does} ${selectionText(matching, state, path, filter)}.`
+        if (yes === true) cli.notify(warning)
+        await cli.confirm(warning, yes)
+        return cli.change('the queue', change.run(extents))
+      })
+
+      const jobCount = countText(count, 'job')
+      const isStopping = state === 'active' && count > 0
+      cli.print(
+        { count },
+        isStopping ? `Told ${jobCount} to stop. Each stays active ${untilStopped}.\n` : `${done} ${jobCount}.\n`,
+      )
+    })
+}
+
+function addFilterOptions(command: Command): Command {
+  return command
+    .option('--name <name>', 'only jobs with this name')
+    .option('--group <group>', 'only jobs in this group')
+    .option(
+      '--age <duration>',
+      'only jobs that have been in their state for at least this long, such as 30min or 7d',
+      parseDuration,
+    )
+}
+
+function selectionText(count: number, state: string, path: string, { name, group, age }: JobFilter): string {
+  const conditions = [
+    ...(name === undefined ? [] : [`the name '${visibleName(name)}'`]),
+    ...(group === undefined ? [] : [`the group '${visibleName(group)}'`]),
+    ...(age === undefined ? [] : [`an age of at least ${durationText(Number(age))}`]),
+  ]
+  const jobs = `${countText(count, `${state} job`)} in ${path}`
+  return conditions.length === 0 ? jobs : `${jobs} with ${conditions.join(' and ')}`
+}
