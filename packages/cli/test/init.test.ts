@@ -50,7 +50,7 @@ it('creates a cluster of running members once, and prints its id', async () => {
 
   expect((await run(members[0]!, 'status')).said).toContain(`Cluster id: ${id}`)
   expect(await run(members[1]!, 'init')).toEqual({
-    code: ExitCode.failed,
+    code: ExitCode.exists,
     said: expect.stringContaining(`data of cluster ${id}`),
   })
 })
