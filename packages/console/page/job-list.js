@@ -55,7 +55,7 @@ export async function loadJobs(get, place, state) {
   const empty = search === '' ? `No ${kind} jobs${where}.` : `No ${kind} job${where} contains this text.`
   const isWhole = place.after === '' && next === undefined
   const notes = [
-    `${count(jobs.length)} found ${isWhole ? 'in all' : 'on this page'} at ${clock(startedAt)}.`,
+    `${count(jobs.length)} found${isWhole ? '' : ' on this page'} at ${clock(startedAt)}.`,
     next !== undefined && ' Older jobs have not been searched yet.',
     ' The search covers the first 4,000 characters of data and results.',
     skipsAttempts && ' It covers the errors of earlier attempts once the cluster is upgraded.',

@@ -102,7 +102,7 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     const stackFrames = page.getByText(/at .*sendMail .*page\.long\.test\.ts/)
     await page.getByRole('link', { name: `#${last!.id} receipt`, exact: true }).click()
     await stackFrames.first().waitFor()
-    await page.getByText('Caused by Error: <b>refused</b>').waitFor()
+    await page.getByText('Caused by Error: <b>refused</b>', { exact: true }).waitFor()
     await page.getByText('"to": "last@example.org"').waitFor()
     await page.getByRole('row', { name: 'render {"subject":"Your receipt"}' }).waitFor()
     await checkLayout(page, 'job')
