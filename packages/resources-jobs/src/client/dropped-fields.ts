@@ -20,6 +20,9 @@ const maxNameLength = 64
 /** Loggers, `await` and Copycat itself read these of any error. */
 const probedNames = new Set(['stack', 'code', 'cause', 'then', 'toJSON'])
 
+/** Loggers test whether these fields hold errors. */
+const innerErrorNames = new Set(['errors', 'error', 'suppressed'])
+
 /** Loggers read this of any object, to recognize a stream. */
 const streamProbe = 'pipe'
 
@@ -47,6 +50,12 @@ export function forwardFields(copy: Error, fields: DroppedFields, original: obje
     const value: unknown = Reflect.get(original, name)
     return typeof value === 'function' ? (value.bind(original) as unknown) : value
   })
+
+  // Loggers read these of any error, so a replay can't refuse them.
+  for (const name of ['message', 'cause', 'code']) {
+    const value: unknown = Object.hasOwn(copy, name) ? undefined : Reflect.get(original, name)
+    if (value !== undefined) addGetter(copy, name, () => value)
+  }
 }
 
 /** Makes a replayed error report each use of a dropped field. */
@@ -85,8 +94,7 @@ function placeholderOf(name: string, target: object, report: () => void): object
     has: reporting(Reflect.has),
     ownKeys: reporting(Reflect.ownKeys),
     getOwnPropertyDescriptor: reporting(Reflect.getOwnPropertyDescriptor),
-    // Loggers test the class of `errors`.
-    getPrototypeOf: name === 'errors' ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
+    getPrototypeOf: innerErrorNames.has(name) ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
   })
 }
 
@@ -100,9 +108,14 @@ function addFields(copy: Error, fields: DroppedFields, getterOf: (name: string, 
 
     const kind = field.replace('inherited ', '') as FieldKind
     const owner = kind === field || own !== undefined ? copy : prototype
-    const set = (value: unknown): void => void Object.defineProperty(copy, name, { value, writable: true, enumerable: true })
-    Object.defineProperty(owner, name, { get: getterOf(name, kind), set, enumerable: false, configurable: true })
+    addGetter(copy, name, getterOf(name, kind), owner)
   }
 
   if (Reflect.ownKeys(prototype).length > 0) Object.setPrototypeOf(copy, prototype)
+}
+
+function addGetter(copy: Error, name: string, get: () => unknown, owner: object = copy): void {
+  const set = (value: unknown): void =>
+    void Object.defineProperty(copy, name, { value, writable: true, enumerable: true, configurable: true })
+  Object.defineProperty(owner, name, { get, set, enumerable: false, configurable: true })
 }

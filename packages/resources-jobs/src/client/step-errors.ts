@@ -109,11 +109,6 @@ function fromPlain(
     if (!key.startsWith('~'))
       Object.defineProperty(copy, key, { value: inner(value, key), writable: true, enumerable: true, configurable: true })
 
-  // Loggers read these of any error, so a replay can't refuse them.
-  for (const key of ['message', 'cause'])
-    if (!Object.hasOwn(stored, key) && source[key] !== undefined)
-      Object.defineProperty(copy, key, { value: source[key], writable: true, configurable: true })
-
   for (const [key, text] of Object.entries(stored['~numbers'] ?? {})) Object.defineProperty(copy, key, { value: Number(text) })
   addDropped(copy, stored['~dropped'] ?? {}, source)
   return copy

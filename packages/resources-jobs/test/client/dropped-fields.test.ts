@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { Serializer } from '@copycat/serializer'
-import { describe, expect, it } from 'vitest'
+import { loggerOf } from '@copycat/utils'
+import { describe, expect, it, vi } from 'vitest'
 import type { Job } from '../../src/index.ts'
 import { openShop } from '../shop.ts'
 
@@ -176,3 +177,35 @@ function chainOf(length: number): Error {
 function depthOf(error: unknown): number {
   return error instanceof Error ? 1 + depthOf(error.cause) : 0
 }
+
+describe.each<[string, (use: Use) => Use]>([
+  ['its attempt', (use) => use],
+  ['a replay', afterSleep],
+])('an error that the handler passes on in %s', (_, when) => {
+  const secret = { authorization: 'hunter2' }
+
+  it.each([
+    ['a list of errors', Object.assign(new Error('down'), { errors: [secret] })],
+    [
+      'a deep cause',
+      [1, 2, 3, 4, 5].reduce<Error>((cause) => new Error('down', { cause }), Object.assign(new Error(), { secret })),
+    ],
+  ])('is stored without %s', async (_, thrown) => {
+    const job = await runJob(
+      when((error) => ({ error })),
+      thrown,
+    )
+
+    expect(job.state).toBe('completed')
+    expect(job.stored.includes('hunter2')).toBe(false)
+  })
+
+  it('is logged although it has a field named error', async () => {
+    const print = vi.fn()
+    const log: Use = (error) => loggerOf({ warn: print, error: print }, 'logger').warn('failed', error)
+
+    const job = await runJob(when(log), Object.assign(new Error('down'), { error: secret }))
+
+    expect([job.state, print.mock.calls.length > 0]).toEqual(['completed', true])
+  })
+})
