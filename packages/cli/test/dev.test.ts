@@ -241,6 +241,18 @@ describe('a cluster and its project', () => {
     expect(await colorIn(folder)).toBe('blue')
   })
 
+  it('a copy leaves the original its data after `git clean` there', async ({ skip }) => {
+    const { folder } = await usedProject()
+    skip(statSync(folder).birthtimeMs === 0, 'this file system has no creation times')
+    const copy = newPath()
+    cpSync(folder, copy, { recursive: true })
+    rmSync(join(folder, '.copycat-dev'), { recursive: true })
+
+    await newProject(copy).dev(['--reset'])
+
+    expect([await colorIn(copy), await colorIn(folder)]).toEqual([undefined, 'blue'])
+  })
+
   it('a cluster without an id is used as it is, and keeps its data when it gets one', async () => {
     const { folder, dataDir, dev } = newProject()
     await swapColor(dataDir, 'blue')

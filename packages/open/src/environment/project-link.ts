@@ -116,10 +116,16 @@ export function originOf(project: string, directory: string): Origin {
     const owner = readOwner(cluster)
     if (owner === undefined || owner.id !== id || cluster === directory) continue
 
-    if (owner.folder !== project && readMarker(owner.folder)?.id === id) return { movedFrom: undefined, isCopy: true }
+    if (owner.folder !== project && isInPlace(cluster, owner)) return { movedFrom: undefined, isCopy: true }
     movedFrom = cluster
   }
   return { movedFrom, isCopy: false }
+}
+
+/** Whether a cluster's project is still in its folder, even if `git clean` has deleted its marker. */
+function isInPlace(cluster: string, { id, folder, isPackage: wasPackage }: ClusterOwner): boolean {
+  if (readMarker(folder)?.id === id) return true
+  return existsSync(folder) && isPackage(folder) === wasPackage && !belongsToAnother(cluster, folder)
 }
 
 /**
