@@ -48,7 +48,10 @@ export function writePnpmSettings(folder: string, settings: Document): void {
 
 /** The root of the workspace that the project belongs to, or else the project itself. */
 export function workspaceOf(project: string): string {
-  for (let folder = project; ; folder = path.dirname(folder)) {
+  if (existsSync(path.join(project, 'pnpm-workspace.yaml'))) return project
+
+  // A member may list workspaces of its own, which its package manager ignores.
+  for (let folder = path.dirname(project); ; folder = path.dirname(folder)) {
     const patterns = memberPatternsIn(folder)
     if (patterns !== undefined) return isMember(path.relative(folder, project), patterns) ? folder : project
     if (folder === path.dirname(folder)) return project

@@ -30,6 +30,13 @@ describe('a project', () => {
     expect(workspaceOf(project)).toBe(root)
   })
 
+  it('belongs to its workspace although it lists workspaces itself', () => {
+    const manifest = JSON.stringify({ workspaces: ['sub/*'] })
+    const { root, project } = folderWith({ 'pnpm-workspace.yaml': 'packages: [apps/*]', 'apps/shop/package.json': manifest })
+
+    expect(workspaceOf(project)).toBe(root)
+  })
+
   it.each<[string, Record<string, string>]>([
     ['a pnpm-workspace.yaml with only a comment', { 'pnpm-workspace.yaml': '# Nothing yet.\n' }],
     ['a workspace that excludes it', { 'pnpm-workspace.yaml': "packages: [apps/*, '!apps/shop']" }],
