@@ -152,3 +152,14 @@ describe('withLock', () => {
     expect(await outcome).toMatchObject({ code: 'ABORT_ERR', cause: 'mine' })
   })
 })
+
+it('a drain ends a loop that takes one lock after another', async () => {
+  const { cluster, client, held } = await contend(lock, () => Promise.resolve())
+  const resource = await lockOf(client)
+  void client.drain()
+  await cluster.advance(100)
+
+  await held[Symbol.asyncDispose]()
+
+  await expect(resource.lock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+})

@@ -46,6 +46,16 @@ describe('members that drain together', () => {
     expect(onCompleted).toHaveBeenCalledOnce()
   })
 
+  it.each([0, 1, 2])('keep a majority for replica %i, whose signal comes last', async (last) => {
+    const { replicas } = await open(3)
+    const [busy, first, second] = [0, 1, 2].map((offset) => replicas[(last + offset) % 3]!)
+    const onCompleted = await startJob(busy!, 2_000)
+
+    await Promise.all([first!.drain(), sleep(100).then(() => second!.drain()), sleep(400).then(() => busy!.drain())])
+
+    expect(onCompleted).toHaveBeenCalledOnce()
+  })
+
   it.each([1, 3])('stay for the job of a client, in a cluster of %i', async (size) => {
     const cluster = await open(size)
     const client = await clientOf(cluster)

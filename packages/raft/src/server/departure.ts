@@ -13,6 +13,9 @@ const answerTimeout = 500
 /** Milliseconds between two rounds. */
 const roundInterval = 20
 
+/** Milliseconds by which the signals of members that are stopped together may differ. */
+const signalSpread = 500
+
 /** What a {@link Departure} needs of its server. */
 export interface DeparturePorts {
   readonly context: Context
@@ -61,14 +64,17 @@ export class Departure {
   /** Resolves when this member may close, after `timeout` milliseconds, or soon after the signal has fired. */
   async stayWhileNeeded(timeout: number, signal: AbortSignal | undefined): Promise<void> {
     const { context, logger } = this.ports
-    const end = context.monotonic() + timeout
+    const start = context.monotonic()
+    const end = start + timeout
     this.isLeaving = true
 
     for (let round = 0; context.monotonic() < end && signal?.aborted !== true; round += 1) {
       const peers = this.ports.peers()
-      if (peers === undefined || (await this.isDispensable(peers, end)) || !this.isAnyClientDraining) return
+      if (peers === undefined || (await this.isDispensable(peers, end))) return
+      if (!this.isAnyClientDraining && !(context.monotonic() < start + signalSpread && this.maySignalFollow(peers))) return
 
-      if (round === 0) logger.info('staying while clients drain, because they need this member for a majority')
+      if (round === 0 && this.isAnyClientDraining)
+        logger.info('staying while clients drain, because they need this member for a majority')
       await new Promise<void>((resolve) => context.timer(Math.min(context.monotonic() + roundInterval, end), resolve))
     }
   }
@@ -79,6 +85,15 @@ export class Departure {
 
   private get isAnyClientDraining(): boolean {
     return this.ports.clients.areWorking || this.heard.keys().some((server) => this.recent(server)?.hasWork === true)
+  }
+
+  /** Whether another voter has just begun to leave, and a third one has not yet. That one may have work to drain. */
+  private maySignalFollow(peers: Peers): boolean {
+    const others = peers.voters.filter(({ id }) => id !== peers.own.id)
+    const isLeaving = (id: MemberId): boolean | undefined => this.recent(peers.incarnationOf(id))?.isLeaving
+    return (
+      others.some(({ id }) => isLeaving(id) === true) && others.some(({ id }) => isLeaving(id) === false && peers.isConnected(id))
+    )
   }
 
   /** Exchanges the status with all connected members. Resolves with whether the cluster has a majority without this one. */
