@@ -84,8 +84,9 @@ export class GroupLimits {
     if (!this.owner.has('startsCarryOver') || limit.max === unlimited || (windows === before.windows && name === before.name))
       return
 
-    windows.carryOver(name, limit, before.windows.startsOf(before.name, before.limit, time), time)
-    if (windows === before.windows) windows.clear(before.name)
+    windows.carryOver(name, limit, before.windows.startsOf(before.name, before.limit, time), time - before.limit.duration, time)
+    // What a shorter window doesn't take stays, in case the longer one comes back.
+    if (windows === before.windows) windows.forget(before.name, before.limit, time - limit.duration)
   }
 
   shiftBy(millis: number): void {

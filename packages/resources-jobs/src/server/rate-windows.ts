@@ -99,14 +99,17 @@ export class RateWindows {
     return [...indexed, { count: count - totalOf(indexed), latest: latestOf(expiry) }]
   }
 
-  /** Forgets a window, unless it has starts from before the index. */
-  clear(name: string): void {
+  /** Forgets the starts of a window that are later than `since`, unless it has some from before the index. */
+  forget(name: string, { duration }: JobRateLimit, since: number): void {
     const indexed = this.index?.bucketsOf(name) ?? []
     const count = totalOf(indexed.map(({ key, number }) => this.buckets.get(key, number)!))
     if (count !== this.windows.get(name)?.count) return
 
-    for (const { key, number } of indexed) this.deleteBucket(key, number)
-    this.windows.delete(name)
+    const kept = indexed.findLastIndex(({ key }) => key + this.shift - duration <= since)
+    for (const { key, number } of indexed.slice(kept + 1)) this.subtract(this.deleteBucket(key, number))
+
+    const last = indexed[kept]
+    if (last !== undefined) this.windows.set(name, { ...this.windows.get(name)!, expiry: last.key, number: last.number })
   }
 
   /**
@@ -117,10 +120,13 @@ export class RateWindows {
     if (limit.max !== unlimited) this.addToBucket(name, 1, expiryOf(limit, time), mustNotGrow)
   }
 
-  /** Makes a window count the starts that were made under another limit. */
-  carryOver(name: string, limit: JobRateLimit, starts: readonly Starts[], time: number): void {
+  /**
+   * Makes a window count the starts that were made under another limit.
+   * @param since where that limit's window begins.
+   */
+  carryOver(name: string, limit: JobRateLimit, starts: readonly Starts[], since: number, time: number): void {
     // After an earlier change, the window may still have the oldest of them.
-    let known = this.windows.get(name)?.count ?? 0
+    let known = totalOf(this.startsOf(name, limit, time).filter(({ latest }) => latest > since))
     let previous: number | undefined
 
     for (const { count, latest } of starts) {

@@ -14,7 +14,7 @@ const granularity = 1_000
 
 /**
  * From revision 2, results may take this many bytes for each job of `retention.completed.count`, or for `minCount` jobs if that
- * is more. Over quota, a queue with no higher count keeps only `overQuota` bytes, so that results never block new jobs.
+ * is more. Over quota, a queue with no higher count keeps only `overQuota` bytes, so that results don't go on blocking new jobs.
  */
 // Decides replicated state.
 const resultBudget = { perJob: 65_536, minCount: 1_000, overQuota: 1_048_576 }

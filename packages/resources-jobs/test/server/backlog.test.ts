@@ -31,6 +31,16 @@ describe.each(Object.entries(holdBack))('a group that is %s', (_, hold) => {
     expect(problemsOf(shop)).toEqual([])
   })
 
+  it('is no backlog beside another group at its rate limit that runs a job', async () => {
+    const { shop, queue } = await openWithHeldGroup()
+    await queue.configureGroup('other', { rateLimit: { max: 1, duration: 60 * minute } })
+    await queue.addBulk(['hangs', 'next'].map((data) => ({ data, group: 'other' })))
+
+    await shop.pass(11 * minute)
+
+    expect(problemsOf(shop)).toEqual([])
+  })
+
   it.each([
     { first: 'hangs', options: { group: 'stuck' }, reason: 'its group is at its concurrency limit' },
     {

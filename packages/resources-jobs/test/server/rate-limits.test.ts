@@ -117,6 +117,17 @@ describe('starts count under the limit that replaces theirs', () => {
     expect(await startsAfter(1)).toBe(16)
   })
 
+  it('if a window is shortened for a moment', async () => {
+    const { queue, startsAfter } = await openAtLimit()
+    await queue.configureGroup('a', { rateLimit: per(6, 60) })
+    await startsAfter(3)
+
+    await queue.configureGroup('a', { rateLimit: per(1, 1) })
+    await queue.configureGroup('a', { rateLimit: per(8, 60) })
+
+    expect([await startsAfter(50), await startsAfter(8)]).toEqual([8, 14])
+  })
+
   it('and end in time if the window changes again and again', async () => {
     const { shop, queue, manualWorker } = await openShop()
     const { runs } = await manualWorker(100)
