@@ -47,19 +47,3 @@ it("a listener that skips a message that it can't decode is told of the gap", as
 
   expect(heard).toEqual(['first', 'a gap', 'last'])
 })
-
-it("a batch of values that a listener can't decode is reported at its start and its end", async () => {
-  class Price {}
-  await using cluster = await TestCluster.open({ size: 1, resources: allResources, logger: silentLogger })
-  const oldClient = await cluster.client()
-  const newClient = await cluster.client({ serializer: new Serializer().register(Price, 1) })
-  const listening = await oldClient.create('/prices', DistributedMap)
-  const writing = await newClient.create('/prices', DistributedMap)
-  let gaps = 0
-  await listening.onChange(() => undefined, { onGap: () => void gaps++ })
-
-  await writing.setAll(Array.from({ length: 50 }, (_, key) => [key, new Price()] as const))
-  await cluster.advance(100)
-
-  expect(gaps).toBe(2)
-})

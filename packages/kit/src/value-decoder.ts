@@ -19,7 +19,7 @@ interface Origin {
   readonly path: string
   readonly serializer: Serializer
   readonly logger: Logger
-  readonly client: { monotonic(): number; after(milliseconds: number, callback: () => void): unknown }
+  readonly client: { monotonic(): number }
 }
 
 /**
@@ -33,7 +33,6 @@ export class ValueDecoder {
   private readonly listeners: Listeners<DecodeFailure>
   private readonly gaps: Listeners<void>
   private isStrict = false
-  private recentGaps = 0
   private skippedCount = 0
   private warningLimit: LogLimit | undefined
 
@@ -90,18 +89,6 @@ export class ValueDecoder {
     else if (this.isStrict) throw new SerializationError(`${describe(value)}: ${advice}`, value.error)
     else this.warn(value)
 
-    this.reportGap()
-  }
-
-  /** Reports the first and the last gap of a batch, because each may make the application read the whole resource. */
-  private reportGap(): void {
-    if (this.gaps.size === 0 || ++this.recentGaps > 1) return
-
-    this.origin.client.after(0, () => {
-      const hasMore = this.recentGaps > 1
-      this.recentGaps = 0
-      if (hasMore) this.reportGap()
-    })
     this.gaps.notify()
   }
 
