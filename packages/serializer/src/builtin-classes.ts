@@ -22,9 +22,10 @@ export const hiddenErrorFields: readonly string[] = Object.freeze(['message', 'c
 /** The same for a `SuppressedError`. */
 export const hiddenSuppressedErrorFields: readonly string[] = Object.freeze([...hiddenErrorFields, 'error', 'suppressed'])
 
-/** A hidden getter is not written. The copy of a step's error has those for what must not be stored. */
-export function hasDataField(error: object, key: string): boolean {
-  return Object.getOwnPropertyDescriptor(error, key)?.writable !== undefined
+/** Whether a hidden field is written. The copy of a step's error marks its getters for what must not be stored. */
+export function hasStoredField(error: object, key: string): boolean {
+  const field: { get?: object } | undefined = Object.getOwnPropertyDescriptor(error, key)
+  return field !== undefined && !(field.get !== undefined && '~isNotStored' in field.get)
 }
 
 // In all of these types, `parts[0]` is the type id, so the contents start at index 1.
@@ -76,7 +77,7 @@ const error: BuiltinType = {
     const { name } = (Object.getPrototypeOf(value) as { constructor: { name: string } }).constructor
     const message = Object.hasOwn(value, 'message') ? (value.message as string | undefined) : undefined
     const hidden = (name === 'SuppressedError' ? hiddenSuppressedErrorFields : hiddenErrorFields).filter(
-      (key) => key !== 'message' && hasDataField(value, key) && !Object.prototype.propertyIsEnumerable.call(value, key),
+      (key) => key !== 'message' && hasStoredField(value, key) && !Object.prototype.propertyIsEnumerable.call(value, key),
     )
 
     // The application may have assigned a `message` that is not a string, but readers accept only strings.

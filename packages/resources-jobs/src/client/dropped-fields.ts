@@ -20,9 +20,6 @@ const maxNameLength = 64
 /** Loggers, `await` and Copycat itself read these of any error. */
 const probedNames = new Set(['stack', 'code', 'cause', 'then', 'toJSON'])
 
-/** Loggers test whether these fields hold errors. */
-const innerErrorNames = new Set(['errors', 'error', 'suppressed'])
-
 /** Loggers read this of any object, to recognize a stream. */
 const streamProbe = 'pipe'
 
@@ -94,7 +91,8 @@ function placeholderOf(name: string, target: object, report: () => void): object
     has: reporting(Reflect.has),
     ownKeys: reporting(Reflect.ownKeys),
     getOwnPropertyDescriptor: reporting(Reflect.getOwnPropertyDescriptor),
-    getPrototypeOf: innerErrorNames.has(name) ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
+    // Loggers test the class of `errors`.
+    getPrototypeOf: name === 'errors' ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
   })
 }
 
@@ -114,8 +112,14 @@ function addFields(copy: Error, fields: DroppedFields, getterOf: (name: string, 
   if (Reflect.ownKeys(prototype).length > 0) Object.setPrototypeOf(copy, prototype)
 }
 
+/** The serializer leaves out a getter with this mark. */
 function addGetter(copy: Error, name: string, get: () => unknown, owner: object = copy): void {
   const set = (value: unknown): void =>
     void Object.defineProperty(copy, name, { value, writable: true, enumerable: true, configurable: true })
-  Object.defineProperty(owner, name, { get, set, enumerable: false, configurable: true })
+  Object.defineProperty(owner, name, {
+    get: Object.assign(get, { '~isNotStored': true }),
+    set,
+    enumerable: false,
+    configurable: true,
+  })
 }

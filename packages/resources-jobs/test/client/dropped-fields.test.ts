@@ -14,6 +14,7 @@ class ApiError extends Error {
   readonly request: object | undefined = undefined
   readonly code = { http: 503 }
   readonly retryAfter = NaN
+  readonly error = new TypeError('offline')
   readonly #status = 503
 
   get status(): number {
@@ -56,6 +57,7 @@ const reads: [field: string, read: Use][] = [
   ['bounced', (error) => Array.isArray(error.bounced) && error.bounced.length === 2],
   ['retryAt', (error) => error.retryAt instanceof Date],
   ['code', (error) => error.code.http === 503],
+  ['error', (error) => error.error instanceof TypeError],
   ['status', (error) => error.status === 503],
   ['isRetryable', (error) => error.isRetryable()],
 ]
