@@ -168,6 +168,11 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     this.parts?.client.announceDrain()
   }
 
+  /** @internal Whether a drain would have to wait. */
+  get '~hasWork'(): boolean {
+    return this.parts?.client.hasWork === true
+  }
+
   /** Waits for work in progress and calls in flight to finish, then closes, like `RaftClient.drain`. */
   drain(options?: ClientDrainOptions): Promise<void> {
     if (this.closing !== undefined) return this.closing

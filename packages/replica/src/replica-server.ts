@@ -34,6 +34,8 @@ export interface HostedServer {
   /** Connects to {@link ownAddress}, where the server listens, and to nothing else. */
   readonly transport: Transport
   health(): Promise<Health>
+  /** Lets the server ask whether the replica's own client has work. A server in another thread assumes so. */
+  watchWork?(isBusy: () => boolean): void
   /** Closes the transport and the server. With `drain`, the server first transfers leadership. Settles without a majority too. */
   close(drain?: DrainOptions): Promise<void>
 }
@@ -48,11 +50,13 @@ export async function hostInThisThread(
 ): Promise<HostedServer> {
   const transport = new LocalTransport({ network: new LocalNetwork(), ...options })
   await transport.listen(ownAddress, (connection) => server.accept(connection))
+  server['~watchWork'](() => true)
 
   return {
     server,
     transport,
     health: () => Promise.resolve(server.health),
+    watchWork: (isBusy) => server['~watchWork'](isBusy),
     close: async (drain) => {
       try {
         if (drain !== undefined) await server.drain(drain)

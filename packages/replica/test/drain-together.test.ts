@@ -56,6 +56,21 @@ describe('members that drain together', () => {
     expect(onCompleted).toHaveBeenCalledOnce()
   })
 
+  it('keep a majority of two for the replica whose signal comes last', async () => {
+    const [busy, idle] = (await open(2)).replicas
+    const onCompleted = await startJob(busy!, 2_000)
+
+    await Promise.all([idle!.drain(), sleep(400).then(() => busy!.drain())])
+
+    expect(onCompleted).toHaveBeenCalledOnce()
+  })
+
+  it('do not wait for the signal of an idle replica', async () => {
+    const followers = (await open(3)).replicas.filter(({ server }) => server.state !== 'leader')
+
+    for (const replica of followers) expect(await millisToDrain(replica)).toBeLessThan(400)
+  })
+
   it.each([1, 3])('stay for the job of a client, in a cluster of %i', async (size) => {
     const cluster = await open(size)
     const client = await clientOf(cluster)

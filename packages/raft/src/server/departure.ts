@@ -30,6 +30,8 @@ export interface DeparturePorts {
  * are not leaving form a majority. It says that it is leaving before it asks, so two voters never count on each other.
  */
 export class Departure {
+  /** Whether this member's own client may have work. */
+  isBusy: () => boolean = () => false
   private readonly ports: DeparturePorts
   private isLeaving = false
   private readonly stopping = Promise.withResolvers<void>()
@@ -71,7 +73,7 @@ export class Departure {
     for (let round = 0; context.monotonic() < end && signal?.aborted !== true; round += 1) {
       const peers = this.ports.peers()
       if (peers === undefined || (await this.isDispensable(peers, end))) return
-      if (!this.isAnyClientDraining && !(context.monotonic() < start + signalSpread && this.maySignalFollow(peers))) return
+      if (!this.isAnyClientDraining && !(context.monotonic() < start + signalSpread && this.isAnyMemberBusy)) return
 
       if (round === 0 && this.isAnyClientDraining)
         logger.info('staying while clients drain, because they need this member for a majority')
@@ -80,20 +82,16 @@ export class Departure {
   }
 
   private get status(): Uint8Array {
-    return encodeDrainStatus({ isLeaving: this.isLeaving, hasWork: this.ports.clients.areWorking })
+    return encodeDrainStatus({ isLeaving: this.isLeaving, hasWork: this.ports.clients.areWorking, isBusy: this.isBusy() })
   }
 
   private get isAnyClientDraining(): boolean {
     return this.ports.clients.areWorking || this.heard.keys().some((server) => this.recent(server)?.hasWork === true)
   }
 
-  /** Whether another voter has just begun to leave, and a third one has not yet. That one may have work to drain. */
-  private maySignalFollow(peers: Peers): boolean {
-    const others = peers.voters.filter(({ id }) => id !== peers.own.id)
-    const isLeaving = (id: MemberId): boolean | undefined => this.recent(peers.incarnationOf(id))?.isLeaving
-    return (
-      others.some(({ id }) => isLeaving(id) === true) && others.some(({ id }) => isLeaving(id) === false && peers.isConnected(id))
-    )
+  /** Whether a member has work and is not leaving. If all are being stopped, its signal may still be on its way. */
+  private get isAnyMemberBusy(): boolean {
+    return this.heard.keys().some((server) => this.recent(server)?.isBusy === true && !this.recent(server)!.isLeaving)
   }
 
   /** Exchanges the status with all connected members. Resolves with whether the cluster has a majority without this one. */

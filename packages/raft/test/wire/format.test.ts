@@ -158,10 +158,11 @@ it('messages keep their type numbers', () => {
 })
 
 it.each([
-  [0, { isLeaving: false, hasWork: false }],
-  [1, { isLeaving: true, hasWork: false }],
-  [2, { isLeaving: false, hasWork: true }],
+  [0, { isLeaving: false, hasWork: false, isBusy: false }],
+  [1, { isLeaving: true, hasWork: false, isBusy: false }],
+  [2, { isLeaving: false, hasWork: true, isBusy: false }],
+  [4, { isLeaving: false, hasWork: false, isBusy: true }],
 ])('a drain status has its bits in the byte %i, and may get more', (byte, status) => {
   expect(encodeDrainStatus(status)).toEqual(Uint8Array.of(byte))
-  expect(decodeDrainStatus(Uint8Array.of(byte | 4, 9))).toEqual(status)
+  expect(decodeDrainStatus(Uint8Array.of(byte | 8, 9))).toEqual(status)
 })
