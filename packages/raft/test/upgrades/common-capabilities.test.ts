@@ -54,6 +54,14 @@ describe('a built-in type', () => {
     expect(activate({ copycat: 2 }, [running])).toEqual({ copycat: 2, queue: 2, lock: 1, own: 2, operations: 2 })
   })
 
+  it('starts with Copycat at the revision of the older release in a new cluster of two releases', () => {
+    const older = new Map(code.entries().map(([type, offer]) => [type, capabilitiesAt(type === 'lock' ? 1 : 2, offer)]))
+
+    const revisions = activate({}, [running, { ...running, id: 2, code: older }])
+
+    expect(revisions).toEqual({ copycat: 2, queue: 2, lock: 1, own: 2, operations: 2 })
+  })
+
   it('switches in the same entry as Copycat', () => {
     const revisions = activate({ copycat: 1, queue: 1, lock: 1, own: 1 }, [running], 3)
 
