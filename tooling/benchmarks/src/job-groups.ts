@@ -1,5 +1,6 @@
 // Measures whether a call for one group costs the same in a small queue and in a large one. Each group has ten waiting jobs, and
-// half of the groups are paused. The arguments are the two numbers of jobs.
+// half of the groups are paused. Every tenth group also has a failed job. The arguments are the two numbers of jobs.
+import { setTimeout as delay } from 'node:timers/promises'
 import { CopycatReplica, DistributedJobQueue, LocalNetwork, LocalTransport, Storage } from '@copycat/all'
 import { ascending, middle } from './median.ts'
 
@@ -33,6 +34,19 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
+async function addFailedJobs(queue: Queue, groups: number): Promise<void> {
+  const jobs = Array.from({ length: Math.ceil(groups / 10) }, (_, n) => ({
+    data: 'event',
+    group: `tenant ${10 * n}`,
+    attempts: 1,
+  }))
+  const worker = await queue.work(() => Promise.reject(new Error('refused')), { concurrency: 100 })
+  for (let first = 0; first < jobs.length; first += 1_000) await queue.addBulk(jobs.slice(first, first + 1_000))
+
+  while ((await queue.counts()).failed < jobs.length) await delay(50)
+  await worker.close()
+}
+
 async function fill(queue: Queue, groups: number): Promise<void> {
   for (let first = 0; first < groups; first += groupsPerBulk) {
     const names = Array.from({ length: Math.min(groupsPerBulk, groups - first) }, (_, n) => `tenant ${first + n}`)
@@ -55,11 +69,13 @@ async function openQueue(jobs: number): Promise<Subject> {
     transport: new LocalTransport({ network: new LocalNetwork() }),
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedJobQueue],
-    logger: { warn() {}, error: console.error },
+    logger: { warn() {}, error() {} },
   })
   const queue = await replica.create('/jobs', DistributedJobQueue<string>)
   const groups = Math.ceil(jobs / jobsPerGroup)
 
+  await queue.configure({ retention: { failed: { count: groups } } })
+  await addFailedJobs(queue, groups)
   await fill(queue, groups)
   return { queue, groups, [Symbol.asyncDispose]: () => replica.close() }
 }
