@@ -175,9 +175,9 @@ export class PermitStateMachine extends SlicedStateMachine {
     for (const request of queue.holders.values()) yield { ...userOf(request), role: 'holder' }
 
     let place = 0
-    for (const request of queue.waiters.values()) {
+    for (const waiter of queue.waiters.values()) {
       place += 1
-      yield { ...userOf(request), role: 'waiter', place }
+      yield { ...userOf(waiter), role: 'waiter', place }
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Block } from '@copycat/raft-types'
 import { encodeControlRecord } from '@copycat/replicated-state'
+import { copycatCode } from '@copycat/state-machine/runtime'
 import { describe, expect, it } from 'vitest'
 import { earlyUpgrade } from '../../../src/simulator/checks/revisions.ts'
 import type { ServerView } from '../../../src/simulator/checks/server-view.ts'
@@ -21,11 +22,11 @@ describe('earlyUpgrade', () => {
     expect(verdictOn({ ledger: 2, map: 1 })).toMatch('voter 2 has never had it')
   })
 
-  it.each(['map', 'copycat'])('reports revision 2 of %s while a member has the old library', (type) => {
-    expect(verdictOn({ [type]: 2 }, false)).toMatch('voter 2 has never had it')
+  it.each(['map', 'copycat'])('reports the newest revision of %s while a member has the old library', (type) => {
+    expect(verdictOn({ [type]: copycatCode.revision }, false)).toMatch('voter 2 has never had it')
   })
 
-  it('accepts a built-in type above revision 1 if all members have the new library', () => {
-    expect(verdictOn({ ledger: 1, map: 2 })).toBeUndefined()
+  it('accepts the newest revision of a built-in type if all members have the new library', () => {
+    expect(verdictOn({ ledger: 1, map: copycatCode.revision })).toBeUndefined()
   })
 })
