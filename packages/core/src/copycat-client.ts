@@ -168,9 +168,9 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     this.parts?.client.announceDrain()
   }
 
-  /** @internal Whether a drain would have to wait. */
-  get '~hasWork'(): boolean {
-    return this.parts?.client.hasWork === true
+  /** @internal Whether a drain would probably have to wait. */
+  get '~isBusy'(): boolean {
+    return this.parts?.client.isBusy === true
   }
 
   /** Waits for work in progress and calls in flight to finish, then closes, like `RaftClient.drain`. */

@@ -375,7 +375,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
       this.running = { host, client }
       this.host = host
-      host.watchWork?.(() => client['~hasWork'])
+      host.watchWork?.(client)
       client.onStateChange((state) => this.states.notify(state))
       client.onFailure((failure) => this.failures.notify(failure))
       this.states.notify(client.session.state)

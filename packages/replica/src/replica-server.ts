@@ -35,7 +35,7 @@ export interface HostedServer {
   readonly transport: Transport
   health(): Promise<Health>
   /** Lets the server ask whether the replica's own client has work. A server in another thread assumes so. */
-  watchWork?(isBusy: () => boolean): void
+  watchWork?(client: { readonly '~isBusy': boolean }): void
   /** Closes the transport and the server. With `drain`, the server first transfers leadership. Settles without a majority too. */
   close(drain?: DrainOptions): Promise<void>
 }
@@ -50,13 +50,12 @@ export async function hostInThisThread(
 ): Promise<HostedServer> {
   const transport = new LocalTransport({ network: new LocalNetwork(), ...options })
   await transport.listen(ownAddress, (connection) => server.accept(connection))
-  server['~watchWork'](() => true)
 
   return {
     server,
     transport,
     health: () => Promise.resolve(server.health),
-    watchWork: (isBusy) => server['~watchWork'](isBusy),
+    watchWork: (client) => server['~watchWork'](client),
     close: async (drain) => {
       try {
         if (drain !== undefined) await server.drain(drain)

@@ -65,6 +65,13 @@ describe('members that drain together', () => {
     expect(onCompleted).toHaveBeenCalledOnce()
   })
 
+  it('wait for the signal of a replica that is between two jobs', async () => {
+    const [busy, idle] = (await open(2)).replicas
+    await startJob(busy!, 10)
+
+    expect(await millisToDrain(idle!)).toBeGreaterThanOrEqual(500)
+  })
+
   it('do not wait for the signal of an idle replica', async () => {
     const followers = (await open(3)).replicas.filter(({ server }) => server.state !== 'leader')
 
