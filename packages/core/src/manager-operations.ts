@@ -25,7 +25,8 @@ export const ManagerTag: Readonly<
     | 'preparedCreate'
     | 'suspend'
     | 'resume'
-    | 'discard',
+    | 'discard'
+    | 'outcomeWithWrites',
     number
   >
 > = Object.freeze({
@@ -80,6 +81,14 @@ export const ManagerTag: Readonly<
   resume: 37,
   /** In place of a forced `delete`, with the same fields. The resource's state machine doesn't hear of it. */
   discard: 38,
+
+  // Only a leader writes the following, from revision 3 on.
+
+  /**
+   * In place of an `outcome` whose handler has written to other resources: a `preparedTransaction` of that outcome, and then
+   * those writes. Result: that of the outcome.
+   */
+  outcomeWithWrites: 39,
 } as const)
 
 /** Bytes before the operation of a resource: tag and resource. */

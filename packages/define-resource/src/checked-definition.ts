@@ -1,6 +1,8 @@
+import { inTransaction, isResourcePath, type Transactional } from '@copycat/core'
 import { encodeState } from '@copycat/defined-state'
 import { TooLargeError } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
+import type { UsedResource } from './context-types.ts'
 import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark, type TableMigration } from './definition.ts'
 import { InvalidValueError, measure } from './plain-value.ts'
 import { maxSteps, stepBytes } from './state-store.ts'
@@ -24,6 +26,7 @@ export interface CheckedDefinition {
   readonly timers: ReadonlyMap<string, AnyHandler>
   readonly events: ReadonlySet<string>
   readonly errors: ReadonlySet<string>
+  readonly uses: ReadonlyMap<string, UsedResource>
   readonly onSessionEnd: AnyHandler | undefined
   /** By the version to which each leads. */
   readonly migrations: ReadonlyMap<number, AnyHandler | TableMigration>
@@ -71,6 +74,7 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
     state: true,
     events: true,
     errors: true,
+    uses: true,
     input: true,
     timers: true,
     commands: true,
@@ -98,9 +102,35 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
     timers: new Map(checkHandlers('timers', definition.timers ?? {})),
     events: new Set(checkEntries('events', definition.events ?? {}).map(([event]) => event)),
     errors: new Set(errors),
+    uses: checkUses(definition.uses ?? {}),
     onSessionEnd: definition.onSessionEnd as AnyHandler | undefined,
     migrations: checkMigrations(migrations, version, tables),
   }
+}
+
+function checkUses(uses: unknown): CheckedDefinition['uses'] {
+  const checked = new Map<string, UsedResource>()
+
+  for (const [name, used] of checkEntries('uses', uses)) {
+    const option = `uses.${name}`
+    if (typeof used !== 'object' || used === null) throw new ConfigurationError(option, used, 'must be { path, type }')
+    checkOptions(used, { path: true, type: true }, option)
+
+    const { path, type } = used as UsedResource
+    if (!isResourcePath(path)) throw new ConfigurationError(`${option}.path`, path, 'must be the path of a resource')
+    if (checked.values().some((other) => other.path === path))
+      throw new ConfigurationError(`${option}.path`, path, 'must be used under one name only')
+
+    const prototype = typeof type === 'function' ? (type.prototype as Partial<Transactional<unknown>> | undefined) : undefined
+    if (typeof prototype?.[inTransaction] !== 'function')
+      throw new ConfigurationError(`${option}.type`, type, 'must be a resource class that supports transactions')
+    if ('~definition' in type)
+      throw new ConfigurationError(`${option}.type`, type.type, 'must not be another definition: add a job whose worker calls it')
+
+    checked.set(name, { path, type })
+  }
+
+  return checked
 }
 
 function checkMigrations(migrations: unknown, version: number, tables: ReadonlySet<string>): CheckedDefinition['migrations'] {

@@ -1,3 +1,4 @@
+import type { inTransaction, ResourceType } from '@copycat/core'
 import type { Duration, PointInTime, SessionId } from '@copycat/utils'
 
 /** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
@@ -93,6 +94,24 @@ export interface NamedTimers {
   cancel(key: string): boolean
 }
 
+/**
+ * Another resource that the handlers of a definition write to.
+ * @inline
+ */
+export interface UsedResource {
+  readonly path: string
+  /** A class that supports transactions, such as `DistributedJobQueue<Mail>`. */
+  readonly type: ResourceType
+}
+
+/**
+ * The methods of a used resource that only write. They are those that `t.on(resource)` has in a transaction.
+ * @inline
+ */
+export type WritesOf<Used> = Used extends { readonly type: new (context: never) => { [inTransaction](parts: never): infer View } }
+  ? { readonly [Name in keyof View as View[Name] extends (...all: never) => PromiseLike<unknown> ? never : Name]: View[Name] }
+  : never
+
 /** The first argument of a query. It works only until the handler returns. */
 export interface QueryContext<State, Code extends string = never> {
   readonly state: { readonly [K in keyof State]: State[K] extends Table<infer V> ? ReadonlyTable<V> : Frozen<State[K]> }
@@ -114,12 +133,20 @@ export interface QueryContext<State, Code extends string = never> {
 }
 
 /** The first argument of a command, timer or hook. Its changes take effect when it returns, and not if it throws. */
-export interface CommandContext<State, Code extends string = never, Events = object, Timer extends string = never> extends Omit<
-  QueryContext<State, Code>,
-  'state'
-> {
+export interface CommandContext<
+  State,
+  Code extends string = never,
+  Events = object,
+  Timer extends string = never,
+  Uses = object,
+> extends Omit<QueryContext<State, Code>, 'state'> {
   readonly state: { -readonly [K in keyof State]: State[K] }
   readonly timers: { readonly [Name in Timer]: NamedTimers }
+  /**
+   * The resources that the definition `uses`, as in `c.uses.mails.add(mail)`. These writes take effect exactly once, together with
+   * the handler's own changes. If a resource is missing, over quota or rejects a write, the handler fails as a whole.
+   */
+  readonly uses: { readonly [Name in keyof Uses]: WritesOf<Uses[Name]> }
   /** Sends a copy of the value to those who are listening for this event now. It is not kept for later listeners. */
   emit<Name extends keyof Events>(
     name: Name,

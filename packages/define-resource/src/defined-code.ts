@@ -27,11 +27,13 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
   readonly context: HandlerContext
   readonly operations: OperationTypes
   readonly initial: Changes
+  readonly usedPaths: readonly string[]
 
   constructor(definition: CheckedDefinition) {
     const { version, values, tables } = definition
     this.definition = definition
     this.version = version
+    this.usedPaths = Array.from(definition.uses.values(), ({ path }) => path)
     this.context = new HandlerContext(definition)
     this.operations = new OperationTypes(definition)
 

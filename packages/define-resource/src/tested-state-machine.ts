@@ -1,7 +1,8 @@
-import { decodeValue, DefinedStateMachine, type Draft, noTimeLimit } from '@copycat/defined-state'
+import { decodeValue, DefinedStateMachine, type Draft, noTimeLimit, serializer } from '@copycat/defined-state'
 import type { Commit, Executor } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import type { DefinedCode } from './defined-code.ts'
+import type { UsedCall } from './definition.ts'
 import { type DefinedCommand, type DefinedQuery, nameOf } from './operations.ts'
 
 /**
@@ -10,9 +11,13 @@ import { type DefinedCommand, type DefinedQuery, nameOf } from './operations.ts'
  */
 export class TestedStateMachine extends DefinedStateMachine {
   readonly '~definition': DefinedCode
+  private readonly onWrite: ((call: UsedCall) => void) | undefined
+  /** What the handler that is running has called on other resources. */
+  private calls: UsedCall[] = []
 
-  constructor(code: DefinedCode) {
+  constructor(code: DefinedCode, onWrite?: (call: UsedCall) => void) {
     super()
+    this.onWrite = onWrite
     this['~definition'] = code
     this.apply(code.initial, 0)
     this.onDue = () => this.runDueTimers()
@@ -51,6 +56,7 @@ export class TestedStateMachine extends DefinedStateMachine {
 
   private draft(now: number, session: SessionId): Draft {
     const { isOverQuota } = this.executor
+    this.calls = []
     return this['~definition'].draft({
       state: this,
       now,
@@ -59,10 +65,14 @@ export class TestedStateMachine extends DefinedStateMachine {
       maxBytes: Infinity,
       timeLimit: noTimeLimit,
       revision: Infinity,
+      resources: { serializer, idAt: () => undefined, onCall: (path, method, args) => this.calls.push({ path, method, args }) },
     })
   }
 
-  private applyDraft({ changes }: Draft): void {
+  private applyDraft({ changes, externalWrites }: Draft): void {
     this.apply(changes, changes.writes.size === 0 ? this.stamp : this.stamp + 1)
+
+    const calls = this.calls.splice(0)
+    if (externalWrites.length > 0) for (const call of calls) this.onWrite?.(call)
   }
 }

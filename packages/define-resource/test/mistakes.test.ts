@@ -47,10 +47,14 @@ describe('a timer', () => {
     expect(() => setTimer(options)).toThrow(message)
   })
 
-  it.each([{ at: 0 }, { at: now - 1e11 }, { at: new Date(now + 1) }, { after: -5 }, { after: 3e11 }])(
-    'is set with %j',
-    (options) => {
-      expect(() => setTimer(options)).not.toThrow()
-    },
-  )
+  it.each([
+    { at: 0 },
+    { at: now - 1e11 },
+    { at: new Date(now + 1) },
+    { after: -5 },
+    { after: 3e11 },
+    { after: 5, orSessionEnd: null },
+  ])('is set with %j', (options) => {
+    expect(() => setTimer(options)).not.toThrow()
+  })
 })

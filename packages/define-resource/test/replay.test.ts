@@ -1,6 +1,7 @@
 import { describeReplay, range } from '@copycat/resource-manager/test/replay'
 import { Subscribe } from '@copycat/resource-manager/testing'
 import { defineResource, event, table } from '../src/index.ts'
+import { Orders, Outbox } from './outbox.ts'
 
 const { url } = import.meta
 
@@ -102,6 +103,21 @@ describeReplay(url, 'outdated-outcomes', [Rooms], async (log) => {
 
   await copycat.transaction(async (t) => t.on(rooms).book(`room ${await t.on(rooms).count()}`))
   log.repeatLastCommand()
+})
+
+describeReplay(url, 'external-writes', [Orders, Outbox], async (log) => {
+  const copycat = log.connect()
+  const orders = await copycat.create('/orders', Orders)
+  const outbox = await copycat.create('/outbox', Outbox)
+
+  await orders.place('a')
+  log.repeatLastCommand()
+  await copycat.transaction((t) => t.on(orders).place('b'))
+  await orders.remind(['a', 'b'])
+  log.advance(1_000)
+
+  await outbox.block('place')
+  await Promise.allSettled([orders.place('c')])
 })
 
 describeReplay(

@@ -4,6 +4,7 @@ import * as v from 'valibot'
 import { expectTypeOf } from 'vitest'
 import { z } from 'zod'
 import { defineResource, event, table } from '../src/index.ts'
+import { Outbox } from './outbox.ts'
 import { Seats } from './seats.ts'
 
 declare const copycat: Copycat
@@ -28,6 +29,25 @@ await copycat.transaction(async (t) => {
   expectTypeOf(t.on(seats).book({ seat: '1', name: (await t.on(seats).owner('2')) ?? '' })).toBeVoid()
   // @ts-expect-error the input is an object
   t.on(seats).book('1')
+})
+
+defineResource({
+  name: 'uses',
+  state: {},
+  uses: { outbox: { path: '/outbox', type: Outbox } },
+  commands: {
+    write(c) {
+      expectTypeOf(c.uses.outbox.post('a')).toBeVoid()
+      // @ts-expect-error the text is a string
+      c.uses.outbox.post(1)
+      // @ts-expect-error a handler cannot read
+      expectTypeOf(c.uses.outbox.list)
+      // @ts-expect-error there is no such resource
+      expectTypeOf(c.uses.inbox)
+    },
+  },
+  // @ts-expect-error a query cannot write
+  queries: { read: (c) => expectTypeOf(c.uses) },
 })
 
 const WithValibot = defineResource({

@@ -1,4 +1,5 @@
 import type { CopycatError, SessionId } from '@copycat/utils'
+import type { ExternalResources, ExternalWrite } from './external-writes.ts'
 import type { StateView } from './layer.ts'
 import type { Changes } from './outcome.ts'
 import type { TimeLimit } from './time-limit.ts'
@@ -33,6 +34,7 @@ export interface DraftOrigin {
   /** The most bytes of changes and result that fit into a log entry. */
   readonly maxBytes: number
   readonly timeLimit: TimeLimit
+  readonly resources: ExternalResources
   /** The active revision of Copycat, which decides the types of values that all members can read. */
   readonly revision: number
   /** Whether the resource was created before revision 2, when a release that did not notice renamed fields could write it. */
@@ -41,9 +43,21 @@ export interface DraftOrigin {
   readonly onRenamedField?: (error: CopycatError) => void
 }
 
+/** Why the external writes of a handler can't take effect. */
+export interface WriteRefusal {
+  readonly error: CopycatError
+  /**
+   * What a deploy has yet to do, if that explains the error: bring a resource's `type` to all members, which health reports
+   * already, or finish its `setup`, such as creating the resource.
+   */
+  readonly awaits?: 'type' | 'setup'
+}
+
 /** Runs handlers for one resource and one log entry, and collects their changes. It never changes the state that it reads. */
 export interface Draft {
   readonly changes: Changes
+  /** What the handlers have written to other resources. It is empty once one of them has failed. */
+  readonly externalWrites: readonly ExternalWrite[]
   /** The work so far, in the steps that limit a handler. */
   readonly steps: number
   /** Whether a handler could not run because a migration is unfinished. The changes are then those of the migration alone. */
@@ -63,6 +77,11 @@ export interface Draft {
    * @returns an error to log, at its first failure.
    */
   timer(timer: FireTimer): Error | undefined
+  /**
+   * Sets a due timer again without running it, because the external writes of its last run were refused.
+   * @returns as {@link timer}.
+   */
+  postpone(timer: FireTimer, refusal: WriteRefusal): Error | undefined
 }
 
 /** The application's code for a defined type, as a replica uses it. `defineResource` implements it. */
@@ -70,6 +89,8 @@ export interface DefinitionCode {
   readonly version: number
   /** The writes that give a new resource its version and its initial values. */
   readonly initial: Changes
+  /** The paths of the other resources that handlers can write to. */
+  readonly usedPaths: readonly string[]
   /** Whether the definition has a command or query with this name on the wire. */
   has(operation: string): boolean
   isAllowedOverQuota(operation: string): boolean

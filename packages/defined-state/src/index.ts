@@ -11,7 +11,7 @@ export { readRestored, Restore } from './restore.ts'
 
 // How the leader runs an application's handlers.
 export { afterCommands, migrateOperation } from './definition-code.ts'
-export type { Call, DefinitionCode, Draft, DraftOrigin, EarlierCommand } from './definition-code.ts'
+export type { Call, DefinitionCode, Draft, DraftOrigin, EarlierCommand, WriteRefusal } from './definition-code.ts'
 export { Layer } from './layer.ts'
 export type { StateView } from './layer.ts'
 export { HandlerTimeoutError } from './errors.ts'
@@ -21,6 +21,10 @@ export type { TimeLimit } from './time-limit.ts'
 // What a handler changed, as it is logged.
 export { bytesOfChanges, encodeOutcome, noChanges, readOutcome } from './outcome.ts'
 export type { Changes, EncodedEvent, HandlerOutcome } from './outcome.ts'
+
+// What a handler wrote to other resources.
+export { encodeCommand } from './external-writes.ts'
+export type { ExternalResources, ExternalWrite } from './external-writes.ts'
 
 // The keys and values of fields, rows, timers and migrations.
 export {
@@ -40,6 +44,7 @@ export {
   removedPrefix,
   rowCountKey,
   rowKey,
+  serializer,
   sessionKey,
   timerKey,
   timerOf,

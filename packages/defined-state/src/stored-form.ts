@@ -6,7 +6,8 @@ import { opaqueBytes, opaqueText } from '@copycat/protocol/codecs'
 // The state of a defined resource is one sorted map of encoded values, so a member needs no definition to apply writes, hash the
 // state or take a snapshot. A field has its name as its key. Names begin with a letter or `_`, unlike our own keys.
 
-const serializer = /* @__PURE__ */ new Serializer()
+/** Encodes plain data, and knows none of the application's classes. */
+export const serializer: Serializer = /* @__PURE__ */ new Serializer()
 
 /** Encodes plain data as a string with one character for each byte. */
 export function encodeValue(value: unknown): string {

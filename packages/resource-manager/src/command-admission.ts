@@ -74,7 +74,8 @@ export class CommandAdmission {
     return admission
   }
 
-  private admitOperation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
+  /** @param isPart whether the operation is part of a transaction. */
+  admitOperation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
     if (end - start < operationHeaderBytes) return undefined
 
     const id = operationResource(bytes, start)

@@ -56,6 +56,7 @@ export class CommandNames {
       case ManagerTag.discard:
         return `delete ${readDeletion(command, 0, length).path}`
       case ManagerTag.transaction:
+      case ManagerTag.outcomeWithWrites:
       case ManagerTag.preparedTransaction: {
         const { commands } = readTransaction(command, 0, length)
         const named = commands

@@ -18,6 +18,8 @@ const maxWork = 25_000
 // Decides replicated state.
 const workPerTimer = 3
 
+const transactionTags: readonly unknown[] = [ManagerTag.transaction, ManagerTag.preparedTransaction, ManagerTag.outcomeWithWrites]
+
 /**
  * Fires some late timers of the resources that a command or transaction addresses. So a resource with few timers is not affected
  * by a backlog in others.
@@ -32,7 +34,7 @@ export function fireLateTimers(
 ): void {
   const tag = start < end ? bytes[start] : undefined
   const isSingle = tag === ManagerTag.command || tag === ManagerTag.outcome
-  if (!isSingle && tag !== ManagerTag.transaction && tag !== ManagerTag.preparedTransaction) return
+  if (!isSingle && !transactionTags.includes(tag)) return
 
   const parts = isSingle ? [{ start, end }] : partsOf(bytes, start, end)
   for (const part of parts) {

@@ -72,7 +72,12 @@ export class OutcomeChains {
 
   /** Whether commands for this resource must wait until more entries have been applied. */
   mustWait(resource: ResourceId): boolean {
-    return this.isDraining || this.chains.get(resource)?.fence !== undefined
+    return this.isDraining || this.isFenced(resource)
+  }
+
+  /** Whether an entry that may be refused has made later ones wait, because the resource has lost an outcome lately. */
+  isFenced(resource: ResourceId): boolean {
+    return this.chains.get(resource)?.fence !== undefined
   }
 
   endOf(resource: ResourceId, machine: DefinedStateMachine): ChainEnd {

@@ -36,6 +36,8 @@ function draftOf({ state, timeLimit }: DraftOrigin, work: (millis: number) => vo
 
   return {
     changes: { writes, events: [] },
+    externalWrites: [],
+    postpone: () => undefined,
     steps: 1,
     awaitsMigration: false,
     query: balance,
@@ -70,6 +72,7 @@ function accountType(version: number, work: (millis: number) => void): ResourceT
         ]),
         events: [],
       },
+      usedPaths: [],
       has: () => true,
       isAllowedOverQuota: (name) => name === 'add',
       callOf: (name, fields) => ({ name, input: (fields as { input: unknown }).input }),

@@ -38,6 +38,8 @@ const introducedBy = {
   orderedValues: 3,
   /** A conditional write also deletes the other spellings of its key, and a query counts them. */
   oneSpelling: 3,
+  /** The handlers of a definition can write to the resources that it uses. */
+  externalWrites: 3,
 } as const
 
 /**

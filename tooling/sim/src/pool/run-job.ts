@@ -39,9 +39,13 @@ export function runWithResult(job: Job, hooks: Pick<RunHooks, 'hasChart'> = {}):
 function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'transactions') return new ResourceWorkload(options, ports, ['bank'])
 
-  // After a migration only the second release can lead, so half of the runs have none.
-  if (options.profile === 'defined')
-    return new ResourceWorkload(options, ports, options.seed % 2 === 0 ? ['vault'] : ['vault', 'vault', 'catalog'])
+  if (options.profile === 'defined') {
+    // After a migration only the second release can lead, so half of the runs have none.
+    const mix = options.seed % 2 === 0 ? (['vault'] as const) : (['vault', 'vault', 'catalog'] as const)
+    // Some mutants need rare races of the vault, so a third of the runs have no dispatcher.
+    return new ResourceWorkload(options, ports, options.seed % 3 === 0 ? mix : [...mix, 'dispatcher'])
+  }
+
   if (options.profile === 'bullmq') return new BullMQWorkload(options, ports)
   if (options.profile === 'edits') return new EditWorkload(options, ports)
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)

@@ -75,6 +75,7 @@ export const invariants = {
   'local-copy-age': 'A local copy has every write that was acknowledged longer ago than its age.',
   'defined-single-history': 'The results, refusals and conditions of a defined resource all show the same history.',
   'defined-no-stale-reads': 'A call to a defined resource sees everything that any client was told before it began.',
+  'defined-one-job-each': 'Each change that a handler has committed has exactly one job, and no other run of it has any.',
   'defined-exactly-once': 'A call to a defined resource takes effect once and in session order, or never if it was refused.',
 
   // Time and restores
