@@ -85,7 +85,7 @@ export class Sleeper {
     this.resolve = resolve
     if (milliseconds === Infinity) return promise
 
-    const timer = context.after(milliseconds, wake)
+    const timer = context.client.after(milliseconds, wake, true)
     const leaseEnd = context.lease.signal.aborted ? undefined : context.onLeaseEnd(wake)
 
     await promise

@@ -1,46 +1,63 @@
 import type { ServerStatus } from '@copycat/raft'
 
-/** Quiet periods are skipped only if more than this many milliseconds remain to pass. Simulating an hour takes some seconds. */
+/** Quiet periods are skipped only in a span of at least this many milliseconds. Simulating an hour takes some seconds. */
 export const minSkippedSpan = 3_600_000
 
-/**
- * A skip ends this many milliseconds before the next due date. The leader needs up to two seconds to log a change of the clocks.
- */
-export const skipMargin = 5_000
+/** Milliseconds without a log entry after which a healthy cluster has finished what it was doing. Ticks are further apart. */
+export const briefPause = 300
 
 /** What {@link QuietPeriods} needs to know of its cluster. */
 export interface QuietCluster {
   /** The status of the leader that a majority knows. */
   readonly leaderStatus: () => ServerStatus | undefined
-  /** Milliseconds that the log must be quiet before a skip, so that periodic checks, such as session expiry, have all run. */
+  /** Milliseconds in which all periodic checks, such as session expiry, have run. */
   readonly settlingTime: () => number
+  /** Whether a process is paused or cut off. */
+  readonly isImpaired: () => boolean
+}
+
+/** A timer of a process, by monotonic time. */
+export interface ProcessTimer {
+  readonly setAt: number
+  readonly at: number
+}
+
+/** What the clock knows when it asks. */
+export interface ClockState {
+  readonly now: number
+  readonly wall: number
+  /** The timers that a skip would make late. */
+  readonly timers: readonly ProcessTimer[]
+  /** Whether the application waits for one of them, such as the timeout of a call. */
+  readonly isAwaited: boolean
 }
 
 /**
  * Decides how much of a quiet period virtual time can skip. A day has a million heartbeats, which take minutes to simulate.
  *
- * A skip moves only the time of day. That is safe when the log has been quiet: while anything waits for logged time, the leader
- * ticks every minute or sooner (design/state-machines.md). So all resource timers wait for dates, and the skip ends before the
- * first one.
+ * A skip moves the time of day and logged time, and ends before the next timer of any resource. The monotonic clocks stand still,
+ * so the timers of processes are late. That is harmless for heartbeats and periodic checks, and no other timer may be pending.
  */
 export class QuietPeriods {
   private readonly cluster: QuietCluster
   private lastIndex: number | undefined
   /** Monotonic time since which the leader's log has ended at `lastIndex`. */
   private quietSince = 0
+  private disturbedAt = 0
 
   constructor(cluster: QuietCluster) {
     this.cluster = cluster
   }
 
-  /**
-   * @param now the monotonic time.
-   * @param wall the time of day.
-   * @param timers when the timers of all processes were set and are due, by monotonic time.
-   * @returns the milliseconds until anything but heartbeats and regular checks will happen; 0 if that is not known yet.
-   */
-  lengthAt(now: number, wall: number, timers: readonly { readonly setAt: number; readonly at: number }[]): number {
+  /** Notes that the test has had control, or caused a fault. It may have started anything, so all timers must run for a while. */
+  disturb(now: number): void {
+    this.disturbedAt = now
+  }
+
+  /** @returns the milliseconds until anything but heartbeats and regular checks will happen; 0 if that is not known yet. */
+  lengthAt({ now, wall, timers, isAwaited }: ClockState): number {
     const status = this.cluster.leaderStatus()
+    if (status === undefined) this.disturb(now)
     if (status === undefined || status.lastIndex !== this.lastIndex) {
       this.lastIndex = status?.lastIndex
       this.quietSince = now
@@ -48,13 +65,11 @@ export class QuietPeriods {
     }
 
     const settlingTime = this.cluster.settlingTime()
-    if (now - this.quietSince < settlingTime) return 0
+    const isBusy = isAwaited || now - this.disturbedAt < settlingTime || this.cluster.isImpaired()
+    // After that long, the short timers that are still there must be periodic.
+    if (now - this.quietSince < (isBusy ? settlingTime : briefPause)) return 0
+    if (timers.some(({ setAt, at }) => at - setAt > settlingTime)) return 0
 
-    const length = (status.nextTimerAt ?? Infinity) - wall
-    // Allow only one long timer: the leader's, for `nextTimerAt`. Any other, such as a call's timeout, would be late after a
-    // skip.
-    const long = timers.filter(({ setAt, at }) => at - setAt > settlingTime)
-    const isOnlyDate = long.every(({ at }, place) => place === 0 && Math.abs(at - now - length) < skipMargin)
-    return isOnlyDate ? length : 0
+    return (status.nextTimerAt ?? Infinity) - wall
   }
 }

@@ -44,8 +44,7 @@ interface MemberLife extends Life {
 const defaultTimeout = 60_000
 
 /**
- * Minimum milliseconds that the log must be quiet before time is skipped. Longer than the default session and call timeouts, and
- * than the longest interval between two ticks.
+ * Minimum milliseconds after a fault, or a step of the test, before time is skipped. Longer than the default timeouts.
  */
 const minSettlingTime = 65_000
 
@@ -83,18 +82,21 @@ export class TestCluster implements AsyncDisposable {
   private readonly clients = new Map<CopycatClient, Life>()
   /** Killed replicas and clients that are still closing. */
   private readonly ending = new Set<Promise<void>>()
+  private readonly quietPeriods: QuietPeriods
+  private isPartitioned = false
   private starts = 0
-  /** Milliseconds for which the log must be quiet before time is skipped. */
+  /** Milliseconds after a fault, or a step of the test, before time is skipped. */
   private settlingTime: number
 
   private constructor(options: ResolvedTestClusterOptions) {
     this.options = options
     this.settlingTime = Math.max(minSettlingTime, 2 * (options.sessionTimeout ?? 0))
-    const quietPeriods = new QuietPeriods({
+    this.quietPeriods = new QuietPeriods({
       leaderStatus: () => this.lives.get(this.knownLeader() ?? 0)?.replica.server.status,
       settlingTime: () => this.settlingTime,
+      isImpaired: () => this.isPartitioned || [...this.lives.values(), ...this.clients.values()].some((life) => life.process.isPaused),
     })
-    this.time = options.time === 'virtual' ? new VirtualTime(options.ioTimeout, quietPeriods) : new RealTime()
+    this.time = options.time === 'virtual' ? new VirtualTime(options.ioTimeout, this.quietPeriods) : new RealTime()
 
     this.members = Array.from({ length: options.size }, (_, index) => index + 1)
     for (const id of this.members) this.disks.set(id, new MemoryFileSystem())
@@ -166,7 +168,7 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Lets this much time pass. On virtual time, everything that is due by then has happened when this resolves; with 0,
-   * everything that is already due. In spans of more than an hour, periods in which nothing is due are skipped.
+   * everything that is already due. In spans of an hour or more, periods in which nothing is due are skipped.
    * @throws (rejects) {ConfigurationError}
    */
   async advance(duration: Duration): Promise<void> {
@@ -195,11 +197,14 @@ export class TestCluster implements AsyncDisposable {
    */
   partition(...groups: readonly (readonly Participant[])[]): void {
     this.network.partition(...groups.map((group) => group.map((participant) => this.hostOf(participant))))
+    this.isPartitioned = true
   }
 
   /** Ends the partition. */
   heal(): void {
     this.network.heal()
+    this.isPartitioned = false
+    this.quietPeriods.disturb(this.time.context.monotonic())
   }
 
   /**
@@ -212,6 +217,7 @@ export class TestCluster implements AsyncDisposable {
     const copycat = typeof participant === 'number' ? this.replica(participant) : participant
 
     life.process.kill()
+    this.quietPeriods.disturb(this.time.context.monotonic())
     const gone = life.transport.close()
 
     if (typeof participant === 'number') {
@@ -286,6 +292,7 @@ export class TestCluster implements AsyncDisposable {
    */
   resume(participant: Participant): void {
     this.life(participant).process.resume()
+    this.quietPeriods.disturb(this.time.context.monotonic())
   }
 
   /** Closes all clients and members, whatever state they are in. Closing twice does nothing. */

@@ -1,4 +1,5 @@
 import { type Channel, type Context, type Logger, loggerOf, type LoggerTarget, type Random, type Timer } from '@copycat/utils'
+import { type ElapsedClock, elapsedClockOf } from '@copycat/utils/internal'
 import { SeededRandom } from '@copycat/utils/testing'
 
 /**
@@ -6,11 +7,12 @@ import { SeededRandom } from '@copycat/utils/testing'
  * happens when it is resumed, timers first.
  */
 export class TestProcess implements Context {
+  isPaused = false
+  readonly '~elapsed': ElapsedClock
   private readonly world: Context
   private readonly seed: number
   private readonly name: string
   private readonly streams = new Map<string, Random>()
-  private isPaused = false
   private isKilled = false
   private dueTimers: (() => void)[] = []
   private dueTurns: (() => void)[] = []
@@ -20,6 +22,12 @@ export class TestProcess implements Context {
     this.world = world
     this.seed = seed
     this.name = name
+
+    const clock = elapsedClockOf(world)
+    this['~elapsed'] = {
+      monotonic: () => clock.monotonic(),
+      timer: (at, callback) => this.pausable(callback, (fire) => clock.timer(at, fire)),
+    }
   }
 
   pause(): void {
@@ -69,6 +77,16 @@ export class TestProcess implements Context {
   }
 
   timer(at: number, callback: () => void): Timer {
+    return this.pausable(callback, (fire) => this.world.timer(at, fire))
+  }
+
+  '~awaitedTimer'(at: number, callback: () => void): Timer {
+    const { world } = this
+    return this.pausable(callback, (fire) => world['~awaitedTimer']?.(at, fire) ?? world.timer(at, fire))
+  }
+
+  /** Sets a timer with `start`, whose callback waits while the process is paused. */
+  private pausable(callback: () => void, start: (fire: () => void) => Timer): Timer {
     let isCancelled = false
     const fire = (): void => {
       if (isCancelled) return
@@ -76,7 +94,7 @@ export class TestProcess implements Context {
       else callback()
     }
 
-    const timer = this.world.timer(at, fire)
+    const timer = start(fire)
     return {
       cancel() {
         isCancelled = true

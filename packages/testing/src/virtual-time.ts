@@ -1,14 +1,25 @@
-import { type Channel, type Context, type Random, SystemContext, TimeoutError, withoutAsyncContext } from '@copycat/utils'
+import { type Channel, type Context, type Random, SystemContext, TimeoutError, type Timer, withoutAsyncContext } from '@copycat/utils'
+import type { ElapsedClock } from '@copycat/utils/internal'
 import { VirtualClock } from '@copycat/utils/testing'
 import type { PassingTime } from './passing-time.ts'
-import { minSkippedSpan, type QuietPeriods, skipMargin } from './quiet-periods.ts'
+import { briefPause, minSkippedSpan, type QuietPeriods } from './quiet-periods.ts'
 import { RealIo } from './real-io.ts'
 
 /** The cluster counts as idle after this many turns of the event loop without work. Promises and in-memory storage need a few. */
 const idleTurns = 3
 
+/** The last milliseconds of a span are never skipped, so that the test finds health reports and the like up to date. */
+const endMargin = 5_000
+
 /** The wall clock always starts at the same time, so that runs repeat exactly. */
 const wallStart = 1_700_000_000_000
+
+/** What one call of `advance` or `until` may let pass. */
+interface Span {
+  /** By the time that includes skipped periods. */
+  readonly end: number
+  readonly maySkip: boolean
+}
 
 /**
  * A clock that stands still except while a test lets time pass. Then it jumps from timer to timer, and lets all other work finish
@@ -18,11 +29,15 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
   private readonly system = new SystemContext()
   private readonly io: RealIo
   private readonly quietPeriods: QuietPeriods | undefined
-  /** Milliseconds of quiet periods that have passed only on the wall clock. */
+  /** Milliseconds of quiet periods that have passed everywhere but on the monotonic clock. */
   private skipped = 0
   /** Monotonic time of the next check for a quiet period. */
   private nextSkipAt = 0
+  /** The timers by {@link elapsed} time, each with the monotonic timer that stands for it until the next skip. */
+  private readonly elapsedTimers = new Map<() => void, { readonly at: number; timer: Timer }>()
+  private readonly awaitedTimers = new Set<Timer>()
   private turnsAhead = 0
+  readonly '~elapsed': ElapsedClock = { monotonic: () => this.elapsed, timer: (at, callback) => this.elapsedTimer(at, callback) }
   /** Settles when the current `advance` or `until` is done. Later calls wait for it. */
   private passing: Promise<void> = Promise.resolve()
 
@@ -48,6 +63,21 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
 
   wall(): number {
     return wallStart + this.elapsed
+  }
+
+  '~awaitedTimer'(at: number, callback: () => void): Timer {
+    const timer = this.timer(at, () => {
+      this.awaitedTimers.delete(timer)
+      callback()
+    })
+    this.awaitedTimers.add(timer)
+
+    return {
+      cancel: () => {
+        this.awaitedTimers.delete(timer)
+        timer.cancel()
+      },
+    }
   }
 
   random(): Random {
@@ -76,9 +106,8 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
 
   advance(milliseconds: number): Promise<void> {
     return this.runAlone(async () => {
-      const end = this.elapsed + milliseconds
-      await this.settle()
-      while (await this.step(end));
+      const span = await this.begin(milliseconds)
+      while (await this.step(span));
     })
   }
 
@@ -90,11 +119,10 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
     promise.then(done, done)
 
     return this.runAlone(async () => {
-      const end = this.elapsed + timeout
-      await this.settle()
+      const span = await this.begin(timeout)
 
       // Check first: often the promise settles without any virtual time passing.
-      while (!isSettled && (await this.step(end)));
+      while (!isSettled && (await this.step(span)));
       await this.io.waitFor(() => isSettled)
       if (!isSettled) throw lateError(timeout)
       return promise
@@ -113,18 +141,25 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
     return result
   }
 
+  private async begin(milliseconds: number): Promise<Span> {
+    const span = { end: this.elapsed + milliseconds, maySkip: milliseconds >= minSkippedSpan }
+    this.quietPeriods?.disturb(this.now)
+    await this.settle()
+    return span
+  }
+
   /**
-   * Waits a moment for real I/O, or jumps to the next timer that is due by the {@link elapsed} time `end` and runs it.
-   * @returns false when there is nothing to do; then the clock is at `end`.
+   * Waits a moment for real I/O, or jumps to the next timer that is due within the span and runs it.
+   * @returns false when there is nothing to do; then the clock is at its end.
    */
-  private async step(end: number): Promise<boolean> {
+  private async step({ end, maySkip }: Span): Promise<boolean> {
     if (this.io.holdsUpTime) {
       await this.io.pause()
       await this.settle()
       return true
     }
 
-    if (end - this.elapsed > minSkippedSpan && this.now >= this.nextSkipAt) this.skipQuietPeriod(end)
+    if (maySkip && this.now >= this.nextSkipAt) this.skipQuietPeriod(end)
     const next = this.takeNext(end - this.skipped)
     if (next === undefined) return false
 
@@ -135,9 +170,35 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
   }
 
   private skipQuietPeriod(end: number): void {
-    this.nextSkipAt = this.now + skipMargin
-    const length = Math.min(this.quietPeriods?.lengthAt(this.now, this.wall(), this.timers) ?? 0, end - this.elapsed)
-    this.skipped += Math.max(0, Math.floor(length) - skipMargin)
+    const { now, elapsedTimers } = this
+    this.nextSkipAt = now + briefPause / 2
+
+    const timers = this.timers.filter(({ callback }) => !elapsedTimers.has(callback))
+    const quiet = this.quietPeriods?.lengthAt({ now, wall: this.wall(), timers, isAwaited: this.awaitedTimers.size > 0 }) ?? 0
+    const length = Math.floor(Math.min(quiet, end - endMargin - this.elapsed))
+    if (length <= 0) return
+
+    this.skipped += length
+    for (const [fire, entry] of elapsedTimers) {
+      entry.timer.cancel()
+      entry.timer = this.timer(entry.at - this.skipped, fire)
+    }
+  }
+
+  private elapsedTimer(at: number, callback: () => void): Timer {
+    const fire = (): void => {
+      this.elapsedTimers.delete(fire)
+      callback()
+    }
+    const entry = { at, timer: this.timer(at - this.skipped, fire) }
+    this.elapsedTimers.set(fire, entry)
+
+    return {
+      cancel: () => {
+        this.elapsedTimers.delete(fire)
+        entry.timer.cancel()
+      },
+    }
   }
 
   private async settle(): Promise<void> {

@@ -4,8 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { TestCluster, type TestClusterOptions } from '../src/index.ts'
+import { VirtualTime } from '../src/virtual-time.ts'
 
 const minute = 60_000
 const hour = 3_600_000
@@ -97,6 +98,75 @@ describe('long spans of virtual time', () => {
     await cluster.advance(2 * hour)
 
     expect(await map.get('key')).toBeUndefined()
+  })
+
+  /** Counts the heartbeats and other timers of all processes, each of which costs a few turns of the event loop. */
+  function countTimers(): () => number {
+    const { mock } = vi.spyOn(VirtualTime.prototype, 'timer')
+    onTestFinished(() => void vi.restoreAllMocks())
+    return () => mock.calls.length
+  }
+
+  it('are skipped while a time to live runs, which ends on time', async () => {
+    const cluster = await open()
+    const map = await cluster.replica(1).create('/map', DistributedMap<string, string>)
+    await map.set('key', 'value', { ttl: 3 * hour })
+    await using copy = await map.local()
+    const timers = countTimers()
+
+    await cluster.advance(3 * hour - 1_000)
+    expect(copy.get('key')).toBe('value')
+    await cluster.advance(2_000)
+
+    expect(await map.get('key')).toBeUndefined()
+    expect(timers()).toBeLessThan(10_000)
+  })
+
+  it('lose nothing of a time to live when the leader crashes after a skip', async () => {
+    const cluster = await open()
+    const map = await (await cluster.client()).create('/map', DistributedMap<string, string>)
+    await map.set('key', 'value', { ttl: 2 * hour + minute })
+
+    await cluster.advance(2 * hour)
+    await cluster.kill(await cluster.leader())
+    await cluster.advance(50_000)
+    expect(await map.get('key')).toBe('value')
+
+    await cluster.advance(20_000)
+    expect(await map.get('key')).toBeUndefined()
+  })
+
+  it('are skipped between the occurrences of a frequent schedule', async () => {
+    const cluster = await open()
+    const queue = await (await cluster.client()).create('/jobs', DistributedJobQueue<string>)
+    const lateness: number[] = []
+    await queue.work(() => void lateness.push(cluster.now() % minute))
+    await queue.schedule('often', { cron: '* * * * *', timeZone: 'UTC' }, 'poll')
+    const timers = countTimers()
+
+    await cluster.advance(2 * hour)
+
+    expect(lateness).toHaveLength(120)
+    expect(Math.max(...lateness)).toBeLessThan(300)
+    expect(timers()).toBeLessThan(20_000)
+  })
+
+  it('end the short timeout of a call on time, although a job has made it in the middle of the span', async () => {
+    const cluster = await open({ size: 1, ioTimeout: 0 })
+    await (await cluster.replica(1).create('/lock', DistributedLock)).lock()
+    const client = await cluster.client()
+    const lock = await client.create('/lock', DistributedLock)
+    const queue = await client.create('/jobs', DistributedJobQueue<string>)
+    const waited: number[] = []
+    await queue.work(async () => {
+      const start = cluster.now()
+      await lock.lock({ timeout: 20_000 }).catch(() => waited.push(cluster.now() - start))
+    })
+    await queue.add('job', { delay: hour })
+
+    await cluster.advance(2 * hour)
+
+    expect(waited).toEqual([20_000])
   })
 
   it('end the long timeout of a call on time', { tags: 'heavy' }, async () => {

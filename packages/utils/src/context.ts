@@ -78,4 +78,11 @@ export interface Context {
   checksum(bytes: Uint8Array, seed?: number): number
   /** The diagnostics channel `name`. */
   channel(name: string): Channel
+  /**
+   * @internal A test's clock may skip idle periods, while `monotonic` stands still so that no heartbeat is missed. This clock
+   * includes those periods, and logged time follows it.
+   */
+  readonly '~elapsed'?: Pick<Context, 'monotonic' | 'timer'> | undefined
+  /** @internal Like `timer`, for one that the application waits for. A test's clock skips no time while it is pending. */
+  '~awaitedTimer'?(at: number, callback: () => void): Timer
 }

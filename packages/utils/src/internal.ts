@@ -23,6 +23,10 @@ export { fairShare } from './share.ts'
 // The type of options with their defaults.
 export type { Filled } from './option-checks.ts'
 
+// The clock that logged time follows.
+export { elapsedClockOf } from './elapsed-clock.ts'
+export type { ElapsedClock } from './elapsed-clock.ts'
+
 // The priority queue that orders timers.
 export { Heap } from './heap.ts'
 

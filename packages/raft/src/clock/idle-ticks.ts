@@ -1,5 +1,6 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Context, LogIndex, Timer } from '@copycat/utils'
+import { type ElapsedClock, elapsedClockOf } from '@copycat/utils/internal'
 import type { Driver } from '../replication/driver.ts'
 
 /**
@@ -38,7 +39,7 @@ const tickInterval = { min: 1_000, max: 60_000 }
  * periodic ticks, because a new leader reads the time of day from the clocks.
  */
 export class IdleTicks {
-  private readonly context: Context
+  private readonly context: ElapsedClock
   private readonly driver: Driver
   private readonly state: ReplicatedState
   private readonly mayTick: () => boolean
@@ -64,7 +65,7 @@ export class IdleTicks {
   private chainTickAt = -Infinity
 
   constructor(context: Context, driver: Driver, state: ReplicatedState, mayTick: () => boolean) {
-    this.context = context
+    this.context = elapsedClockOf(context)
     this.driver = driver
     this.state = state
     this.mayTick = mayTick

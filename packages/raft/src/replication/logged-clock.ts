@@ -1,4 +1,5 @@
 import type { Context } from '@copycat/utils'
+import { type ElapsedClock, elapsedClockOf } from '@copycat/utils/internal'
 
 /**
  * Logged time, as a leader stamps it on blocks: the time of the last entry plus the leader's own monotonic time since it
@@ -6,12 +7,14 @@ import type { Context } from '@copycat/utils'
  */
 export class LoggedClock {
   private readonly context: Context
+  private readonly clock: ElapsedClock
   private base = 0
   private startedAt = 0
   private last = 0
 
   constructor(context: Context) {
     this.context = context
+    this.clock = elapsedClockOf(context)
   }
 
   /**
@@ -21,12 +24,12 @@ export class LoggedClock {
   start(lastTime: number): void {
     this.base = lastTime === 0 ? Math.floor(this.context.wall()) : lastTime
     this.last = this.base
-    this.startedAt = this.context.monotonic()
+    this.startedAt = this.clock.monotonic()
   }
 
   /** Logged time now, integer milliseconds; never less than before. */
   now(): number {
-    this.last = Math.max(this.last, this.base + Math.floor(this.context.monotonic() - this.startedAt))
+    this.last = Math.max(this.last, this.base + Math.floor(this.clock.monotonic() - this.startedAt))
     return this.last
   }
 }
