@@ -70,6 +70,20 @@ describe('restoreResource', () => {
     },
   )
 
+  it('writes back a defined resource that repeats none of the ids it has made since the backup', async () => {
+    const Invoices = defineResource({ name: 'invoices', state: {}, commands: { issue: (c) => c.nextId() } })
+    const { replica, restore, backup } = await open([Invoices])
+    const invoices = await replica.create('/invoices', Invoices)
+    await invoices.issue()
+    await backup()
+    const lost = await invoices.issue()
+
+    await restore('/invoices', { to: '/copy' })
+
+    const copy = await replica.create('/copy', Invoices)
+    expect(await copy.issue()).toBeGreaterThan(lost)
+  })
+
   it('writes back a defined resource in the middle of a migration, which then goes on from its cursor', async () => {
     const definition = { name: 'log', state: { lines: table<number>() }, commands: {} }
     let isStuck = true

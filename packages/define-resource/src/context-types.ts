@@ -147,6 +147,11 @@ export interface CommandContext<
    * the handler's own changes. If a resource is missing, over quota or rejects a write, the handler fails as a whole.
    */
   readonly uses: { readonly [Name in keyof Uses]: WritesOf<Uses[Name]> }
+  /**
+   * Returns an integer above all that this resource has returned. Unlike a counter in the state, it is not used again after a
+   * restore, because it is at least the cluster's time in microseconds.
+   */
+  nextId(): number
   /** Sends a copy of the value to those who are listening for this event now. It is not kept for later listeners. */
   emit<Name extends keyof Events>(
     name: Name,

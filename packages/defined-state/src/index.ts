@@ -38,6 +38,7 @@ export {
   failedSliceKey,
   fieldOf,
   isTimerKey,
+  lastIdKey,
   markValue,
   migrationTimerKeys,
   nextSliceKey,

@@ -1,7 +1,7 @@
 import { Command, type OperationCodec, UnknownOperationError } from '@copycat/protocol'
 import { noResult } from '@copycat/protocol/codecs'
 import { type Changes, encodeOutcome, readOutcome } from './outcome.ts'
-import { cursorKey, decodeValue, firstFieldKey, isTimerKey, versionKey } from './stored-form.ts'
+import { cursorKey, decodeValue, firstFieldKey, isTimerKey, lastIdKey, versionKey } from './stored-form.ts'
 import { decodeTimer, maxTimerMillis } from './timer-table.ts'
 
 /** One command of a restore has about this many bytes, counting `bytesPerWrite` for each write besides its key and value. */
@@ -67,6 +67,7 @@ function isRestorable(key: string, value: string): boolean {
     return Number.isSafeInteger(version) && (version as number) >= 1
   }
 
+  if (key === lastIdKey) return Number.isSafeInteger(decodeValue(value))
   if (!isTimerKey(key)) return key >= firstFieldKey || key === cursorKey
 
   const { isByDate, millis, owner, attempts, failedSince } = decodeTimer(value)

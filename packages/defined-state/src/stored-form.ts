@@ -47,6 +47,10 @@ export const versionKey = '\x03'
 // Decides replicated state.
 export const cursorKey = '\x03cursor'
 
+/** The key of the last id that a handler has made. */
+// Decides replicated state.
+export const lastIdKey = '\x03id'
+
 /** All keys from this one on belong to fields and tables, or are marks about them. */
 // Decides replicated state.
 export const firstFieldKey = '\x04'

@@ -94,7 +94,8 @@ export class TestCluster implements AsyncDisposable {
     this.quietPeriods = new QuietPeriods({
       leaderStatus: () => this.lives.get(this.knownLeader() ?? 0)?.replica.server.status,
       settlingTime: () => this.settlingTime,
-      isImpaired: () => this.isPartitioned || [...this.lives.values(), ...this.clients.values()].some((life) => life.process.isPaused),
+      isImpaired: () =>
+        this.isPartitioned || [...this.lives.values(), ...this.clients.values()].some((life) => life.process.isPaused),
     })
     this.time = options.time === 'virtual' ? new VirtualTime(options.ioTimeout, this.quietPeriods) : new RealTime()
 

@@ -1,4 +1,12 @@
-import { type Channel, type Context, type Random, SystemContext, TimeoutError, type Timer, withoutAsyncContext } from '@copycat/utils'
+import {
+  type Channel,
+  type Context,
+  type Random,
+  SystemContext,
+  TimeoutError,
+  type Timer,
+  withoutAsyncContext,
+} from '@copycat/utils'
 import type { ElapsedClock } from '@copycat/utils/internal'
 import { VirtualClock } from '@copycat/utils/testing'
 import type { PassingTime } from './passing-time.ts'

@@ -40,6 +40,8 @@ const introducedBy = {
   oneSpelling: 3,
   /** The handlers of a definition can write to the resources that it uses. */
   externalWrites: 3,
+  /** A defined resource stores the last id that its handlers have made. */
+  handlerIds: 3,
 } as const
 
 /**
