@@ -58,12 +58,12 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
       const sent = Object(fields) as DefinedQuery
       const hasCommands = isQuery && operation.endsWith(afterCommands)
       const name = hasCommands ? operation.slice(0, -afterCommands.length) : operation
-      const { after, isRepeated } = sent
-      if (hasCommands ? !Array.isArray(after) || !after.every(Array.isArray) : isQuery && after !== undefined)
+      const { after, skipped, run, isRepeated } = sent
+      if (hasCommands ? !hasValidCommands(sent) : isQuery && after !== undefined)
         throw new UnknownOperationError(`the query '${name}' is malformed`)
 
       const input = receivedInput(name, operationOf(this.definition, name, isQuery).schema, sent)
-      return isQuery ? { name, input, isRepeated: isRepeated === true, ...(after && { after }) } : { name, input }
+      return isQuery ? { name, input, isRepeated: isRepeated === true, ...(after && { after, skipped, run }) } : { name, input }
     } catch (error) {
       throw failureOf(error)
     }
@@ -77,4 +77,10 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
   memoryBytes(): number {
     return 0
   }
+}
+
+function hasValidCommands({ after, skipped = 0, run = 0 }: DefinedQuery): boolean {
+  return (
+    Array.isArray(after) && after.every(Array.isArray) && [skipped, run].every((each) => Number.isSafeInteger(each) && each >= 0)
+  )
 }

@@ -85,6 +85,7 @@ export function copyOf(value: unknown): unknown {
 
 /** Whether two plain values are equal. The order of fields does not count, and a missing field equals `undefined`. */
 export function areEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b
   if (isDate(a) || isDate(b)) return isDate(a) && isDate(b) && a.getTime() === b.getTime()
   if (isBytes(a) || isBytes(b))

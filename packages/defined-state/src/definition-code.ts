@@ -14,12 +14,19 @@ export const afterCommands = '.after'
 /** A command that a transaction has written before a query, with its input as the caller sent it. */
 export type EarlierCommand = readonly [name: string, input: unknown, dropped?: readonly string[] | undefined]
 
+/** The answer to a query that has left out commands which this member doesn't have. The caller then sends them all. */
+export const commandsUnknown = '\0commands unknown'
+
 /** A command or query whose input has been validated. */
 export interface Call {
   readonly name: string
   readonly input: unknown
   /** For a query: the commands to run on trial first. */
   readonly after?: readonly EarlierCommand[]
+  /** For a query: how many commands come before {@link after}. Earlier queries of its transaction have carried them. */
+  readonly skipped?: number | undefined
+  /** For a query that comes alone: identifies the run of its transaction within the session. */
+  readonly run?: number | undefined
   /** For a query: whether its caller has already asked for the migrations. */
   readonly isRepeated?: boolean
 }

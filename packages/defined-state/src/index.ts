@@ -10,7 +10,7 @@ export { DefinedStateMachine, describeTimer } from './defined-state-machine.ts'
 export { readRestored, Restore } from './restore.ts'
 
 // How the leader runs an application's handlers.
-export { afterCommands, migrateOperation } from './definition-code.ts'
+export { afterCommands, commandsUnknown, migrateOperation } from './definition-code.ts'
 export type { Call, DefinitionCode, Draft, DraftOrigin, EarlierCommand, WriteRefusal } from './definition-code.ts'
 export { Layer } from './layer.ts'
 export type { StateView } from './layer.ts'

@@ -42,6 +42,8 @@ const introducedBy = {
   externalWrites: 3,
   /** A defined resource stores the last id that its handlers have made. */
   handlerIds: 3,
+  /** A query of a definition can leave out the commands that earlier queries of its transaction have carried. */
+  chainedQueries: 3,
 } as const
 
 /**

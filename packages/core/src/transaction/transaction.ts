@@ -51,6 +51,16 @@ export interface Precondition<Answer = unknown> {
   readonly answer: Answer
 }
 
+/** @internal How to ask a query that builds on earlier queries of its transaction. */
+export interface ChainedRead<Answer> {
+  /** Settles when the queries that it builds on are conditions of the transaction. If it rejects, so does the read. */
+  readonly previous: Promise<unknown> | undefined
+  /** What is sent in place of the query, which a server could understand only among the other conditions. */
+  readonly request: Query<Answer>
+  /** What to send next, if this answer says that the server has not seen the earlier queries. */
+  fallback(answer: Answer): Query<Answer> | undefined
+}
+
 /**
  * What one run of a transaction reads and writes in one resource. Views are made of these calls. The state machine must have
  * registered each of the operations with a `check`.
@@ -66,6 +76,8 @@ export interface TransactionParts extends Pick<Transaction, 'require'> {
    * compared, so a large value is not written to the log.
    */
   readVersioned<Answer>(query: Query<Answer>): Promise<Answer>
+  /** @internal As {@link read}, for a query that builds on earlier ones. */
+  '~readChained'?<Answer>(query: Query<Answer>, chain: ChainedRead<Answer>): Promise<Answer>
   /**
    * Appends a command. Do not change it afterwards. Its result is dropped.
    * @param key names what the command sets. The command replaces an earlier one with the same key.
