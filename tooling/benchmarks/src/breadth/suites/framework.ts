@@ -8,13 +8,41 @@ function ledgerType({ defineResource, table }: Product) {
     name: 'ledger',
     state: { balances: table<number>() },
     commands: { credit: (c, account: string) => void c.state.balances.set(account, (c.state.balances.get(account) ?? 0) + 1) },
-    queries: { balance: (c, account: string) => c.state.balances.get(account), size: (c) => c.state.balances.size },
+    queries: {
+      balance: (c, account: string) => c.state.balances.get(account),
+      size: (c) => c.state.balances.size,
+      page: (c, from: string) => [...c.state.balances.entries({ from, limit: 10 })],
+    },
   })
+}
+
+function ordersType({ defineResource, DistributedJobQueue, table }: Product) {
+  return defineResource({
+    name: 'orders',
+    state: { placed: table<boolean>() },
+    uses: { mails: { path: '/order-mails', type: DistributedJobQueue<string> } },
+    commands: {
+      place: (c, id: string) => c.state.placed.set(id, true),
+      placeAndMail(c, id: string) {
+        c.state.placed.set(id, true)
+        c.uses.mails.add(value)
+      },
+    },
+  })
+}
+
+/** An earlier checkout refuses `uses`. */
+function newerTypes(product: Product): ResourceType[] {
+  try {
+    return [ordersType(product)]
+  } catch {
+    return []
+  }
 }
 
 /** The types that a member needs for all suites. */
 export function resourceTypes(product: Product): ResourceType[] {
-  return [...product.allResources, product.BullMQQueues, ledgerType(product)]
+  return [...product.allResources, product.BullMQQueues, ledgerType(product), ...newerTypes(product)]
 }
 
 export const frameworkSuites: readonly Suite[] = [
@@ -93,6 +121,28 @@ export const frameworkSuites: readonly Suite[] = [
       command: [(l, { any }) => l.credit(key(any)), (r) => r.eval("return redis.call('hincrby', 'it', 'n', 1)", 0)],
       query: [(l, { any }) => l.balance(key(any)), (r) => r.eval("return redis.call('hget', 'it', 'n')", 0)],
       'size of a table': [(l) => l.size(), (r) => r.eval("return redis.call('hlen', 'it')", 0)],
+      'range of ten rows': [(l, { any }) => l.page(key(any))],
+    },
+  }),
+  suite({
+    name: 'definition with jobs',
+    async fill({ copycat, create, product, size, cleanup }) {
+      const mails = await copycat.create('/order-mails', product.DistributedJobQueue<string>)
+      cleanup.defer(async () => void (await copycat.delete(mails.path)))
+
+      const orders = await create(ordersType(product))
+      await forEach(size, (item) => orders.placeAndMail(key(item)))
+      return { copycat, orders, mails }
+    },
+    calls: {
+      'command that adds a job': [(s, { any }) => s.orders.placeAndMail(key(any))],
+      'transaction of a command and a job': [
+        (s, { any }) =>
+          s.copycat.transaction((t) => {
+            t.on(s.orders).place(key(any))
+            t.on(s.mails).add(value)
+          }),
+      ],
     },
   }),
 ]
