@@ -29,7 +29,8 @@ it("a handler writes without its caller's permission, so creating its resource t
 
   const transport = new TcpTransport({ secrets: { clients }, logger: silentLogger })
   await using web = await CopycatClient.open({ members: [replica.server.address], transport, logger: silentLogger })
-  await (await web.create('/shop/refunds', Refunds)).refund(5)
+  const refunds = await web.create('/shop/refunds', Refunds)
+  await refunds.refund(5)
 
   expect(await payouts.counts()).toMatchObject({ waiting: 1 })
   await expect(web.create('/shop/own', Refunds)).rejects.toThrow("may not write '/payouts'")

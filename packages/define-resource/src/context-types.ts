@@ -143,8 +143,8 @@ export interface CommandContext<
   readonly state: { -readonly [K in keyof State]: State[K] }
   readonly timers: { readonly [Name in Timer]: NamedTimers }
   /**
-   * The resources that the definition `uses`, as in `c.uses.mails.add(mail)`. These writes take effect exactly once, together with
-   * the handler's own changes. If a resource is missing, over quota or rejects a write, the handler fails as a whole.
+   * The resources that the definition `uses`, as in `c.uses.mails.add(mail)`. These writes take effect exactly once, together
+   * with the handler's own changes. If a resource is missing, over quota or rejects a write, the handler fails as a whole.
    */
   readonly uses: { readonly [Name in keyof Uses]: WritesOf<Uses[Name]> }
   /**

@@ -4,7 +4,7 @@ import { ApplicationError } from '@copycat/protocol'
 import type { DefinedQuery, EarlierCommands } from './operations.ts'
 import { measure } from './plain-value.ts'
 
-/** Commands are sent again with each query until they have this many bytes. Members then need to keep none of most transactions. */
+/** Commands are sent again with each query until they have this many bytes. So members keep nothing for most transactions. */
 const maxRepeatedBytes = 2_048
 
 /** The bytes of an earlier command, besides its name and input. */
@@ -14,9 +14,9 @@ const commandBytes = 8
 export type QueryBuilder = (earlier?: EarlierCommands) => DefinedQuery
 
 /**
- * Asks the queries of one run of a transaction for one resource. Each must see all commands before it, but sending those every time
- * would take quadratic bytes. So a query leaves out the commands that earlier queries have carried. At the commit, they are among
- * the earlier conditions. Until then, the member that answers keeps them, or else asks for them again.
+ * Asks the queries of one run of a transaction for one resource. Each must see all commands before it, but sending those every
+ * time would take quadratic bytes. So a query leaves out the commands that earlier queries have carried. At the commit, they are
+ * among the earlier conditions. Until then, the member that answers keeps them, or else asks for them again.
  */
 export class QueryChain {
   private readonly parts: TransactionParts

@@ -1,4 +1,3 @@
-import { copycatCode } from '@copycat/state-machine/runtime'
 import { expect, it } from 'vitest'
 import { defineResource } from '../src/index.ts'
 import { Machine } from './machines.ts'
@@ -34,7 +33,7 @@ it('a state that has lost its last ids does not make them again', () => {
 
 it('no id is made before the switch to revision 3', () => {
   const machine = new Machine(Invoices)
-  machine.manager.activate(new Map([['copycat', { ...copycatCode, revision: 2 }]]))
+  machine.manager.activate(new Map([['copycat', { revision: 2, operations: new Map() }]]))
 
   expect(() => issue(machine, 1)).toThrow('switched to revision 3')
 })

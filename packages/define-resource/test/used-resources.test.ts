@@ -183,7 +183,8 @@ describe('a timer that writes to another resource', () => {
     const { cluster, errors } = await openCluster(Orders)
     await cluster.update(1, [Orders, Outbox])
     const client = await cluster.client()
-    await (await client.create('/orders', Orders)).remind(['a'])
+    const orders = await client.create('/orders', Orders)
+    await orders.remind(['a'])
     await cluster.advance(180_000)
     expect(await problemsOf(cluster)).not.toContain('COPYCAT_TIMER_FAILED')
 
@@ -218,7 +219,8 @@ it('lets onSessionEnd write to another resource', async () => {
   })
   const { cluster, outbox } = await openWithOutbox(Visits)
   const visitor = await cluster.client()
-  const session = await (await visitor.create('/visits', Visits)).visit()
+  const visits = await visitor.create('/visits', Visits)
+  const session = await visits.visit()
 
   await visitor.close()
   await cluster.advance(1_000)
@@ -232,7 +234,8 @@ it('keeps queries and migrations from writing to another resource', async () => 
   const Second = defineResource({ ...first, version: 2, migrations: { 2: post } })
   const cluster = await TestCluster.open({ size: 1, resources: [defineResource(first), Outbox] })
   onTestFinished(() => cluster.close())
-  const probe = await (await cluster.client()).create('/probe', defineResource(first))
+  const client = await cluster.client()
+  const probe = await client.create('/probe', defineResource(first))
   await expect(probe.ask()).rejects.toThrow('a query must not change anything')
 
   await cluster.update(1, [Second, Outbox])

@@ -20,8 +20,8 @@ export interface ExternalSurroundings {
 export type ExternalParts = { readonly parts: readonly Uint8Array[] } | WriteRefusal
 
 /**
- * Turns what handlers have written to other resources into commands, on the leader. They pass the same checks as the commands of a
- * client, except for permissions: the definition has chosen their paths, and not the caller.
+ * Turns what handlers have written to other resources into commands, on the leader. They pass the same checks as the commands of
+ * a client, except for permissions: the definition has chosen their paths, and not the caller.
  */
 export class ExternalCommands {
   private readonly resources: ResourceTable

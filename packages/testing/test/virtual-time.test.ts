@@ -124,7 +124,8 @@ describe('long spans of virtual time', () => {
 
   it('lose nothing of a time to live when the leader crashes after a skip', async () => {
     const cluster = await open()
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, string>)
+    const client = await cluster.client()
+    const map = await client.create('/map', DistributedMap<string, string>)
     await map.set('key', 'value', { ttl: 2 * hour + minute })
 
     await cluster.advance(2 * hour)
@@ -138,7 +139,8 @@ describe('long spans of virtual time', () => {
 
   it('are skipped between the occurrences of a frequent schedule', async () => {
     const cluster = await open()
-    const queue = await (await cluster.client()).create('/jobs', DistributedJobQueue<string>)
+    const client = await cluster.client()
+    const queue = await client.create('/jobs', DistributedJobQueue<string>)
     const lateness: number[] = []
     await queue.work(() => void lateness.push(cluster.now() % minute))
     await queue.schedule('often', { cron: '* * * * *', timeZone: 'UTC' }, 'poll')
@@ -153,7 +155,8 @@ describe('long spans of virtual time', () => {
 
   it('end the short timeout of a call on time, although a job has made it in the middle of the span', async () => {
     const cluster = await open({ size: 1, ioTimeout: 0 })
-    await (await cluster.replica(1).create('/lock', DistributedLock)).lock()
+    const replicaLock = await cluster.replica(1).create('/lock', DistributedLock)
+    await replicaLock.lock()
     const client = await cluster.client()
     const lock = await client.create('/lock', DistributedLock)
     const queue = await client.create('/jobs', DistributedJobQueue<string>)
