@@ -65,7 +65,9 @@ export class QuietPeriods {
     }
 
     const settlingTime = this.cluster.settlingTime()
-    const isBusy = isAwaited || now - this.disturbedAt < settlingTime || this.cluster.isImpaired()
+    if (now - this.disturbedAt < settlingTime) return 0
+
+    const isBusy = isAwaited || this.cluster.isImpaired()
     // After that long, the short timers that are still there must be periodic.
     if (now - this.quietSince < (isBusy ? settlingTime : briefPause)) return 0
     if (timers.some(({ setAt, at }) => at - setAt > settlingTime)) return 0

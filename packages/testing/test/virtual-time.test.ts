@@ -185,3 +185,23 @@ describe('long spans of virtual time', () => {
     expect((cluster.now() - start) / minute).toBeCloseTo(5, 1)
   })
 })
+
+it.each([
+  ['the test', 2 * minute],
+  ['a job', 10_000],
+])('a drain that %s begins times out although time is skipped', async (starter, timeout) => {
+  const cluster = await open({ size: 1, ioTimeout: 0 })
+  const client = await cluster.client()
+  const lock = await client.create('/lock', DistributedLock)
+  await lock.lock()
+  const chores = await cluster.replica(1).create('/chores', DistributedJobQueue<string>)
+  const drained = vi.fn()
+  const drain = () => void client.drain({ timeout }).then(drained)
+
+  await chores.work(drain)
+  if (starter === 'a job') await chores.add('drain', { delay: 10 * minute })
+  else drain()
+  await cluster.advance(2 * hour)
+
+  expect(drained).toHaveBeenCalled()
+})
