@@ -17,6 +17,7 @@ const Builds = defineResource({
       c.state.started += 1
       c.uses.work.add({ name }, { key: 'build', delay: name === 'later' ? 5_000 : 0 })
     },
+    add: (c, name: string) => c.uses.work.add({ name }),
     plan: (c, name: string) => c.timers.start.set(name, { after: 1_000 }),
     record(c, name: string) {
       c.uses.names.set(name, 1)
@@ -82,6 +83,18 @@ it('the commands of a transaction can write to the same key of a map, and to the
   await client.transaction((t) => ['a', 'a', 'b'].forEach((name) => t.on(builds).record(name)))
 
   expect({ names: await names.size(), total: Number(await total.get()) }).toEqual({ names: 2, total: 3 })
+})
+
+it("the jobs of a transaction's handlers keep the order of its commands, across resources", async () => {
+  const { cluster, client, builds, work } = await connect(await openCluster())
+  const others = await client.create('/other-builds', Builds)
+  const names: string[] = []
+
+  await client.transaction((t) => [builds, others, builds].forEach((resource, at) => t.on(resource).add(`job ${at}`)))
+  await work.work(({ data }) => void names.push(data.name))
+  await cluster.advance(1_000)
+
+  expect(names).toEqual(['job 0', 'job 1', 'job 2'])
 })
 
 it('a queue that is over quota fails the command, and the timer is reported until there is room', { tags: 'heavy' }, async () => {
