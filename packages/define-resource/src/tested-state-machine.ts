@@ -65,7 +65,11 @@ export class TestedStateMachine extends DefinedStateMachine {
       maxBytes: Infinity,
       timeLimit: noTimeLimit,
       revision: Infinity,
-      resources: { serializer, idAt: () => undefined, onCall: (path, method, args) => this.calls.push({ path, method, args }) },
+      resources: {
+        serializer,
+        idAt: () => undefined,
+        onCall: (path, method, args) => this.calls.push({ path, method, args: args.map(asItIsNow) }),
+      },
     })
   }
 
@@ -75,4 +79,11 @@ export class TestedStateMachine extends DefinedStateMachine {
     const calls = this.calls.splice(0)
     if (externalWrites.length > 0) for (const call of calls) this.onWrite?.(call)
   }
+}
+
+/** Copies the plain objects and arrays of an argument, because the handler may go on to change them. */
+function asItIsNow(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(asItIsNow)
+  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, asItIsNow(field)]))
 }

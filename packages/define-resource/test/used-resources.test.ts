@@ -255,6 +255,25 @@ it('shows a test of the definition alone what its handlers wrote', () => {
   expect(calls).toEqual(['place a', 'remind a'].map((text) => ({ path: '/outbox', method: 'post', args: [text] })))
 })
 
+it('shows such a test each argument as it was at its call', () => {
+  const Mailer = defineResource({
+    name: 'mailer',
+    state: {},
+    uses,
+    commands: {
+      mail(c) {
+        const mail = { to: '' }
+        for (const to of ['ada', 'bob']) c.uses.outbox.post(Object.assign(mail, { to }) as never)
+      },
+    },
+  })
+  const mails: unknown[] = []
+
+  new StateMachineTester(Mailer.stateMachine(({ args }) => mails.push(...args))).register().submit(Mailer.command('mail'))
+
+  expect(mails).toEqual([{ to: 'ada' }, { to: 'bob' }])
+})
+
 it.each([
   ['a path alone', { a: '/outbox' }, '{ path, type }'],
   ['an invalid path', { a: { path: '', type: Outbox } }, 'path of a resource'],
