@@ -49,3 +49,9 @@ it('the set by which esbuild finds private methods is no field', () => {
 
   expect(findPrivateData(runInNewContext(code))).toBeUndefined()
 })
+
+it.each(['_M_instances.set(this, new Map())', '__privateAdd(this, _M_instances, new Map())'])('%s declares a field', (call) => {
+  const code = `(class { constructor() { ${call}; } add() { __privateGet(this, _M_instances).set(1, 2); } })`
+
+  expect(findPrivateData(runInNewContext(code))).toBe('#M_instances')
+})

@@ -21,15 +21,20 @@ export function withPrivateFieldsRestored(code: string): string {
 
     // A field's `WeakMap` is named like the field, with a leading underscore. Babel passes it before the object.
     const [map, receiver] = second === 'this' ? [first, second] : [second, first]
-    const restored = syntaxOf(action.toLowerCase(), receiver, `#${map.replace(/^_+/, '')}`, value)
+    const restored = isBrand(map, code)
+      ? 'undefined'
+      : syntaxOf(action.toLowerCase(), receiver, `#${map.replace(/^_+/, '')}`, value)
     return text.slice(0, index) + restored + text.slice(end)
   }, code)
 }
 
-function syntaxOf(action: string, receiver: string, field: string, value: string | undefined): string {
-  // Private methods and accessors share one set of instances, which holds no data.
-  if (/\w_(instances|brand)\d*$/.test(field)) return 'undefined'
+/** Private methods and accessors share one set of instances, which holds no data. Unlike a field, it is given no value. */
+function isBrand(map: string, code: string): boolean {
+  const isDeclared = code.includes(`${map}.set(this,`) || code.includes(`Add(this, ${map},`)
+  return /^_+\w+_(instances|brand)\d*$/.test(map) && !isDeclared
+}
 
+function syntaxOf(action: string, receiver: string, field: string, value: string | undefined): string {
   if (action === 'get') return `${receiver}.${field}`
   if (action === 'set') return `${receiver}.${field} = ${value};`
   if (action === 'wrapper' || action === 'update') return `${receiver}.${field}++`
