@@ -167,6 +167,8 @@ export type {
 export { DistributedJobQueue, UnrecoverableError, JobFailedError, JobNotFoundError } from '@copycat/resources-jobs'
 export type {
   AddedJob,
+  FinishedChild,
+  FinishedChildren,
   Job,
   JobCounts,
   JobError,
@@ -175,6 +177,7 @@ export type {
   JobGroupPage,
   JobHandler,
   JobInfo,
+  JobMessage,
   JobOptions,
   JobPage,
   JobQueueSettings,

@@ -9,13 +9,13 @@ import {
   addRules,
   checkAddArguments,
   checkName,
+  checkNewJob,
   filterRules,
   groupListRules,
   inputOf,
   iterationRules,
   jobRules,
   listRules,
-  newJobRules,
   oneOf,
   publicSettingsOf,
   runRules,
@@ -27,25 +27,28 @@ import {
 } from './client/job-options.ts'
 import { defaultPageLength, JobReader } from './client/job-reader.ts'
 import { decodeValue, encodeValue } from './client/job-values.ts'
+import { deliveryOf, messageRules } from './client/messages.ts'
 import { withSlot } from './client/schedule-slots.ts'
 import { scheduleInfoOf, setSchedule } from './client/set-schedule.ts'
 import { startWorker } from './client/start-worker.ts'
 import { Tracing } from './client/tracing.ts'
 import { JobFailedError, JobNotFoundError } from './errors.ts'
 import { limits } from './formats/fields.ts'
-import { ConfigureGroup, CountGroup, FindGroups, ListGroups } from './formats/group-operations.ts'
+import { ConfigureGroup, FindGroups, ListGroups } from './formats/group-operations.ts'
 import { type JobEnd, jobEndField, type JobInput, jobStates } from './formats/job-records.ts'
 import {
   Add,
   AwaitEnd,
   Cancel,
   Configure,
-  CountJobs,
+  ConfigureWithTurns,
   ended,
   FindKey,
+  type JobSelector,
   largeResultEnd,
   ReadResult,
   ReadSettings,
+  ReadSettingsWithTurns,
   Remove,
   Requeue,
   Retry,
@@ -54,6 +57,7 @@ import {
 import { ListSchedules, ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operations.ts'
 import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from './formats/selection-operations.ts'
 import { decodeError } from './formats/stored-error.ts'
+import { SendMessage } from './formats/workflow-operations.ts'
 import type {
   AddedJob,
   JobBulkChange,
@@ -86,12 +90,14 @@ import type {
 } from './job-types.ts'
 import { hasQueueRule } from './revisions.ts'
 import { JobQueueStateMachine } from './server/job-queue-state-machine.ts'
+import type { MessageArguments, MessageName, MessageValue, SendOptions } from './workflow-types.ts'
 
 const checkState = /* @__PURE__ */ oneOf(jobStates)
 
 /**
  * A replicated queue of jobs with data of the type `T` and results of the type `R`. Workers in any process run them, with
- * retries, delays, priorities, timeouts, steps, groups and rate limits. Schedules add jobs at set times.
+ * retries, delays, priorities, timeouts, steps, groups and rate limits. Schedules add jobs at set times. A job can wait for
+ * its children, or for a message. `M` maps the names of messages to the types of their values.
  *
  * A job's handler runs at least once, and the job reaches its final state only once. A job starts again only after its
  * previous handler has finished, or its worker has had `lockDuration` to stop that handler.
@@ -110,7 +116,7 @@ const checkState = /* @__PURE__ */ oneOf(jobStates)
  * await mails.add({ to: 'ada@example.org' }, { delay: 60_000 })
  * ```
  */
-export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
+export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedJobQueue')
 
   static readonly type = 'job-queue'
@@ -142,8 +148,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
     const counted = batchMeter(this)
     const inputs = checkList('addBulk(jobs)', jobs, limits.jobs).map((job) => {
-      checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
-      if (!('data' in job)) throw new ConfigurationError('addBulk(jobs)', job, 'must each have data, as in { data, ...options }')
+      checkNewJob('addBulk(jobs)', job)
 
       const input = this.inputOf(job.data, job)
       counted(input.spec.data)
@@ -155,13 +160,33 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
+   * Sends a message to an unfinished job, which keeps it until its handler takes it with `waitForMessage`. Returns the job's id.
+   * If the call fails with the outcome `unknown`, repeat it with the same `key` option, and `isNew` tells whether it had arrived.
+   * @throws (rejects) {JobNotFoundError} when the job doesn't exist, or no job has the key; `COPYCAT_JOB_FINISHED` when it has
+   * completed, failed or was cancelled; {QuotaError} when it has 1,000 unread messages; {TooLargeError} above 64 KiB.
+   * @experimental
+   */
+  async send<Name extends MessageName<M>>(
+    job: JobReference,
+    name: Name,
+    ...[value, options = {}]: MessageArguments<MessageValue<M, Name>, SendOptions>
+  ): Promise<AddedJob> {
+    checkOptions(options, { ...messageRules, ...callRules }, 'send(options)')
+
+    const delivery = deliveryOf(this['~context'], job, { name, value }, options)
+    return this.submit(new SendMessage(delivery), callOptionsOf(options)).catch((error: unknown) => {
+      throw CopycatError.is(error, 'COPYCAT_JOB_NOT_FOUND') ? new JobNotFoundError(this.path, job) : error
+    })
+  }
+
+  /**
    * Starts a worker, which calls `handler` for each of its jobs. Resolves when the cluster has registered the worker, or at once
    * if the queue is not created yet: then the worker starts when it is. `handler` and the callbacks begin in an empty async
    * context. A second worker from this client on this queue logs a warning.
    * @throws (rejects) {QuotaError} when this client has 64 workers on the queue.
    */
-  async work(handler: JobHandler<T, R>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
-    return startWorker(this, handler, options, (command) => this.submit(command, callOptionsOf(options)))
+  async work(handler: JobHandler<T, R, M>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
+    return startWorker(this, handler as JobHandler<T, R>, options, (command) => this.submit(command, callOptionsOf(options)))
   }
 
   /**
@@ -250,8 +275,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async counts(options: JobCountOptions = {}): Promise<JobCounts> {
     checkOptions(options, { ...readRules, group: checkName }, 'counts(options)')
 
-    const { group, ...readOptions } = options
-    return this.submit(group === undefined ? new CountJobs() : new CountGroup(group), readOptions)
+    const { group = '', ...readOptions } = options
+    return this.reader(readOptions).counts(group)
   }
 
   /** Returns a page of the groups that have jobs, are paused or have settings of their own, in the order of their names. */
@@ -273,7 +298,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * already finished or does not exist.
    *
    * The job's key is released immediately, regardless of `keyTtl`, even if the job had already finished. A new job with that key
-   * waits until the old attempt has finished.
+   * waits until the old attempt has finished. Once the job is cancelled, so are its unfinished descendants.
    */
   async cancel(job: JobReference, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'cancel(options)')
@@ -316,7 +341,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /**
    * Ends a job's delay, backoff, snooze or sleep, as if its time had come. A job that blocks an ordered group stays first in it.
-   * Returns false if the job is neither `delayed` nor `retrying`.
+   * Returns false if the job is neither `delayed` nor `retrying`, or waits for a message or for its children.
    */
   async promote(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'promote(options)')
@@ -358,7 +383,16 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async configure(settings: JobQueueSettingsChange, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'configure(options)')
-    return this.submit(new Configure(settingsChangeOf(settings)), options)
+
+    const change = settingsChangeOf(settings)
+    const { fairGroups } = settings
+    if (fairGroups === undefined) return this.submit(new Configure(change), options)
+
+    return this.submit(new ConfigureWithTurns({ change, fairGroups }), options).catch((error: unknown) => {
+      // Before the switch it is off anyway, and what `settings()` returns must be accepted.
+      if (fairGroups || !CopycatError.is(error, 'COPYCAT_UNKNOWN_OPERATION')) throw error
+      return this.submit(new Configure(change), options)
+    })
   }
 
   /** Gives one group its own limits, as {@link configure} does for all. They stay until they are set to `null`. */
@@ -370,7 +404,11 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Returns the settings of the queue. */
   async settings(options?: ReadOptions): Promise<JobQueueSettings> {
     checkOptions(options, readRules, 'settings(options)')
-    return publicSettingsOf(await this.submit(new ReadSettings(), options))
+    if (!hasQueueRule(this['~context'].client.revision, 'fairGroups'))
+      return publicSettingsOf(await this.submit(new ReadSettings(), options), false)
+
+    const { settings, fairGroups } = await this.submit(new ReadSettingsWithTurns(), options)
+    return publicSettingsOf(settings, fairGroups)
   }
 
   /**
@@ -423,7 +461,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
-  '~inTransaction'(parts: TransactionParts): JobQueueView<T, R> {
+  '~inTransaction'(parts: TransactionParts): JobQueueView<T, R, M> {
     return {
       add: (...parameters) => {
         const [data, options = {}] = parameters
@@ -434,6 +472,10 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
         const traced = this.#tracing.isEnabled ? this.#tracing.add(inputs) : undefined
         traced?.end({})
         parts.write(new Add(traced?.inputs ?? inputs))
+      },
+      send: (job, name, ...[value, options = {}]) => {
+        checkOptions(options, messageRules, 'send(options)')
+        parts.write(new SendMessage(deliveryOf(this['~context'], job, { name, value }, options)))
       },
       cancel: (job) => {
         const selector = selectorOf('cancel', job)
@@ -532,11 +574,12 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
 
-    return new BulkChange(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, (selectors) => {
+    const change = (selectors: readonly JobSelector[]): Promise<readonly boolean[]> => {
       if (single === undefined || hasQueueRule(this['~context'].client.revision, 'selections'))
         return this.submit(new bulk(selectors), options)
       return Promise.all(selectors.map((selector) => this.submit(new single(selector), options)))
-    })
+    }
+    return new BulkChange(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, change, bulk === PromoteJobs)
   }
 }
 

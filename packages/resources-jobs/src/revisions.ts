@@ -33,6 +33,10 @@ const introducedBy = {
   failureCauses: 3,
   /** Servers find the groups that are failing, behind or paused. */
   groupRanks: 3,
+  /** A job can wait for a message, or for its children. */
+  workflows: 3,
+  /** Groups can take turns. */
+  fairGroups: 3,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

@@ -8,6 +8,7 @@ import { ListSchedules, RunSchedules, SetSchedule, Unschedule } from '../src/for
 import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
+import * as flows from '../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
@@ -64,8 +65,16 @@ testStateMachine({
       new SetSchedule(schedule('t')),
       new Unschedule('s'),
     ])
+    const step = { ...attempt, step: key }
+    const workflowOperations = [
+      new flows.SendMessage({ job: byId(id), message: { name: key, body: 'b' }, key: random.pick(['', key]) }),
+      new flows.AddChildren({ ...step, value: 'v', inputs: [job, job], following: 0 }),
+      random.pick([new flows.AwaitMessage({ ...step, names: [key], timeout: delay }), new flows.AwaitChildren(step)]),
+      new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.5) }),
+    ]
 
     return random.pick([
+      ...workflowOperations,
       ...additions,
       ...workerOperations,
       saveProgress,

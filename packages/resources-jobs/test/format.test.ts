@@ -6,10 +6,11 @@ import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
-import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
+import { ReserveIds, RestoreJob, RestoreKey, RestoreLink, RestoreLinkedJob } from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
+import * as flows from '../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
@@ -35,6 +36,13 @@ const job: JobRecord = {
 const stored = { job, steps: [step], session: 10 }
 const detailed = { ...stored, failures: [{ attempt: 1, startedAt: 2, duration: 3, session: 4, error: 'é' }] }
 const conditions = { name: 'n', group: 'g', enteredBy: 300, text: 'é' }
+
+const stepId = { ...attempt, step: 'sé' }
+const message = { name: 'né', body: 'b\xff' }
+const wait = { kind: 'children', step: 'sé', names: ['n'], since: 1, deadline: 2, token: 3, isParked: true } as const
+const child = { id: 300, key: 'ké', group: 'g', state: 'duplicate', error: 'é', output: 'o\xff' } as const
+const counts = { total: 300, completed: 1, failed: 2, cancelled: 3, duplicate: 4 }
+const linked = { ...detailed, wait, parent: 300, children: counts, unread: 2 }
 
 const operations = {
   add: new jobs.Add([input(), input({ priority: 300 }), full]),
@@ -82,10 +90,27 @@ const operations = {
   groupCounts: new groups.CountGroup('g'),
   findGroups: new groups.FindGroups({ kind: 'behind', after: 'g', limit: 300 }),
   groups: new groups.ListGroups({ after: 'g', limit: 300 }),
+  configureWithTurns: new jobs.ConfigureWithTurns({ change: { groupConcurrency: 5 }, fairGroups: true }),
+  settingsWithTurns: new jobs.ReadSettingsWithTurns(),
+  send: new flows.SendMessage({ job: byId(300), message, key: 'ké' }),
+  awaitMessage: new flows.AwaitMessage({ ...stepId, names: ['a', 'é'], timeout: 300 }),
+  awaitChildren: new flows.AwaitChildren(stepId),
+  addChildren: new flows.AddChildren({ ...stepId, value: 'v\xff', inputs: [full], following: 300 }),
+  children: new flows.ReadChildren({ ...attempt, from: 1, to: 300 }),
+  linkedJob: new flows.ReadLinkedJob(byId(300)),
+  findLinked: new flows.FindLinkedJobs({ ...page('failed'), ...conditions }),
+  countsWithWaits: new flows.CountWithWaits('g'),
+  reserveIds: new ReserveIds(300),
+  restoreLink: new RestoreLink({
+    ...{ number: 300, message, messageKey: 'ké', unread: 2, wait, parentage: { parent: 1, index: 2 } },
+    ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },
+  }),
+  restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2 }),
 }
 
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
 const byState = { waiting: 1, delayed: 2, retrying: 11, active: 3, completed: 4, failed: 5, cancelled: 6 }
+const plainCounts = { ...byState, dropped: 7, workers: 8, abandoned: 9, oldestWaitingAge: 10, isPaused: true }
 
 const results: Readonly<Record<string, readonly [operation: Operation<unknown>, result: unknown]>> = {
   add: [operations.add, [{ id: 300, isNew: true }]],
@@ -96,7 +121,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   result: [operations.result, 'r\xff'],
   findKey: [operations.findKey, 300],
   list: [operations.list, { jobs: [stored], hasMore: true, timeOfDay: 300 }],
-  counts: [operations.counts, { ...byState, dropped: 7, workers: 8, abandoned: 9, oldestWaitingAge: 10, isPaused: true }],
+  counts: [operations.counts, plainCounts],
   settings: [operations.settings, { ...firstSettings, rateLimit }],
   assignment: [operations.assignment, { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [step] }],
   attempts: [operations.attempts, [{ ...attempt, stop: 'timeout' }]],
@@ -112,6 +137,17 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
       ],
       hasMore: true,
     },
+  ],
+  settingsWithTurns: [operations.settingsWithTurns, { settings: firstSettings, fairGroups: true }],
+  send: [operations.send, { id: 300, isNew: true }],
+  awaitMessage: [operations.awaitMessage, { status: 'pending', body: 'b\xff' }],
+  awaitChildren: [operations.awaitChildren, { status: 'lost', counts }],
+  children: [operations.children, [child]],
+  linkedJob: [operations.linkedJob, linked],
+  findLinked: [operations.findLinked, { jobs: [linked], next: 300 }],
+  countsWithWaits: [
+    operations.countsWithWaits,
+    { ...plainCounts, awaitingMessage: 1, awaitingChildren: 2, oldestAwaitingAge: 3 },
   ],
   getSchedule: [operations.getSchedule, { spec: schedule('s'), timeOfDay: 300 }],
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],

@@ -5,6 +5,7 @@ describeOptions(import.meta.url, exported, {
   // It checks the options of `retryAll`, `promoteAll` and `clean`.
   synchronous: ['~bulkChange'],
   argumentsOf: {
+    send: [1, 'name', 'value'],
     list: ['failed'],
     jobs: ['failed'],
     retryAll: [{}],

@@ -7,10 +7,11 @@ import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
-import { RestoreJob, RestoreKey } from '../src/formats/restore-operations.ts'
+import { ReserveIds, RestoreJob, RestoreKey, RestoreLink, RestoreLinkedJob } from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
+import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
@@ -582,6 +583,67 @@ describeReplay(
     log.activate(3)
     for (const message of ['one\ntwo', 'x'.repeat(300), '😀'.repeat(300)]) fail(message)
     log.takeSnapshot()
+  },
+  2,
+)
+
+function workflowCommands(log: Recorder, queue: number): Command<unknown>[] {
+  const { random } = log
+  const pickFrom = (state: JobState) => random.pick([...listJobs(log, queue, state).slice(-3), { id: 1, token: 1 }])
+  const { id, token } = pickFrom('active')
+  const step = { id, token, step: String(random.integer(6)) }
+  const name = random.pick(['m', 'n'])
+  const target = pickFrom(random.pick(['delayed', 'delayed', 'waiting', 'active'] as const))
+
+  return [
+    new flows.SendMessage({ job: byId(target.id), message: { name, body: 'b' }, key: random.pick(['', 'k']) }),
+    new flows.AwaitMessage({ ...step, names: [name], timeout: random.pick([undefined, 0, 150]) }),
+    new flows.AddChildren({ ...step, value: 'v', inputs: [pickJob(log), pickJob(log)], following: 0 }),
+    new flows.AwaitChildren(step),
+    new workers.Finish(report({ id, token, outcome: 'snoozed' })),
+    new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.7) }),
+  ]
+}
+
+describeReplay(url, 'workflows', types, async (log) => {
+  for (let round = 0; round < 4; round++)
+    await log.sendRandomly(DistributedJobQueue, 400, (queue) => [...queueCommands(log, queue), ...workflowCommands(log, queue)])
+})
+
+describeReplay(
+  url,
+  'workflow-limits',
+  types,
+  (log) => {
+    const queue = log.create(DistributedJobQueue)
+    log.send(queue, startWorker(1))
+    log.send(queue, new jobs.Add([input()]))
+    const { id, token } = listJobs(log, queue, 'active')[0]!
+    const stored = log.ask(queue, new selections.ReadJob(byId(id)))!
+    log.takeSnapshot()
+    log.activate(3)
+
+    const send = (body: string, key: string): unknown =>
+      log.trySend(queue, new flows.SendMessage({ job: byId(id), message: { name: 'm', body }, key }))
+    for (const length of [65_537, 65_536]) send('b'.repeat(length), '')
+    for (const number of range(1_000)) send('b', number < 20 ? String(number) : '')
+    for (const count of [21, 20])
+      log.trySend(queue, new flows.AwaitMessage({ id, token, step: 'm', names: range(count).map(String), timeout: 7 }))
+
+    const inputs = range(700).map(() => input({ group: 'g' }))
+    for (const following of [199_301, 199_300])
+      log.trySend(queue, new flows.AddChildren({ id, token, step: 'add', value: '', inputs, following }))
+    log.send(queue, new jobs.Cancel(byId(id)))
+    finishActiveJobs(log, queue, 'stopped')
+    log.takeSnapshot()
+    log.advance(5)
+    log.send(queue, new jobs.Remove(byId(id)))
+
+    log.send(queue, new ReserveIds(2))
+    log.send(queue, new RestoreLink({ number: 1, message: { name: 'm', body: 'b' }, parentage: { parent: 0, index: 0 } }))
+    log.takeSnapshot()
+    log.send(queue, new RestoreLinkedJob({ stored, keyTtl: 0, number: 1 }))
+    log.send(queue, new ReserveIds(0))
   },
   2,
 )

@@ -1,4 +1,5 @@
 import { LockLostError } from '@copycat/core'
+import type { Command, ResultOf } from '@copycat/protocol'
 import { checkCallback, ConfigurationError, CopycatError, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
@@ -16,6 +17,9 @@ import { decodeError } from '../formats/stored-error.ts'
 /** Milliseconds between two tries to store a step while the queue is over quota. */
 const quotaRetryDelay = 1_000
 
+/** Milliseconds for which a job snoozes if the queue has no room for its children or its wait. */
+const quotaSnooze = 5_000
+
 /** What the steps use of their attempt. */
 export interface StepOwner extends AttemptId {
   readonly description: string
@@ -27,6 +31,8 @@ export interface StepOwner extends AttemptId {
   onLost(): void
   /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
   checkRunning(): void
+  /** Snoozes the job, and returns the error that stops the handler. */
+  pauseFor(milliseconds: number, reason: string): Error
 }
 
 /**
@@ -159,8 +165,11 @@ export class AttemptSteps {
     for (const end of this.waits) end()
   }
 
-  /** Implements `Job.step`. */
-  async run<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
+  /**
+   * Implements `Job.step`.
+   * @param isStoredByFn whether `fn` stores the step itself, by a command that it passes to {@link submit}.
+   */
+  async run<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
     this.checkMayStart()
     this.validate(() => {
       checkName('step(name)', name)
@@ -177,13 +186,42 @@ export class AttemptSteps {
       throw this.fail(name, `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`)
     this.count += 1
 
-    const result = this.execute(name, fn)
+    const result = this.execute(name, fn, isStoredByFn)
     this.running.set(name, Promise.allSettled([result]))
     try {
       return await result
     } finally {
       this.running.delete(name)
     }
+  }
+
+  /** Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good. */
+  async submit<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
+    const answer = this.queue.submitWithRetry(command, true)
+    const settled = Promise.allSettled([answer])
+    this.saving = Promise.all([this.saving, settled])
+
+    await this.untilInterrupted(settled)
+    if (this.owner.interruption !== undefined) throw this.owner.interruption
+
+    return answer.catch((error: unknown) => {
+      throw this.refusalOf(name, error)
+    })
+  }
+
+  private refusalOf(name: string, error: unknown): unknown {
+    const { owner, log } = this
+    if (CopycatError.is(error, 'COPYCAT_TOO_LARGE') || CopycatError.is(error, 'COPYCAT_APPLICATION'))
+      return this.fail(name, `was refused: ${messageOf(error)}`, { cause: error })
+
+    // Waiting here would keep the worker from the jobs whose end frees memory.
+    if (CopycatError.is(error, 'COPYCAT_QUOTA')) {
+      log.warn(`step '${name}' of ${owner.description} cannot be stored yet, so the job is snoozed: ${messageOf(error)}`)
+      return owner.pauseFor(quotaSnooze, 'is snoozed until the queue has room')
+    }
+
+    this.misuse ??= { error }
+    return error
   }
 
   /** Makes the job fail at the end of this attempt, and returns the error for the handler. */
@@ -223,7 +261,7 @@ export class AttemptSteps {
     throw error
   }
 
-  private async execute<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
+  private async execute<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
     if (this.openErrors.size > 0 || this.expected.size > 0) {
       this.storingErrors = this.settleErrors([...this.openErrors.keys()], name, this.storingErrors)
       await this.storingErrors
@@ -241,7 +279,7 @@ export class AttemptSteps {
       throw copy
     }
 
-    return this.storeValue(name, value)
+    return isStoredByFn ? value : this.storeValue(name, value)
   }
 
   /** Whether Copycat has stopped the step. No step can follow then, so the error is never stored. */

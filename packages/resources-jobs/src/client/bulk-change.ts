@@ -18,8 +18,11 @@ export class BulkChange implements JobBulkChange {
   private readonly states: readonly JobState[]
   private readonly filter: JobFilter
   private readonly change: Change
+  private readonly skipsWaits: boolean
 
-  constructor(reader: JobReader, states: readonly JobState[], filter: JobFilter, change: Change) {
+  /** @param skipsWaits leaves out the delayed jobs that wait for a message or for children. */
+  constructor(reader: JobReader, states: readonly JobState[], filter: JobFilter, change: Change, skipsWaits: boolean) {
+    this.skipsWaits = skipsWaits
     this.reader = reader
     this.states = states
     this.filter = { ...filter }
@@ -29,13 +32,12 @@ export class BulkChange implements JobBulkChange {
   async preview(): Promise<{ count: number; extents: JobExtent[] }> {
     const { name = '', group = '' } = this.filter
     const extents = await this.currentExtents()
-    const counts = name === '' && extents[0]!.enteredBy === 0 ? await this.reader.counts(group) : undefined
+    if (name !== '' || extents[0]!.enteredBy !== 0 || !this.reader.canCount(group))
+      return { count: await this.forEachPage(extents, (selectors) => Promise.resolve(selectors.map(() => true))), extents }
 
-    const count =
-      counts === undefined
-        ? await this.forEachPage(extents, (selectors) => Promise.resolve(selectors.map(() => true)))
-        : this.states.reduce((sum, state) => sum + counts[state], 0)
-    return { count, extents }
+    const counts = await this.reader.counts(group)
+    const skipped = this.skipsWaits && this.states.includes('delayed') ? counts.awaitingMessage + counts.awaitingChildren : 0
+    return { count: this.states.reduce((sum, state) => sum + counts[state], 0) - skipped, extents }
   }
 
   async run(extents?: readonly JobExtent[]): Promise<number> {
@@ -60,7 +62,8 @@ export class BulkChange implements JobBulkChange {
 
       for (let after = 0; after < last;) {
         const { jobs, next } = await this.reader.find({ ...request, after })
-        let selectors = jobs.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
+        const wanted = jobs.filter(({ wait }) => wait === undefined || !this.skipsWaits)
+        let selectors = wanted.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
 
         while (selectors.length > 0) {
           const answers = await change(selectors)

@@ -1,12 +1,15 @@
 import type { ResourceContext } from '@copycat/core'
 import type { Query, ResultOf } from '@copycat/protocol'
+import type { DetailedJob } from '../formats/failures.ts'
 import { CountGroup } from '../formats/group-operations.ts'
 import { meets } from '../formats/job-filter.ts'
 import { CountJobs, GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
 import { FindJobs, type FoundJobs, ReadJob, type SearchRequest } from '../formats/selection-operations.ts'
+import { CountWithWaits, FindLinkedJobs, ReadLinkedJob } from '../formats/workflow-operations.ts'
+import type { LinkedJob } from '../formats/workflow-records.ts'
 import { containsText } from '../job-search.ts'
 import type { JobCounts, JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
-import { hasQueueRule } from '../revisions.ts'
+import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { infoOf } from './job-values.ts'
 
 export const defaultPageLength = 100
@@ -25,8 +28,8 @@ export class JobReader {
   }
 
   async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
-    const hasFailures = hasQueueRule(this.context.client.revision, 'failureHistory')
-    const stored = await this.submit(hasFailures ? new ReadJob(selector) : new GetJob(selector))
+    const Read = this.has('workflows') ? ReadLinkedJob : this.has('failureHistory') ? ReadJob : GetJob
+    const stored = await this.submit(new Read(selector))
     return stored && infoOf(this.context, stored)
   }
 
@@ -36,14 +39,22 @@ export class JobReader {
     return { last: jobs[0]?.job.position ?? 0, timeOfDay }
   }
 
-  /** The counts of a group, or for `''` of the queue. Undefined while the members can't count a group. */
-  async counts(group: string): Promise<JobCounts | undefined> {
-    if (group === '') return this.submit(new CountJobs())
-    return hasQueueRule(this.context.client.revision, 'groupSettings') ? this.submit(new CountGroup(group)) : undefined
+  /** Whether the members can count the jobs of a group, or for `''` of the queue. */
+  canCount(group: string): boolean {
+    return group === '' || this.has('groupSettings')
   }
 
-  async find(request: SearchRequest): Promise<FoundJobs> {
-    if (hasQueueRule(this.context.client.revision, 'selections')) return this.submit(new FindJobs(request))
+  /** The counts of a group, or for `''` of the queue. */
+  async counts(group: string): Promise<JobCounts> {
+    if (this.has('workflows')) return this.submit(new CountWithWaits(group))
+
+    const counts = await this.submit(group === '' ? new CountJobs() : new CountGroup(group))
+    return { ...counts, awaitingMessage: 0, awaitingChildren: 0, oldestAwaitingAge: 0 }
+  }
+
+  async find(request: SearchRequest): Promise<FoundJobs<DetailedJob & Partial<LinkedJob>>> {
+    if (this.has('workflows')) return this.submit(new FindLinkedJobs(request))
+    if (this.has('selections')) return this.submit(new FindJobs(request))
 
     const { jobs, hasMore } = await this.submit(new ListJobs(request))
     return {
@@ -87,5 +98,9 @@ export class JobReader {
       left -= jobs.length
       after = next
     }
+  }
+
+  private has(rule: QueueRule): boolean {
+    return hasQueueRule(this.context.client.revision, rule)
   }
 }

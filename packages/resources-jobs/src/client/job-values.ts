@@ -5,6 +5,7 @@ import type { DetailedJob } from '../formats/failures.ts'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
 import { decodeError, parseError } from '../formats/stored-error.ts'
+import { type LinkedJob, unfinishedOf } from '../formats/workflow-records.ts'
 import type { JobInfo, JobMetadata } from '../job-types.ts'
 import { publicLimit } from './job-options.ts'
 
@@ -57,7 +58,7 @@ export function occurrenceOf({ schedule, scheduledAt }: JobSpec): JobMetadata['s
 /**
  * Converts a stored job to its public form. Undecodable values set `decodeFailure` instead of throwing, so the job stays visible.
  */
-export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | DetailedJob): JobInfo<T, R> {
+export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | DetailedJob | LinkedJob): JobInfo<T, R> {
   const { job, steps, session } = stored
   const { id, spec, state, error, output } = job
   let decodeFailure: DecodeFailure | undefined
@@ -82,7 +83,7 @@ export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | Detai
     data: decoded<T>(spec.data),
     attemptsMade: job.attempts,
     interruptions: job.interruptions,
-    dueAt: isPostponed(job) ? job.due : undefined,
+    dueAt: isPostponed(job) && job.due !== 0 ? job.due : undefined,
     session: session === 0 ? undefined : session,
     ...(job.stop !== '' && { stopReason: job.stop }),
     progress: state === 'completed' ? undefined : decoded(output),
@@ -92,7 +93,17 @@ export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | Detai
     error: error === '' ? undefined : decodeError(error),
     failures: 'failures' in stored ? stored.failures : [],
     result: state === 'completed' ? decoded<R>(output) : undefined,
+    ...('unread' in stored && linksOf(stored)),
   }
 
   return decodeFailure === undefined ? info : { ...info, decodeFailure }
+}
+
+function linksOf({ wait, parent, children, unread }: LinkedJob): Partial<JobInfo<never, never>> {
+  return {
+    ...(wait !== undefined && { waitsFor: { kind: wait.kind, step: wait.step, names: wait.names, since: wait.since } }),
+    ...(parent !== 0 && { parent }),
+    ...(children !== undefined && { children: { ...children, unfinished: unfinishedOf(children) } }),
+    ...(unread > 0 && { unreadMessages: unread }),
+  }
 }

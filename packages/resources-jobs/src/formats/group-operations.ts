@@ -13,9 +13,9 @@ import {
   rangeField,
   recordField,
 } from '@copycat/kit'
-import type { JobCounts, JobState } from '../job-types.ts'
+import type { JobState } from '../job-types.ts'
 import { limits, nameField } from './fields.ts'
-import { countsField, stateCountFields } from './operations.ts'
+import { countsField, type PlainCounts, stateCountFields } from './operations.ts'
 
 /** What is special about one group. A limit of 0 means that the queue's applies. */
 export interface GroupSettings {
@@ -56,7 +56,7 @@ export const ConfigureGroup: CommandType<GroupChange> = defineCommand(
   { audited: true, allowedOverQuota: true, since: 2 },
 )
 
-export const CountGroup: QueryType<string, JobCounts> = defineQuery('groupCounts', nameField, countsField, { since: 2 })
+export const CountGroup: QueryType<string, PlainCounts> = defineQuery('groupCounts', nameField, countsField, { since: 2 })
 
 /** A group as queries return it. */
 export interface StoredGroup extends Readonly<Record<JobState, number>> {

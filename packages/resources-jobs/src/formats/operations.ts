@@ -39,7 +39,7 @@ function jobsField<T>(item: FieldCodec<T>): FieldCodec<readonly T[]> {
   }
 }
 
-const addedField: FieldCodec<AddedJob> = {
+export const addedField: FieldCodec<AddedJob> = {
   write: (out, { id, isNew }) => void out.writeVarint(id).writeVarint(Number(isNew)),
   read: (input) => ({ id: input.varint(), isNew: flagField.read(input) }),
 }
@@ -95,6 +95,14 @@ export const Configure: CommandType<SettingsChange> = defineCommand('configure',
   audited: true,
   allowedOverQuota: true,
 })
+
+/** Like {@link Configure}, with the setting that revision 3 has added. */
+export const ConfigureWithTurns: CommandType<{ change: SettingsChange; fairGroups: boolean }> = defineCommand(
+  'configureWithTurns',
+  { change: settingsChangeField, fairGroups: flagField },
+  noResult,
+  { audited: true, allowedOverQuota: true, since: 3 },
+)
 
 /**
  * Returns how a job has ended. If it has not ended, the event {@link ended} answers later. It may use the quota's reserve,
@@ -191,15 +199,27 @@ export const stateCountFields: Fields<Record<JobState, number>> = {
   cancelled: countField,
 }
 
-export const countsField: FieldCodec<JobCounts> = recordField<JobCounts>({
+/** The counts that all revisions have. */
+export type PlainCounts = Omit<JobCounts, 'awaitingMessage' | 'awaitingChildren' | 'oldestAwaitingAge'>
+
+export const plainCountFields: Fields<PlainCounts> = {
   ...stateCountFields,
   dropped: countField,
   workers: countField,
   abandoned: countField,
   oldestWaitingAge: countField,
   isPaused: flagField,
-})
+}
 
-export const CountJobs: QueryType<void, JobCounts> = defineQuery('counts', noField, countsField)
+export const countsField: FieldCodec<PlainCounts> = recordField(plainCountFields)
+
+export const CountJobs: QueryType<void, PlainCounts> = defineQuery('counts', noField, countsField)
 
 export const ReadSettings: QueryType<void, Settings> = defineQuery('settings', noField, settingsField)
+
+export const ReadSettingsWithTurns: QueryType<void, { settings: Settings; fairGroups: boolean }> = defineQuery(
+  'settingsWithTurns',
+  noField,
+  recordField<{ settings: Settings; fairGroups: boolean }>({ settings: settingsField, fairGroups: flagField }),
+  { since: 3 },
+)

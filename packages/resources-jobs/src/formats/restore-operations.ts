@@ -1,6 +1,18 @@
-import { type CommandType, defineCommand, noResult, rangeField } from '@copycat/kit'
+import { type CommandType, countField, defineCommand, noResult, optionalField, rangeField, recordField } from '@copycat/kit'
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { limits, nameField } from './fields.ts'
+import {
+  type Child,
+  childField,
+  type Family,
+  familyField,
+  type Message,
+  messageField,
+  type Parentage,
+  parentageField,
+  type Wait,
+  waitField,
+} from './workflow-records.ts'
 
 const ttlField = rangeField(0, limits.duration)
 
@@ -24,4 +36,43 @@ export const RestoreKey: CommandType<{ key: string; keyTtl: number }> = defineCo
   { key: nameField, keyTtl: ttlField },
   noResult,
   { since: 2 },
+)
+
+/** Reserves so many ids for the jobs that this session restores with their links. 0 ends the restore. */
+export const ReserveIds: CommandType<number> = defineCommand('reserveIds', rangeField(0, 2 ** 31), noResult, { since: 3 })
+
+/** Something that belongs to a job which is yet to be restored. In place of ids, it has numbers among the reserved ones. */
+export interface JobLink {
+  readonly number: number
+  readonly message?: Message | undefined
+  readonly messageKey?: string | undefined
+  readonly unread?: number | undefined
+  readonly wait?: Wait | undefined
+  readonly parentage?: Parentage | undefined
+  readonly family?: Family | undefined
+  readonly child?: { readonly index: number; readonly child: Child } | undefined
+}
+
+export const RestoreLink: CommandType<JobLink> = defineCommand(
+  'restoreLink',
+  recordField<JobLink>({
+    number: countField,
+    message: optionalField(messageField),
+    messageKey: optionalField(nameField),
+    unread: optionalField(countField),
+    wait: optionalField(waitField),
+    parentage: optionalField(parentageField),
+    family: optionalField(familyField),
+    child: optionalField(recordField<NonNullable<JobLink['child']>>({ index: countField, child: childField })),
+  }),
+  noResult,
+  { since: 3 },
+)
+
+/** Like {@link RestoreJob}, under the reserved id with this number. */
+export const RestoreLinkedJob: CommandType<RestoredJob & { number: number }> = defineCommand(
+  'restoreLinkedJob',
+  { stored: detailedJobField, keyTtl: ttlField, number: countField },
+  noResult,
+  { since: 3 },
 )

@@ -3,6 +3,7 @@ import {
   countField,
   defineCommand,
   defineQuery,
+  type Fields,
   flagField,
   listField,
   optionalField,
@@ -30,25 +31,27 @@ export interface SearchRequest extends PageRequest, JobConditions {
 }
 
 /** A page may be empty although there are more jobs, because a member examines only so many at a time. */
-export interface FoundJobs {
-  readonly jobs: readonly DetailedJob[]
+export interface FoundJobs<Job = DetailedJob> {
+  readonly jobs: readonly Job[]
   /** The `after` of the next page. 0: there is none. */
   readonly next: number
 }
 
+export const searchFields: Fields<SearchRequest> = {
+  state: stateField,
+  after: rangeField(0, unlimited - 1),
+  limit: rangeField(1, limits.jobs),
+  reverse: flagField,
+  isBrief: flagField,
+  name: nameField,
+  group: nameField,
+  enteredBy: countField,
+  text: nameField,
+}
+
 export const FindJobs: QueryType<SearchRequest, FoundJobs> = defineQuery(
   'find',
-  {
-    state: stateField,
-    after: rangeField(0, unlimited - 1),
-    limit: rangeField(1, limits.jobs),
-    reverse: flagField,
-    isBrief: flagField,
-    name: nameField,
-    group: nameField,
-    enteredBy: countField,
-    text: nameField,
-  },
+  searchFields,
   recordField<FoundJobs>({ jobs: listField(detailedJobField, limits.jobs), next: countField }),
   { since: 2 },
 )

@@ -45,7 +45,7 @@ export const stopped: EventType<{ request: number; token: number; stop: StopReas
 /** Event: the queue has ended an attempt without a report, because `lockDuration` is over. `state` is the job's new state. */
 export const released: EventType<{ request: number; token: number; state: JobState }> = new EventType('released')
 
-const attemptFields: Fields<AttemptId> = { id: countField, token: countField }
+export const attemptFields: Fields<AttemptId> = { id: countField, token: countField }
 const nameFields: Fields<WorkerName> = { origin: countField, number: countField }
 
 /** What a client says about its worker. */

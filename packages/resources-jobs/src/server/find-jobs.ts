@@ -5,6 +5,7 @@ import { meets } from '../formats/job-filter.ts'
 import { type JobRecord, noSteps, type StoredJob, wakeUpStep } from '../formats/job-records.ts'
 import type { FoundJobs, SearchRequest } from '../formats/selection-operations.ts'
 import { decodeError } from '../formats/stored-error.ts'
+import type { LinkedJob } from '../formats/workflow-records.ts'
 import { containsText } from '../job-search.ts'
 import type { QueueState } from './queue-state.ts'
 
@@ -61,6 +62,17 @@ export function storedJobOf({ jobs, workers }: QueueState, job: JobRecord): Stor
 
 export function detailsOf(queue: QueueState, job: JobRecord): DetailedJob {
   return { ...storedJobOf(queue, job), failures: queue.jobs.failures.of(job.id) }
+}
+
+export function withLinks({ mailboxes, families, waits }: QueueState, detailed: DetailedJob): LinkedJob {
+  const { id } = detailed.job
+  return {
+    ...detailed,
+    wait: waits.isParked(id) ? waits.get(id) : undefined,
+    parent: families.parentageOf(id)?.parent ?? 0,
+    children: families.has(id) ? families.of(id) : undefined,
+    unread: mailboxes.unreadOf(id),
+  }
 }
 
 function briefOf(job: JobRecord): DetailedJob {

@@ -1,17 +1,21 @@
 import { CountGroup, FindGroups, ListGroups, type StoredGroup, type StoredGroups } from '../formats/group-operations.ts'
 import { jobStates } from '../formats/job-records.ts'
+import type { PlainCounts } from '../formats/operations.ts'
+import { CountWithWaits } from '../formats/workflow-operations.ts'
 import type { JobState } from '../job-types.ts'
-import { countsOf } from './queue-queries.ts'
+import { countsOf, waitCountsOf } from './queue-queries.ts'
 import type { QueueState } from './queue-state.ts'
 
 const unfinishedStates = ['waiting', 'delayed', 'retrying', 'active'] as const
 
 /** Registers the queries about groups. */
 export function registerGroupQueries(state: QueueState): void {
-  state.executor.register(CountGroup, ({ operation, timeOfDay }) => {
-    const { name: _name, oldestAge: _oldestAge, settings, ...counts } = groupOf(state, operation.input, timeOfDay)
-    return { ...countsOf(state, timeOfDay), ...counts, isPaused: settings.isPaused }
-  })
+  state.executor.register(CountGroup, ({ operation, timeOfDay }) => groupCountsOf(state, operation.input, timeOfDay))
+  state.executor.register(CountWithWaits, ({ operation: { input: group }, timeOfDay }) => ({
+    ...(group === '' ? countsOf(state, timeOfDay) : groupCountsOf(state, group, timeOfDay)),
+    ...waitCountsOf(state, group),
+    oldestAwaitingAge: Math.max(0, timeOfDay - (state.waits.oldestSince(group) ?? timeOfDay)),
+  }))
   state.executor.register(ListGroups, ({ operation: { input }, timeOfDay }) => pageOf(state, input.after, input.limit, timeOfDay))
   state.executor.register(FindGroups, ({ operation: { input }, timeOfDay }) => {
     const { kind, after, limit } = input
@@ -19,6 +23,11 @@ export function registerGroupQueries(state: QueueState): void {
     const names = found.take(limit + 1).toArray()
     return { groups: names.slice(0, limit).map((name) => groupOf(state, name, timeOfDay)), hasMore: names.length > limit }
   })
+}
+
+function groupCountsOf(state: QueueState, group: string, timeOfDay: number): PlainCounts {
+  const { name: _name, oldestAge: _oldestAge, settings, ...counts } = groupOf(state, group, timeOfDay)
+  return { ...countsOf(state, timeOfDay), ...counts, isPaused: settings.isPaused }
 }
 
 function pageOf(state: QueueState, after: string, limit: number, timeOfDay: number): StoredGroups {

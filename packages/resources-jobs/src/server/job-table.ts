@@ -1,5 +1,7 @@
 import { NumberMap } from '@copycat/kit'
+import { TooLargeError } from '@copycat/protocol'
 import { hashNumber, hashText, mixHash, type SnapshotInstallation, type Snapshottable } from '@copycat/state-machine'
+import { limits } from '../formats/fields.ts'
 import {
   hasEnded,
   isPostponed,
@@ -61,9 +63,11 @@ export class JobTable {
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
   private readonly consumeStep: () => void
+  private readonly onRemoved: (job: JobRecord) => void
 
   /** @param consumeStep charges the work budget of the current command. */
-  constructor(consumeStep: () => void) {
+  constructor(consumeStep: () => void, onRemoved: (job: JobRecord) => void) {
+    this.onRemoved = onRemoved
     this.consumeStep = consumeStep
   }
 
@@ -191,6 +195,7 @@ export class JobTable {
     this.groupRanks.onChange(job, undefined)
     this.removeSteps(job)
     this.failures.remove(job.id)
+    this.onRemoved(job)
   }
 
   stepsOf({ id, stepBytes }: JobRecord): readonly Step[] {
@@ -210,10 +215,33 @@ export class JobTable {
     return sizeOfStep(step)
   }
 
+  canAddSteps(job: JobRecord, steps: readonly Step[]): boolean {
+    const stepBytes = steps.reduce((sum, step) => sum + sizeOfStep(step), job.stepBytes)
+    return this.stepCountOf(job) + steps.length <= limits.steps && stepBytes <= limits.stepBytes
+  }
+
+  /** @throws {TooLargeError} unless the job has room for these steps. */
+  checkSteps(job: JobRecord, steps: readonly Step[]): void {
+    if (!this.canAddSteps(job, steps))
+      throw new TooLargeError(`a job can have at most ${limits.steps} steps, with ${limits.stepBytes} bytes in total`)
+  }
+
+  /** Stores further steps of a job, and returns the changed job, which the caller must set. */
+  withSteps(job: JobRecord, steps: readonly Step[]): JobRecord {
+    const first = this.stepCountOf(job)
+    let { stepBytes } = job
+    for (const [offset, step] of steps.entries()) stepBytes += this.addStep(job.id, first + offset, step)
+    return { ...job, interruptions: 0, stepBytes }
+  }
+
   /** Removes the stored steps of a job. The caller must set the job's `stepBytes` to 0. */
   removeSteps({ id, stepBytes }: JobRecord): void {
     if (stepBytes === 0) return
     for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
+  }
+
+  private stepCountOf({ id, stepBytes }: JobRecord): number {
+    return stepBytes === 0 ? 0 : this.steps.lower(id, Infinity)!.subkey + 1
   }
 
   private dueIndexOf(job: JobRecord): NumberMap<number> | undefined {

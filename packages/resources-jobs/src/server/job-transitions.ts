@@ -14,9 +14,12 @@ import type { JobSelector } from '../formats/operations.ts'
 import type { RestoredJob } from '../formats/restore-operations.ts'
 import { withNameOnly } from '../formats/stored-error.ts'
 import { stopped } from '../formats/worker-operations.ts'
+import type { ChildEnd } from '../formats/workflow-records.ts'
 import type { AddedJob } from '../job-types.ts'
+import { dependentsOf } from './deadlocks.ts'
 import type { QueueState } from './queue-state.ts'
 import type { HasTime } from './tables.ts'
+import { endWait, findWaitEnd } from './wait-ends.ts'
 
 /** The error stored in place of the result, when a job completes while its queue is over quota. */
 // Decides replicated state.
@@ -37,7 +40,7 @@ export class JobTransitions {
   }
 
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
-    const { jobs, keys } = this.state
+    const { jobs, keys, families } = this.state
     const { key } = input.spec
     if (this.state.has('downtimeCounts')) keys.expireKey(key, logEntry.time)
 
@@ -45,7 +48,8 @@ export class JobTransitions {
     if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
 
     const old = owner === 0 ? undefined : jobs.get(owner)
-    if (old?.token === 0) {
+    // A child is cancelled instead, because its parent must not take the result of other work for the child's.
+    if (old?.token === 0 && families.parentageOf(owner) === undefined) {
       this.leaveLine(old)
       this.countOpen(owner, old.spec, false)
       jobs.removeSteps(old)
@@ -62,13 +66,21 @@ export class JobTransitions {
     return { id, isNew: true }
   }
 
-  /** Adds a job from a backup. An attempt that was active doesn't count, and its job waits at the front of its group. */
-  restore({ stored, keyTtl }: RestoredJob, logEntry: DatedPosition): void {
-    const { jobs, keys, ready, settings, nextNumber } = this.state
+  /**
+   * Adds a job from a backup. An attempt that was active doesn't count, and its job waits at the front of its group.
+   * @param reservedId the id under which the job's links are already restored, if it has any.
+   */
+  restore({ stored, keyTtl }: RestoredJob, logEntry: DatedPosition, reservedId?: number): void {
+    const { jobs, keys, ready, waits, settings, nextNumber } = this.state
     const { spec, state, attempts, token, place, due } = stored.job
-    if (!hasEnded(stored.job) && keys.ownerOf(spec.key) !== 0) return
+    if (!hasEnded(stored.job) && keys.ownerOf(spec.key) !== 0) {
+      if (reservedId === undefined) return
 
-    const id = this.nextId(logEntry)
+      this.tellParent({ ...stored.job, id: reservedId, error: '' }, 'duplicate', logEntry)
+      return this.state.forgetLinks({ ...stored.job, id: reservedId })
+    }
+
+    const id = reservedId ?? this.nextId(logEntry)
     const job: JobRecord = { ...stored.job, id, worker: 0, stop: '', due: 0, stepBytes: this.addSteps(id, stored.steps) }
     for (const failure of stored.failures) jobs.failures.add(id, failure)
 
@@ -76,6 +88,7 @@ export class JobTransitions {
       // With a token of 0, a replacement would take the job for one that is yet to start.
       jobs.set({ ...job, position: nextNumber(), keepsGroup: false, token: Math.max(1, token) })
       if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
+      this.endLinks(job, state as ChildEnd, logEntry)
       return
     }
 
@@ -86,7 +99,16 @@ export class JobTransitions {
     this.countOpen(id, spec, true)
 
     const changes = { keepsGroup, place: place === 0 ? 0 : nextNumber(), attempts: Math.max(0, attempts - Number(wasActive)) }
+    if (state === 'delayed' && waits.get(id)?.token === token) return this.park({ ...job, ...changes }, logEntry)
+
     this.enqueue({ ...job, ...changes }, isPostponed(job) ? Math.min(due, limits.date) : 0, logEntry)
+  }
+
+  /** @returns the first of so many ids, which no other job gets. */
+  reserveIds(count: number, logEntry: DatedPosition): number {
+    const first = this.nextId(logEntry)
+    this.state.counters.lastId += count - 1
+    return first
   }
 
   restoreKey(key: string, keyTtl: number, logEntry: DatedPosition): void {
@@ -96,7 +118,7 @@ export class JobTransitions {
   /** Ends a delay, a backoff or a sleep, as if its time had come. */
   promote(selector: JobSelector, logEntry: DatedPosition): boolean {
     const job = this.state.select(selector)
-    if (job === undefined || !isPostponed(job)) return false
+    if (job === undefined || !isPostponed(job) || this.state.waits.isParked(job.id)) return false
 
     this.moveToWaiting(job.state === 'delayed' ? this.awakened(job) : job, logEntry)
     return true
@@ -134,6 +156,7 @@ export class JobTransitions {
     keys.take(job.spec.key, job.id)
     this.countOpen(job.id, job.spec, true)
     this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, logEntry)
+    this.rejoinParent(job)
     return true
   }
 
@@ -169,7 +192,8 @@ export class JobTransitions {
       if (job === undefined || job.since <= timeOfDay) break
       if (!hasTime()) return
 
-      if (job.token !== 0) jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
+      if (job.token !== 0 && !this.state.waits.isParked(job.id))
+        jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
       counters.unadjustedBefore = job.position
     }
 
@@ -178,9 +202,62 @@ export class JobTransitions {
 
   /** Moves the delayed and retrying jobs that are due to `waiting`. */
   promoteDue(logEntry: DatedPosition, hasTime: HasTime): void {
-    const { jobs } = this.state
-    while (jobs.delays.firstKey <= logEntry.timeOfDay && hasTime())
-      this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, logEntry, jobs.delays.firstKey)
+    const { jobs, waits } = this.state
+    while (jobs.delays.firstKey <= logEntry.timeOfDay && hasTime()) {
+      const id = jobs.delays.firstValue!
+      if (waits.isParked(id)) this.resume(id, logEntry)
+      else this.moveToWaiting(jobs.get(id)!, logEntry, jobs.delays.firstKey)
+    }
+  }
+
+  /**
+   * Makes a job `delayed` until its wait ends.
+   * @param job as for {@link enqueue}.
+   */
+  park(job: JobRecord, logEntry: DatedPosition): void {
+    const { jobs, ready, waits, nextNumber } = this.state
+    const wait = waits.get(job.id)!
+
+    // Such children are refused, unless `orderedGroups` was off when they were added. The order then yields to progress.
+    const blocksChildren = wait.kind === 'children' && job.keepsGroup && dependentsOf(this.state, job).isCyclic
+    if (blocksChildren) ready.leave(job.spec.group)
+
+    const keepsGroup = job.keepsGroup && !blocksChildren
+    jobs.set({
+      ...job,
+      state: 'delayed',
+      position: nextNumber(),
+      since: logEntry.timeOfDay,
+      stop: '',
+      keepsGroup,
+      due: wait.deadline,
+    })
+    waits.set(job, { ...wait, isParked: true })
+    this.resume(job.id, logEntry)
+  }
+
+  /** Ends the wait of a job, if it has one and that is over. A job that isn't parked learns of it when it asks again. */
+  resume(id: number, logEntry: DatedPosition): void {
+    const { jobs, waits } = this.state
+    const wait = waits.get(id)
+    const job = jobs.get(id)
+    const end = wait && findWaitEnd(this.state, id, wait, logEntry.timeOfDay)
+    if (wait === undefined || job === undefined || end === undefined) return
+
+    const resumed = endWait(this.state, job, end)
+    if (wait.isParked) this.moveToWaiting(resumed, logEntry, end.message === undefined ? wait.deadline : 0)
+    else jobs.set(resumed)
+  }
+
+  /** Continues to cancel the descendants of cancelled jobs, and to forget the children that nobody will read. */
+  sweepChildren(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, families } = this.state
+    if (!families.isSweeping) return
+
+    families.sweep((id) => {
+      const job = jobs.get(id)
+      if (job !== undefined && !hasEnded(job)) this.cancel({ id, key: '', position: 0 }, logEntry)
+    }, hasTime)
   }
 
   /**
@@ -200,7 +277,8 @@ export class JobTransitions {
    * Moves a job to a final state.
    * @param job must not be in the `ReadyQueue`, nor be counted as active in its group.
    */
-  end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', { time, timeOfDay }: DatedPosition): void {
+  end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
+    const { time, timeOfDay } = logEntry
     const { jobs, keys, ready, waiters, executor, nextNumber } = this.state
     const mayRunAgain = state === 'failed'
     const spec = mayRunAgain || job.spec.data.length <= maxKeptDataBytes ? job.spec : { ...job.spec, data: '' }
@@ -228,11 +306,39 @@ export class JobTransitions {
     const successor = keys.onJobEnded(ended, time)
     const next = successor === 0 ? undefined : jobs.get(successor)
     if (next?.state === 'waiting') ready.add(next)
+
+    this.endLinks(ended, state, logEntry)
   }
 
   /** Over quota, keeps only the error's name. Reports bypass the quota, so many long errors could multiply the queue's size. */
   storedError(error: string): string {
     return error !== '' && this.state.executor.isOverQuota ? withNameOnly(error) : error
+  }
+
+  /** A failed job keeps its messages, its wait and its children for a retry. */
+  private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
+    const { mailboxes, families, waits } = this.state
+    this.tellParent(job, end, logEntry)
+    if (end === 'failed') return
+
+    waits.delete(job)
+    mailboxes.dropMessages(job.id)
+    families.release(job.id, end === 'cancelled')
+  }
+
+  private tellParent({ id, error, output }: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
+    const { families, waits } = this.state
+    const parent = families.onEnded(id, end, error, output)
+    if (waits.get(parent)?.kind === 'children') this.resume(parent, logEntry)
+  }
+
+  /** Lets the parent of a retried job wait for it again, unless the two would then wait for each other. */
+  private rejoinParent(failed: JobRecord): void {
+    const { jobs, families } = this.state
+    families.reopen(failed)
+
+    const parent = jobs.get(families.expectantParentOf(failed.id))
+    if (parent !== undefined && dependentsOf(this.state, parent).isCyclic) families.onEnded(failed.id, 'failed', failed.error, '')
   }
 
   /** Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it. */

@@ -1,3 +1,4 @@
+import { countField, type NumberMap, recordField } from '@copycat/kit'
 import { type Executor, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import { firstRevision } from '@copycat/utils'
 import type { JobRecord } from '../formats/job-records.ts'
@@ -5,14 +6,18 @@ import type { JobSelector } from '../formats/operations.ts'
 import { convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
 import { hasQueueRule, type QueueRule } from '../revisions.ts'
+import { Families } from './families.ts'
 import { GroupLimits } from './group-limits.ts'
 import { HeldResults } from './held-results.ts'
 import { JobKeys } from './job-keys.ts'
 import { JobTable } from './job-table.ts'
+import { Mailboxes } from './mailboxes.ts'
 import { RateWindows } from './rate-windows.ts'
 import { ReadyQueue } from './ready-queue.ts'
 import { ResultWaiters } from './result-waiters.ts'
 import { ScheduledJobs } from './scheduled-jobs.ts'
+import { recordMap } from './tables.ts'
+import { WaitTable } from './wait-table.ts'
 import { WorkerTable } from './worker-table.ts'
 
 /** The counters and timestamps of a queue. Timestamps are the cluster's time of day. */
@@ -30,6 +35,13 @@ interface Counters {
   unadjustedBefore: number
 }
 
+interface IdRange {
+  readonly first: number
+  readonly count: number
+}
+
+const idRangeField = recordField<IdRange>({ first: countField, count: countField })
+
 /** The tables of a job queue, without its schedules. */
 export class QueueState {
   /** Set when the state machine is configured. */
@@ -46,7 +58,8 @@ export class QueueState {
     unadjustedBefore: 0,
   }
   readonly nextNumber = (): number => ++this.counters.lastNumber
-  readonly jobs: JobTable = new JobTable(() => void this.executor.consumeStep())
+  private readonly consumeStep = (): void => void this.executor.consumeStep()
+  readonly jobs: JobTable = new JobTable(this.consumeStep, (job) => this.forgetLinks(job))
   readonly keys: JobKeys = new JobKeys()
   readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this)
   readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)
@@ -56,6 +69,11 @@ export class QueueState {
   readonly heldResults: HeldResults = new HeldResults()
   readonly waiters: ResultWaiters = new ResultWaiters(this.nextNumber, this.heldResults)
   readonly scheduledJobs: ScheduledJobs = new ScheduledJobs()
+  readonly mailboxes: Mailboxes = new Mailboxes(this.nextNumber, this.consumeStep)
+  readonly families: Families = new Families()
+  readonly waits: WaitTable = new WaitTable()
+  /** The ids that restores have reserved, by their sessions. */
+  readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
 
   get settings(): Settings {
     return this.currentSettings ?? convertSettings(firstSettings, firstRevision, this.executor.revision)
@@ -88,6 +106,8 @@ export class QueueState {
       ['workerProcesses', this.workers.locationParts],
       ['downtimeCounts', [this.shifts]],
       ['startsCarryOver', this.groupLimits.ownIndex.parts],
+      ['workflows', [...this.mailboxes.parts, ...this.families.parts, ...this.waits.parts, this.reservedIds]],
+      ['fairGroups', this.ready.turnParts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -109,6 +129,13 @@ export class QueueState {
   select({ id, key, position }: JobSelector): JobRecord | undefined {
     const job = this.jobs.get(id === 0 ? this.keys.ownerOf(key) : id)
     return position === 0 || job?.position === position ? job : undefined
+  }
+
+  /** Drops the messages, the wait and the relatives of a job that the queue no longer has. */
+  forgetLinks(job: JobRecord): void {
+    this.mailboxes.remove(job.id)
+    this.families.remove(job.id)
+    this.waits.delete(job)
   }
 
   /** The job, if this attempt is its active one. */

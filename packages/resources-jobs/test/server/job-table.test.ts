@@ -20,7 +20,10 @@ const change = fc.record({
 })
 
 const tables = fc.array(change, { size: 'medium' }).map((changes) => {
-  const table = new JobTable(() => {})
+  const table = new JobTable(
+    () => {},
+    () => {},
+  )
   for (const [step, { kind, id, ...fields }] of changes.entries()) {
     const position = kind === 'move to the end' ? 1_000 + step : 1_000 - step - 1
 
@@ -69,7 +72,10 @@ describe('the table of jobs', () => {
   })
 
   it('indexes a group with one job in little more memory than its name takes', () => {
-    const { groups } = new JobTable(() => {})
+    const { groups } = new JobTable(
+      () => {},
+      () => {},
+    )
     const add = (id: number) => groups.add(jobOf(`g${id}`, { id, position: id, state: 'waiting', since: 0 }))
     const bytes = () => memoryOf(groups)
 

@@ -1,11 +1,14 @@
 // @module-tag heavy
 import { StateMachineTester } from '@copycat/executor/testing'
+import type { Command } from '@copycat/protocol'
+import { CopycatError } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'
-import type { JobRecord } from '../../src/formats/job-records.ts'
+import type { JobInput, JobRecord } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
 import { firstSettings, noRateLimit } from '../../src/formats/settings.ts'
 import { Finish, SaveSteps, StopWorker } from '../../src/formats/worker-operations.ts'
+import * as flows from '../../src/formats/workflow-operations.ts'
 import type { JobState } from '../../src/index.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, startWorker } from '../samples.ts'
@@ -42,11 +45,33 @@ function runRandomCalls(seed: number): void {
 
   session.submit(new jobs.Configure({ orderedGroups }))
 
-  const add = (): unknown => {
+  const pickJob = (): JobInput => {
     const key = random.pick(['', 'k', 'l'])
     const options = { key, keyTtl: key === '' ? 0 : random.pick([0, 99]), group: random.pick(['', 'a', 'b']), maxAttempts: 4 }
     const job = input({ ...options, priority: random.integer(3), attemptTimeout: random.pick([0, 0, 150]) })
-    return session.submit(new jobs.Add([{ ...job, delay: random.pick([0, 0, 60]), replaces: random.chance(0.7) }]))
+    return { ...job, delay: random.pick([0, 0, 60]), replaces: random.chance(0.7) }
+  }
+
+  const add = (): unknown => session.submit(new jobs.Add([pickJob()]))
+
+  const useWorkflows = (): void => {
+    const { id, token } = anyJob('active')
+    const step = { id, token, step: `flow ${random.integer(9)}` }
+    const command = random.pick([
+      new flows.SendMessage({ job: byId(anyId()), message: { name: 'm', body: 'b' }, key: random.pick(['', 'k']) }),
+      new flows.AwaitMessage({ ...step, names: ['m'], timeout: 200 }),
+      new flows.AddChildren({ ...step, value: '', inputs: [pickJob(), pickJob()], following: 0 }),
+      new flows.AwaitChildren(step),
+      new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.5) }),
+    ])
+
+    try {
+      session.submit<Command<unknown>>(command)
+    } catch (error) {
+      if (!CopycatError.is(error) || !/was not sent|could never start/.test(error.message)) throw error
+    }
+    if (command instanceof flows.AwaitChildren || command instanceof flows.AwaitMessage)
+      session.submit(new Finish(report({ id, token, outcome: 'snoozed' })))
   }
 
   const finish = (): unknown =>
@@ -98,6 +123,7 @@ function runRandomCalls(seed: number): void {
     saveStep,
     configure,
     loseWorker,
+    ...(seed % 3 === 0 ? [] : [useWorkflows, useWorkflows, useWorkflows, useWorkflows]),
   ]
 
   for (let call = 0; call < 300; call++) {

@@ -1,0 +1,57 @@
+import { hashText, mixHash } from '@copycat/state-machine'
+import { limits } from '../formats/fields.ts'
+import type { JobInput } from '../formats/job-records.ts'
+
+/** Bytes of jobs after which a batch ends. It has at least one. */
+const maxBatchBytes = 512 * 1024
+
+/** How far a call of `addChildren` has got. Each batch stores this as the value of its step. */
+export interface BatchProgress {
+  readonly added: number
+  readonly total: number
+  /** Of the children that are added. */
+  readonly hash: number
+}
+
+/** Divides the children of one call into batches. */
+export class ChildBatches<Job> {
+  private readonly jobs: readonly Job[]
+  private readonly inputOf: (job: Job) => JobInput
+  private progress: BatchProgress
+
+  constructor(jobs: readonly Job[], inputOf: (job: Job) => JobInput) {
+    this.jobs = jobs
+    this.inputOf = inputOf
+    this.progress = { added: 0, total: jobs.length, hash: 0 }
+  }
+
+  /** Skips the children that an earlier attempt has added. @returns false if it had another list. */
+  skipTo({ added, total, hash }: BatchProgress): boolean {
+    if (total !== this.jobs.length) return false
+
+    while (this.progress.added < added) this.take()
+    return this.progress.hash === hash
+  }
+
+  next(): { inputs: JobInput[]; progress: BatchProgress } {
+    const inputs: JobInput[] = []
+    let bytes = 0
+    while (this.progress.added < this.jobs.length && inputs.length < limits.jobs) {
+      const input = this.inputOf(this.jobs[this.progress.added]!)
+      const { data, name, key, group } = input.spec
+      bytes += data.length + name.length + key.length + group.length
+      if (bytes > maxBatchBytes && inputs.length > 0) break
+
+      inputs.push(this.take(input))
+    }
+    return { inputs, progress: this.progress }
+  }
+
+  /** A key identifies a child, whose data may then differ between attempts, for example by a timestamp. */
+  private take(input: JobInput = this.inputOf(this.jobs[this.progress.added]!)): JobInput {
+    const { added, total, hash } = this.progress
+    const { key, data } = input.spec
+    this.progress = { added: added + 1, total, hash: mixHash(hash, hashText(key === '' ? data : key, Infinity)) }
+    return input
+  }
+}

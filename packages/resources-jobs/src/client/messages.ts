@@ -1,0 +1,44 @@
+import type { ResourceContext } from '@copycat/core'
+import { checkOptions, ConfigurationError, type OptionRules, toMilliseconds } from '@copycat/utils'
+import type { Delivery, MessageRequest } from '../formats/workflow-operations.ts'
+import { workflowLimits } from '../formats/workflow-records.ts'
+import type { JobReference } from '../job-types.ts'
+import type { MessageOptions, MessageWaitOptions } from '../workflow-types.ts'
+import { checkDelay, checkName, selectorOf } from './job-options.ts'
+import { encodeValue } from './job-values.ts'
+
+export const messageRules: OptionRules<MessageOptions> = { key: checkName }
+
+/**
+ * @param options checked by {@link messageRules}.
+ * @throws {ConfigurationError} {TooLargeError} {SerializationError}
+ */
+export function deliveryOf(
+  context: ResourceContext,
+  job: JobReference,
+  { name, value }: { name: string; value: unknown },
+  { key = '' }: MessageOptions,
+): Delivery {
+  const selector = selectorOf('send', job)
+  checkName('send(name)', name)
+
+  const body = encodeValue(context, { name, value }, 'the message', workflowLimits.messageBytes)
+  return { job: selector, message: { name, body }, key }
+}
+
+/** @throws {ConfigurationError} */
+export function messageRequestOf(names: unknown, options: MessageWaitOptions): Pick<MessageRequest, 'names' | 'timeout'> {
+  const list: unknown[] = Array.isArray(names) ? [...(names as unknown[])] : [names]
+  if (list.length === 0 || list.length > workflowLimits.names)
+    throw new ConfigurationError(
+      'waitForMessage(names)',
+      names,
+      `must be a name, or a list of 1 to ${workflowLimits.names} names`,
+    )
+  for (const name of list) checkName('waitForMessage(names)', name)
+
+  checkOptions(options, { timeout: true }, 'waitForMessage(options)')
+  const hasTimeout = toMilliseconds('timeout', options.timeout ?? Infinity) !== Infinity
+  const timeout = hasTimeout ? Math.max(0, Math.ceil(checkDelay('timeout', options.timeout))) : undefined
+  return { names: list as string[], timeout }
+}

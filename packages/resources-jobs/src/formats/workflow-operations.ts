@@ -1,0 +1,137 @@
+import {
+  booleanResult,
+  choiceField,
+  type CommandType,
+  countField,
+  defineCommand,
+  defineQuery,
+  listField,
+  opaqueField,
+  optionalField,
+  type QueryType,
+  rangeField,
+  recordField,
+} from '@copycat/kit'
+import type { AddedJob, JobCounts } from '../job-types.ts'
+import { limits, nameField } from './fields.ts'
+import { inputField, type JobInput } from './job-records.ts'
+import { addedField, type JobSelector, plainCountFields, selectorField } from './operations.ts'
+import { type FoundJobs, searchFields, type SearchRequest } from './selection-operations.ts'
+import { type AttemptId, attemptFields } from './worker-operations.ts'
+import {
+  type Child,
+  type ChildCounts,
+  childCountsField,
+  childField,
+  type LinkedJob,
+  linkedJobField,
+  type Message,
+  messageField,
+  namesField,
+} from './workflow-records.ts'
+
+/** For commands that let a job go on. Without the reserve, a queue that is over quota could never be worked off. */
+const makesProgress = { allowedOverQuota: 'reserve', since: 3 } as const
+
+export interface Delivery {
+  readonly job: JobSelector
+  readonly message: Message
+  /** A job takes only one message with this key. `''`: none. */
+  readonly key: string
+}
+
+/** Stores a message with its job. Over quota, the handler accepts only one that the job is waiting for. */
+export const SendMessage: CommandType<Delivery, AddedJob> = defineCommand(
+  'send',
+  { job: selectorField, message: messageField, key: nameField },
+  addedField,
+  makesProgress,
+)
+
+/** A step of an attempt. */
+export interface StepId extends AttemptId {
+  readonly step: string
+}
+
+const stepFields = { ...attemptFields, step: nameField }
+
+/** `pending`: the handler must snooze, which parks its job. `lost`: the attempt has ended. */
+export type WaitStatus = 'done' | 'pending' | 'lost'
+
+const statusField = choiceField<WaitStatus>(['done', 'pending', 'lost'])
+
+export interface MessageRequest extends StepId {
+  readonly names: readonly string[]
+  readonly timeout: number | undefined
+}
+
+/** Stores the first message with one of the names as the step, now or when it arrives. After the timeout, the step is empty. */
+export const AwaitMessage: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
+  'awaitMessage',
+  { ...stepFields, names: namesField, timeout: optionalField(rangeField(0, limits.duration)) },
+  recordField<{ status: WaitStatus; body: string }>({ status: statusField, body: opaqueField }),
+  makesProgress,
+)
+
+/** Returns the counts of all the job's children. If none is unfinished, their outcomes are final from now on. */
+export const AwaitChildren: CommandType<StepId, { status: WaitStatus; counts: ChildCounts }> = defineCommand(
+  'awaitChildren',
+  stepFields,
+  recordField<{ status: WaitStatus; counts: ChildCounts }>({ status: statusField, counts: childCountsField }),
+  makesProgress,
+)
+
+export interface ChildBatch extends StepId {
+  readonly value: string
+  readonly inputs: readonly JobInput[]
+  /** How many children the same call will add after these. They count toward the limit already. */
+  readonly following: number
+}
+
+/** Adds children and stores the step, unless the job has that step. Returns false if the attempt has ended. */
+export const AddChildren: CommandType<ChildBatch, boolean> = defineCommand(
+  'addChildren',
+  recordField<ChildBatch>({
+    ...stepFields,
+    value: opaqueField,
+    inputs: listField(inputField, limits.jobs),
+    following: countField,
+  }),
+  booleanResult,
+  { since: 3 },
+)
+
+/** Returns a page of the children from the index `from` to before `to`. It is empty if the attempt has ended. */
+export const ReadChildren: QueryType<AttemptId & { from: number; to: number }, readonly Child[]> = defineQuery(
+  'children',
+  { ...attemptFields, from: countField, to: countField },
+  listField(childField, limits.jobs),
+  { since: 3 },
+)
+
+export const ReadLinkedJob: QueryType<JobSelector, LinkedJob | undefined> = defineQuery(
+  'linkedJob',
+  selectorField,
+  optionalField(linkedJobField),
+  { since: 3 },
+)
+
+export const FindLinkedJobs: QueryType<SearchRequest, FoundJobs<LinkedJob>> = defineQuery(
+  'findLinked',
+  searchFields,
+  recordField<FoundJobs<LinkedJob>>({ jobs: listField(linkedJobField, limits.jobs), next: countField }),
+  { since: 3 },
+)
+
+/** The counts of a group, or for `''` of the queue, with the parked jobs. */
+export const CountWithWaits: QueryType<string, JobCounts> = defineQuery(
+  'countsWithWaits',
+  nameField,
+  recordField<JobCounts>({
+    ...plainCountFields,
+    awaitingMessage: countField,
+    awaitingChildren: countField,
+    oldestAwaitingAge: countField,
+  }),
+  { since: 3 },
+)

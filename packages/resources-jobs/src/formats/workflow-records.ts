@@ -1,0 +1,139 @@
+import {
+  choiceField,
+  countField,
+  type FieldCodec,
+  flagField,
+  listField,
+  opaqueField,
+  optionalField,
+  recordField,
+} from '@copycat/kit'
+import { type DetailedJob, detailedJobField } from './failures.ts'
+import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
+
+// Decides replicated state.
+export const workflowLimits = {
+  messageBytes: 65_536,
+  /** Of one job. */
+  unreadMessages: 1_000,
+  children: 200_000,
+  /** The names of messages that one wait accepts. */
+  names: 20,
+} as const
+
+/** A message that its job has yet to read. */
+export interface Message {
+  readonly name: string
+  /** The serialized name and value, which become the value of the step that receives the message. */
+  readonly body: string
+}
+
+export const messageField: FieldCodec<Message> = recordField<Message>({
+  name: nameField,
+  body: shortOpaque(workflowLimits.messageBytes),
+})
+
+export type WaitKind = 'message' | 'children'
+
+export const namesField: FieldCodec<readonly string[]> = listField(nameField, workflowLimits.names)
+
+/** What a job waits for. Times are the cluster's time of day. */
+export interface Wait {
+  readonly kind: WaitKind
+  readonly step: string
+  readonly names: readonly string[]
+  readonly since: number
+  /** 0: none. */
+  readonly deadline: number
+  /** The attempt that has last asked. Only its snooze parks the job. */
+  readonly token: number
+  /** Whether the job is `delayed` for this wait. Until its handler has ended, it is still active. */
+  readonly isParked: boolean
+}
+
+export const waitField: FieldCodec<Wait> = recordField<Wait>({
+  kind: choiceField<WaitKind>(['message', 'children']),
+  step: nameField,
+  names: namesField,
+  since: countField,
+  deadline: countField,
+  token: countField,
+  isParked: flagField,
+})
+
+export const childEnds = ['completed', 'failed', 'cancelled', 'duplicate'] as const
+export type ChildEnd = (typeof childEnds)[number]
+
+/** A child as its parent sees it. The outcome is a copy, so that nothing which happens to the child's job can take it away. */
+export interface Child {
+  readonly id: number
+  readonly key: string
+  /** Only of an unfinished child. */
+  readonly group: string
+  readonly state: ChildEnd | 'unfinished'
+  readonly error: string
+  readonly output: string
+}
+
+export const childField: FieldCodec<Child> = recordField<Child>({
+  id: countField,
+  key: nameField,
+  group: nameField,
+  state: choiceField<Child['state']>(['unfinished', ...childEnds]),
+  error: shortText(unlimited),
+  output: opaqueField,
+})
+
+/** How many children a job has added, and how many of them have ended in each way. */
+export type ChildCounts = Readonly<Record<ChildEnd | 'total', number>>
+
+const countFields = { total: countField, completed: countField, failed: countField, cancelled: countField, duplicate: countField }
+
+export const childCountsField: FieldCodec<ChildCounts> = recordField<ChildCounts>(countFields)
+
+export function unfinishedOf(counts: ChildCounts): number {
+  return childEnds.reduce((left, end) => left - counts[end], counts.total)
+}
+
+/** The children of one parent. */
+export interface Family extends ChildCounts {
+  /** The parent has been told how this many children have ended, so a `retry` can't change that any more. */
+  readonly sealed: number
+  /** Whether the parent has completed or was cancelled. The counts no longer change then. */
+  readonly isReleased: boolean
+}
+
+export const familyField: FieldCodec<Family> = recordField<Family>({ ...countFields, sealed: countField, isReleased: flagField })
+
+/** Where a job is among the children of its parent. */
+export interface Parentage {
+  readonly parent: number
+  readonly index: number
+}
+
+export const parentageField: FieldCodec<Parentage> = recordField<Parentage>({ parent: countField, index: countField })
+
+/** A job as queries return it from revision 3 on. */
+export interface LinkedJob extends DetailedJob {
+  /** Only while the job is parked. */
+  readonly wait: Wait | undefined
+  /** 0: none. */
+  readonly parent: number
+  readonly children: ChildCounts | undefined
+  readonly unread: number
+}
+
+const linksField = recordField<Omit<LinkedJob, keyof DetailedJob>>({
+  wait: optionalField(waitField),
+  parent: countField,
+  children: optionalField(childCountsField),
+  unread: countField,
+})
+
+export const linkedJobField: FieldCodec<LinkedJob> = {
+  write(out, job) {
+    detailedJobField.write(out, job)
+    linksField.write(out, job)
+  },
+  read: (input) => ({ ...detailedJobField.read(input), ...linksField.read(input) }),
+}

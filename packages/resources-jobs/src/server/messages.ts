@@ -1,0 +1,113 @@
+import { QuotaError } from '@copycat/protocol'
+import type { DatedPosition } from '@copycat/state-machine'
+import { CopycatError } from '@copycat/utils'
+import { hasEnded, type JobRecord } from '../formats/job-records.ts'
+import type { JobSelector } from '../formats/operations.ts'
+import type { Delivery, MessageRequest, WaitStatus } from '../formats/workflow-operations.ts'
+import { type Wait, workflowLimits } from '../formats/workflow-records.ts'
+import type { AddedJob } from '../job-types.ts'
+import type { JobTransitions } from './job-transitions.ts'
+import type { QueueState } from './queue-state.ts'
+import { endWait, findWaitEnd, isOverdue } from './wait-ends.ts'
+
+/** What the earlier parts of a transaction will have done, which its checks can't see in the state. */
+export interface EarlierParts {
+  /** The keys of the jobs that they add. */
+  readonly keys: Set<string>
+  /** How many messages they send to each job, by its id or, if they add it, by its key. */
+  readonly messages: Map<number | string, number>
+}
+
+/** How messages are sent to jobs, and received by their handlers. */
+export class Messages {
+  private readonly state: QueueState
+  private readonly transitions: JobTransitions
+
+  constructor(state: QueueState, transitions: JobTransitions) {
+    this.state = state
+    this.transitions = transitions
+  }
+
+  /** Throws unless the job can take the message, or has it already. */
+  check({ job: selector, message, key }: Delivery, earlier?: EarlierParts): void {
+    const { mailboxes, waits, executor } = this.state
+    const job = this.state.select(selector)
+    if (job !== undefined && mailboxes.hasKey(job.id, key)) return
+
+    const isOpen = job !== undefined && !hasEnded(job)
+    const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
+    if (!isOpen && !isBeingAdded) throw undeliverable(selector, job)
+
+    const target = isOpen ? job.id : selector.key
+    const sent = earlier?.messages.get(target) ?? 0
+    earlier?.messages.set(target, sent + 1)
+
+    // A message that the job is waiting for takes no place, so others can't crowd it out.
+    const isAwaited = isOpen && sent === 0 && waits.get(job.id)?.names.includes(message.name) === true
+    if (isAwaited) return
+
+    if (executor.isOverQuota)
+      throw new QuotaError(
+        'the queue is over quota, so a job takes only a message that it is waiting for: remove jobs or add memory',
+      )
+    if (sent + (isOpen ? mailboxes.unreadOf(job.id) : 0) >= workflowLimits.unreadMessages)
+      throw new QuotaError(
+        `${describe(selector)} has ${workflowLimits.unreadMessages} unread messages: send again once it has read some`,
+      )
+  }
+
+  /** Call {@link check} first. An earlier part of a transaction may still have ended the job, which then gets nothing. */
+  send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
+    const { mailboxes, waits } = this.state
+    const job = this.state.select(selector)
+    if (job === undefined || hasEnded(job) || mailboxes.hasKey(job.id, key)) return { id: job?.id ?? 0, isNew: false }
+
+    // The timeout has won even if its timer is late, or the job is between two attempts.
+    const wait = waits.get(job.id)
+    if (wait !== undefined && isOverdue(wait, logEntry.timeOfDay)) this.transitions.resume(job.id, logEntry)
+
+    mailboxes.addKey(job.id, key)
+    mailboxes.add(job.id, message)
+    if (wait?.names.includes(message.name) === true) this.transitions.resume(job.id, logEntry)
+    return { id: job.id, isNew: true }
+  }
+
+  /** Implements `AwaitMessage`. @throws {TooLargeError} if the step doesn't fit. */
+  receive(request: MessageRequest, { timeOfDay }: DatedPosition): { status: WaitStatus; body: string } {
+    const { jobs, waits } = this.state
+    const { step, names, timeout, token } = request
+    const job = this.state.activeJob(request)
+    if (job === undefined) return { status: 'lost', body: '' }
+
+    // The command may be repeated, or the wait may have ended after this attempt began.
+    const stored = jobs.stepsOf(job).find(({ name }) => name === step)
+    if (stored !== undefined) return { status: 'done', body: stored.value }
+
+    const earlier = waits.get(job.id)
+    const deadline = timeout === undefined ? 0 : Math.max(1, timeOfDay + timeout)
+    const times = earlier?.step === step ? earlier : { since: timeOfDay, deadline }
+    const wait: Wait = { kind: 'message', step, names, since: times.since, deadline: times.deadline, token, isParked: false }
+
+    const end = findWaitEnd(this.state, job.id, wait, timeOfDay)
+    jobs.checkSteps(job, [end?.step ?? { name: step, value: '', next: '' }])
+    if (end === undefined) {
+      waits.set(job, wait)
+      return { status: 'pending', body: '' }
+    }
+
+    jobs.set(endWait(this.state, job, end))
+    return { status: 'done', body: end.step!.value }
+  }
+}
+
+function undeliverable(selector: JobSelector, job: JobRecord | undefined): CopycatError {
+  const [code, reason] =
+    job === undefined
+      ? ['COPYCAT_JOB_NOT_FOUND', 'does not exist, or has finished and is no longer known']
+      : ['COPYCAT_JOB_FINISHED', job.state === 'cancelled' ? 'was cancelled' : `has ${job.state}`]
+  return new CopycatError(code, `the message was not sent, because ${describe(selector)} ${reason}`, { outcome: 'not-applied' })
+}
+
+function describe({ id, key }: JobSelector): string {
+  return id === 0 ? `the job with the key '${key}'` : `job ${id}`
+}

@@ -1,0 +1,113 @@
+import type { CallOptions } from '@copycat/core'
+import type { Duration } from '@copycat/utils'
+import type { JobError } from './job-types.ts'
+
+/**
+ * The names of the messages `M`. A queue that declares none takes any name.
+ * @inline
+ */
+export type MessageName<M> = unknown extends M ? string : keyof M & string
+
+/**
+ * The value of the message with this name.
+ * @inline
+ */
+export type MessageValue<M, Name extends string> = (M & Record<string, unknown>)[Name]
+
+/** A message that a job has received. `M` maps each name to the type of its value. */
+export type JobMessage<M = unknown, Name extends string = MessageName<M>> = {
+  [Each in Name]: { readonly name: Each; readonly value: MessageValue<M, Each> }
+}[Name]
+
+/**
+ * Options for a message.
+ * @inline
+ */
+export interface MessageOptions {
+  /**
+   * Deduplicates: a job takes only one message with this key, so sending it again is safe. At most 1,024 bytes.
+   * @default none
+   */
+  readonly key?: string | undefined
+}
+
+/**
+ * Options for `send`.
+ * @inline
+ */
+export interface SendOptions extends MessageOptions, CallOptions {}
+
+/**
+ * The last arguments of `send`. The value may be left out if its type allows `undefined`.
+ * @inline
+ */
+export type MessageArguments<Value, Options> = undefined extends Value
+  ? [value?: Value, options?: Options]
+  : [value: Value, options?: Options]
+
+/**
+ * Options for `waitForMessage`.
+ * @inline
+ */
+export interface MessageWaitOptions {
+  /**
+   * Milliseconds after which the wait returns `undefined`, from when the job first reached it. 0 only takes a message that has
+   * already arrived.
+   * @default Infinity
+   */
+  readonly timeout?: Duration | undefined
+}
+
+/**
+ * How many children have ended in each way.
+ * @inline
+ */
+export interface ChildOutcomes {
+  readonly completed: number
+  readonly failed: number
+  /** Also those that another job has replaced by their key. */
+  readonly cancelled: number
+  /** These were never added, because another job had their key. The parent doesn't wait for that job. */
+  readonly duplicate: number
+}
+
+/** How one child has ended. */
+export interface FinishedChild<R> {
+  /** Its position among the children of this wait, from 0, in the order in which they were added. */
+  readonly index: number
+  /** For a duplicate, the job that had the key. */
+  readonly id: number
+  readonly key: string | undefined
+  readonly state: keyof ChildOutcomes
+  readonly result: R | undefined
+  /** The error of its last failed attempt. For a completed child: why its result was not kept. */
+  readonly error: JobError | undefined
+}
+
+/** What `waitForChildren` returns. Iterating fetches the children in pages, and works until the attempt ends. */
+export interface FinishedChildren<R> extends ChildOutcomes, AsyncIterable<FinishedChild<R>> {
+  readonly total: number
+}
+
+/**
+ * What a delayed job waits for.
+ * @inline
+ */
+export interface JobWait {
+  readonly kind: 'message' | 'children'
+  /** The name of the step that waits. */
+  readonly step: string
+  /** The names of the messages that end the wait. */
+  readonly names: readonly string[]
+  /** Milliseconds since 1970, by the cluster's clock. */
+  readonly since: number
+}
+
+/**
+ * How far the children of a job have got.
+ * @inline
+ */
+export interface ChildProgress extends ChildOutcomes {
+  readonly total: number
+  readonly unfinished: number
+}

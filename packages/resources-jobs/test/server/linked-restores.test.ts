@@ -1,0 +1,99 @@
+import { StateMachineTester } from '@copycat/executor/testing'
+import { describe, expect, it } from 'vitest'
+import type { JobInput } from '../../src/formats/job-records.ts'
+import * as jobs from '../../src/formats/operations.ts'
+import { RestoreLink } from '../../src/formats/restore-operations.ts'
+import { finishOf } from '../../src/formats/worker-operations.ts'
+import * as flows from '../../src/formats/workflow-operations.ts'
+import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
+import { byId, input, report, startWorker } from '../samples.ts'
+
+function openQueue() {
+  const tester = new StateMachineTester(new JobQueueStateMachine())
+  const session = tester.register()
+  const byKey = (key: string) => ({ ...byId(0), key })
+  const get = (key: string) => session.submit(new flows.ReadLinkedJob(byKey(key)))!
+  const attempt = (key: string) => ({ id: get(key).job.id, token: get(key).job.token })
+  const finish = (key: string, end: Parameters<typeof report>[0]) => session.submit(finishOf(report({ ...attempt(key), ...end })))
+  const send = (key: string, name: string) =>
+    session.submit(new flows.SendMessage({ job: byKey(key), message: { name, body: name }, key: name }))
+
+  return { tester, session, byKey, get, attempt, finish, send }
+}
+
+type Queue = ReturnType<typeof openQueue>
+
+/** A parent that waits for its children. The first has completed and is removed, and the second waits for a message. */
+function openFamily(more: JobInput[] = []): Queue {
+  const queue = openQueue()
+  const { session, attempt, finish, send } = queue
+  session.submit(startWorker(1, 3))
+  session.submit(new jobs.Add([input({ key: 'parent', keyTtl: 9_000 })]))
+
+  const inputs = [input({ key: 'done' }), input({ key: 'open', keyTtl: 9_000 }), ...more]
+  session.submit(new flows.AddChildren({ ...attempt('parent'), step: 'add', value: '', inputs, following: 0 }))
+  session.submit(new flows.AwaitChildren({ ...attempt('parent'), step: 'wait' }))
+  session.submit(new flows.AwaitMessage({ ...attempt('open'), step: 'wait', names: ['go'], timeout: 5_000 }))
+  for (const key of ['parent', 'open']) finish(key, { outcome: 'snoozed' })
+
+  const done = attempt('done')
+  finish('done', { result: 'first' })
+  session.submit(new jobs.Remove(byId(done.id)))
+  send('open', 'early')
+  return queue
+}
+
+function restore({ tester }: Queue, copy: Queue = openQueue()): Queue {
+  for (const command of tester.machine.recreate(tester.time, 3)) copy.session.submit(command)
+  return copy
+}
+
+describe('a restored queue', () => {
+  it('has its waits, messages and children under new ids', () => {
+    const old = openFamily()
+    old.session.submit(new jobs.ConfigureWithTurns({ change: {}, fairGroups: true }))
+    const target = openQueue()
+    target.session.submit(new jobs.Add(Array.from({ length: 20 }, () => input({}, { delay: 9_000 }))))
+    target.session.submit(startWorker(1))
+
+    const { session, get, attempt, finish, send } = restore(old, target)
+
+    expect(get('open')).toMatchObject({ parent: get('parent').job.id, unread: 1, wait: old.get('open').wait })
+    expect(session.submit(new flows.CountWithWaits(''))).toMatchObject({ active: 0, awaitingMessage: 1, awaitingChildren: 1 })
+    expect(session.submit(new jobs.ReadSettingsWithTurns()).fairGroups).toBe(true)
+    expect(send('open', 'early').isNew).toBe(false)
+
+    send('open', 'go')
+    const second = session.submit(new flows.AwaitMessage({ ...attempt('open'), step: 'next', names: ['early'], timeout: 0 }))
+    finish('open', { result: second.body })
+    const children = session.submit(new flows.ReadChildren({ ...attempt('parent'), from: 0, to: 2 }))
+    expect(children.map(({ output }) => output)).toEqual(['first', 'early'])
+  })
+
+  it('takes a child for a duplicate if its key is in use', () => {
+    const target = openQueue()
+    target.session.submit(new jobs.Add([input({ key: 'open' })]))
+
+    const { get } = restore(openFamily(), target)
+
+    expect(get('parent')).toMatchObject({ job: { state: 'waiting' }, children: { completed: 1, duplicate: 1 } })
+  })
+
+  it('has cancelled the children that a cancellation had yet to reach', () => {
+    const old = openFamily(Array.from({ length: 900 }, () => input({}, { delay: 9_000 })))
+    old.session.submit(new jobs.Cancel(old.byKey('parent')))
+    expect(old.session.submit(new jobs.CountJobs()).delayed).toBeGreaterThan(0)
+
+    expect(restore(old).session.submit(new jobs.CountJobs())).toMatchObject({ cancelled: 902, delayed: 0 })
+  })
+})
+
+it('a cluster at revision 2 refuses a queue with waits before the first command', () => {
+  const { tester } = openFamily()
+
+  expect(() => tester.machine.recreate(tester.time, 2)).toThrow('switched to revision 3')
+})
+
+it('a link is refused unless its session has reserved the id', () => {
+  expect(() => openQueue().session.submit(new RestoreLink({ number: 0, unread: 1 }))).toThrow('lost its session')
+})
