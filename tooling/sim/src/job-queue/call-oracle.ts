@@ -5,6 +5,7 @@ import { describe, type Fail, isOpen, type ModelJob, type ModelState, type Tagge
 /** Which jobs `clean`, `retryAll` or `promoteAll` changes. */
 export interface BulkFilter extends JobFilter {
   readonly states: readonly JobState[]
+  readonly skipsWaits?: boolean
 }
 
 /** Such a call that may still change jobs. */
@@ -82,6 +83,7 @@ export class CallOracle {
 
       const left = matching.find((job, at) => {
         const isUntouched = this.state.jobs.has(job.id) && job.changes === changes[at]
+        if (filter.skipsWaits === true && job.wait?.isParked === true) return false
 
         // Another job may have had the key.
         if (isRetry) return isUntouched && job.options.key === undefined
@@ -123,7 +125,7 @@ export class CallOracle {
         this.fail('job-calls', `${describe(job)} is ${job.state}, but is listed as ${info?.state}`)
       else if (job.state === 'completed' && Number(info.result) !== job.attempt!.token)
         this.fail('job-completion', `${describe(job)} has the result of the attempt ${Number(info.result)}, not of its last one`)
-      else if (info.steps.length !== job.steps.size || info.steps.some(({ name, value }) => job.steps.get(name) !== value))
+      else if (info.steps.length !== job.steps.size || info.steps.some((step) => !hasStep(job, step)))
         this.fail('job-steps', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
     }
 
@@ -140,4 +142,9 @@ export class CallOracle {
       states.includes(job.state) && isOld && options.name === (name ?? options.name) && options.group === (group ?? options.group)
     )
   }
+}
+
+/** The value of an ordinary step is the token of the attempt that has stored it. */
+function hasStep({ steps }: ModelJob, { name, value }: { name: string; value: unknown }): boolean {
+  return name.startsWith('flow: ') ? steps.has(name) : steps.get(name) === value
 }

@@ -10,8 +10,11 @@ export type RaftClient = Awaited<ReturnType<ClientWorld['open']>>
 export interface Chore {
   /** Also its `traceContext`. */
   readonly tag: string
-  /** `poison` blocks its process beyond the lock, `draining` makes it drain, and `hanging` ignores its signal for seconds. */
-  readonly kind: 'plain' | 'poison' | 'draining' | 'hanging' | 'scheduled'
+  /**
+   * `poison` blocks its process beyond the lock, `draining` makes it drain, and `hanging` ignores its signal for seconds.
+   * A `parent` adds children, and a `receiver` waits for messages.
+   */
+  readonly kind: 'plain' | 'poison' | 'draining' | 'hanging' | 'scheduled' | 'parent' | 'receiver'
 }
 
 /** One client with the resources that it has opened. The result of a job is the token of the attempt that completes it. */

@@ -28,12 +28,17 @@ export interface PlannedJob {
   readonly options: TaggedOptions
 }
 
+export function isUndeliverable(error: unknown): boolean {
+  return CopycatError.is(error, 'COPYCAT_JOB_FINISHED') || CopycatError.is(error, 'COPYCAT_JOB_NOT_FOUND')
+}
+
 /** The calls of a queue other than `work`. Clients look into the model to choose jobs for which a call does something. */
 export class JobCalls {
   private readonly calls: Calls
-  private readonly model: QueueModel
+  readonly model: QueueModel
   private readonly oracle: CallOracle
   private tags = 0
+  private readonly kinds = new Map<string, Chore['kind']>()
 
   constructor(calls: Calls, model: QueueModel, oracle: CallOracle) {
     this.calls = calls
@@ -48,13 +53,14 @@ export class JobCalls {
     const later = hasQueueRule(this.calls.ports.revision(), 'groupSettings')
       ? [this.promote, this.configureGroup, this.configureGroup]
       : []
-    return client.random.pick([...actions, ...later, readByKey, readRetention, schedule]).call(this, client)
+    const latest = hasQueueRule(this.calls.ports.revision(), 'fairGroups') ? [this.takeTurns] : []
+    return client.random.pick([...actions, ...later, ...latest, readByKey, readRetention, schedule]).call(this, client)
   }
 
-  plan(random: SeededRandom): PlannedJob {
+  plan(random: SeededRandom, kind: Chore['kind'] = 'plain'): PlannedJob {
     const atMostOnce = random.chance(1, 5)
     const delay = random.between(-200, 2_000)
-    return this.planned('plain', {
+    return this.planned(kind, {
       name: random.pick(names),
       priority: random.pick([-(2 ** 31), -1, 0, 0, 0, 0, 40, 2 ** 31 - 1]),
       group: random.pick([...groups, 'a', undefined, undefined]),
@@ -70,6 +76,14 @@ export class JobCalls {
         onDuplicate: random.pick(['ignore', 'replace', 'replace'] as const),
       }),
     })
+  }
+
+  kindOf({ options }: ModelJob): Chore['kind'] {
+    return this.kinds.get(options.traceContext) ?? 'plain'
+  }
+
+  addWorkflow(client: JobClient, kind: 'parent' | 'receiver'): Promise<void> {
+    return this.addAll(client, [this.plan(client.random, kind)], deadline)
   }
 
   /** Adds jobs that stall, or make their process drain, in each attempt as long as there are faults. */
@@ -144,8 +158,14 @@ export class JobCalls {
       return finish(t)
     }
 
-    const run = (): Promise<true> =>
+    const run = (): Promise<boolean> =>
       resources.transaction(random.chance(1, 2) ? finish : readFirst, { timeout: Infinity }).catch((error: unknown) => {
+        // The job of a message may have ended meanwhile.
+        if (isUndeliverable(error)) {
+          this.oracle.refused(data.tag)
+          return false
+        }
+
         const mustGoOn = CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && (completesJob || error.outcome === 'not-applied')
         if (mustGoOn && !raft.isClosed)
           this.calls.ports.fail('job-completion', `a transaction of ${client.name} fails with its session`)
@@ -153,7 +173,7 @@ export class JobCalls {
       })
 
     const isDone = await this.calls.attempt('transaction', client, run, () => this.oracle.refused(data.tag), completesJob)
-    if (isDone) this.oracle.acknowledged(data.tag)
+    if (isDone === true) this.oracle.acknowledged(data.tag)
     return isDone === true
   }
 
@@ -170,6 +190,7 @@ export class JobCalls {
     const tag = `job-${++this.tags}`
     const options = { ...untagged, traceContext: tag }
     this.oracle.adding(options)
+    this.kinds.set(tag, kind)
     return { data: { tag, kind }, options }
   }
 
@@ -287,7 +308,7 @@ export class JobCalls {
     }
 
     const selection = { group: random.pick(groups) }
-    const ended = this.oracle.beginBulk({ ...selection, states: ['delayed', 'retrying'] }, false)
+    const ended = this.oracle.beginBulk({ ...selection, states: ['delayed', 'retrying'], skipsWaits: true }, false)
     const count = await this.calls.attempt('bulk', client, () => queue.promoteAll(selection, limits))
     if (count !== undefined) ended(count)
   }
@@ -322,6 +343,17 @@ export class JobCalls {
       if (this.model.state.settings.isPaused) return queue.resume(limits)
       return change === undefined ? queue.pause(limits) : queue.configure(change, limits)
     })
+  }
+
+  /** Changes `fairGroups`, and gives each group a backlog. */
+  private async takeTurns(client: JobClient): Promise<void> {
+    const { queue, random } = client
+    await this.calls.attempt('configure', client, () => queue.configure({ fairGroups: random.chance(3, 4) }, limits))
+
+    const backlog = groups
+      .flatMap((group) => [group, group])
+      .map((group) => this.planned('plain', { group, attempts: 2, backoff: { delay: 0 } }))
+    await this.addAll(client, backlog, deadline)
   }
 
   private async schedule(client: JobClient): Promise<void> {

@@ -7,6 +7,7 @@ import type { CallOracle } from './call-oracle.ts'
 import type { Chore, JobClient, Result, WorkerRecord } from './client-process.ts'
 import type { HandlerOracle, HandlerRun } from './handler-oracle.ts'
 import type { JobCalls } from './job-calls.ts'
+import { JobWorkflows } from './job-workflows.ts'
 
 class StepError extends Error {}
 
@@ -14,6 +15,7 @@ class StepError extends Error {}
 export class JobHandlers {
   /** When the handlers of `hanging` jobs end, in milliseconds of the run. */
   hangsUntil = 0
+  readonly workflows: JobWorkflows
   private readonly calls: Calls
   private readonly jobCalls: JobCalls
   private readonly oracle: HandlerOracle
@@ -32,6 +34,7 @@ export class JobHandlers {
     this.oracle = oracle
     this.callOracle = callOracle
     this.drain = drain
+    this.workflows = new JobWorkflows(calls, jobCalls)
   }
 
   async handle(job: Job<Chore>, worker: WorkerRecord): Promise<Result> {
@@ -46,8 +49,12 @@ export class JobHandlers {
       const isLarge = job.token % 16 === 0 && hasQueueRule(this.calls.ports.revision(), 'largeResults')
       return isLarge ? String(job.token).padEnd(70_000) : job.token
     } catch (error) {
+      // A wait pauses the job, and a child that could never start fails it.
+      if (error instanceof Error && error.message.includes('let this error propagate')) end = 'snoozed'
+      if (error instanceof UnrecoverableError) end = 'unrecoverable'
+
       // The log stores the stack, which differs between machines and between a search and its replay.
-      if (error instanceof Error) error.stack = error.name
+      for (let each = error; each instanceof Error; each = each.cause) each.stack = each.name
       throw error
     } finally {
       this.oracle.ended(run, end)
@@ -63,6 +70,8 @@ export class JobHandlers {
     // After the faults, handlers are quick. Otherwise a group with one place may still work on its backlog at the audit.
     if (this.isHealed(client)) return world.sleep(random.integer(30)).then(() => 'completed')
     if (kind === 'scheduled') return random.chance(1, 2) ? 'failed' : 'completed'
+
+    await this.workflows.run(job, run)
 
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')

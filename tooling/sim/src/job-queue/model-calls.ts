@@ -1,6 +1,7 @@
 import type { AddedJob } from '@copycat/resources-jobs'
 import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { isOpen, maxSkew, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
+import { onRetried, park } from './model-workflows.ts'
 import type { Outcome } from './queue-observer.ts'
 
 // What each call does to the model, as the manual says. Each function returns the answer that the queue must give.
@@ -13,7 +14,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   if (owner !== 0 && options.onDuplicate !== 'replace') return { id: owner, isNew: false }
 
   const old = state.jobs.get(owner)
-  if (old !== undefined && old.attempt === undefined) {
+  if (old !== undefined && old.attempt === undefined && old.parent === undefined) {
     old.options = options
     old.place = undefined
     state.enqueue(old, delay, longest)
@@ -26,7 +27,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
-    failures: [],
+    ...{ failures: [], unread: [], messageKeys: new Set(), received: new Map(), children: [], sealed: 0 },
   }
   state.jobs.set(id, job)
   state.takeKey(job)
@@ -56,11 +57,14 @@ export function retry(state: ModelState, job: ModelJob): boolean {
   Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, round: job.round + 1 })
   state.takeKey(job)
   state.enqueue(job)
+  onRetried(state, job)
   return true
 }
 
 export function promote(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'delayed' && job.state !== 'retrying') return false
+  if (job.wait?.isParked === true) return false
+
   state.enqueue(job)
   return true
 }
@@ -82,6 +86,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   const runAgain = (least: number = 0, most: number = least): void => {
     if (job.isSuperseded) return state.end(job, 'cancelled')
     job.keepsGroup = state.settings.orderedGroups && job.options.group !== undefined
+    if (outcome === 'snoozed' && job.wait?.token === attempt.token) return park(state, job)
     state.enqueue(job, least, most, reported === 'snoozed' && attempt.stop === undefined ? 'delayed' : 'retrying')
   }
 

@@ -51,6 +51,23 @@ export interface ModelAttempt {
   end?: JobState
 }
 
+/** A wait for one of the named messages, or without names, for the children. */
+export interface ModelWait {
+  readonly step: string
+  readonly names: readonly string[]
+  readonly deadline: number
+  readonly token: number
+  isParked: boolean
+}
+
+/** A child as its parent must see it. */
+export interface ModelChild {
+  readonly id: number
+  state: 'unfinished' | 'completed' | 'failed' | 'cancelled' | 'duplicate'
+  /** Of the attempt that has completed it. */
+  token?: number
+}
+
 export interface ModelJob {
   readonly id: number
   options: TaggedOptions
@@ -80,6 +97,15 @@ export interface ModelJob {
   readonly steps: Map<string, number>
   /** All attempts that have failed at revision 2. */
   readonly failures: ModelAttempt[]
+  readonly unread: { readonly name: string; readonly body: string }[]
+  readonly messageKeys: Set<string>
+  /** The body of the message that each wait has taken, or `''` after its timeout. */
+  readonly received: Map<string, string>
+  wait?: ModelWait | undefined
+  parent?: ModelJob
+  readonly children: ModelChild[]
+  /** So many children have an outcome that the job has been told. */
+  sealed: number
 }
 
 export function isOpen({ state }: ModelJob): boolean {
@@ -123,6 +149,12 @@ export class ModelState {
   revision = 1
   /** The time of day at which a job of the schedule has last changed its state. */
   scheduledJobChangedAt = 0
+  hasFairGroups = false
+  /** How often a job of each group has changed its state. */
+  readonly changesByGroup: Map<string | undefined, number> = new Map()
+  /** The cancelled jobs whose descendants may not all be cancelled yet. */
+  readonly cancelledParents: Set<ModelJob> = new Set()
+  onEnded: (job: ModelJob) => void = () => {}
   private readonly keys = new Map<string, { readonly id: number; readonly until: number }>()
   private lastPlace = 0
 
@@ -163,6 +195,7 @@ export class ModelState {
     job.notBefore = undefined
     job.since = this.timeOfDay
     job.changes += 1
+    this.changesByGroup.set(job.options.group, (this.changesByGroup.get(job.options.group) ?? 0) + 1)
     if (job.isScheduled) this.scheduledJobChangedAt = this.timeOfDay
   }
 
@@ -183,5 +216,6 @@ export class ModelState {
     if (state !== 'failed') job.steps.clear()
     this.ends.set(id, [...(this.ends.get(id) ?? []), state === 'completed' ? job.attempt!.token : state])
     if (this.ownerOf(options.key) === id) this.keys.set(options.key!, { id, until: this.time + (options.keyTtl ?? 0) })
+    this.onEnded(job)
   }
 }

@@ -12,6 +12,7 @@ import {
   type ModelWorker,
   type TaggedOptions,
 } from './model-state.ts'
+import { orphans, resume } from './model-workflows.ts'
 import {
   type GroupSettings,
   jobStates,
@@ -23,6 +24,7 @@ import {
   sharedKeys,
 } from './queue-observer.ts'
 import { StartRules } from './start-rules.ts'
+import { WorkflowFollower } from './workflow-follower.ts'
 
 /** Milliseconds between the occurrences of the schedule. */
 export const schedulePeriod = 2_000
@@ -59,6 +61,7 @@ export class QueueModel {
   private readonly ports: ModelPorts
   private readonly fail: Fail
   private readonly rules: StartRules
+  private readonly workflows: WorkflowFollower
   private lastId = 0
   private lastToken = 0
   /** The time of day since which the schedule exists. */
@@ -68,6 +71,7 @@ export class QueueModel {
     this.ports = ports
     this.fail = ports.fail
     this.rules = new StartRules(this.state, ports.fail)
+    this.workflows = new WorkflowFollower(this.state, ports.fail, (tag, answer) => this.add(tag, answer))
   }
 
   get hasSchedule(): boolean {
@@ -86,9 +90,11 @@ export class QueueModel {
 
     state.timeOfDay = change.timeOfDay
     state.revision = change.revision
+    this.workflows.beginChange(change.index)
     this.apply(change)
     for (const job of state.inState('active')) this.followAttempt(job.attempt!, change.jobs.get(job.id), isTimer)
     for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id)) this.followSchedule(seen)
+    this.workflows.followCancellations(change)
     this.followDelays(change)
 
     const started = [...change.jobs.values()].filter(({ id, token }) => token !== (state.jobs.get(id)?.attempt?.token ?? 0))
@@ -115,7 +121,16 @@ export class QueueModel {
         for (const [at, answer] of operation.result.entries())
           this.change(bulkCalls[operation.name], operation.input[at]!, answer)
         return
+      case 'send':
+      case 'awaitMessage':
+      case 'awaitChildren':
+      case 'addChildren':
+        return this.workflows.apply(operation)
+      case 'configureWithTurns':
+        state.hasFairGroups = operation.input.fairGroups
+        return this.configure(operation.input.change)
       case 'configureGroup': {
+        this.rules.forgetTurns()
         const { group, ...change } = operation.input
         if (change.rateLimit !== undefined) this.rules.limitChanged(group)
         return state.configureGroup(group, definedOptions<Partial<GroupSettings>>(change))
@@ -155,14 +170,18 @@ export class QueueModel {
           if (worker.session === session) Object.assign(worker, { session: 0, lockedSince: worker.lockedSince ?? state.time })
         return
       case 'configure':
-        state.settings = { ...state.settings, ...definedOptions<Partial<Settings>>(operation.input) }
-        return
+        return this.configure(operation.input)
       case 'schedule':
       case 'unschedule':
         this.scheduledSince = operation.name === 'schedule' ? state.timeOfDay : Infinity
         return
       case 'timer':
     }
+  }
+
+  private configure(change: Partial<Settings>): void {
+    this.state.settings = { ...this.state.settings, ...definedOptions<Partial<Settings>>(change) }
+    this.rules.forgetTurns()
   }
 
   private add(tag: string, answer: AddedJob, isScheduled: boolean = false): void {
@@ -267,6 +286,10 @@ export class QueueModel {
     // The sort is stable, so jobs that are due together stay in the order of their ids.
     for (const job of state.inState('delayed', 'retrying').sort((a, b) => a.due[0] - b.due[0])) {
       const seen = jobs.get(job.id)
+      if (job.wait?.isParked === true) {
+        if (seen?.wait === undefined) resume(state, job)
+        continue
+      }
 
       // A backoff or snooze that began at a later time of day begins again after the clock has stepped back.
       if (seen?.state === job.state && job.attempt !== undefined && seen.since < job.since) {
@@ -296,6 +319,7 @@ export class QueueModel {
     if (worker === undefined || token <= this.lastToken)
       return this.fail('job-completion', `${describe(job)} has a wrong worker or token`)
 
+    if (orphans(state).includes(job)) this.fail('job-children', `${describe(job)} starts, although an ancestor was cancelled`)
     this.rules.started(job, worker)
     this.lastToken = token
     if (job.interruptions > 0) for (const earlier of worker.attempts) earlier.isSpared = true
@@ -320,6 +344,8 @@ export class QueueModel {
 
     for (const job of state.jobs.values()) {
       const seen = jobs.get(job.id)!
+      this.workflows.compare(job, seen)
+
       const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
       if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
         this.fail('attempt-accounting', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
@@ -391,6 +417,7 @@ export class QueueModel {
       if (oldest !== undefined && this.expiryOf(oldest) + 1_000 <= timeOfDay) late(oldest, 'is kept beyond the retention')
     }
 
+    this.workflows.checkOnTime()
     const startable = this.rules.startable(time)
     if (startable !== undefined) late(startable, 'waits, although a worker has room and no limit is reached')
   }

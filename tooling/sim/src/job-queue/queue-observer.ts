@@ -62,8 +62,24 @@ interface Applied<Name, Input, Result = unknown> {
   readonly result: Result
 }
 
+interface StepId extends AttemptId {
+  readonly step: string
+}
+
+/** The operations of messages and children. The result of `addChildren` is replaced by all children of the job. */
+export type WorkflowOperation =
+  | Applied<'send', { job: Selector; message: { name: string; body: string }; key: string }, { id: number; isNew: boolean }>
+  | Applied<'awaitMessage' | 'awaitChildren', StepId & { names?: string[]; timeout?: number }, { status: string; body?: string }>
+  | Applied<
+      'addChildren',
+      StepId & { inputs: { spec: { traceContext: string; key: string }; replaces: boolean }[] },
+      { id: number }[]
+    >
+
 /** What a queue has applied. Other operations have no effect that the model knows. */
 export type QueueOperation =
+  | WorkflowOperation
+  | Applied<'configureWithTurns', { change: Partial<Settings>; fairGroups: boolean }>
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
   | Applied<'cancel' | 'requeue' | 'retry' | 'remove', Selector, boolean>
   | Applied<'cancelJobs' | 'promoteJobs' | 'retryJobs' | 'removeJobs', readonly Selector[], readonly boolean[]>
@@ -95,10 +111,13 @@ export interface ObservedJob {
   readonly due: number
   readonly stepBytes: number
   readonly failures: readonly { readonly attempt: number; readonly startedAt: number }[]
+  readonly wait: { readonly step: string; readonly names: readonly string[] } | undefined
+  readonly unread: number
+  readonly children: Readonly<Record<'total' | 'completed' | 'failed' | 'cancelled' | 'duplicate', number>> | undefined
 }
 
 interface ObservedPage {
-  readonly jobs: readonly { readonly job: ObservedJob; readonly failures: ObservedJob['failures'] }[]
+  readonly jobs: readonly ({ readonly job: ObservedJob } & Pick<ObservedJob, 'failures' | 'wait' | 'unread' | 'children'>)[]
   readonly next: number
 }
 
@@ -215,7 +234,9 @@ export class QueueObserver {
           const lateness = session.id === 0 ? executor.timerLateness : 0
           const { input } = operation as { input: unknown }
           const at = { index, time: time + lateness, timeOfDay: timeOfDay + lateness }
-          applied({ name: session.id === 0 ? 'timer' : name, input, result } as QueueOperation, session.id, at)
+          const allChildren = { operation: { input: { ...(input as object), from: 0, to: Infinity } } }
+          const observed = name === 'addChildren' ? queries.get('children')!(allChildren) : result
+          applied({ name: session.id === 0 ? 'timer' : name, input, result: observed } as QueueOperation, session.id, at)
 
           return result
         }
@@ -247,8 +268,9 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
     const request = { state, limit: Infinity, reverse: false, isBrief: false, name: '', group: '', enteredBy: 0, text: '' }
     let after = 0
     do {
-      const page = ask('find', { ...request, after }) as ObservedPage
-      for (const { job, failures } of page.jobs) jobs.set(job.id, { ...job, failures })
+      const page = ask('findLinked', { ...request, after }) as ObservedPage
+      for (const { job, failures, wait, unread, children } of page.jobs)
+        jobs.set(job.id, { ...job, failures, wait, unread, children })
       after = page.next
     } while (after !== 0)
   }

@@ -96,6 +96,9 @@ export const invariants = {
   'job-rate-limit': 'No window of logged time has more job starts than the rate limit allows.',
   'job-not-early': "No job starts before its time by its worker's clock, if that is within a second of the cluster's.",
   'job-steps': "A stored step never runs again, none begins after the signal, and all are stored before the attempt's report.",
+  'job-messages': 'Each message to a job goes to one wait, in the order sent, or stays unread. A wait ends when it must.',
+  'job-children':
+    "A parent gets each child's outcome, wakes when the last has ended, and takes its descendants along if cancelled.",
 
   // Memory
   'memory-quota': 'The state of a server never takes more memory than the quota.',
