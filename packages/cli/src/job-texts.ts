@@ -1,6 +1,15 @@
 import type { SessionOrigin } from '@copycat/protocol'
 import type { JobError, JobGroup, JobInfo, JobQueueSettings, JobState, ScheduleInfo } from '@copycat/resources-jobs'
-import { errorChainOf, framesOf, mayHaveDroppedData, queueLimitsOf, titleOf, visibleName } from '@copycat/resources-jobs/internal'
+import {
+  childrenText,
+  errorChainOf,
+  framesOf,
+  mayHaveDroppedData,
+  queueLimitsOf,
+  titleOf,
+  visibleName,
+  waitText,
+} from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
 import { countText, durationText, timeText } from './quantities.ts'
@@ -20,7 +29,7 @@ const droppedData = 'None is kept. The queue drops data of more than 512 bytes w
 
 const since: Column = ['SINCE', (job) => timeText(job.since)]
 const attempts: Column = ['ATTEMPTS', (job) => job.attemptsMade]
-const due: Column = ['DUE', (job) => timeText(job.dueAt ?? job.since)]
+const due: Column = ['DUE', (job) => (job.dueAt === undefined ? '' : timeText(job.dueAt))]
 const session: Column = ['SESSION', (job) => job.session ?? '']
 const worker: Column = ['CLIENT', (job) => job.worker?.name ?? '']
 const error: Column = ['ERROR', (job) => (job.error === undefined ? '' : shortened(titleOf(job.error).split('\n', 1)[0]!))]
@@ -42,6 +51,9 @@ export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
   const labels: Column[] = [
     ['NAME', (job) => shortened(job.name ?? '')],
     ['GROUP', (job) => shortened(job.group ?? '')],
+    ['PARENT', (job) => job.parent ?? ''],
+    ['WAITS FOR', (job) => shortened(waitText(job) ?? '')],
+    ['WAITS SINCE', (job) => (job.waitsFor === undefined ? '' : timeText(job.waitsFor.since))],
     ['STOPPING', (job) => job.stopReason ?? ''],
   ]
   const usedLabels = labels.filter(([, cell]) => jobs.some((job) => cell(job) !== ''))
@@ -63,6 +75,10 @@ export function jobText(job: ListedJob): string {
     name: job.name,
     state: `${job.state} since ${timeText(job.since)}`,
     stopping: job.stopReason === undefined ? undefined : `told to stop by a ${job.stopReason}, but its handler is still running`,
+    waits: job.waitsFor && `for ${waitText(job)} since ${timeText(job.waitsFor.since)}, in the step '${job.waitsFor.step}'`,
+    unread: job.unreadMessages === undefined ? undefined : countText(job.unreadMessages, 'message'),
+    parent: job.parent,
+    children: childrenText(job),
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
     attempts: `${job.attemptsMade}${limit}${job.atMostOnce === true ? ' (atMostOnce)' : ''}${interruptions}`,

@@ -37,6 +37,32 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'completed', '/sums')).toMatch(/\(not kept\) +\{"total":NaN\}/)
   })
 
+  it('show what jobs wait for, and send a message', async () => {
+    const { replica, run } = await openReplica()
+    const queue = await replica.create('/refunds', DistributedJobQueue<string>)
+    await queue.work(async (job) => {
+      if (job.data === 'child') return (await job.waitForMessage('decision', ['approve', 'reject'])).value
+      await job.addChildren('ask', [{ data: 'child', key: 'k' }])
+      return (await Array.fromAsync(await job.waitForChildren('asked')))[0]!.result
+    })
+    const parent = await queue.add('parent')
+    await vi.waitFor(async () => expect(await queue.counts()).toMatchObject({ awaitingMessage: 1, awaitingChildren: 1 }))
+    const child = String((await queue.get({ key: 'k' }))!.id)
+
+    expect(await run('jobs', 'delayed', '/refunds')).toMatch(
+      new RegExp(`${child} +${parent.id} +the message 'approve' or 'reject' +${time}`),
+    )
+    expect(await run('jobs', 'show', '/refunds', String(parent.id))).toMatch(
+      /^waits +for 1 of 1 children since .*\nchildren +1: 1 unfinished$/m,
+    )
+    expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain("and waits for the message 'approve'")
+    expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain('nothing was sent')
+    expect(await run('jobs', 'show', '/refunds', child)).toMatch(/^unread +1 message$/m)
+
+    expect(await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"ada"}')).toBe(`Sent the message to job ${child}.\n`)
+    expect(await queue.result(parent.id)).toEqual({ by: 'ada' })
+  })
+
   it('list failed jobs with their errors, the newest first, page by page', async () => {
     const { run, ids } = await openFailed()
 

@@ -43,6 +43,20 @@ export async function askForAge(state) {
   return { millis: Math.round(amount * Number(unit.value)), text: `${amount} ${amount === 1 ? noun.slice(0, -1) : noun}` }
 }
 
+/**
+ * Asks for the name and the value of a message.
+ * @param {DOMStringMap} data of the job's button.
+ * @returns {Promise<Query | undefined>} undefined if they cancel.
+ */
+export async function askForMessage({ id, name = '' }) {
+  render(element('message-title'), `Send a message to job ${id}`)
+  input('message-name').value = decodeURIComponent(name)
+  input('message-value').value = ''
+  if (!(await isSubmitted('message'))) return undefined
+
+  return { name: input('message-name').value, value: input('message-value').value }
+}
+
 /** Shows a dialog until it is closed. @param {string} id */
 async function isSubmitted(id) {
   const dialog = /** @type {HTMLDialogElement} */ (element(id))

@@ -1,5 +1,5 @@
 /** @import { GroupRow, JobRow, JobState, Preview, Query, Scope } from './types.ts' */
-import { askForAge, askForLimits } from './dialogs.js'
+import { askForAge, askForLimits, askForMessage } from './dialogs.js'
 import { element, h, render } from './elements.js'
 import { counted, visibleName } from './format.js'
 import { request, requestTimeout } from './requests.js'
@@ -19,6 +19,7 @@ const actions = {
 const words = {
   retry: { label: 'Retry' },
   promote: { label: 'Promote' },
+  send: { label: 'Message' },
   requeue: { label: 'Requeue', question: 'Stop job # and run it again?' },
   fail: { label: 'Stop', question: 'Stop job #? It is atMostOnce, so it will fail, and not run again unless you retry it.' },
   remove: { label: 'Remove', question: 'Permanently remove job #?' },
@@ -43,16 +44,26 @@ let noticeTimer
 
 /**
  * @param {string} path
- * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce'> & { stopReason?: JobRow['stopReason'] }} job
+ * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce' | 'wait'> & { stopReason?: JobRow['stopReason'] }} job
+ * @param {boolean} isAlone whether the job has the page to itself. A list offers a message only to jobs that wait for one.
  */
-export function jobButtons(path, { id, state, stopReason, atMostOnce }) {
-  const possible = actions[state].filter((action) => stopReason !== 'cancel' && action !== stopReason)
+export function jobButtons(path, { id, state, stopReason, atMostOnce, wait }, isAlone = false) {
+  const takesMessage = isAlone ? actions[state].includes('cancel') : wait !== undefined && wait.encodedName !== ''
+  const possible = [...(takesMessage ? ['send'] : []), ...actions[state]]
+    .filter((action) => stopReason !== 'cancel' && action !== stopReason)
+    .filter((action) => action !== 'promote' || wait === undefined)
   return possible.map((usual) => {
     const action = usual === 'requeue' && atMostOnce ? 'fail' : usual
     const { label } = words[action]
     return h(
       'button',
-      { ...dataOf(action, { path }), 'data-id': id, 'data-key': `${action} ${id}`, 'aria-label': `${label} job ${id}` },
+      {
+        ...dataOf(action, { path }),
+        'data-id': id,
+        'data-name': wait?.encodedName,
+        'data-key': `${action} ${id}`,
+        'aria-label': `${label} job ${id}`,
+      },
       label,
     )
   })
@@ -151,6 +162,7 @@ export async function act(data) {
 async function confirmSingle(data) {
   const { action = '', id = '' } = data
   if (action === 'configureGroup') return askForLimits(data)
+  if (action === 'send') return askForMessage(data)
 
   const { question } = words[action]
   return question === undefined || confirm(question.replace('#', id)) ? {} : undefined

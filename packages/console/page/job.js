@@ -60,7 +60,7 @@ function pageOf(path, job, state) {
     failures.length > 0 && card('Failed attempts', table(failureColumns(state), failures.toReversed())),
   ]
   return [
-    h('div.heading', {}, title, h('div.actions', {}, !state.isReadOnly && jobButtons(path, job))),
+    h('div.heading', {}, title, h('div.actions', {}, !state.isReadOnly && jobButtons(path, job, true))),
     h('div.columns', {}, h('div.stack', {}, cards), card('Details', h('dl', {}, detailsOf(path, job, state)))),
   ]
 }
@@ -114,6 +114,11 @@ function detailsOf(path, job, state) {
     Added: time(job.addedAt),
     [job.state.charAt(0).toUpperCase() + job.state.slice(1)]: time(job.since),
     Due: time(job.dueAt),
+    'Waits for': job.wait && `${job.wait.text}, in the step '${job.wait.step}'`,
+    'Waits since': time(job.wait?.since),
+    'Unread messages': job.unreadMessages && count(job.unreadMessages),
+    Parent: job.parent && h('a', { href: linkTo('job', { path, id: String(job.parent) }) }, `#${job.parent}`),
+    Children: job.children,
     // JSON has no Infinity.
     Attempts: `${count(job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
     'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,

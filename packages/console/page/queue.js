@@ -122,10 +122,14 @@ function showTabs({ path, tab, group, search }, state) {
  * @param {QueueHead} counts
  * @param {State} state
  */
-function factsOf(path, { workers, oldestWaitingAge, isPaused }, { isReadOnly }) {
+function factsOf(path, { workers, oldestWaitingAge, awaitingMessage, awaitingChildren, isPaused }, { isReadOnly }) {
   const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
+  const awaiting = [
+    awaitingMessage > 0 && ` · ${counted(awaitingMessage, 'job')} waiting for a message`,
+    awaitingChildren > 0 && ` · ${counted(awaitingChildren, 'job')} waiting for children`,
+  ]
   return [
-    h('span.quiet', {}, isPaused && [badge('paused', 'warning'), ' '], counted(workers, 'worker'), waiting),
+    h('span.quiet', {}, isPaused && [badge('paused', 'warning'), ' '], counted(workers, 'worker'), waiting, awaiting),
     !isReadOnly && pauseButton({ path }, isPaused),
   ]
 }

@@ -1,5 +1,5 @@
 import type { DistributedJobQueue, JobState } from '@copycat/resources-jobs'
-import { obstacles, stopOutcome } from '@copycat/resources-jobs/internal'
+import { obstacles, sentText, stopOutcome } from '@copycat/resources-jobs/internal'
 import { checkInteger, ConfigurationError } from '@copycat/utils'
 import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
 import type { RequestQuery } from './request-query.ts'
@@ -32,6 +32,7 @@ const changes: Readonly<Record<string, Change>> = {
   pause: (queue, parameters) => setPaused(queue, parameters, true),
   resume: (queue, parameters) => setPaused(queue, parameters, false),
   configureGroup,
+  send,
 }
 
 /**
@@ -82,6 +83,25 @@ async function changeOne(queue: DistributedJobQueue, parameters: RequestQuery): 
   const willRun = action === 'retry' || action === 'promote' || action === 'requeue'
   const notes = willRun ? await obstacles(queue, before?.group === undefined ? [] : [before.group]) : []
   return [outcome ?? `Job ${id} ${done}.`, ...notes]
+}
+
+async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
+  const id = parameters.number('id')
+  const { isNew } = await queue.send(id, parameters.text('name'), messageValueOf(parameters))
+
+  // The message is stored, and must not be reported as failed.
+  const job = await queue.get(id).catch(() => undefined)
+  const notes = job?.state === 'waiting' ? await obstacles(queue, job.group === undefined ? [] : [job.group]) : []
+  return [sentText(id, isNew, job), ...notes]
+}
+
+function messageValueOf(parameters: RequestQuery): unknown {
+  const text = parameters.optionalText('value')
+  try {
+    return text === undefined ? undefined : JSON.parse(text)
+  } catch {
+    throw new ConfigurationError('value', text, 'must be JSON, such as {"by":"ada"} or "text"')
+  }
 }
 
 /** Changes only the jobs that the preview has counted, however long the person took to confirm. */

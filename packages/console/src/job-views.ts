@@ -1,5 +1,5 @@
 import type { JobGroup, JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
-import { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from '@copycat/resources-jobs/internal'
+import { childrenText, errorChainOf, framesOf, mayHaveDroppedData, titleOf, waitText } from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
 import { line, lines, shortName, wholeLine, wholeName } from './printable.ts'
@@ -16,6 +16,12 @@ interface JobLabels {
   readonly encodedGroup: string | undefined
   readonly mayHaveDroppedData: boolean
   readonly atMostOnce: boolean
+  /** What the job waits for. `encodedName` is the first message that would end the wait, encoded as in a URL. */
+  readonly wait:
+    | { readonly text: string; readonly step: string; readonly since: number; readonly encodedName: string }
+    | undefined
+  readonly parent: number | undefined
+  readonly children: string | undefined
 }
 
 /** A job in a list. */
@@ -27,7 +33,8 @@ export interface JobRow extends JobLabels, Pick<AnyJob, 'id' | 'state' | 'since'
 }
 
 /** A job on its own page. */
-export interface JobDetails extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | keyof JobLabels> {
+export interface JobDetails
+  extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | 'waitsFor' | keyof JobLabels> {
   readonly data: string | undefined
   readonly result: string | undefined
   readonly progress: string | undefined
@@ -67,7 +74,7 @@ export function jobRow(job: AnyJob): JobRow {
 }
 
 export function jobDetails(whole: AnyJob): JobDetails {
-  const { error, decodeFailure, ...job } = whole
+  const { error, decodeFailure, waitsFor: _waitsFor, ...job } = whole
   const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
     ...job,
@@ -113,6 +120,14 @@ function labelsOf(job: AnyJob, format: (text: string) => string): JobLabels {
     encodedGroup: ifPresent(job.group, encodeURIComponent),
     mayHaveDroppedData: mayHaveDroppedData(job),
     atMostOnce: job.atMostOnce === true,
+    wait: job.waitsFor && {
+      text: waitText(job)!,
+      step: format(job.waitsFor.step),
+      since: job.waitsFor.since,
+      encodedName: encodeURIComponent(job.waitsFor.names[0] ?? ''),
+    },
+    parent: job.parent,
+    children: childrenText(job),
   }
 }
 

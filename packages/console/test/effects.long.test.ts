@@ -31,6 +31,36 @@ describe.skipIf(executablePath === undefined)(
   `what the page says and what the cluster does${skipped}`,
   { timeout: 240_000 },
   () => {
+    it('agree for a job that waits for a message, and for its parent', async () => {
+      await using cluster = await openCluster()
+      await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
+      const mails = await cluster.replicas[0]!.create('/mails', DistributedJobQueue<string>)
+      await mails.work(async (job) => {
+        if (job.data === 'child') return (await job.waitForMessage('decision', ['approve', 'reject'])).value
+        await job.addChildren('ask', [{ data: 'child', key: 'k' }])
+        return (await Array.fromAsync(await job.waitForChildren('asked')))[0]!.result
+      })
+      const parent = await mails.add('parent')
+      await expect.poll(() => mails.counts(), slowly).toMatchObject({ awaitingMessage: 1, awaitingChildren: 1 })
+      const child = (await mails.get({ key: 'k' }))!
+      const page = await visit(`${served.url}${queue}&tab=delayed`)
+
+      await page.getByText('1 job waiting for a message · 1 job waiting for children').waitFor()
+      await page.getByText('Waits for 1 of 1 children').waitFor()
+      expect(await page.getByRole('button', { name: /^Promote job/ }).count()).toBe(0)
+      await checkLayout(page, 'waits')
+
+      await page.getByRole('link', { name: `#${child.id}` }).click()
+      await page.getByText("the message 'approve' or 'reject', in the step 'decision'").waitFor()
+      await click(page, `Message job ${child.id}`)
+      await page.getByLabel('Value').fill('{"by":"ada"}')
+      await checkLayout(page, 'message')
+      await click(page, 'Send')
+
+      await expectNotice(page, `Sent the message to job ${child.id}.`)
+      expect(await mails.result(parent.id)).toEqual({ by: 'ada' })
+    })
+
     it('agree for bulk actions, which count their jobs first', async () => {
       await using cluster = await openCluster()
       await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })

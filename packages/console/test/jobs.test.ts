@@ -5,7 +5,7 @@ import { Serializer } from '@copycat/serializer'
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { idleTimeout } from '../src/idle-timer.ts'
 import { serveConsole } from '../src/index.ts'
 
@@ -69,6 +69,22 @@ async function open({ manageJobs = true, mayWrite = true }: { manageJobs?: boole
       fetch(`${served.url}jobs?path=/mails&action=${action}&id=${String(id)}`, { method: 'POST', headers }),
   }
 }
+
+it('shows what a job waits for, and sends it a message', async () => {
+  const { mails, ids, get, change } = await open()
+  await mails.work(async (job) => (await job.waitForMessage('decision', 'approve\u001b')).value)
+  const { id } = await mails.add('refund')
+  await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 1 }))
+
+  const wait = { text: expect.not.stringContaining('\u001b'), step: 'decision', encodedName: 'approve%1B' }
+  expect(await get('jobs?path=/mails&state=delayed')).toMatchObject({ items: [{ id, wait }] })
+  expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({ wait })
+
+  await expectStatus(change('send&name=approve%1B&value=ada', id), 400)
+  await expectStatus(change('send&name=approve%1B', ids.short), 409)
+  expect(await textOf(change('send&name=approve%1B&value="ada"', id))).toContain(`Sent the message to job ${id}.`)
+  expect(await mails.result(id)).toBe('ada')
+})
 
 it('lists failed jobs with their errors, and shortens long data', async () => {
   const { ids, list } = await open()

@@ -7,6 +7,7 @@ export { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from './job-searc
 export { hasSwitchedTo, obstacles, orderedGroupsText, queueLimitsOf, stopOutcome, untilStopped } from './operator/effects.ts'
 export { findGroup, groupsFrom, hasJobs, noJobsText, similarGroups } from './operator/group-lookup.ts'
 export { visibleName } from './operator/visible-name.ts'
+export { childrenText, sentText, waitText } from './operator/workflow-texts.ts'
 
 // `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'

@@ -14,7 +14,10 @@ export type MessageName<M> = unknown extends M ? string : keyof M & string
  */
 export type MessageValue<M, Name extends string> = (M & Record<string, unknown>)[Name]
 
-/** A message that a job has received. `M` maps each name to the type of its value. */
+/**
+ * A message that a job has received. `M` maps each name to the type of its value.
+ * @experimental
+ */
 export type JobMessage<M = unknown, Name extends string = MessageName<M>> = {
   [Each in Name]: { readonly name: Each; readonly value: MessageValue<M, Each> }
 }[Name]
@@ -71,7 +74,10 @@ export interface ChildOutcomes {
   readonly duplicate: number
 }
 
-/** How one child has ended. */
+/**
+ * How one child has ended.
+ * @experimental
+ */
 export interface FinishedChild<R> {
   /** Its position among the children of this wait, from 0, in the order in which they were added. */
   readonly index: number
@@ -84,7 +90,10 @@ export interface FinishedChild<R> {
   readonly error: JobError | undefined
 }
 
-/** What `waitForChildren` returns. Iterating fetches the children in pages, and works until the attempt ends. */
+/**
+ * What `waitForChildren` returns. Iterating fetches the children in pages, and rejects once the job's signal has fired.
+ * @experimental
+ */
 export interface FinishedChildren<R> extends ChildOutcomes, AsyncIterable<FinishedChild<R>> {
   readonly total: number
 }

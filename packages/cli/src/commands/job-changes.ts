@@ -37,7 +37,7 @@ const changes: readonly Change[] = [
     method: 'promote',
     description: 'Ends the delay, backoff or sleep of jobs, as if their time had come.',
     done: 'Promoted',
-    refusal: 'it is neither delayed nor retrying',
+    refusal: 'it is neither delayed nor retrying, or it waits for a message or its children',
     bulk: { method: 'promoteAll', jobs: 'delayed and retrying' },
   },
   {
@@ -56,7 +56,7 @@ const changes: readonly Change[] = [
     method: 'cancel',
     description:
       "Cancels jobs. An active job's signal is aborted, and the job ends when its handler returns or its worker's "
-      + 'lockDuration has passed.',
+      + 'lockDuration has passed. Its unfinished descendants are cancelled too.',
     done: 'Cancelled',
     refusal: 'it does not exist or has already finished',
   },
@@ -78,7 +78,12 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
   command.argument('[ids...]', 'the jobs', (text, earlier: number[]) => [...earlier, parseId(text)], [])
   if (canBeAll) addFilterOptions(command.option('--all', `all ${bulk.jobs} jobs that match the following options`))
   if (method === 'promote')
-    command.addOption(new Option('--state <state>', 'only jobs in this state').choices(['delayed', 'retrying']))
+    command.addOption(
+      new Option('--state <state>', 'only jobs in this state; retrying leaves delays and sleeps alone').choices([
+        'delayed',
+        'retrying',
+      ]),
+    )
   if (method === 'requeue') command.option('--force', 'also stop jobs that are atMostOnce, which makes them fail')
 
   command.action(async (path: string, ids: number[], { all = false, force = false, ...filter }: ChangeOptions) => {

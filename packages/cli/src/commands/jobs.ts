@@ -9,6 +9,7 @@ import { CommandFailure } from '../failure.ts'
 import { jobsText, jobText, type ListedJob, schedulesText } from '../job-texts.ts'
 import { addJobChanges } from './job-changes.ts'
 import { addJobGroups, noteUnknownGroup, untilResumed, useQueue } from './job-groups.ts'
+import { addJobMessages } from './job-messages.ts'
 
 const examples = `
 Examples:
@@ -17,6 +18,7 @@ Examples:
   copycat jobs retry /mails 4711 4712
   copycat jobs retry /mails --all --name receipt
   copycat jobs requeue /mails 4713
+  copycat jobs send /refunds 4714 approve '{"by":"ada"}'
   copycat jobs clean /mails failed --age 7d
   copycat jobs promote /mails --all --state retrying --group acme
   copycat jobs groups /mails --only failing
@@ -35,7 +37,7 @@ const lists: Readonly<Record<JobState, string>> = {
   retrying: 'Lists the jobs that are waiting for another attempt, with their last errors.',
   active: 'Lists the running jobs, with the worker and start time of each.',
   waiting: 'Lists the jobs that are waiting for a worker.',
-  delayed: 'Lists the jobs that are waiting for their start time, or are snoozed or asleep.',
+  delayed: 'Lists the jobs that are waiting for their start time, a message or their children, or are snoozed or asleep.',
   completed: 'Lists the completed jobs that the queue has kept, with their results.',
   cancelled: 'Lists the cancelled jobs that the queue has kept.',
 }
@@ -78,6 +80,7 @@ export function addJobs(program: Command, cli: Cli): void {
     })
 
   addJobChanges(jobs, cli, Object.keys(lists))
+  addJobMessages(jobs, cli)
   addJobGroups(jobs, cli)
 }
 

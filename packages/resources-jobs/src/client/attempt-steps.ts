@@ -198,15 +198,18 @@ export class AttemptSteps {
   /** Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good. */
   async submit<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
     const answer = this.queue.submitWithRetry(command, true)
-    const settled = Promise.allSettled([answer])
-    this.saving = Promise.all([this.saving, settled])
-
-    await this.untilInterrupted(settled)
-    if (this.owner.interruption !== undefined) throw this.owner.interruption
+    this.saving = Promise.allSettled([this.saving, answer])
+    await this.whenAnswered(answer)
 
     return answer.catch((error: unknown) => {
       throw this.refusalOf(name, error)
     })
+  }
+
+  /** Waits until a call has settled. @throws (rejects) the interruption, so that no handler hangs on an unreachable cluster. */
+  async whenAnswered(answer: Promise<unknown>): Promise<void> {
+    await this.untilInterrupted(Promise.allSettled([answer]))
+    if (this.owner.interruption !== undefined) throw this.owner.interruption
   }
 
   private refusalOf(name: string, error: unknown): unknown {

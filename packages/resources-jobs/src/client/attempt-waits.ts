@@ -144,7 +144,10 @@ export class AttemptWaits {
   private async *readChildren(from: number, to: number): AsyncGenerator<FinishedChild<unknown>, void, undefined> {
     const { owner, queue } = this
     for (let next = from; next < to;) {
-      const page = await queue.submitWithRetry(new ReadChildren({ id: owner.id, token: owner.token, from: next, to }))
+      const answer = queue.submitWithRetry(new ReadChildren({ id: owner.id, token: owner.token, from: next, to }))
+      await this.steps.whenAnswered(answer)
+
+      const page = await answer
       if (page.length === 0) throw this.lost()
 
       for (const { id, key, state, error, output } of page) {

@@ -57,12 +57,13 @@ export function stopOutcome(method: 'cancel' | 'requeue', job: JobInfo<unknown, 
 
 /** The limits that a queue has for all its jobs together, and for each group without limits of its own, in phrases. */
 export function queueLimitsOf(settings: JobQueueSettings): string[] {
-  const { globalConcurrency, rateLimit, orderedGroups, groupConcurrency, groupRateLimit } = settings
+  const { globalConcurrency, rateLimit, orderedGroups, fairGroups, groupConcurrency, groupRateLimit } = settings
   const rateText = ({ max, duration }: JobRateLimit): string => `${max} per ${duration / 1_000} s`
   return [
     ...(globalConcurrency === Infinity ? [] : [`concurrency ${globalConcurrency} in all`]),
     ...(rateLimit === null ? [] : [`${rateText(rateLimit)} in all`]),
     ...(orderedGroups ? ['ordered groups, which run one job at a time'] : []),
+    ...(fairGroups ? ['fair groups, which take turns'] : []),
     ...(orderedGroups || groupConcurrency === Infinity ? [] : [`concurrency ${groupConcurrency} for each group`]),
     ...(groupRateLimit === null ? [] : [`${rateText(groupRateLimit)} for each group`]),
   ]

@@ -1,5 +1,5 @@
-import { countField, flagField, numberKey, type NumberMap, recordField, versionedMapOf } from '@copycat/kit'
-import type { Snapshottable } from '@copycat/state-machine'
+import { countField, flagField, numberKey, NumberMap, recordField, versionedMapOf } from '@copycat/kit'
+import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 import {
   type Child,
@@ -28,6 +28,9 @@ const membershipField = recordField<{ parent: number; count: number }>({ parent:
 // Decides replicated state.
 const noFamily: Family = { total: 0, completed: 0, failed: 0, cancelled: 0, duplicate: 0, sealed: 0, isReleased: false }
 
+/** Estimated bytes of memory for a record, not counting its strings. */
+const recordBytes = 80
+
 /** Whether a cancellation must visit a child. A failed one may have been retried, and its own children keep running. */
 export function mayGoOn({ state }: Child): boolean {
   return state === 'unfinished' || state === 'failed'
@@ -36,11 +39,14 @@ export function mayGoOn({ state }: Child): boolean {
 /** Which jobs are children of which, and how they have ended. */
 export class Families {
   /** By the id of the parent. */
-  private readonly families: NumberMap<Family> = recordMap(familyField)
+  private readonly families = new NumberMap(familyField, { hash: hashFamily, bytes: () => recordBytes })
   /** Keyed by the id of the parent and the child's index. */
-  private readonly children: NumberMap<Child> = recordMap(childField)
+  private readonly children = new NumberMap(childField, { hash: hashChild, bytes: bytesOfChild })
   /** By the id of the child. */
-  private readonly parentages: NumberMap<Parentage> = recordMap(parentageField)
+  private readonly parentages = new NumberMap(parentageField, {
+    hash: ({ parent, index }) => mixHash(hashNumber(parent), index),
+    bytes: () => recordBytes,
+  })
   /** How many unfinished children a parent has in a group, keyed by the group and the parent. */
   private readonly memberships = versionedMapOf(membershipField)
   /** By the id of the parent. */
@@ -214,4 +220,19 @@ export class Families {
       next: 0,
     })
   }
+}
+
+// These records change with every child, for which the generic hash and size would be too slow.
+
+function hashFamily({ total, completed, failed, cancelled, duplicate, sealed, isReleased }: Family): number {
+  const ends = mixHash(mixHash(completed, failed), mixHash(cancelled, duplicate))
+  return mixHash(ends, mixHash(total, 2 * sealed + Number(isReleased)))
+}
+
+function hashChild({ id, state, error, output }: Child): number {
+  return mixHash(mixHash(hashNumber(id), hashText(state, 4)), mixHash(error.length, hashText(output, 4)))
+}
+
+function bytesOfChild({ key, group, error, output }: Child): number {
+  return recordBytes + output.length + 2 * (key.length + group.length + error.length)
 }

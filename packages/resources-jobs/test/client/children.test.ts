@@ -1,4 +1,5 @@
 import { QuotaError } from '@copycat/protocol'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import type { Job, JobOptions, NewJob } from '../../src/index.ts'
 import { startWorkflow, waitToGo, type Workflow } from '../workflow.ts'
@@ -114,6 +115,25 @@ describe('a parent', () => {
       state: 'failed',
       children: { total: 1 },
       error: { message: expect.stringContaining('200000') },
+    })
+  })
+
+  it('stops reading its children when it is interrupted, and reads them all in its next attempt', async () => {
+    const errors: unknown[] = []
+    const { queue, id, job } = await startWorkflow(
+      async ({ addChildren, waitForChildren }) => {
+        await addChildren('add', childrenOf('a'))
+        const children = await waitForChildren('wait')
+        if (errors.length === 0) await queue.requeue(id).then(settled)
+        return Array.fromAsync(children).catch((error: unknown) => errors.push(error))
+      },
+      {},
+      () => 'done',
+    )
+
+    expect({ result: (await job()).result, errors }).toMatchObject({
+      result: [{ result: 'done' }],
+      errors: [{ code: 'COPYCAT_ABORTED' }],
     })
   })
 

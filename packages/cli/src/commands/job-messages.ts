@@ -1,0 +1,35 @@
+import { sentText } from '@copycat/resources-jobs/internal'
+import { type Command, InvalidArgumentError } from 'commander'
+import { parseId } from '../arguments.ts'
+import type { Cli } from '../cli.ts'
+import { noteObstacles, useQueue } from './job-groups.ts'
+
+/** Adds `copycat jobs send`. */
+export function addJobMessages(jobs: Command, cli: Cli): void {
+  jobs
+    .command('send <path>')
+    .description('Sends a message to an unfinished job, which keeps it until its handler waits for it.')
+    .argument('<id>', 'the job', parseId)
+    .argument('<name>', 'the name of the message')
+    .argument('[value]', 'its value, as JSON', parseValue)
+    .option('--key <key>', 'a job takes only one message with this key, so the command is safe to repeat')
+    .action(async (path: string, id: number, name: string, parsed: { value: unknown } | undefined, { key }: { key?: string }) => {
+      await useQueue(cli, path, async (queue) => {
+        const sent = await cli.change('the queue', queue.send(id, name, parsed?.value, { key }))
+
+        // The message is stored, and must not be reported as failed.
+        const job = await queue.get(id).catch(() => undefined)
+        cli.print(sent, `${sentText(id, sent.isNew, job)}\n`)
+        if (job?.state === 'waiting') await noteObstacles(cli, queue, job.group === undefined ? [] : [job.group])
+      })
+    })
+}
+
+/** The value is wrapped, because Commander replaces a `null`. */
+function parseValue(text: string): { value: unknown } {
+  try {
+    return { value: JSON.parse(text) as unknown }
+  } catch {
+    throw new InvalidArgumentError('It must be JSON, such as \'{"by":"ada"}\' or \'"text"\'.')
+  }
+}

@@ -1,0 +1,32 @@
+import type { JobInfo } from '../job-types.ts'
+import { visibleName } from './visible-name.ts'
+
+type AnyJob = JobInfo<unknown, unknown>
+
+/** Characters of a step's or a message's name that are shown. */
+const maxNameLength = 100
+
+/** What a job waits for, such as `the message 'approve' or 'reject'`. */
+export function waitText({ waitsFor, children }: AnyJob): string | undefined {
+  if (waitsFor === undefined) return undefined
+  if (waitsFor.kind === 'children') return `${children?.unfinished} of ${children?.total} children`
+
+  return `the message ${waitsFor.names.map((name) => `'${visibleName(name.slice(0, maxNameLength))}'`).join(' or ')}`
+}
+
+/** How far the children of a job have got, such as `3: 2 completed, 1 unfinished`. */
+export function childrenText({ children }: AnyJob): string | undefined {
+  if (children === undefined) return undefined
+
+  const states = (['completed', 'failed', 'cancelled', 'duplicate', 'unfinished'] as const).filter((state) => children[state] > 0)
+  return `${children.total}: ${states.map((state) => `${children[state]} ${state}`).join(', ')}`
+}
+
+/** What has become of a message that a job has accepted, judged by the job as it is afterwards. */
+export function sentText(id: number, isNew: boolean, job: AnyJob | undefined): string {
+  if (!isNew) return `Job ${id} already has a message with this key, so nothing was sent.`
+
+  const awaited = job && waitText(job)
+  const isUnread = awaited !== undefined && job?.unreadMessages !== undefined
+  return `Sent the message to job ${id}.${isUnread ? ` The job has unread messages, and waits for ${awaited}.` : ''}`
+}
