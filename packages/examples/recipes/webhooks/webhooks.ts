@@ -62,7 +62,7 @@ export async function openWebhooks(copycat: Copycat, { post, cooldown = 60_000 }
   /** The endpoint's first event is the probe. If it fails again, the circuit opens again. */
   async function deliverNow(endpoint: string): Promise<void> {
     await deliveries.resume({ group: endpoint })
-    await deliveries.promoteAll({ group: endpoint })
+    await deliveries.promoteAll({ group: endpoint, state: 'retrying' })
   }
 
   await deliveries.work(deliver, { concurrency: 50 })

@@ -81,7 +81,7 @@ await mails.pause({ group: 'customer 17' })
 
 // The customer is back, so deliver now.
 await mails.resume({ group: 'customer 17' })
-await mails.promoteAll({ group: 'customer 17' })
+await mails.promoteAll({ group: 'customer 17', state: 'retrying' })
 // #endregion groups
 
 await mails.add({ to: 'nobody' }, { name: 'welcome' })

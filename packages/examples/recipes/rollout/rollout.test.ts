@@ -1,0 +1,94 @@
+// @module-tag heavy
+import { DistributedJobQueue } from '@copycat/all'
+import { TestCluster } from '@copycat/testing'
+import { expect, it, onTestFinished } from 'vitest'
+import { openRollouts } from './rollout.ts'
+
+const day = 86_400_000
+
+/** A fleet at version 1, and two instances that roll version 2 out. */
+async function startRollout(count: number, { size = 1, isBroken = (_device: string): boolean => false } = {}) {
+  const cluster = await TestCluster.open({ size, resources: [DistributedJobQueue], logger: { warn() {}, error: console.error } })
+  onTestFinished(() => cluster.close())
+
+  const devices = Array.from({ length: count }, (_, number) => `device ${number}`)
+  const versions = new Map(devices.map((device) => [device, '1']))
+  const gate = { installs: 0, limit: Infinity, ...Promise.withResolvers<void>() }
+  const install = async (device: string, version: string): Promise<void> => {
+    if (version === '2' && isBroken(device)) throw new Error('the disk is full')
+    versions.set(device, version)
+    if (++gate.installs >= gate.limit) await gate.promise
+  }
+
+  const instances = [await cluster.client(), await cluster.client()] as const
+  const rollouts = await openRollouts(instances[0], install)
+  await openRollouts(instances[1], install)
+  const { id } = await rollouts.add({ devices, version: '2', previous: '1' })
+
+  return {
+    ...{ cluster, instances, rollouts, id },
+    countAt: (version: string) => [...versions.values()].filter((each) => each === version).length,
+    /** Lets the installs that are held finish, and holds those from this number on, after they have changed their devices. */
+    holdAt(limit: number): void {
+      gate.resolve()
+      Object.assign(gate, { limit }, Promise.withResolvers())
+    },
+    report: () => cluster.until(rollouts.result(id), 300_000),
+  }
+}
+
+it('reaches each of 10,000 devices and counts it once, although the leader and a worker die', { timeout: 120_000 }, async () => {
+  const { cluster, instances, rollouts, id, countAt, holdAt, report } = await startRollout(10_000, {
+    size: 3,
+    isBroken: (device) => device === 'device 4711',
+  })
+  holdAt(1_500)
+  for (const by of ['ada', 'grace']) await rollouts.send(id, 'approve', { by })
+  await cluster.advance(1_000)
+
+  await cluster.kill(await cluster.leader())
+  holdAt(5_000)
+  await cluster.advance(5_000)
+  expect((await rollouts.counts()).active).toBe(200)
+
+  await cluster.kill(instances[1])
+  holdAt(Infinity)
+
+  expect(await report()).toEqual({ outcome: 'done', succeeded: 9_999, failed: ['device 4711'] })
+  expect(countAt('2')).toBe(9_999)
+  expect((await rollouts.get(id))!.children).toMatchObject({ total: 10_000, completed: 9_999, failed: 1 })
+})
+
+it('rolls back if nobody approves within 30 days', async () => {
+  const { cluster, rollouts, id, countAt, report } = await startRollout(10_000)
+  await cluster.advance(1_000)
+
+  await cluster.advance(30 * day - 60_000)
+  expect({ waitsFor: (await rollouts.get(id))!.waitsFor?.names, updated: countAt('2') }).toEqual({
+    waitsFor: ['approve', 'cancel'],
+    updated: 100,
+  })
+
+  expect(await report()).toEqual({ outcome: 'not approved', succeeded: 100, failed: [] })
+  expect(countAt('2')).toBe(0)
+})
+
+it('rolls back after the running stage if it is cancelled', async () => {
+  const { cluster, rollouts, id, countAt, holdAt, report } = await startRollout(3_000)
+  holdAt(40)
+  for (const by of ['ada', 'grace']) await rollouts.send(id, 'approve', { by })
+  await cluster.advance(1_000)
+
+  await rollouts.send(id, 'cancel')
+  holdAt(Infinity)
+
+  expect(await report()).toEqual({ outcome: 'cancelled', succeeded: 300, failed: [] })
+  expect(countAt('2')).toBe(0)
+})
+
+it('rolls back by itself if too many devices fail', async () => {
+  const { countAt, report } = await startRollout(1_000, { isBroken: (device) => device === 'device 3' })
+
+  expect(await report()).toEqual({ outcome: 'too many failures', succeeded: 10, failed: [] })
+  expect(countAt('2')).toBe(0)
+})
