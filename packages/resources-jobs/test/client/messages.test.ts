@@ -199,10 +199,15 @@ describe('a wait for a message', () => {
 
     await queue.requeue(id)
     await runs[0]!.fail()
-    await shop.pass(7_000)
+    await shop.pass(4_000)
+    await expect(wait(1)).rejects.toThrow('is waiting')
+
+    await queue.requeue(id)
+    await runs[1]!.fail()
+    await shop.pass(3_000)
     await queue.send(id, 'go')
 
-    expect(await wait(1)).toBeUndefined()
+    expect(await wait(2)).toBeUndefined()
     expect(await queue.get(id)).toMatchObject({ unreadMessages: 1 })
   })
 

@@ -34,7 +34,7 @@ function openFamily(more: JobInput[] = []): Queue {
   session.submit(new flows.AddChildren({ ...attempt('parent'), step: 'add', value: '', inputs, following: 0 }))
   session.submit(new flows.AwaitChildren({ ...attempt('parent'), step: 'wait' }))
   session.submit(new flows.AwaitMessage({ ...attempt('open'), step: 'wait', names: ['go'], timeout: 5_000 }))
-  for (const key of ['parent', 'open']) finish(key, { outcome: 'snoozed' })
+  for (const key of ['open', 'parent']) finish(key, { outcome: 'snoozed' })
 
   const done = attempt('done')
   finish('done', { result: 'first' })
