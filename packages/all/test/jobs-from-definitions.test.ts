@@ -18,6 +18,7 @@ const Builds = defineResource({
       c.uses.work.add({ name }, { key: 'build', delay: name === 'later' ? 5_000 : 0 })
     },
     add: (c, name: string) => c.uses.work.add({ name }),
+    approve: (c, by: string) => c.uses.work.send({ key: 'build' }, 'approve', by),
     plan: (c, name: string) => c.timers.start.set(name, { after: 1_000 }),
     record(c, name: string) {
       c.uses.names.set(name, 1)
@@ -54,6 +55,17 @@ it('a worker gets the jobs that commands and timers add, with their options', as
 
   await cluster.advance(4_000)
   expect(names).toEqual(['timer', 'later'])
+})
+
+it('a command can send a message to a job, and fails once that job is gone', async () => {
+  const { builds, work } = await connect(await openCluster())
+  await work.work(async (job) => (await job.waitForMessage('approval', 'approve')).value)
+  const { id } = await work.add({ name: 'release' }, { key: 'build' })
+
+  await builds.approve('ada')
+
+  expect(await work.result(id)).toBe('ada')
+  await expect(builds.approve('grace')).rejects.toMatchObject({ code: 'COPYCAT_JOB_NOT_FOUND', outcome: 'not-applied' })
 })
 
 it('a command can add the successor of the job that its transaction completes, under the same key', async () => {
