@@ -43,13 +43,13 @@ it('A client that may only read cannot take the last memory from writers with it
 }, 60_000)
 
 it('Resources that a reader loads are passivated again when memory is short', async () => {
-  const { replica, reader } = await open(10_000_000)
+  const { replica, reader } = await open(12_500_000)
   const paths = Array.from({ length: 1_200 }, (_, at) => `/${at}`)
 
   await Promise.all(paths.map((path) => replica.create(path, DistributedMap)))
   const used = (): number => replica.server.status.memory!.usedBytes
-  const woken = expect.poll(used, { timeout: 30_000 }).toBeGreaterThan(8_000_000)
+  const woken = expect.poll(used, { timeout: 30_000 }).toBeGreaterThan(10_000_000)
   await Promise.all([woken, ...paths.map(async (path) => (await reader.get(path, DistributedMap))!.size())])
 
-  await expect.poll(used, { timeout: 30_000 }).toBeLessThan(8_000_000)
+  await expect.poll(used, { timeout: 30_000 }).toBeLessThan(10_000_000)
 }, 90_000)
