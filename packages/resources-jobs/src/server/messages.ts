@@ -1,6 +1,6 @@
 import { QuotaError } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
-import { CopycatError } from '@copycat/utils'
+import { CopycatError, type SessionId } from '@copycat/utils'
 import { hasEnded, type JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import type { Delivery, MessageRequest, WaitStatus } from '../formats/workflow-operations.ts'
@@ -29,14 +29,18 @@ export class Messages {
   }
 
   /** Throws unless the job can take the message, or has it already. */
-  check({ job: selector, message, key }: Delivery, earlier?: EarlierParts): void {
+  check({ job: selector, message, key }: Delivery, sender: SessionId, earlier?: EarlierParts): void {
     const { mailboxes, waits, executor } = this.state
     const job = this.state.select(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return
 
     const isOpen = job !== undefined && !hasEnded(job)
     const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
-    if (!isOpen && !isBeingAdded) throw undeliverable(selector, job)
+    if (!isOpen && !isBeingAdded) {
+      // A definition's timer or hook has no caller to tell. It would be retried for ever, or until another job takes the key.
+      if (sender === 0) return
+      throw undeliverable(selector, job)
+    }
 
     const target = isOpen ? job.id : selector.key
     const sent = earlier?.messages.get(target) ?? 0

@@ -1,0 +1,89 @@
+import { TestCluster } from '@copycat/testing'
+import { expect, it, onTestFinished } from 'vitest'
+import { defineResource, DistributedJobQueue } from '../src/index.ts'
+
+const Releases = DistributedJobQueue<string, string, { decided: { by: string } }>
+
+const Approvals = defineResource({
+  name: 'approvals',
+  state: { decisions: 0 },
+  uses: { releases: { path: '/releases', type: Releases } },
+  timers: {
+    expire(c, key) {
+      c.state.decisions += 1
+      c.uses.releases.send({ key }, 'decided', { by: 'the deadline' })
+    },
+  },
+  commands: {
+    request(c, key: string) {
+      c.uses.releases.add(key, { key })
+      c.timers.expire.set(key, { after: 5_000 })
+    },
+    approve(c, { key, by }: { key: string; by: string }) {
+      c.state.decisions += 1
+      c.timers.expire.cancel(key)
+      c.uses.releases.send({ key }, 'decided', { by })
+    },
+  },
+  queries: { decisions: (c) => c.state.decisions },
+})
+
+async function open() {
+  const cluster = await TestCluster.open({ resources: [Approvals, DistributedJobQueue] })
+  onTestFinished(() => cluster.close())
+  const client = await cluster.client()
+  const releases = await client.create('/releases', Releases)
+  const approvals = await client.create('/approvals', Approvals)
+
+  const decided: string[] = []
+  await releases.work(async (job) => {
+    const { value } = await job.waitForMessage('decision', 'decided')
+    decided.push(`${job.data} by ${value.by}`)
+    return value.by
+  })
+  return { cluster, client, approvals, releases, decided }
+}
+
+it('a command and a timer send messages to the jobs that wait for them', async () => {
+  const { cluster, approvals, decided } = await open()
+  await approvals.request('a')
+  await approvals.request('b')
+  await cluster.advance(1_000)
+
+  await approvals.approve({ key: 'a', by: 'ada' })
+  await cluster.advance(10_000)
+
+  expect(decided).toEqual(['a by ada', 'b by the deadline'])
+})
+
+it('a command sends a message to the job that an earlier command of its transaction has added', async () => {
+  const { cluster, client, approvals, decided } = await open()
+
+  await client.transaction((t) => {
+    t.on(approvals).request('a')
+    t.on(approvals).approve({ key: 'a', by: 'ada' })
+  })
+  await cluster.advance(10_000)
+
+  expect(decided).toEqual(['a by ada'])
+})
+
+it('a command whose message finds no job changes nothing', async () => {
+  const { approvals } = await open()
+
+  const refusal = { code: 'COPYCAT_JOB_NOT_FOUND', outcome: 'not-applied' }
+  await expect(approvals.approve({ key: 'none', by: 'ada' })).rejects.toMatchObject(refusal)
+  expect(await approvals.decisions()).toBe(0)
+})
+
+it("a timer's message to a job that is gone is dropped, and doesn't reach the next job with its key", async () => {
+  const { cluster, approvals, releases } = await open()
+  await approvals.request('v1')
+  await releases.send({ key: 'v1' }, 'decided', { by: 'ada' })
+  await cluster.advance(6_000)
+
+  const { id } = await releases.add('v1', { key: 'v1' })
+  await cluster.advance(120_000)
+
+  expect([await approvals.decisions(), (await releases.get(id))?.state]).toEqual([1, 'delayed'])
+})
