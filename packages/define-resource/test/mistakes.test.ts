@@ -53,6 +53,7 @@ describe('a timer', () => {
     { at: new Date(now + 1) },
     { after: -5 },
     { after: 3e11 },
+    { after: Math.round(now / 31_536e6) * 31_536e6 },
     { after: 5, orSessionEnd: null },
   ])('is set with %j', (options) => {
     expect(() => setTimer(options)).not.toThrow()

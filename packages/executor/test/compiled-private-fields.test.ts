@@ -55,3 +55,9 @@ it.each(['_M_instances.set(this, new Map())', '__privateAdd(this, _M_instances, 
 
   expect(findPrivateData(runInNewContext(code))).toBe('#M_instances')
 })
+
+it('a method that is named like a helper is none', () => {
+  const code = '(class { add(n) { this._privateUpdate(this, n); } _privateUpdate(target, amount) { target.sum += amount; } })'
+
+  expect(findPrivateData(runInNewContext(code))).toBeUndefined()
+})

@@ -1,5 +1,5 @@
 /** The helpers of TypeScript, esbuild, Babel and SWC for `#private` fields, by what they do. */
-const helperCall = /\b_+(?:classPrivateField|private|class_private_field_)(get|set|add|init|wrapper|update)\w*(?:\._\)|\))?\(/i
+const helperCall = /\b_+(?:classPrivateField|_private|class_private_field_)(get|set|add|init|wrapper|update)\w*(?:\._\)|\))?\(/i
 
 /** TypeScript has no helper to declare a field. It calls `set` on the field's `WeakMap`. */
 const declarationCall = /(?<![\w$.])_[\w$]+\.set\((?=this,)/

@@ -76,14 +76,19 @@ export function checkIsDate(option: string, millis: number, now: number): void {
   throw new ConfigurationError(option, millis, `must be in milliseconds since 1970, not ${mistake}`)
 }
 
-/** A year, so that a round number of decades can still mean "never". */
-const maxDateDistance = 366 * 24 * 60 * 60 * 1_000
+const day = 24 * 60 * 60 * 1_000
+
+/** How far from now a number can be taken for a date. */
+const maxDateDistance = 366 * day
 
 /**
  * Refuses a duration that is about as long as the time since 1970, because it would never end.
  * @throws {ConfigurationError}
  */
 export function checkIsNoDate(option: string, millis: number, now: number): void {
+  // Programs say "never" with a number of years.
+  if (millis % (365 * day) === 0 || millis % (365.25 * day) === 0) return
+
   if (now >= secondsRange.max && Math.abs(millis - now) < maxDateDistance)
     throw new ConfigurationError(option, millis, 'must be a duration in milliseconds, not a date')
 }
