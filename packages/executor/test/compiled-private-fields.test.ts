@@ -57,7 +57,7 @@ it.each(['_M_instances.set(this, new Map())', '__privateAdd(this, _M_instances, 
 })
 
 it('a method that is named like a helper is none', () => {
-  const code = '(class { add(n) { this._privateUpdate(this, n); } _privateUpdate(target, amount) { target.sum += amount; } })'
+  const code = '(class { _privateAdd(key, amount) {} _privateUpdate(key, amount) {} })'
 
   expect(findPrivateData(runInNewContext(code))).toBeUndefined()
 })
