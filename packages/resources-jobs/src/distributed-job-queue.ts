@@ -162,6 +162,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   /**
    * Sends a message to an unfinished job, which keeps it until its handler takes it with `waitForMessage`. Returns the job's id.
    * If the call fails with the outcome `unknown`, repeat it with the same `key` option, and `isNew` tells whether it had arrived.
+   * Name the job by its id for that, because a finished job's key may pass to the next one.
    * @throws (rejects) {JobNotFoundError} when the job doesn't exist, or no job has the key; `COPYCAT_JOB_FINISHED` when it has
    * completed, failed or was cancelled; {QuotaError} when it has 1,000 unread messages; {TooLargeError} above 64 KiB.
    * @experimental

@@ -3,7 +3,7 @@ import { checkList } from '@copycat/utils'
 import { decodeError } from '../formats/stored-error.ts'
 import { AddChildren, AwaitChildren, AwaitMessage, ReadChildren, type WaitStatus } from '../formats/workflow-operations.ts'
 import { type ChildCounts, type ChildEnd, workflowLimits } from '../formats/workflow-records.ts'
-import type { NewJob } from '../job-types.ts'
+import type { JobError, NewJob } from '../job-types.ts'
 import type { FinishedChild, FinishedChildren, JobMessage, MessageWaitOptions } from '../workflow-types.ts'
 import type { AttemptSteps, StepOwner } from './attempt-steps.ts'
 import { type BatchProgress, ChildBatches } from './child-batches.ts'
@@ -151,7 +151,7 @@ export class AttemptWaits {
       if (page.length === 0) throw this.lost()
 
       for (const { id, key, state, error, output } of page) {
-        const outcome = { result: decodeValue(queue.context, output), error: error === '' ? undefined : decodeError(error) }
+        const outcome = { result: decodeValue(queue.context, output), error: error === '' ? undefined : errorOf(error, state) }
         yield { index: next++ - from, id, key: optionalText(key), state: state as ChildEnd, ...outcome }
       }
     }
@@ -167,4 +167,11 @@ export class AttemptWaits {
     owner.onLost()
     return owner.interruption ?? new LockLostError(`this attempt of ${owner.description} is over`)
   }
+}
+
+/** Over quota, a queue stores only the name of an error in place of a result. */
+function errorOf(stored: string, state: string): JobError {
+  const error = decodeError(stored)
+  if (state !== 'completed' || error.message !== '') return error
+  return { ...error, message: 'its result was not kept, because the queue was over quota' }
 }

@@ -1,7 +1,7 @@
 import { hasEnded, type JobRecord } from '../formats/job-records.ts'
 import type { QueueState } from './queue-state.ts'
 
-/** A search gives up after this many jobs, and assumes the worst. */
+/** A search looks at this many parents of other families. A mere backlog can have more, and must not count as a cycle. */
 // Decides replicated state.
 const maxSearchedJobs = 10_000
 
@@ -21,6 +21,7 @@ export function dependentsOf({ jobs, families, settings }: QueueState, start: Jo
   const groups = new Set<string>()
   const found = new Set([start.id])
   let isCyclic = false
+  let budget = maxSearchedJobs
 
   // Iterating over a set also visits what is added meanwhile.
   for (const id of found) {
@@ -31,12 +32,12 @@ export function dependentsOf({ jobs, families, settings }: QueueState, start: Jo
     const isNewGroup = group !== '' && (settings.orderedGroups || job.keepsGroup) && !groups.has(group)
     if (isNewGroup) groups.add(group)
 
-    const behind = isNewGroup ? families.parentsIn(group).take(maxSearchedJobs) : []
+    const behind = isNewGroup ? [...families.parentsIn(group).take(budget)] : []
+    budget -= behind.length
     for (const parent of [families.expectantParentOf(id), ...behind]) {
       isCyclic ||= parent === start.id
       found.add(parent)
     }
-    if (found.size > maxSearchedJobs) return { holds: (name) => name !== '', isCyclic: true }
   }
 
   return { holds: (name) => groups.has(name), isCyclic }

@@ -40,7 +40,7 @@ export class JobTransitions {
   }
 
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
-    const { jobs, keys, families } = this.state
+    const { jobs, keys, families, mailboxes } = this.state
     const { key } = input.spec
     if (this.state.has('downtimeCounts')) keys.expireKey(key, logEntry.time)
 
@@ -53,6 +53,9 @@ export class JobTransitions {
       this.leaveLine(old)
       this.countOpen(owner, old.spec, false)
       jobs.removeSteps(old)
+      // They were meant for the old data.
+      mailboxes.dropMessages(owner)
+      mailboxes.setUnread(owner, 0)
       this.begin(owner, input, logEntry)
       return { id: owner, isNew: false }
     }
@@ -298,7 +301,8 @@ export class JobTransitions {
     if (!mayRunAgain) jobs.removeSteps(job)
     // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
     const dropsResult = state === 'completed' && job.output !== '' && executor.isOverQuota
-    jobs.set(dropsResult ? { ...ended, error: resultDropped, output: '' } : ended)
+    const stored = dropsResult ? { ...ended, error: resultDropped, output: '' } : ended
+    jobs.set(stored)
 
     waiters.onJobEnded(job.id, ended)
     this.countOpen(job.id, spec, false)
@@ -307,7 +311,8 @@ export class JobTransitions {
     const next = successor === 0 ? undefined : jobs.get(successor)
     if (next?.state === 'waiting') ready.add(next)
 
-    this.endLinks(ended, state, logEntry)
+    // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
+    this.endLinks(stored, state, logEntry)
   }
 
   /** Over quota, keeps only the error's name. Reports bypass the quota, so many long errors could multiply the queue's size. */

@@ -14,6 +14,8 @@ import { endWait, findWaitEnd, isOverdue } from './wait-ends.ts'
 export interface EarlierParts {
   /** The keys of the jobs that they add. */
   readonly keys: Set<string>
+  /** The jobs that they complete or cancel, and whether that frees the job's key. */
+  readonly ended: Map<number, boolean>
   /** How many messages they send to each job, by its id or, if they add it, by its key. */
   readonly messages: Map<number | string, number>
 }
@@ -34,7 +36,7 @@ export class Messages {
     const job = this.state.select(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return
 
-    const isOpen = job !== undefined && !hasEnded(job)
+    const isOpen = job !== undefined && !hasEnded(job) && earlier?.ended.has(job.id) !== true
     const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
     if (!isOpen && !isBeingAdded) {
       // A definition's timer or hook has no caller to tell. It would be retried for ever, or until another job takes the key.
@@ -60,7 +62,7 @@ export class Messages {
       )
   }
 
-  /** Call {@link check} first. An earlier part of a transaction may still have ended the job, which then gets nothing. */
+  /** Call {@link check} first. A job that is gone gets nothing. */
   send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
     const { mailboxes, waits } = this.state
     const job = this.state.select(selector)
@@ -108,8 +110,13 @@ function undeliverable(selector: JobSelector, job: JobRecord | undefined): Copyc
   const [code, reason] =
     job === undefined
       ? ['COPYCAT_JOB_NOT_FOUND', 'does not exist, or has finished and is no longer known']
-      : ['COPYCAT_JOB_FINISHED', job.state === 'cancelled' ? 'was cancelled' : `has ${job.state}`]
+      : ['COPYCAT_JOB_FINISHED', endOf(job)]
   return new CopycatError(code, `the message was not sent, because ${describe(selector)} ${reason}`, { outcome: 'not-applied' })
+}
+
+function endOf(job: JobRecord): string {
+  if (!hasEnded(job)) return 'is ended by the same transaction'
+  return job.state === 'cancelled' ? 'was cancelled' : `has ${job.state}`
 }
 
 function describe({ id, key }: JobSelector): string {

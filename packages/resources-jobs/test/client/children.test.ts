@@ -334,3 +334,36 @@ describe('a child that could never start', () => {
     expect((await job()).result).toEqual(['completed done'])
   })
 })
+
+it("a parent keeps no child's result while the queue is over quota, so it has room to finish", async () => {
+  let outcomes: string[] = []
+  const { shop, queue, job } = await startWorkflow(async (job) => void (outcomes = await fanOut(job, childrenOf('ab'))))
+  await job()
+  await queue.send({ key: 'a' }, 'go', 'first')
+  await job()
+  await queue.pause()
+  await queue.send({ key: 'b' }, 'go', 'second')
+
+  shop.cluster.isOverQuota = true
+  await job()
+
+  expect(outcomes).toEqual(['completed first', expect.stringMatching(/^completed .*quota/i)])
+})
+
+it('a backlog of over 10,000 parents in an ordered group is no cycle', { tags: 'heavy' }, async () => {
+  const addsChild = (job: Job<string>, data: string, group: string) => fanOut(job, [{ data, group }])
+  const { queue, job } = await startWorkflow(
+    () => Promise.resolve(),
+    {},
+    (job) => (job.data === 'order' ? addsChild(job, 'entry', 'ledger') : addsChild(job, 'leaf', 'audit')),
+  )
+  await queue.configure({ orderedGroups: true })
+  for (const group of ['ledger', 'audit']) await queue.pause({ group })
+  for (let batch = 0; batch < 11; batch++) await queue.addBulk(Array.from({ length: 920 }, () => ({ data: 'order' })))
+  while ((await queue.counts()).awaitingChildren < 10_120) await job()
+
+  await queue.resume({ group: 'ledger' })
+  await job()
+
+  expect(await queue.counts({ group: 'ledger' })).toMatchObject({ failed: 0, delayed: 1 })
+})

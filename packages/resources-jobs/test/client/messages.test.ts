@@ -175,6 +175,39 @@ describe('a message in a transaction', () => {
   })
 })
 
+it('a transaction that cancels a job cannot send it a message', async () => {
+  const { copycat, queue, id } = await startWorkflow(waitToGo)
+
+  const sending = copycat.transaction((t) => {
+    t.on(queue).cancel(id)
+    t.on(queue).send(id, 'go')
+  })
+
+  await expect(sending).rejects.toMatchObject({ code: 'COPYCAT_JOB_FINISHED' })
+})
+
+it('a transaction cannot send a message to a job that it adds in vain, because a finished one keeps the key', async () => {
+  const { copycat, queue, job } = await startWorkflow(() => Promise.resolve('done'), { key: 'k', keyTtl: day })
+  await job()
+
+  const sending = copycat.transaction((t) => {
+    t.on(queue).add('again', { key: 'k' })
+    t.on(queue).send({ key: 'k' }, 'go')
+  })
+
+  await expect(sending).rejects.toMatchObject({ code: 'COPYCAT_JOB_FINISHED' })
+})
+
+it('a job that replaces one that has not started does not get its messages', async () => {
+  const { queue, job } = await startWorkflow(waitToGo)
+  const { id } = await queue.add('250', { key: 'k', delay: day })
+  await queue.send(id, 'go', '250 is approved')
+
+  await queue.add('9000', { key: 'k', onDuplicate: 'replace' })
+
+  expect(await job(id)).toMatchObject({ state: 'delayed', waitsFor: { kind: 'message' } })
+})
+
 describe('a wait for a message', () => {
   it('times out for good, and the late message goes to the next wait', async () => {
     const { shop, queue, id, job } = await startWorkflow(async ({ waitForMessage }) => ({

@@ -17,6 +17,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   if (old !== undefined && old.attempt === undefined && old.parent === undefined) {
     old.options = options
     old.place = undefined
+    old.unread.length = 0
     state.enqueue(old, delay, longest)
     return { id: owner, isNew: false }
   }
