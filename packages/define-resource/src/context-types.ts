@@ -15,11 +15,11 @@ export type Frozen<T> = T extends Date | ArrayBufferView | { readonly [Symbol.to
 export interface TableRange {
   /** Only keys that begin with this. */
   readonly prefix?: string | undefined
-  /** Only keys that are higher than this one. Pass the last key of a page to get the next page. */
+  /** Only keys that come after this one, so lower ones with `reverse`. Pass the last key of a page to get the next page. */
   readonly after?: string | undefined
   /** Only this key and higher ones, even with `reverse`. */
   readonly from?: string | undefined
-  /** Only keys that are lower than this one, even with `reverse`. In reverse, pass a page's last key to get the next page. */
+  /** Only keys that are lower than this one, even with `reverse`. */
   readonly to?: string | undefined
   /**
    * Begins with the highest key of the range.

@@ -78,15 +78,18 @@ export function createTable(field: string, reading: () => StateStore, changing: 
 }
 
 /** The stored keys of a range are those from `start` on that are lower than `end`. */
-function boundsOf(field: string, { after, from = '', to, ...range }: TableRange): { start: string; end: string } {
+function boundsOf(
+  field: string,
+  { after, from = '', to, reverse = false, ...range }: TableRange,
+): { start: string; end: string } {
   const prefix = range.prefix ?? ''
   const keyOf = (key: string): string => rowKey(field, checkedKey(key))
-  const starts = [keyOf(prefix), keyOf(from), ...(after === undefined ? [] : [`${keyOf(after)}\0`])]
+  const starts = [keyOf(prefix), keyOf(from), ...(after === undefined || reverse ? [] : [`${keyOf(after)}\0`])]
 
   // The lowest text above all that begin with the prefix. Without a prefix, that is where the table's rows end.
   const stem = keyOf(prefix).replace(/\uffff+$/, '')
   const afterPrefix = stem.slice(0, -1) + String.fromCharCode(stem.charCodeAt(stem.length - 1) + 1)
-  const ends = [afterPrefix, ...(to === undefined ? [] : [keyOf(to)])]
+  const ends = [afterPrefix, ...[to, reverse ? after : undefined].filter((key) => key !== undefined).map(keyOf)]
 
   return { start: starts.sort().at(-1)!, end: ends.sort()[0]! }
 }

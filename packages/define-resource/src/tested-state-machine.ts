@@ -84,7 +84,9 @@ export class TestedStateMachine extends DefinedStateMachine {
 /** Copies the plain data of an argument, because the handler may go on to change them. */
 function asItIsNow(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(asItIsNow)
-  if (value instanceof Date || value instanceof Uint8Array) return structuredClone(value)
+  if (value instanceof Date) return new Date(value)
+  // A `Buffer`'s own `slice` doesn't copy.
+  if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value)
   if (value instanceof Set) return new Set(value.values().map(asItIsNow))
   if (value instanceof Map) return new Map(value.entries().map(([key, field]) => [key, asItIsNow(field)]))
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value

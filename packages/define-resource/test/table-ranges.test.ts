@@ -40,7 +40,9 @@ it('a range has exactly the rows within its bounds, stored or just written', asy
 
     const inRange = [...new Set([...stored, ...added])]
       .filter((each) => !deleted.includes(each) && each.startsWith(prefix) && each >= from)
-      .filter((each) => (after === undefined || each > after) && (to === undefined || each < to))
+      .filter(
+        (each) => (after === undefined || (reverse === true ? each < after : each > after)) && (to === undefined || each < to),
+      )
       .sort()
     expect(machine.command('scan', { added, deleted, range })).toEqual(
       (reverse === true ? inRange.reverse() : inRange).slice(0, limit),
