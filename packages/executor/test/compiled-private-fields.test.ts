@@ -43,9 +43,8 @@ describe.each(Object.entries(compilers))('a field that %s has compiled', (_, [de
   })
 })
 
-it('the set by which esbuild finds private methods is no field', () => {
-  const code =
-    '(class { constructor() { __privateAdd(this, _M_instances); } set(n) { __privateSet(this, _M_instances, n, a_set); } })'
+it.each(['_M_instances', '_M$1_instances', '_instances'])('%s, by which esbuild finds private methods, is no field', (set) => {
+  const code = `(class { constructor() { __privateAdd(this, ${set}); } set(n) { __privateSet(this, ${set}, n, a_set); } })`
 
   expect(findPrivateData(runInNewContext(code))).toBeUndefined()
 })

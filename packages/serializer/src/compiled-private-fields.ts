@@ -28,10 +28,10 @@ export function withPrivateFieldsRestored(code: string): string {
   }, code)
 }
 
-/** Private methods and accessors share one set of instances, which holds no data. Unlike a field, it is given no value. */
+/** Private methods and accessors share one set of instances, which holds no data. Unlike a field, it has no value. */
 function isBrand(map: string, code: string): boolean {
-  const isDeclared = code.includes(`${map}.set(this,`) || code.includes(`Add(this, ${map},`)
-  return /^_+\w+_(instances|brand)\d*$/.test(map) && !isDeclared
+  const usesOfFields = [`${map}.set(this,`, `Add(this, ${map},`, `Get(this, ${map})`]
+  return /_(instances|brand)\d*$/.test(map) && !usesOfFields.some((use) => code.includes(use))
 }
 
 function syntaxOf(action: string, receiver: string, field: string, value: string | undefined): string {
