@@ -1,6 +1,6 @@
 import type { CallOptions } from '@copycat/core'
 import type { Duration } from '@copycat/utils'
-import type { JobError } from './job-types.ts'
+import type { JobError } from './job-error.ts'
 
 /**
  * The names of the messages `M`. A queue that declares none takes any name.

@@ -48,14 +48,12 @@ export class JobTransitions {
     if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
 
     const old = owner === 0 ? undefined : jobs.get(owner)
-    // A child is cancelled instead, because its parent must not take the result of other work for the child's.
-    if (old?.token === 0 && families.parentageOf(owner) === undefined) {
+    // A child is cancelled instead, because its parent must not take the result of other work for the child's. So is a job with
+    // messages, which were meant for its data.
+    if (old?.token === 0 && families.parentageOf(owner) === undefined && mailboxes.unreadOf(owner) === 0) {
       this.leaveLine(old)
       this.countOpen(owner, old.spec, false)
       jobs.removeSteps(old)
-      // They were meant for the old data.
-      mailboxes.dropMessages(owner)
-      mailboxes.setUnread(owner, 0)
       this.begin(owner, input, logEntry)
       return { id: owner, isNew: false }
     }

@@ -367,3 +367,20 @@ it('a backlog of over 10,000 parents in an ordered group is no cycle', { tags: '
 
   expect(await queue.counts({ group: 'ledger' })).toMatchObject({ failed: 0, delayed: 1 })
 })
+
+it('over quota, a parent can begin its next stage, but not its first', async () => {
+  const addTwice = async (job: Job<string>) => {
+    await fanOut(job, childrenOf('a'))
+    await job.addChildren('more', childrenOf('b'))
+  }
+  const { shop, queue, job } = await startWorkflow(addTwice, {}, (job) => (job.data === 'late' ? addTwice(job) : waitToGo(job)))
+  await job()
+  await queue.pause()
+  await queue.send({ key: 'a' }, 'go')
+  const late = await queue.add('late')
+
+  shop.cluster.isOverQuota = true
+
+  expect(await job()).toMatchObject({ state: 'completed', children: { total: 2 } })
+  expect((await job(late.id)).children).toBeUndefined()
+})

@@ -175,15 +175,17 @@ describe('a message in a transaction', () => {
   })
 })
 
-it('a transaction that cancels a job cannot send it a message', async () => {
-  const { copycat, queue, id } = await startWorkflow(waitToGo)
+it.each(['cancels', 'replaces', 'adds and cancels'])('a transaction that %s a job cannot send it a message', async (action) => {
+  const { copycat, queue, id } = await startWorkflow(waitToGo, { key: 'old' })
 
   const sending = copycat.transaction((t) => {
-    t.on(queue).cancel(id)
-    t.on(queue).send(id, 'go')
+    if (action === 'adds and cancels') t.on(queue).add('new', { key: 'new' })
+    if (action === 'replaces') t.on(queue).add('new', { key: 'old', onDuplicate: 'replace' })
+    else t.on(queue).cancel(action === 'cancels' ? id : { key: 'new' })
+    t.on(queue).send(action === 'adds and cancels' ? { key: 'new' } : id, 'go')
   })
 
-  await expect(sending).rejects.toMatchObject({ code: 'COPYCAT_JOB_FINISHED' })
+  await expect(sending).rejects.toThrow('the message was not sent')
 })
 
 it('a transaction cannot send a message to a job that it adds in vain, because a finished one keeps the key', async () => {
@@ -203,9 +205,10 @@ it('a job that replaces one that has not started does not get its messages', asy
   const { id } = await queue.add('250', { key: 'k', delay: day })
   await queue.send(id, 'go', '250 is approved')
 
-  await queue.add('9000', { key: 'k', onDuplicate: 'replace' })
+  const successor = await queue.add('9000', { key: 'k', onDuplicate: 'replace' })
 
-  expect(await job(id)).toMatchObject({ state: 'delayed', waitsFor: { kind: 'message' } })
+  expect(await job(successor.id)).toMatchObject({ state: 'delayed', waitsFor: { kind: 'message' } })
+  expect(await job(id)).toMatchObject({ state: 'cancelled', unreadMessages: 1 })
 })
 
 describe('a wait for a message', () => {

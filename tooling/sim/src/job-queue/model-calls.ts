@@ -14,10 +14,9 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   if (owner !== 0 && options.onDuplicate !== 'replace') return { id: owner, isNew: false }
 
   const old = state.jobs.get(owner)
-  if (old !== undefined && old.attempt === undefined && old.parent === undefined) {
+  if (old !== undefined && old.attempt === undefined && old.parent === undefined && old.unread.length === 0) {
     old.options = options
     old.place = undefined
-    old.unread.length = 0
     state.enqueue(old, delay, longest)
     return { id: owner, isNew: false }
   }
