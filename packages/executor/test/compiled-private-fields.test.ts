@@ -49,8 +49,12 @@ it.each(['_M_instances', '_M$1_instances', '_instances'])('%s, by which esbuild 
   expect(findPrivateData(runInNewContext(code))).toBeUndefined()
 })
 
-it.each(['_M_instances.set(this, new Map())', '__privateAdd(this, _M_instances, new Map())'])('%s declares a field', (call) => {
-  const code = `(class { constructor() { ${call}; } add() { __privateGet(this, _M_instances).set(1, 2); } })`
+it.each([
+  '_M_instances.set(this, new Map())',
+  '__privateAdd(this, _M_instances, new Map())',
+  '_classPrivateFieldInitSpec(this, _M_instances, new Map())',
+])('%s declares a field', (call) => {
+  const code = `(class { constructor() { ${call}; } add() { _classPrivateFieldGet(_M_instances, this).set(1, 2); } })`
 
   expect(findPrivateData(runInNewContext(code))).toBe('#M_instances')
 })

@@ -30,7 +30,7 @@ export function withPrivateFieldsRestored(code: string): string {
 
 /** Private methods and accessors share one set of instances, which holds no data. Unlike a field, it has no value. */
 function isBrand(map: string, code: string): boolean {
-  const usesOfFields = [`${map}.set(this,`, `Add(this, ${map},`, `Get(this, ${map})`]
+  const usesOfFields = [`${map}.set(this,`, `Get(this, ${map})`, ...['Add', 'Spec', 'init'].map((end) => `${end}(this, ${map},`)]
   return /_(instances|brand)\d*$/.test(map) && !usesOfFields.some((use) => code.includes(use))
 }
 
