@@ -17,9 +17,6 @@ import { decodeError } from '../formats/stored-error.ts'
 /** Milliseconds between two tries to store a step while the queue is over quota. */
 const quotaRetryDelay = 1_000
 
-/** Milliseconds for which a job snoozes if the queue has no room for its children or its wait. */
-const quotaSnooze = 5_000
-
 /** What the steps use of their attempt. */
 export interface StepOwner extends AttemptId {
   readonly description: string
@@ -213,16 +210,10 @@ export class AttemptSteps {
   }
 
   private refusalOf(name: string, error: unknown): unknown {
-    const { owner, log } = this
     if (CopycatError.is(error, 'COPYCAT_TOO_LARGE') || CopycatError.is(error, 'COPYCAT_APPLICATION'))
       return this.fail(name, `was refused: ${messageOf(error)}`, { cause: error })
 
-    // Waiting here would keep the worker from the jobs whose end frees memory.
-    if (CopycatError.is(error, 'COPYCAT_QUOTA')) {
-      log.warn(`step '${name}' of ${owner.description} cannot be stored yet, so the job is snoozed: ${messageOf(error)}`)
-      return owner.pauseFor(quotaSnooze, 'is snoozed until the queue has room')
-    }
-
+    // This includes a quota. Waiting for room could last for ever, because the outcomes of the job's family may be what fills it.
     this.misuse ??= { error }
     return error
   }

@@ -98,7 +98,7 @@ export const AddChildren: CommandType<ChildBatch, boolean> = defineCommand(
     following: countField,
   }),
   booleanResult,
-  makesProgress,
+  { since: 3 },
 )
 
 /** Returns a page of the children from the index `from` to before `to`. It is empty if the attempt has ended. */

@@ -1,4 +1,4 @@
-import { ApplicationError, QuotaError, TooLargeError } from '@copycat/protocol'
+import { ApplicationError, TooLargeError } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
 import { limits } from '../formats/fields.ts'
 import type { JobInput, JobRecord } from '../formats/job-records.ts'
@@ -34,7 +34,6 @@ export class Children {
     if (families.of(parent.id).total + batch.inputs.length + batch.following > workflowLimits.children)
       throw new TooLargeError(`a job can have at most ${workflowLimits.children} children, so let some of them add the others`)
     this.checkCanStart(parent, batch.inputs)
-    this.checkRoom(parent)
 
     jobs.set(jobs.withSteps(parent, steps))
     for (const input of batch.inputs) {
@@ -78,14 +77,6 @@ export class Children {
       bytes += child.key.length + child.error.length + child.output.length
     }
     return page
-  }
-
-  /** The outcomes of earlier stages may be what fills the quota, and only the parent's end frees them. So it may go on. */
-  private checkRoom({ id }: JobRecord): void {
-    const counts = this.state.families.of(id)
-    const isBetweenStages = counts.total > 0 && unfinishedOf(counts) <= 0
-    if (this.state.executor.isOverQuota && !isBetweenStages)
-      throw new QuotaError('the queue is over quota, so it takes no children: remove jobs or add memory')
   }
 
   private checkCanStart(parent: JobRecord, inputs: readonly JobInput[]): void {

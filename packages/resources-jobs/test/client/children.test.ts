@@ -137,17 +137,18 @@ describe('a parent', () => {
     })
   })
 
-  it('frees its worker while the queue has no room for its children', async () => {
+  it.each([
+    [1, { state: 'failed', error: { code: 'COPYCAT_QUOTA' } }],
+    [2, { state: 'completed', children: { total: 1 } }],
+  ])('uses one of its %i attempts if the queue has no room for its children', async (attempts, outcome) => {
     const refusals = [new QuotaError('the disks are full')]
-    const { shop, client, job } = await startWorkflow((job) => {
+    const addChild = (job: Job<string>): Promise<unknown> => {
       for (const refusal of refusals.splice(0)) client.failNext(refusal)
       return job.addChildren('add', childrenOf('a'))
-    })
-    expect(await job()).toMatchObject({ state: 'delayed', attemptsMade: 0 })
+    }
+    const { client, job } = await startWorkflow(addChild, { attempts })
 
-    await shop.pass(5_000)
-
-    expect(await job()).toMatchObject({ state: 'completed', children: { total: 1 } })
+    expect(await job()).toMatchObject(outcome)
   })
 })
 
@@ -366,21 +367,4 @@ it('a backlog of over 10,000 parents in an ordered group is no cycle', { tags: '
   await job()
 
   expect(await queue.counts({ group: 'ledger' })).toMatchObject({ failed: 0, delayed: 1 })
-})
-
-it('over quota, a parent can begin its next stage, but not its first', async () => {
-  const addTwice = async (job: Job<string>) => {
-    await fanOut(job, childrenOf('a'))
-    await job.addChildren('more', childrenOf('b'))
-  }
-  const { shop, queue, job } = await startWorkflow(addTwice, {}, (job) => (job.data === 'late' ? addTwice(job) : waitToGo(job)))
-  await job()
-  await queue.pause()
-  await queue.send({ key: 'a' }, 'go')
-  const late = await queue.add('late')
-
-  shop.cluster.isOverQuota = true
-
-  expect(await job()).toMatchObject({ state: 'completed', children: { total: 2 } })
-  expect((await job(late.id)).children).toBeUndefined()
 })

@@ -188,6 +188,18 @@ it.each(['cancels', 'replaces', 'adds and cancels'])('a transaction that %s a jo
   await expect(sending).rejects.toThrow('the message was not sent')
 })
 
+it('a transaction that replaces a job in place and then cancels it cannot send it a message', async () => {
+  const { copycat, queue, id } = await startWorkflow(waitToGo, { key: 'k' })
+
+  const sending = copycat.transaction((t) => {
+    t.on(queue).add('new', { key: 'k', onDuplicate: 'replace' })
+    t.on(queue).cancel(id)
+    t.on(queue).send({ key: 'k' }, 'go')
+  })
+
+  await expect(sending).rejects.toThrow('the message was not sent')
+})
+
 it('a transaction cannot send a message to a job that it adds in vain, because a finished one keeps the key', async () => {
   const { copycat, queue, job } = await startWorkflow(() => Promise.resolve('done'), { key: 'k', keyTtl: day })
   await job()
@@ -294,9 +306,9 @@ describe('a wait for a message', () => {
   })
 
   it.each([
-    ['asks again after an unknown outcome', new IndeterminateError('the leader has changed')],
-    ['snoozes while the queue has no room', new QuotaError('the disks are full')],
-  ])('%s', async (_, error) => {
+    ['asks again after an unknown outcome', new IndeterminateError('the leader has changed'), 0],
+    ['uses an attempt if the queue has no room', new QuotaError('the disks are full'), 1],
+  ])('%s', async (_, error, attemptsMade) => {
     const refusals = [error]
     const { shop, client, job } = await startWorkflow((job) => {
       for (const refusal of refusals.splice(0)) client.failNext(refusal)
@@ -305,7 +317,7 @@ describe('a wait for a message', () => {
     await job()
     await shop.pass(5_000)
 
-    expect(await job()).toMatchObject({ waitsFor: { kind: 'message' }, attemptsMade: 0 })
+    expect(await job()).toMatchObject({ waitsFor: { kind: 'message' }, attemptsMade })
   })
 
   it('fails the job if it overlaps another wait', async () => {
