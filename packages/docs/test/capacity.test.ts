@@ -4,7 +4,8 @@ import { type Copycat, DistributedJobQueue, DistributedMap } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'
 import { expect, it } from 'vitest'
 
-const count = 2_000
+/** Enough that the tables of an empty resource hardly count. */
+const count = 6_000
 const MiB = 1024 * 1024
 
 /** The quotas that the manual's page on memory gives for the two rows, in bytes. */
