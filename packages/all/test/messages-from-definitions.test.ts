@@ -1,6 +1,6 @@
 import { TestCluster } from '@copycat/testing'
 import { expect, it, onTestFinished } from 'vitest'
-import { defineResource, DistributedJobQueue } from '../src/index.ts'
+import { defineResource, DistributedJobQueue, UnrecoverableError } from '../src/index.ts'
 
 const Releases = DistributedJobQueue<string, string, { decided: { by: string } }>
 
@@ -19,6 +19,10 @@ const Approvals = defineResource({
       c.uses.releases.add(key, { key })
       c.timers.expire.set(key, { after: 5_000 })
     },
+    requestAndReserve(c, key: string) {
+      c.uses.releases.add(key, { key, keyTtl: 60_000 })
+      c.timers.expire.set(key, { after: 5_000 })
+    },
     approve(c, { key, by }: { key: string; by: string }) {
       c.state.decisions += 1
       c.timers.expire.cancel(key)
@@ -28,7 +32,7 @@ const Approvals = defineResource({
   queries: { decisions: (c) => c.state.decisions },
 })
 
-async function open() {
+async function open({ failures = 0 } = {}) {
   const cluster = await TestCluster.open({ resources: [Approvals, DistributedJobQueue] })
   onTestFinished(() => cluster.close())
   const client = await cluster.client()
@@ -37,6 +41,8 @@ async function open() {
 
   const decided: string[] = []
   await releases.work(async (job) => {
+    if (failures-- > 0) throw new UnrecoverableError('a typo')
+
     const { value } = await job.waitForMessage('decision', 'decided')
     decided.push(`${job.data} by ${value.by}`)
     return value.by
@@ -86,4 +92,16 @@ it("a timer's message to a job that is gone is dropped, and doesn't reach the ne
   await cluster.advance(120_000)
 
   expect([await approvals.decisions(), (await releases.get(id))?.state]).toEqual([1, 'delayed'])
+})
+
+it("a timer's message to a failed job is there when the job is retried", async () => {
+  const { cluster, approvals, releases, decided } = await open({ failures: 1 })
+  await approvals.requestAndReserve('v1')
+  await cluster.advance(10_000)
+  expect(await releases.counts()).toMatchObject({ failed: 1 })
+
+  await releases.retryAll()
+  await cluster.advance(1_000)
+
+  expect(decided).toEqual(['v1 by the deadline'])
 })

@@ -36,10 +36,12 @@ export class Messages {
     const job = this.state.select(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return
 
-    const isOpen = job !== undefined && !hasEnded(job) && earlier?.ended.has(job.id) !== true
+    // A definition's timer or hook has no caller to tell, so a failed job keeps its message for a retry.
+    const hasGone = sender === 0 ? isGone : hasEnded
+    const isOpen = job !== undefined && !hasGone(job) && earlier?.ended.has(job.id) !== true
     const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
     if (!isOpen && !isBeingAdded) {
-      // A definition's timer or hook has no caller to tell. It would be retried for ever, or until another job takes the key.
+      // A timer would be retried for ever, or until another job takes the key.
       if (sender === 0) return
       throw undeliverable(selector, job)
     }
@@ -66,7 +68,7 @@ export class Messages {
   send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
     const { mailboxes, waits } = this.state
     const job = this.state.select(selector)
-    if (job === undefined || hasEnded(job) || mailboxes.hasKey(job.id, key)) return { id: job?.id ?? 0, isNew: false }
+    if (job === undefined || isGone(job) || mailboxes.hasKey(job.id, key)) return { id: job?.id ?? 0, isNew: false }
 
     // The timeout has won even if its timer is late, or the job is between two attempts.
     const wait = waits.get(job.id)
@@ -104,6 +106,10 @@ export class Messages {
     jobs.set(endWait(this.state, job, end))
     return { status: 'done', body: end.step!.value }
   }
+}
+
+function isGone(job: JobRecord): boolean {
+  return hasEnded(job) && job.state !== 'failed'
 }
 
 function undeliverable(selector: JobSelector, job: JobRecord | undefined): CopycatError {
