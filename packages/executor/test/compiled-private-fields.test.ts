@@ -41,6 +41,10 @@ describe.each(Object.entries(compilers))('a field that %s has compiled', (_, [de
     expect(find('void 0', `${assign('executor')}; ${read}.register(Take)`)).toBeUndefined()
     expect(find('5 * minute', `executor.schedule(${read}, new Take())`)).toBeUndefined()
   })
+
+  it('holds none if it is a function that is only called', () => {
+    expect(find('Math.round', `executor.register(Take, () => ${read}.call(this, 1.5))`)).toBeUndefined()
+  })
 })
 
 it.each(['_M_instances', '_M$1_instances', '_instances'])('%s, by which esbuild finds private methods, is no field', (set) => {

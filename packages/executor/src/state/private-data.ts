@@ -22,8 +22,8 @@ export function findPrivateData(type: unknown): string | undefined {
       .split(/[^\w$]+/)
     const isParameter = (value: string): boolean => parameters.includes(/^=\s*([\w$]+)[\w$.]*\s*$/.exec(value)?.[1] ?? ' ')
 
-    // A name may stand for an object, which is then changed through the field.
-    const isUsedAsObject = matches(String.raw`\.${field}\s*(?:\??\.|\[)`).length > 0
+    // A name may stand for an object, which is then changed through the field. Compilers call a function with `.call`.
+    const isUsedAsObject = matches(String.raw`\.${field}\s*(?:\??\.(?!call\()|\[)`).length > 0
     const isConstant = (value: string): boolean =>
       constantStart.test(value) || (arithmetic.test(value) && (!isUsedAsObject || /^(?:[-\d]|null\b|undefined\b)/.test(value)))
 
