@@ -284,8 +284,15 @@ it('names the byte order mark that an environment file has put before a variable
   expect(() => readSettings({}, { '\ufeffCOPYCAT_MEMBERS': 'a,b,c' })).toThrow('without a byte order mark')
 })
 
-it.each(['/srv/APP_ENV=prod/data', '/mnt/by-UUID=1234/data', '/srv/K8S_ENV=prod'])('accepts the directory %s', (dataDir) => {
-  expect(readSettings({}, { COPYCAT_DATA_DIR: dataDir }).dataDir).toBe(dataDir)
+it.each(['/srv/APP_ENV=prod/data', '/mnt/by-UUID=1234/data', '/srv/K8S_ENV=prod', '/data/tenantID=42'])(
+  'accepts the directory %s',
+  (dataDir) => {
+    expect(readSettings({}, { COPYCAT_DATA_DIR: dataDir }).dataDir).toBe(dataDir)
+  },
+)
+
+it('accepts a client that is named like the subject of a certificate', () => {
+  expect(readSettings({}, { COPYCAT_CLIENT: 'O=acme,OU=shop' })).toMatchObject({ client: 'O=acme,OU=shop' })
 })
 
 it.each([
@@ -300,6 +307,7 @@ it.each([
   ['COPYCAT_ID', '1\rCOPYCAT_SECRET=s3cr3t.s3cr3t.s3cr3t'],
   ['COPYCAT_DATA_DIR', '/data/COPYCAT_SECRET=s3cr3t.s3cr3t.s3cr3t'],
   ['COPYCAT_DATA_DIR', 'dataPASSWORD=s3cr3t'],
+  ['COPYCAT_DATA_DIR', '/var/lib/copycat-1API_KEY=s3cr3t'],
   ['COPYCAT_ID', '1db_password=s3cr3t'],
   ['COPYCAT_ADDRESS', 'box1DATABASE_URL=postgres://shop:s3cr3t@db/shop'],
   ['COPYCAT_SECRET', 's3cr3t.s3cr3t.s3cr3tCOPYCAT_ID=1'],
