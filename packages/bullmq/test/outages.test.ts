@@ -195,3 +195,26 @@ it('an attempt completes although an earlier one with the same token got no answ
 
   expect(await queue.getState('1')).toBe('completed')
 })
+
+describe('a job that fails during a drain', () => {
+  async function failAfter(delay: number) {
+    const { cluster, copycat, queue, worker } = await withRunningJob()
+    const draining = copycat.drain({ timeout: 10_000 })
+    await cluster.advance(delay)
+
+    const reported = worker.moveToFailed(job, 'the lock is lost', false, token, false).then(
+      () => true,
+      () => false,
+    )
+    const [isFailureReported] = await cluster.until(Promise.all([reported, draining]))
+    return { isFailureReported, state: await queue.getState('1') }
+  }
+
+  it('has failed', async () => {
+    expect(await failAfter(1_000)).toEqual({ isFailureReported: true, state: 'failed' })
+  })
+
+  it('waits again once the drain has told the holders of locks to stop', async () => {
+    expect(await failAfter(9_000)).toEqual({ isFailureReported: false, state: 'waiting' })
+  })
+})

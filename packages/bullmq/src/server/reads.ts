@@ -55,7 +55,7 @@ function jobs({ store }: State, queue: string, ids: readonly string[]): (StoredJ
 
 function status({ store, removals }: State, name: string, time: number): QueueStatus {
   const queue = store.read(name)
-  const limiterTtl = queue.limiterTtl(time)
+  const limiterTtl = queue.limiterTtl(time + store.limiterDowntime)
 
   return {
     meta: queue.meta,

@@ -38,6 +38,7 @@ const tickInterval = 1_000
 export class BullMQStateMachine extends SlicedStateMachine {
   static override readonly deterministic = true
   static readonly '~builtIn' = true
+  static readonly revision: number = 3
 
   private readonly state = new State()
   private readonly loop = new IncrementalLoop((session, { time }) => this.resume(session, time))
@@ -67,6 +68,7 @@ export class BullMQStateMachine extends SlicedStateMachine {
     executor.onDowntime((millis) => {
       this.state.deduplications.downtime += millis
     })
+    executor.onDowntime((millis) => void (store.limiterDowntime += millis), { since: 3 })
 
     executor.register(commands.Tick, ({ time }) => {
       this.isTicking = false
@@ -221,9 +223,9 @@ export class BullMQStateMachine extends SlicedStateMachine {
 
     this.on(commands.SetRateLimit, (queue, { duration }) => {
       if (duration > 0) store.createUnlessOverQuota(queue)
-      const wasOpen = queue.limiterTtl(store.time) > 0
+      const wasOpen = queue.limiterTtl(store.limiterTime) > 0
       queue.record.limiterCount = limits.number
-      queue.record.limiterEnd = duration === 0 ? 0 : store.time + duration
+      queue.record.limiterEnd = duration === 0 ? 0 : store.limiterTime + duration
       return wasOpen
     })
 
@@ -336,7 +338,7 @@ export class BullMQStateMachine extends SlicedStateMachine {
 
     // An idle cluster logs its time only while a timer is pending. Without one, a new leader would resume logged time at the last
     // write, and a running `ttl` or rate limit window would be extended.
-    const isTimeRunning = deduplications.haveEnds || store.limitersEnd > store.time
+    const isTimeRunning = deduplications.haveEnds || store.limitersEnd > store.limiterTime
     if (this.isTicking || !(isTimeRunning || store.streams.needsTimer(store.executor.isOverQuota))) return
 
     store.executor.schedule(tickInterval, new commands.Tick())

@@ -90,7 +90,7 @@ export class Transitions {
     const hasNews = next !== undefined && (next.limitedFor > 0 || queue.record.delayed > 0 || queue.record.isPaused)
     if ((to === 'completed' || to === 'failed') && isIdle && !hasNews) queue.emit('drained')
 
-    return { code: to === 'waiting' ? queue.limiterTtl(store.time) : ErrorCode.none, next }
+    return { code: to === 'waiting' ? queue.limiterTtl(store.limiterTime) : ErrorCode.none, next }
   }
 
   /**
@@ -173,7 +173,7 @@ export class Transitions {
     const { record } = queue
 
     const max = queue.setting('max') ?? fetch.max
-    const ttl = queue.limiterTtl(store.time)
+    const ttl = queue.limiterTtl(store.limiterTime)
     const limitedFor = max > 0 && record.limiterCount >= max ? ttl : 0
     const isBlocked = limitedFor > 0 || record.isPaused || queue.isMaxed
 
@@ -185,7 +185,7 @@ export class Transitions {
 
     // A job that is fetched only to be failed (`deferredFailure`) is not processed, so it does not count for the rate limit.
     if (max > 0 && next.deferredFailure === '') {
-      if (ttl === 0) record.limiterEnd = store.time + (queue.setting('duration') ?? fetch.duration)
+      if (ttl === 0) record.limiterEnd = store.limiterTime + (queue.setting('duration') ?? fetch.duration)
       record.limiterCount = ttl === 0 ? 1 : record.limiterCount + 1
     }
 

@@ -35,21 +35,29 @@ export class Store {
   /** For the running command: the caller's clock (`now`) and the cluster's logged time (`time`), in milliseconds. */
   now = 0
   time = 0
-  /** The logged time at which the last window of any rate limit ends. */
+  /** The {@link limiterTime} at which the last window of any rate limit ends. */
   limitersEnd = 0
+  /** Milliseconds for which the cluster was off while a window may have been open. */
+  limiterDowntime = 0
   private sequence = 0
   /** The queues that the running command has opened. */
   private readonly opened = new Map<string, Queue>()
 
   get parts(): Snapshottable[] {
     const numbers = new SnapshotList(
-      () => [this.sequence, this.limitersEnd],
-      ([sequence = 0, limitersEnd = 0]) => {
+      () => [this.sequence, this.limitersEnd, ...(this.limiterDowntime === 0 ? [] : [this.limiterDowntime])],
+      ([sequence = 0, limitersEnd = 0, limiterDowntime = 0]) => {
+        this.limiterDowntime = limiterDowntime
         this.sequence = sequence
         this.limitersEnd = limitersEnd
       },
     )
     return [numbers, this.subscribers, ...this.streams.parts, this.queues, this.meta, this.jobs]
+  }
+
+  /** The time by which the windows of rate limits run: logged time plus downtime. */
+  get limiterTime(): number {
+    return this.time + this.limiterDowntime
   }
 
   /** The highest number that {@link next} has returned. */
