@@ -9,6 +9,12 @@ import { cut, isSuppressedError } from './thrown-value.ts'
 const maxFields = 32
 const maxFieldLength = 1_000
 
+/** Loggers read these of any error, so a replay can't refuse them. Instead, every attempt sees them as they were stored. */
+const loggedFields = new Set(['name', 'message', 'code'])
+
+/** The most characters of the outermost error's message, which often has the whole output of a tool. */
+const maxMessageLength = 8_000
+
 /** The most errors that are kept of an `AggregateError`, and of all that one error contains. */
 const maxListedErrors = 8
 const maxErrors = 24
@@ -18,6 +24,8 @@ const unreadable = JSON.stringify({ name: 'Error', message: 'the step threw a va
 /** The stored form of an error. Its other properties are the error's fields. */
 interface PlainError extends StoredClass {
   readonly '~dropped'?: DroppedFields | undefined
+  /** The texts and lists of which only the beginning is stored. */
+  readonly '~cut'?: DroppedFields | undefined
   /** The fields that are `NaN` or infinite, which JSON writes as `null`. */
   readonly '~numbers'?: Readonly<Record<string, string>> | undefined
 }
@@ -37,12 +45,20 @@ export function encodeStepError(thrown: unknown, serializer: Serializer): string
  * @throws {SerializationError} if this process lacks a registered class.
  */
 export function decodeStepError(json: string, serializer: Serializer, onDroppedRead: OnDroppedRead): unknown {
-  return fromPlain(JSON.parse(json), undefined, serializer, (copy, fields) => guardFields(copy, fields, onDroppedRead))
+  return fromPlain(JSON.parse(json), undefined, serializer, (copy, stored) => {
+    const cutFields = stored['~cut'] ?? {}
+    for (const name of Object.keys(cutFields)) Reflect.deleteProperty(copy, name)
+
+    guardFields(copy, { ...stored['~dropped'], ...cutFields }, onDroppedRead)
+  })
 }
 
 /** Like {@link decodeStepError}, in the attempt in which the step has thrown `original`, which has what was cut or dropped. */
 export function copyStepError(json: string, serializer: Serializer, original: unknown): unknown {
-  return fromPlain(JSON.parse(json), json === unreadable ? undefined : original, serializer, forwardFields)
+  const hasNoFields = json === unreadable || typeof original === 'string'
+  return fromPlain(JSON.parse(json), hasNoFields ? undefined : original, serializer, (copy, stored, source) =>
+    forwardFields(copy, stored['~dropped'] ?? {}, source),
+  )
 }
 
 /** Finds the key of the error that `thrown` is, or that it merely wraps as its `cause` or in an `AggregateError`. */
@@ -59,7 +75,8 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
 }
 
 function toPlain(value: unknown, depth: number, budget: { errors: number }, serializer: Serializer): unknown {
-  if (typeof value === 'string') return cut(value, maxFieldLength)
+  const messageLength = depth === 0 ? maxMessageLength : maxFieldLength
+  if (typeof value === 'string') return cut(value, messageLength)
   if (isPrimitive(value)) return value
 
   // These fields are often inherited or not enumerable.
@@ -68,8 +85,10 @@ function toPlain(value: unknown, depth: number, budget: { errors: number }, seri
     .filter(([key, field]) => isPrimitive(field) && !key.startsWith('~'))
     .slice(0, maxFields)
   const numbers = fields.filter(([, field]) => typeof field === 'number' && !Number.isFinite(field))
+  const stored = (key: string, field: unknown): unknown =>
+    typeof field === 'string' ? cut(field, key === 'message' ? messageLength : maxFieldLength) : field
   const plain = {
-    ...Object.fromEntries(fields.map(([key, field]) => [key, toPlain(field, depth, budget, serializer)])),
+    ...Object.fromEntries(fields.map(([key, field]) => [key, stored(key, field)])),
     ...storedClassOf(value, serializer),
     ...(numbers.length > 0 && { '~numbers': Object.fromEntries(numbers.map(([key, field]) => [key, String(field)])) }),
   }
@@ -83,7 +102,17 @@ function toPlain(value: unknown, depth: number, budget: { errors: number }, seri
       ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
     })
 
-  return { ...plain, '~dropped': typeof value === 'object' ? droppedFieldsOf(value!, plain) : undefined }
+  const dropped = typeof value === 'object' ? droppedFieldsOf(value!, plain) : undefined
+  return { ...plain, '~dropped': dropped, '~cut': cutFieldsOf(value, fields) }
+}
+
+function cutFieldsOf(error: unknown, fields: readonly [string, unknown][]): DroppedFields | undefined {
+  const cutFields = fields
+    .filter(([key, field]) => typeof field === 'string' && field.length > maxFieldLength && !loggedFields.has(key))
+    .map(([key]): [string, DroppedFields[string]] => [key, 'inherited value'])
+  if (error instanceof AggregateError && (error.errors ?? []).length > maxListedErrors) cutFields.push(['errors', 'object'])
+
+  return cutFields.length === 0 ? undefined : Object.fromEntries(cutFields)
 }
 
 /** @param original what was stored as `plain`, if it is at hand. */
@@ -91,14 +120,15 @@ function fromPlain(
   plain: unknown,
   original: unknown,
   serializer: Serializer,
-  addDropped: (copy: Error, fields: DroppedFields, original: object) => void,
+  addDropped: (copy: Error, stored: PlainError, original: object) => void,
 ): unknown {
   if (isPrimitive(plain)) return isPrimitive(original) ? original : plain
 
   if (Array.isArray(original) && !Array.isArray(plain)) return original
 
   const source = Object(original) as Record<string | number, unknown>
-  const inner = (value: unknown, key: string | number): unknown => fromPlain(value, source[key], serializer, addDropped)
+  const inner = (value: unknown, key: string | number): unknown =>
+    typeof value === 'string' && loggedFields.has(String(key)) ? value : fromPlain(value, source[key], serializer, addDropped)
   const listed: readonly unknown[] = Array.isArray(original) ? original : []
   if (Array.isArray(plain)) return [...plain.map(inner), ...listed.slice(plain.length)]
 
@@ -110,7 +140,7 @@ function fromPlain(
       Object.defineProperty(copy, key, { value: inner(value, key), writable: true, enumerable: true, configurable: true })
 
   for (const [key, text] of Object.entries(stored['~numbers'] ?? {})) Object.defineProperty(copy, key, { value: Number(text) })
-  addDropped(copy, stored['~dropped'] ?? {}, source)
+  addDropped(copy, stored, source)
   return copy
 }
 

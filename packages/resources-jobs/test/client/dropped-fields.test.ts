@@ -59,6 +59,7 @@ const reads: [field: string, read: Use][] = [
   ['code', (error) => error.code.http === 503],
   ['error', (error) => error.error instanceof TypeError],
   ['status', (error) => error.status === 503],
+  ['body', (error) => error.body.endsWith('overloaded')],
   ['isRetryable', (error) => error.isRetryable()],
 ]
 
@@ -142,8 +143,23 @@ describe("a field that a step's stored error lacks", () => {
   })
 })
 
-it('a long text is whole in the attempt in which the step failed', async () => {
-  expect(await runJob((error) => error.body.endsWith('overloaded'))).toMatchObject({ result: true })
+it.each([
+  [5_000, 5_000],
+  [20_000, 8_001],
+])('every attempt sees the same message, if it has %i characters', async (length, seen) => {
+  const use: Use = async (error, job) => [await job.step('first', () => error.message.length), error.message.length]
+  const replaying: Use = (error, job) =>
+    Promise.resolve(use(error, job)).then((both) => job.sleep('wait', 1_000).then(() => both))
+
+  expect(await runJob(replaying, new Error('x'.repeat(length)))).toMatchObject({ result: [seen, seen] })
+})
+
+it('a replay that looks into a list of errors that was cut fails the job', async () => {
+  const thrown = new AggregateError(Array.from({ length: 12 }, (_, index) => new Error(`down ${index}`)))
+  const use: Use = (error) => error.errors.length === 12
+
+  expect(await runJob(use, thrown)).toMatchObject({ result: true })
+  expect(await runJob(afterSleep(use), thrown)).toMatchObject({ state: 'failed' })
 })
 
 it('a field that is NaN stays so in a replay', async () => {
