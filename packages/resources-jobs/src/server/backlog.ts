@@ -4,6 +4,9 @@ import type { QueueState } from './queue-state.ts'
 /** How many of the oldest jobs in a state are asked whether they hold others up. A job that hangs is soon among them. */
 const maxBlockers = 500
 
+/** How many priorities are searched for a job that more urgent ones keep waiting. */
+const maxPriorities = 500
+
 /**
  * The waiting jobs that may show a backlog, oldest first, without those of paused groups. That is only the first waiting job,
  * unless its group holds it back on purpose. Such a group may have any number of jobs, so others are found by what blocks them.
@@ -14,7 +17,8 @@ export function longestWaiting(state: QueueState): JobRecord[] {
   if (first === undefined) return []
   if (first.spec.group === '' || groupLimits.allowedStarts(first.spec.group) > 0) return [first]
 
-  return [first, jobs.get(ready.first ?? 0), ...blockedJobs(state)]
+  const next = ready.firstOfEachPriority().take(maxPriorities)
+  return [first, ...next.map((id) => jobs.get(id)), ...blockedJobs(state)]
     .filter((job): job is JobRecord => job?.state === 'waiting' && !groupLimits.of(job.spec.group).isPaused)
     .sort((a, b) => a.since - b.since)
 }

@@ -41,6 +41,17 @@ describe.each(Object.entries(holdBack))('a group that is %s', (_, hold) => {
     expect(problemsOf(shop)).toEqual([])
   })
 
+  it('does not hide a job that more urgent ones keep waiting', async () => {
+    const { shop, queue } = await openWithHeldGroup()
+    await queue.addBulk(Array.from({ length: 3 }, () => ({ data: 'hangs' })))
+    const { id } = await queue.add('starved')
+    await shop.pass(11 * minute)
+
+    await queue.add('urgent', { priority: -1 })
+
+    expect(problemsOf(shop)).toEqual([expect.stringContaining(`job ${id} for more than ten minutes`)])
+  })
+
   it.each([
     { first: 'hangs', options: { group: 'stuck' }, reason: 'its group is at its concurrency limit' },
     {
