@@ -21,7 +21,7 @@ const introducedBy = {
   workerProcesses: 2,
 
   // Revision 3 came with 0.13.0.
-  /** A worker that is still connected is not released, because a cloned machine can take it for one of its own processes. */
+  /** A worker that was just connected is not released, because a cloned machine can take it for one of its own processes. */
   connectedWorkersStay: 3,
   /** A `keyTtl` and the windows of rate limits also pass while the cluster is off. */
   downtimeCounts: 3,

@@ -3,8 +3,8 @@ import type { WorkerName } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
 
-/** The cluster may not have noticed yet that a connection is gone, so a refused release is tried this often, this far apart. */
-const releaseTries = { count: 8, interval: 500 }
+/** The cluster must first see a connection stay gone, so a refused release is tried this often, this far apart. */
+const releaseTries = { count: 12, interval: 500 }
 
 /**
  * Tells the queue in which process a registered worker runs, and releases the jobs of the workers whose processes on this machine

@@ -23,7 +23,7 @@ export const LocateWorker: CommandType<WorkerProcess, readonly WorkerProcess[]> 
   { allowedOverQuota: 'reserve', since: 2 },
 )
 
-/** Ends the lock of a worker whose process has exited, so that its jobs start again. False: it is unknown, or connected. */
+/** Ends the lock of a worker whose process has exited, so that its jobs start again. False: it is unknown, or may be alive. */
 export const ReleaseWorker: CommandType<WorkerProcess, boolean> = defineCommand(
   'releaseWorker',
   workerProcessField,

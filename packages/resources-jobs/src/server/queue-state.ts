@@ -108,6 +108,7 @@ export class QueueState {
       ['startsCarryOver', this.groupLimits.ownIndex.parts],
       ['workflows', [...this.mailboxes.parts, ...this.families.parts, ...this.waits.parts, this.reservedIds]],
       ['fairGroups', this.ready.turnParts],
+      ['connectedWorkersStay', this.workers.disconnectionParts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }

@@ -9,8 +9,12 @@ async function startProcess(shop: Shop, scope: string, self: string, exited: str
   return { ...party, ...(await party.manualWorker()) }
 }
 
-function disconnect({ cluster }: Shop, { client }: Party): void {
-  cluster.runtime.connectionChanged!(client.sessionId, false, { index: ++cluster.index, time: cluster.time })
+function setConnected({ cluster }: Shop, { client }: Party, isConnected: boolean): void {
+  cluster.runtime.connectionChanged!(client.sessionId, isConnected, { index: ++cluster.index, time: cluster.time })
+}
+
+async function passInSteps(shop: Shop, millis: number): Promise<void> {
+  for (let passed = 0; passed < millis; passed += 500) await shop.pass(500)
 }
 
 it.each([true, false])('the jobs of an exited process restart with its successor (session ended: %s)', async (hasEnded) => {
@@ -19,7 +23,10 @@ it.each([true, false])('the jobs of an exited process restart with its successor
   const { id } = await queue.add('a')
   await settled()
   if (hasEnded) old.client.end('expired', true)
-  else disconnect(shop, old)
+  else {
+    setConnected(shop, old, false)
+    await shop.pass(2_000)
+  }
 
   const successor = await startProcess(shop, 'machine', '2', ['1'])
   await shop.pass(1)
@@ -54,9 +61,24 @@ it.each([2, 3])('a connected worker on a cloned machine keeps its jobs at revisi
   await settled()
 
   const other = await startProcess(shop, 'machine', '2', ['1'])
-  for (let round = 0; round < 20; round++) await shop.pass(500)
+  await passInSteps(shop, 10_000)
 
   expect({ started: other.started(), isAborted: twin.runs[0]!.job.signal.aborted }).toEqual({ started: [], isAborted: false })
+})
+
+it('a worker on a cloned machine keeps its jobs while a new leader has yet to hear of it', async () => {
+  const { shop, queue } = await openShop()
+  const twin = await startProcess(shop, 'machine', '1')
+  await queue.add('a')
+  await settled()
+
+  setConnected(shop, twin, false)
+  const other = await startProcess(shop, 'machine', '2', ['1'])
+  await passInSteps(shop, 1_500)
+  setConnected(shop, twin, true)
+  await passInSteps(shop, 10_000)
+
+  expect(other.started()).toEqual([])
 })
 
 it('the jobs of an exited process restart if the cluster notices its lost connection only later', async () => {
@@ -65,8 +87,8 @@ it('the jobs of an exited process restart if the cluster notices its lost connec
   await queue.add('a')
   const successor = await startProcess(shop, 'machine', '2', ['1'])
 
-  disconnect(shop, old)
-  await shop.pass(500)
+  setConnected(shop, old, false)
+  await passInSteps(shop, 2_500)
   await shop.pass(1)
 
   expect(successor.started()).toEqual(['a'])
@@ -81,7 +103,8 @@ it('the queue knows the process of a worker that has registered again in a new s
   await queue.add('a')
   await settled()
   expect(old.started()).toEqual(['a'])
-  disconnect(shop, old)
+  setConnected(shop, old, false)
+  await shop.pass(2_000)
 
   const successor = await startProcess(shop, 'machine', '2', ['1'])
   await shop.pass(1)
