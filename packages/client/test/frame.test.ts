@@ -2,6 +2,7 @@ import type { HeapBuffer } from '@copycat/buffer'
 import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import { Frame, maxFrameBytes } from '../src/operations/frame.ts'
+import { NumberedFrame } from '../src/operations/numbered-frame.ts'
 import { closeClient, command, query, statusesOf } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
@@ -38,4 +39,18 @@ it('a frame is full before another operation like its last one would outgrow its
   while (!frame.isFull) frame.add({} as never, 0, (out) => void out.writeBytes(new Uint8Array(10_000)), Infinity)
 
   expect({ bytes: frame.bytes, capacity: frame.content().buffer.byteLength }).toEqual({ bytes: 260_000, capacity: maxFrameBytes })
+})
+
+it.each([
+  { attempts: 1, length: 0 },
+  { attempts: 2, length: 10_000 },
+])('an answered frame that was sent $attempts times keeps $length bytes', ({ attempts, length }) => {
+  const frame = new Frame()
+  frame.add({} as never, 0, (out) => void out.writeBytes(new Uint8Array(10_000)), Infinity)
+  const sent = Object.assign(new NumberedFrame(frame, frame.operations, 1, {} as never), { attempts })
+  const [records] = sent.records()
+
+  sent.onAnswered()
+
+  expect(records).toHaveLength(length)
 })

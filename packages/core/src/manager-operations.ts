@@ -1,5 +1,5 @@
 import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
-import { writeSafeInteger } from '@copycat/buffer/internal'
+import { writeLatin1, writeSafeInteger } from '@copycat/buffer/internal'
 import type { ResourceId } from './resource-path.ts'
 
 /**
@@ -133,12 +133,13 @@ const idBytes = /* @__PURE__ */ new Uint8Array(8)
 const idView = /* @__PURE__ */ new DataView(idBytes.buffer)
 
 /** An event as the client receives it: u64 resource, then the event that the resource published. */
-export function encodeEvent(id: ResourceId, event: Uint8Array): Uint8Array {
+export function encodeEvent(id: ResourceId, event: Uint8Array | string): Uint8Array {
   // One entry may publish thousands of events, and allocating a `HeapBuffer` for each would cost more than encoding them.
   const bytes = new Uint8Array(8 + event.length)
   writeSafeInteger(idView, 0, id)
   bytes.set(idBytes)
-  bytes.set(event, 8)
+  if (typeof event === 'string') writeLatin1(bytes, 8, event)
+  else bytes.set(event, 8)
   return bytes
 }
 

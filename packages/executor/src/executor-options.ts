@@ -38,10 +38,10 @@ export interface StateMachineExecutorOptions {
    */
   readonly host?: StateMachineHost
   /**
-   * Turns the bytes of an event into those that the host gets. The result may go to many sessions.
+   * Turns an encoded event, with one character per byte, into the bytes that the host gets. They may go to many sessions.
    * @default the host gets the bytes as they are
    */
-  readonly wrapEvent?: (event: Uint8Array) => Uint8Array
+  readonly wrapEvent?: (event: string) => Uint8Array
   /**
    * Fails handlers that use clocks, random numbers and the like. For development and tests.
    * @default none

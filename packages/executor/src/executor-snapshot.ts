@@ -2,7 +2,7 @@ import { HeapBuffer } from '@copycat/buffer'
 import { type Operation, writeOperation } from '@copycat/protocol'
 import type { Serializer } from '@copycat/serializer'
 import { runToEnd, type SnapshotInstallation, UnmatchedOperation } from '@copycat/state-machine'
-import { listChunks } from '@copycat/state-machine/internal'
+import { forwardNext, listChunks } from '@copycat/state-machine/internal'
 import { firstRevision } from '@copycat/utils'
 import type { CapturedTimer } from './timers/machine-timers.ts'
 
@@ -34,16 +34,16 @@ export function snapshotChunks(
 
   const iterator: IterableIterator<Uint8Array> = {
     [Symbol.iterator]: () => iterator,
-    next: () => {
+    next: forwardNext((take) => {
       try {
         const step = first.next()
-        return step.done === true ? own.next() : step
+        return step.done === true ? take(own) : step
       } catch (error) {
         // Callers expect an iterator that throws to clean up after itself, as a generator does.
         own.return?.()
         throw error
       }
-    },
+    }),
     // This must also work before the first chunk was taken: a captured map costs memory until it is released.
     return: () => {
       own.return?.()

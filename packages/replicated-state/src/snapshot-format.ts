@@ -6,6 +6,7 @@ import { maxSnapshotChunkBytes, type SnapshotInstallation } from '@copycat/state
 import type { ClockOffset } from '@copycat/state-machine/runtime'
 import { CopycatError, type LogIndex } from '@copycat/utils'
 import type { LoggedConfiguration } from '@copycat/raft-types'
+import { markDisposable } from '@copycat/utils/internal'
 import { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
 import { readOrigin, writeOrigin } from './entries/origin.ts'
 import { Session } from './sessions/session.ts'
@@ -198,7 +199,7 @@ class ChunkWriter {
   take(): Uint8Array {
     const chunk = this.buffer.flip().readBytes(this.buffer.remaining)
     this.buffer.clear()
-    return chunk
+    return markDisposable(chunk)
   }
 }
 

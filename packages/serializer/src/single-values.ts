@@ -1,4 +1,6 @@
-const chunkBytes = 8 * 1024
+const chunkBytes = 32 * 1024
+/** Longer values get memory of their own. */
+const maxSharedBytes = 4 * 1024
 const maxTextLength = 31
 const maxBinaryLength = 255
 
@@ -12,14 +14,29 @@ let position = 0
  * @returns undefined for all other values.
  */
 export function packSingle(value: unknown): Uint8Array | undefined {
-  if (position + 2 + maxBinaryLength > chunk.length) {
-    chunk = new Uint8Array(chunkBytes)
-    position = 0
-  }
+  reserve(2 + maxBinaryLength)
 
   const length = write(value)
-  if (length === 0) return undefined
+  return length === 0 ? undefined : take(length)
+}
 
+/** Copies an encoded value to memory that is never overwritten. Small values share it, because a new buffer is slow. */
+export function copyValue(bytes: Uint8Array): Uint8Array {
+  if (bytes.length > maxSharedBytes) return bytes.slice()
+
+  reserve(bytes.length)
+  chunk.set(bytes, position)
+  return take(bytes.length)
+}
+
+function reserve(length: number): void {
+  if (position + length <= chunk.length) return
+
+  chunk = new Uint8Array(chunkBytes)
+  position = 0
+}
+
+function take(length: number): Uint8Array {
   position += length
   return new Uint8Array(chunk.buffer, position - length, length)
 }

@@ -41,3 +41,23 @@ it('encodeAsText follows the revision, the leniency and the encode of a subclass
   expect(old.encodeAsText(date, true)).toBe(old.encodeAsText('2027-01-05'))
   expect(new Reversing().atRevision(() => 2).encodeAsText('ab')).toBe('ba\xa2')
 })
+
+it('large and small values in turn share one buffer', () => {
+  const serializer = new Serializer()
+  const page = { html: 'x'.repeat(100_000) }
+  serializer.encodeAsText(page)
+  using allocate = vi.spyOn(Buffer, 'allocUnsafeSlow')
+
+  for (const value of [{ small: 1 }, page, { small: 2 }, page]) serializer.encodeAsText(value)
+
+  expect(allocate).not.toHaveBeenCalled()
+})
+
+it('a value that outgrows the shared buffer leaves earlier and later results whole', () => {
+  const serializer = new Serializer()
+  const values = [{ before: 1 }, { html: 'x'.repeat(1_000_000) }, { after: 2 }]
+
+  const encoded = values.map((value) => serializer.encode(value))
+
+  expect(encoded.map((bytes) => serializer.readObject(bytes))).toEqual(values)
+})

@@ -8,7 +8,9 @@ import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
 type WriteChunk = (out: HeapBuffer) => boolean
 type WriteValue<V> = (out: BufferOutput, value: V) => void
 
-type Next = (() => IteratorResult<Uint8Array>) & { readonly '~write'?: WriteChunk }
+type Step = IteratorResult<Uint8Array>
+type Next = (() => Step) & { readonly '~write'?: WriteChunk; readonly '~borrow'?: () => Step }
+type Take = (chunks: { readonly next: Next }) => Step
 type Encode<V> = ((value: V) => Uint8Array) & { readonly '~write'?: WriteValue<V> }
 
 /** Buffers start small, because a server may have a million small states. */
@@ -57,16 +59,38 @@ export function createNext(writeChunk: WriteChunk, release?: () => void): () => 
     }
   }
 
-  const next = (): IteratorResult<Uint8Array> => {
+  const borrow = (): Step => {
     const hasChunk = write(scratch.begin())
-    if (hasChunk) return { done: false, value: scratch.end().slice() }
+    if (hasChunk) return { done: false, value: scratch.end() }
 
     scratch.release()
     return { done: true, value: undefined }
   }
 
+  const next = (): Step => {
+    const step = borrow()
+    return step.done === true ? step : { done: false, value: step.value.slice() }
+  }
+
   next['~write'] = write
+  next['~borrow'] = borrow
   return next
+}
+
+/**
+ * Creates the `next` method of an iterator that passes on the chunks of others, so that they can still be borrowed.
+ * @param step returns the next chunk, which it must get through `take`.
+ */
+export function forwardNext(step: (take: Take) => Step): () => Step {
+  const next = (): Step => step((chunks) => chunks.next())
+  next['~borrow'] = (): Step => step(borrowNextChunk)
+  return next
+}
+
+/** Takes the next chunk of any iterator. It may be overwritten by the chunk after it. */
+export function borrowNextChunk(chunks: { readonly next: Next }): Step {
+  const borrow = chunks.next['~borrow']
+  return borrow === undefined ? chunks.next() : borrow()
 }
 
 /** Appends the next chunk of any iterator to `out`, or returns false if there is none left. */

@@ -1,5 +1,5 @@
 import { BaseConnection, type FrameKind, queuedBytesHigh, maxQueuedBytesOf } from '@copycat/transport-stream'
-import { joinBytes } from '@copycat/utils'
+import { freeBytes, isDisposable, joinBytes } from '@copycat/utils'
 import type { Context, Logger } from '@copycat/utils'
 import { TransportError } from '@copycat/transport'
 import type { Parts, PeerIdentity } from '@copycat/transport'
@@ -19,6 +19,8 @@ interface QueuedMessage {
   readonly type: number
   readonly correlation: number
   readonly bytes: Uint8Array
+  /** A part of the original that its sender has given up. */
+  readonly disposable?: Uint8Array | undefined
 }
 
 /**
@@ -96,7 +98,7 @@ export class LocalConnection extends BaseConnection {
   }
 
   protected queue(kind: FrameKind, type: number, correlation: number, parts: Parts): void {
-    this.post({ kind, type, correlation, bytes: joinBytes(parts) })
+    this.post({ kind, type, correlation, bytes: joinBytes(parts), disposable: parts.find(isDisposable) })
   }
 
   protected release(): void {
@@ -132,7 +134,8 @@ export class LocalConnection extends BaseConnection {
     this.inbox = []
     this.inboxBytes = 0
 
-    for (const { kind, type, correlation, bytes } of messages) {
+    for (const { kind, type, correlation, bytes, disposable } of messages) {
+      if (disposable !== undefined) freeBytes(disposable)
       if (this.state !== 'open') break
       if (kind === 'end') this.finish({})
       else this.dispatch(kind, type, correlation, bytes)

@@ -20,6 +20,7 @@ type PortMessage = Uint8Array | number | 'end' | 'refused'
  */
 export class PortByteStream implements ByteStream {
   readonly remoteAddress: string
+  readonly copiesBytes: boolean = true
   /** Whether the other side has reported that the address has no listener. */
   isRefused = false
   /** Whether the other thread has ended, or never received its end of the channel. */

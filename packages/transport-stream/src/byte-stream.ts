@@ -13,6 +13,12 @@ export interface ByteStream {
   /** The peer's `host:port`, or a few words about it. Without secrets, only a peer with a loopback address gets in. */
   readonly remoteAddress: string
   /**
+   * Set this if the stream shares no memory: it is done with written parts once they have left `queuedBytes`, and never touches
+   * a chunk that it has delivered. The connection then frees large buffers early, which saves garbage collections.
+   * @default false
+   */
+  readonly copiesBytes?: boolean
+  /**
    * Queues bytes. The parts must not change afterwards.
    * @returns false when too much is queued: wait for `onDrain`.
    */

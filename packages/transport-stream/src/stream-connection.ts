@@ -1,4 +1,5 @@
 import { type CloseReason, type Parts, type PeerIdentity, TransportError } from '@copycat/transport'
+import { freeBytes } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { BaseConnection } from './base-connection.ts'
 import type { ByteStream } from './byte-stream.ts'
@@ -6,6 +7,7 @@ import { batchHeaderBytes, FrameKind, frameHeaderBytes } from './framing/frame.t
 import type { Checksum } from './framing/frame.ts'
 import type { ConnectionLoad } from './connection-load.ts'
 import { toTransportError } from './dial-errors.ts'
+import { DisposableParts } from './disposable-parts.ts'
 import { FrameDecoder } from './framing/frame-decoder.ts'
 import { nonceBytes } from './handshake/authentication.ts'
 import { Handshake } from './handshake/handshake.ts'
@@ -50,6 +52,8 @@ export class StreamConnection extends BaseConnection {
   readonly #handshake: Handshake
   readonly #decoder: FrameDecoder
   readonly #outgoing: OutgoingFrames
+  /** Undefined if the stream may pass its parts on without a copy. */
+  readonly #disposable: DisposableParts | undefined
   readonly #heartbeat = new Heartbeat()
   maxMessageBytes = 0
   /**
@@ -85,6 +89,7 @@ export class StreamConnection extends BaseConnection {
 
     this.#checksum = (bytes, seed) => this.context.checksum(bytes, seed)
     this.#outgoing = new OutgoingFrames(this.#checksum)
+    this.#disposable = stream.copiesBytes === true ? new DisposableParts() : undefined
     this.#decoder = new FrameDecoder(this.#checksum, this.#limits.maxFrameBytes, (kind, type, correlation, body) =>
       this.#receiveFrame(kind, type, correlation, body),
     )
@@ -183,6 +188,7 @@ export class StreamConnection extends BaseConnection {
     }
 
     this.#outgoing.add(kind, type, correlation, parts, bodyBytes)
+    this.#disposable?.add(parts, this.#outgoing.addedBytes)
     if (this.#isBlocked) this.#reportLoad()
     this.#scheduleFlush()
 
@@ -214,7 +220,7 @@ export class StreamConnection extends BaseConnection {
       if (!this.#write(parts)) this.#isBlocked = true
     }
 
-    this.#streamQueuedBytes = this.stream.queuedBytes
+    this.#noteSent()
     this.#reportLoad()
 
     if (this.#isBlocked || this.state === 'closed') return
@@ -223,6 +229,15 @@ export class StreamConnection extends BaseConnection {
 
     this.wantsDrain = false
     this.drainCallback?.()
+  }
+
+  /** @returns how many bytes have left the stream so far. */
+  #noteSent(): number {
+    this.#streamQueuedBytes = this.stream.queuedBytes
+    const sentBytes = this.#outgoing.takenBytes - this.#streamQueuedBytes
+
+    this.#disposable?.freeThrough(sentBytes)
+    return sentBytes
   }
 
   /** A stream that throws has lost bytes, so it counts as broken. The connection ends later, because it may be half built. */
@@ -305,7 +320,7 @@ export class StreamConnection extends BaseConnection {
     this.#recentBytes += chunk.length
     const framesBefore = decoder.frames
     if (decoder.isPaused) decoder.resume()
-    else decoder.decode(chunk)
+    else if (decoder.decode(chunk)) this.#freeChunk(chunk)
 
     if (decoder.partialBytes === 0) this.#partialSince = Infinity
     else if (this.#partialSince === Infinity || decoder.frames > framesBefore) this.#partialSince = this.context.monotonic()
@@ -316,6 +331,12 @@ export class StreamConnection extends BaseConnection {
     load.scheduler.end()
     this.#reportLoad()
     if (decoder.isPaused && this.state === 'open') this.#waitForTurn(load, noBytes)
+  }
+
+  #freeChunk(chunk: Uint8Array): void {
+    // A part of a buffer may share it with other chunks.
+    const isOwn = this.stream.copiesBytes === true && chunk.length === chunk.buffer.byteLength
+    if (isOwn) freeBytes(chunk)
   }
 
   #reportProgress(): void {
@@ -351,8 +372,7 @@ export class StreamConnection extends BaseConnection {
       )
     }
 
-    this.#streamQueuedBytes = this.stream.queuedBytes
-    const sentBytes = this.#outgoing.takenBytes - this.#streamQueuedBytes
+    const sentBytes = this.#noteSent()
     if (this.state === 'closing') {
       if (this.#queuedBytes === 0 || sentBytes <= this.#sentWhileClosing) return this.finish({})
       this.#sentWhileClosing = sentBytes
@@ -434,6 +454,7 @@ export class StreamConnection extends BaseConnection {
     this.#held = undefined
     this.#decoder.stop()
     this.#outgoing.clear()
+    this.#disposable?.clear()
     this.stream.destroy(reason.error)
 
     const callback = this.#openCallback

@@ -1,8 +1,9 @@
 import { connect, type LookupFunction, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
 import { type Address, TransportError } from '@copycat/transport'
-import { DuplexByteStream, type OpenedStream } from '@copycat/transport-stream'
+import type { OpenedStream } from '@copycat/transport-stream'
 import type { Logger } from '@copycat/utils'
+import { SocketStream } from './socket-stream.ts'
 import type { DialingTls } from './tls-mode.ts'
 
 /** Starts to connect a socket. */
@@ -27,7 +28,7 @@ export function dialedStream(socket: Socket, place: string, tls: DialingTls | un
     socket.on('error', (cause: Error) => (isInTlsHandshake ? failTls(cause, tls?.adviceFor(cause)) : reject(cause)))
     socket.on('connect', () => {
       socket.setNoDelay(true)
-      if (tls === undefined) resolve({ stream: new DuplexByteStream(socket, place) })
+      if (tls === undefined) resolve({ stream: new SocketStream(socket, place) })
       else isInTlsHandshake = true
     })
     socket.on('secureConnect', () => {
@@ -51,5 +52,5 @@ function encryptedStream(socket: TLSSocket, place: string, tls: DialingTls): Ope
     const hint = tls.expiry ?? (isUnlisted ? `tls.members does not list any name in the certificate of ${place}` : undefined)
     return hint === undefined ? cause : new TransportError(cause.code, `${cause.message}; ${hint}`, { cause })
   }
-  return { ...session, stream: new DuplexByteStream(socket, place), explain }
+  return { ...session, stream: new SocketStream(socket, place), explain }
 }

@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
-import { DuplexByteStream, peerOf, type SocketUpgrades } from '@copycat/transport-stream'
+import { peerOf, type SocketUpgrades } from '@copycat/transport-stream'
 import { type Context, CopycatError, type Logger } from '@copycat/utils'
+import { SocketStream } from './socket-stream.ts'
 import type { AcceptingTls } from './tls-mode.ts'
 
 /** The first byte of every TLS connection: the type of a handshake record. */
@@ -17,7 +18,7 @@ const flushTimeout = 1000
  * TLS may hold written bytes until a later turn, and destroying the socket drops them. After a failed handshake, these bytes tell
  * the peer why it was rejected.
  */
-class AcceptedStream extends DuplexByteStream {
+class AcceptedStream extends SocketStream {
   readonly #socket: TLSSocket
   readonly #context: Context
 

@@ -3,6 +3,7 @@ import type { SessionEvents, SessionRegistry } from '@copycat/replicated-state'
 import type { Connection } from '@copycat/transport'
 import { type Context, CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
+import { markDisposable } from '@copycat/utils/internal'
 
 /** Returns an event as a client may see it, or undefined if the client must be told of a gap instead. */
 export type EventFilter = (event: Uint8Array) => Uint8Array | undefined
@@ -244,7 +245,7 @@ export class EventDelivery {
     try {
       const message = encodeEvents({ session, binding: number, batches })
       this.sentBytes += message.length
-      const hasRoom = outlet.connection.send(MessageType.events, [message])
+      const hasRoom = outlet.connection.send(MessageType.events, [markDisposable(message)])
       return hasRoom ? 'sent' : 'sent-and-full'
     } catch (error) {
       if (CopycatError.is(error, 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE')) return 'too-large'

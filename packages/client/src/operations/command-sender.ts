@@ -320,6 +320,7 @@ export class CommandSender extends Sender<Frame> {
       if (sent.outstanding === 0 && this.connection === connection) this.transmit(sent, connection)
     } else {
       this.remove(sent)
+      sent.onAnswered()
     }
 
     this.events.onAnswered(sent.sentAt, results.appliedIndex)

@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ConfigurationError, CopycatError } from '@copycat/utils'
+import { ConfigurationError, CopycatError, freeBytes } from '@copycat/utils'
 import type { PendingOperation } from './pending-operation.ts'
 
 /** A frame (one request with a batch of operations) is closed at this size. A single operation may be larger. */
@@ -59,7 +59,7 @@ export class Frame {
    * @throws what `write` throws; the frame is unchanged then.
    */
   add(operation: PendingOperation, headerBytes: number, write: (out: HeapBuffer) => void, maxSize: number): void {
-    const start = this.out.position
+    const { position: start, bytes: memory } = this.out
     try {
       this.out.writeBytes(padding.subarray(0, headerBytes))
       write(this.out)
@@ -71,6 +71,7 @@ export class Frame {
       throw CopycatError.is(error, 'COPYCAT_BUFFER_OVERFLOW') ? tooLargeError(`over ${maxBufferBytes - start}`, maxSize) : error
     }
 
+    if (this.out.bytes.buffer !== memory.buffer) freeBytes(memory)
     this.operations.push({ operation, start, end: this.out.position })
   }
 
@@ -100,6 +101,11 @@ export class Frame {
   /** The encoded operations: a view, not a copy. */
   content(): Uint8Array {
     return this.out.bytes.subarray(0, this.out.position)
+  }
+
+  /** Frees the encoded operations. No transport may still hold them. */
+  free(): void {
+    freeBytes(this.out.bytes)
   }
 }
 

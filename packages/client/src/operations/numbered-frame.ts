@@ -93,6 +93,12 @@ export class NumberedFrame {
     return bytes
   }
 
+  /** Called when every command has its result. */
+  onAnswered(): void {
+    // Only an answered request has certainly left. One that timed out may still be queued on its connection.
+    if (this.attempts === 1) this.frame.free()
+  }
+
   /** Replaces the commands with error records. The frame is still sent, so that the session's sequence numbers have no gap. */
   refuse(error: CopycatError): void {
     this.isRefused = true

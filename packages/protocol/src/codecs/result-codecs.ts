@@ -112,10 +112,13 @@ export const opaqueResult: ResultCodec<Opaque | undefined> = Object.freeze({
 
 const scratchBytes = 4_096
 
+/** A buffer that has grown beyond this is not kept for the next result. */
+const maxScratchBytes = 1024 * 1024
+
 /** The buffer that {@link fieldResult} reuses, because allocating one takes longer than encoding a short result. */
 let scratch: HeapBuffer | undefined
 
-/** A result that a field encodes. A short one becomes a string, which is much cheaper to allocate than an `ArrayBuffer`. */
+/** A result that a field encodes. Unless it is huge, it becomes a string, which is much cheaper to allocate than an `ArrayBuffer`. */
 export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Result> {
   return {
     encodeResult(result) {
@@ -123,8 +126,7 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
       scratch = undefined
       field.write(out, result)
 
-      // A buffer that has grown is given away, so that a large result is neither copied nor kept.
-      if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
+      if (out.capacity > maxScratchBytes) return out.bytes.subarray(0, out.position)
 
       scratch = out
       return latin1FromBytes(out.bytes, 0, out.position)

@@ -1,6 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { SnapshotWriter, StoredSnapshot } from '@copycat/storage'
-import { ClosedError, type Context, type Logger, type LogIndex } from '@copycat/utils'
+import { ClosedError, type Context, freeBytes, isDisposable, type Logger, type LogIndex } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import { TimeSlice } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
@@ -296,6 +296,7 @@ export class Snapshotter {
       const step = this.capture!.next()
       if (step.done === true) return true
       writer.append(step.value)
+      if (isDisposable(step.value)) freeBytes(step.value)
       slice.measure()
     } while (!slice.isOver)
     return false

@@ -1,4 +1,5 @@
 import type { ResourceId } from '@copycat/core/internal'
+import { forwardNext } from '@copycat/state-machine/internal'
 import { messageOf, type SessionId } from '@copycat/utils'
 import type { ManagedResource } from './managed-resource.ts'
 import { packState, type SmallState } from './small-state.ts'
@@ -98,13 +99,13 @@ function captureChunks({ executor, path, type }: ManagedResource): Iterator<Uint
   try {
     const chunks = executor!.snapshot()
     return {
-      next: () => {
+      next: forwardNext((take) => {
         try {
-          return chunks.next()
+          return take(chunks)
         } catch (error) {
           throw failed(error)
         }
-      },
+      }),
       return: () => chunks.return?.() ?? { done: true, value: undefined },
     }
   } catch (error) {

@@ -1,4 +1,5 @@
 import { TransportError } from '@copycat/transport'
+import { freeBytes } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { type BatchTags, tagBytes } from './batch-tags.ts'
 import { maxBatchBytes, batchHeaderBytes, FrameKind, frameHeaderBytes } from './frame.ts'
@@ -122,12 +123,14 @@ export class FrameDecoder {
 
   /**
    * Decodes the next chunk and delivers the frames of all batches that are then complete.
+   * @returns whether the whole chunk was copied, so that nothing refers to it.
    * @throws {TransportError} `…_FRAME_TOO_LARGE` or `…_FRAME_INVALID`. The rest of the stream cannot be decoded then.
    */
-  decode(chunk: Uint8Array): void {
-    let offset = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
-    if (offset === chunk.length || this.stopped) return
+  decode(chunk: Uint8Array): boolean {
+    const copiedBytes = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
+    if (copiedBytes === chunk.length || this.stopped) return true
 
+    let offset = copiedBytes
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
     while (!this.stopped && !this.paused && chunk.length - offset >= this.headerBytes) {
       const total = this.checkBatchHeader(view, offset)
@@ -135,10 +138,11 @@ export class FrameDecoder {
       this.deliver(chunk, view, offset, offset + total)
       offset += total
     }
-    if (offset === chunk.length || this.stopped) return
+    if (offset === chunk.length || this.stopped) return false
 
     if (this.paused) this.rest = chunk.subarray(offset)
     else this.continuePartial(chunk.subarray(offset))
+    return offset === copiedBytes && this.rest === undefined
   }
 
   /**
@@ -174,6 +178,7 @@ export class FrameDecoder {
     if (buffer.length < length) {
       buffer = new Uint8Array(this.capacityFor(length, Math.max(buffer.length * 2, length)))
       buffer.set(this.partial!.subarray(0, this.partialLength))
+      freeBytes(this.partial!)
       this.partial = buffer
     }
     return buffer

@@ -14,6 +14,9 @@ export interface RunInstruments {
 /** `buggify` points that fire only if a run lists them in `always`. They draw no random number, so other runs are unaffected. */
 const onlyOnRequest: ReadonlySet<string> = new Set(['raft-node.slow-install'])
 
+/** The `buggify` point that fires in every run, so that a late read of freed memory fails even if the buffer is small. */
+const freeing = 'free-bytes.of-any-size'
+
 /**
  * The `buggify` point that passivates idle resources. It too fires only in a run that lists it in `always`, but then at random,
  * so that members differ in what they have loaded. It has random numbers of its own.
@@ -47,7 +50,7 @@ export class MarkedPlaces implements RunInstruments {
 
   forces(name: string): boolean {
     if (name === passivation) return this.always.has(name) && this.passivationRandom.chance(1, 4)
-    if (this.always.has(name)) return true
+    if (name === freeing || this.always.has(name)) return true
     if (!this.isBuggified || onlyOnRequest.has(name)) return false
 
     let isArmed = this.armed.get(name)

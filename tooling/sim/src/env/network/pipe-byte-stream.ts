@@ -33,6 +33,7 @@ class Chunk implements Packet {
 /** A socket over a simulated wire. It has a flow-control window, chunks of any size, and the faults of {@link StreamFaults}. */
 export class PipeByteStream implements ByteStream {
   readonly remoteAddress: string
+  readonly copiesBytes: boolean = true
   queuedBytes = 0
   private readonly fabric: Fabric
   private readonly context: SimContext
