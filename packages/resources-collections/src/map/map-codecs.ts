@@ -16,7 +16,14 @@ const maxOptionalsBytes = 16 * 1024 * 1024 - 64 * 1024 - 5
 export function optionalsLength(values: readonly (string | undefined)[]): number {
   let length = 0
   for (const value of values) length += value === undefined ? 1 : varintLength(value.length + 1) + value.length
-  if (length <= maxOptionalsBytes) return length
+
+  checkOptionalsLength(length)
+  return length
+}
+
+/** @throws {ResultTooLargeError} with the outcome `not-applied`, if a list of so many bytes doesn't fit into a response. */
+export function checkOptionalsLength(length: number): void {
+  if (length <= maxOptionalsBytes) return
 
   throw new ResultTooLargeError(`a result of ${length} bytes is too large: a response can hold at most ${maxOptionalsBytes}`, {
     outcome: 'not-applied',

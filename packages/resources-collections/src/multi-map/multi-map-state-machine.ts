@@ -3,7 +3,7 @@ import { KeyTable, opaqueText, Spellings } from '@copycat/kit'
 import { ResultTooLargeError } from '@copycat/protocol'
 import type { Commit, Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'
-import { optionalsLength } from '../map/map-codecs.ts'
+import { checkOptionalsLength, optionalsLength } from '../map/map-codecs.ts'
 import { fillPage, type Page, pageOf, type PageRequest } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
 import { KeyOrder } from './key-order.ts'
@@ -117,7 +117,13 @@ export class MultiMapStateMachine extends MapStateMachine {
       throw new ResultTooLargeError(message, { outcome: 'not-applied' })
     }
 
-    const found = this.spellingsOf(key).flatMap((spelling) => this.values.withPrefix(spelling))
+    // Each pair repeats its key, so with a long one, gathering a result that can't be sent would take seconds.
+    const spellings = this.spellingsOf(key)
+    if (!this.values.hasOrphans) {
+      for (const spelling of spellings) checkOptionalsLength(spelling.length * this.values.countWithPrefix(spelling))
+    }
+
+    const found = spellings.flatMap((spelling) => this.values.withPrefix(spelling))
     return found.sort(([, a], [, b]) => a.ordinal - b.ordinal).map(([pair]) => pair)
   }
 
