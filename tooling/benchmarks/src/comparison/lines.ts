@@ -63,6 +63,7 @@ export const lines: readonly Line[] = [
   rate('lock acquisitions per second, one client', 'lock', 1),
   rate('lock acquisitions per second, 16 competing clients', 'lock', 16),
   jobs('jobs added per second, 64 in flight', addOnly),
+  jobs('queued jobs processed per second, one at a time', workOneByOne, { count: 1_000 }),
   jobs('queued jobs processed per second, 100 at a time', workOffBacklog),
   jobs('jobs added and processed per second, 64 at a time', addAndWork),
   jobs('queued BullMQ jobs processed per second', workOffBacklog, { openOnCopycat: openBullmqOnCopycat }),

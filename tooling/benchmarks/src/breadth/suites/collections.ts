@@ -1,4 +1,6 @@
-import { closing, drain, first, forEach, ignore, inBatches, key, type Suite, suite, value } from '../suite.ts'
+import { closing, drain, first, forEach, ignore, inBatches, key, range, type Suite, suite, value } from '../suite.ts'
+
+const longKey = 'k'.repeat(100_000)
 
 export const collectionSuites: readonly Suite[] = [
   suite({
@@ -62,6 +64,23 @@ export const collectionSuites: readonly Suite[] = [
       entries: [(m) => drain(m.entries())],
     },
     endings: { clear: [(m) => m.clear(), (r) => r.flushdb('SYNC')] },
+  }),
+  suite({
+    name: 'multimap with a key of 100 kB',
+    scale: 0.04,
+    async fill({ create, product, size }) {
+      const map = await create(product.DistributedMultiMap<string, number>)
+      for (const item of range(size)) await map.add(longKey, item)
+      return map
+    },
+    calls: {
+      add: [(m, { fresh }) => m.add(longKey, fresh)],
+      hasEntry: [(m, { any }) => m.hasEntry(longKey, any)],
+      count: [(m) => m.count(longKey)],
+      delete: [(m, { spare }) => m.delete(longKey, spare)],
+      'get, refused as too large': [(m) => m.get(longKey).catch(ignore)],
+      'deleteAll, refused as too large': [(m) => m.deleteAll(longKey).catch(ignore)],
+    },
   }),
   suite({
     name: 'queue',

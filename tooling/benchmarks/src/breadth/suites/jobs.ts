@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { DistributedJobQueue, JobOptions } from '@copycat/all'
 import {
   closing,
@@ -56,6 +57,26 @@ export async function fillFailedJobs(setting: Setting): Promise<Jobs> {
   const jobs = await fillJobs(setting, (item) => ({ attempts: 1, group: group(item) }))
   await jobs.q.configure({ retention: { failed: { count: 2 * setting.size } } })
   await work(jobs, setting.size, fail)
+  return jobs
+}
+
+/** Leaves a worker running, and each job waiting for the message `go`. */
+async function fillWorkflows(setting: Setting): Promise<Jobs> {
+  const jobs = await fillJobs(setting, () => ({}))
+  const children = range(10).map(() => ({ data: 'child' }))
+
+  await jobs.q.work(
+    async (job) => {
+      if (job.data === 'child') return
+      if (job.data !== 'parent') return job.waitForMessage('wait', 'go')
+
+      await job.addChildren('add', children)
+      await drain(await job.waitForChildren('wait'))
+    },
+    { concurrency: 100 },
+  )
+
+  while ((await jobs.q.counts()).awaitingMessage < setting.size) await sleep(20)
   return jobs
 }
 
@@ -140,6 +161,32 @@ export const jobSuites: readonly Suite[] = [
       promoteAll: [({ q }, { any }) => q.promoteAll({ group: group(any) })],
       'clean by age, none': [({ q }, { any }) => q.clean({ state: 'waiting', group: group(any), age: day })],
       'work 50 jobs, close': [(jobs) => work(jobs, 50)],
+    },
+  }),
+  suite({
+    name: 'fair job groups',
+    async fill(setting) {
+      const q = await setting.create(setting.product.DistributedJobQueue)
+      await q.configure({ fairGroups: true })
+      return fillJobs(setting, (item) => ({ group: group(item) }))
+    },
+    calls: {
+      add: [({ q }, { any }) => q.add(value, { group: group(any) })],
+      'groups that are behind, 10': [({ q }) => q.groups({ only: 'behind', limit: 10 })],
+      'promoteAll of retrying jobs, none': [({ q }) => q.promoteAll({ state: 'retrying' })],
+      'work 50 jobs, close': [(jobs) => work(jobs, 50)],
+    },
+  }),
+  suite({
+    name: 'jobs that wait for a message',
+    scale: 0.2,
+    fill: fillWorkflows,
+    calls: {
+      'send, unread': [({ q, ids }, { any }) => q.send(ids[any]!, 'other', value)],
+      'send, result': [({ q, ids }, { spare }) => Promise.all([q.result(ids[spare]!), q.send(ids[spare]!, 'go', value)])],
+      'parent of 10 children, result': [({ q }) => q.add('parent').then(({ id }) => q.result(id))],
+      get: [({ q, ids }, { any }) => q.get(ids[any]!)],
+      counts: [({ q }) => q.counts()],
     },
   }),
   suite({
