@@ -33,7 +33,9 @@ const Approvals = defineResource({
 })
 
 async function open({ failures = 0 } = {}) {
-  const cluster = await TestCluster.open({ resources: [Approvals, DistributedJobQueue] })
+  const warnings: string[] = []
+  const logger = { warn: (line: string) => void warnings.push(line) }
+  const cluster = await TestCluster.open({ resources: [Approvals, DistributedJobQueue], logger })
   onTestFinished(() => cluster.close())
   const client = await cluster.client()
   const releases = await client.create('/releases', Releases)
@@ -47,7 +49,7 @@ async function open({ failures = 0 } = {}) {
     decided.push(`${job.data} by ${value.by}`)
     return value.by
   })
-  return { cluster, client, approvals, releases, decided }
+  return { cluster, client, approvals, releases, decided, warnings }
 }
 
 it('a command and a timer send messages to the jobs that wait for them', async () => {
@@ -82,8 +84,8 @@ it('a command whose message finds no job changes nothing', async () => {
   expect(await approvals.decisions()).toBe(0)
 })
 
-it("a timer's message to a job that is gone is dropped, and doesn't reach the next job with its key", async () => {
-  const { cluster, approvals, releases } = await open()
+it("a timer's message to a job that is gone is reported, and doesn't reach the next job with its key", async () => {
+  const { cluster, approvals, releases, warnings } = await open()
   await approvals.request('v1')
   await releases.send({ key: 'v1' }, 'decided', { by: 'ada' })
   await cluster.advance(6_000)
@@ -92,6 +94,7 @@ it("a timer's message to a job that is gone is dropped, and doesn't reach the ne
   await cluster.advance(120_000)
 
   expect([await approvals.decisions(), (await releases.get(id))?.state]).toEqual([1, 'delayed'])
+  expect(warnings.join()).toContain("the message 'decided' was dropped, because the job with the key 'v1' does not exist")
 })
 
 it("a timer's message to a failed job is there when the job is retried", async () => {

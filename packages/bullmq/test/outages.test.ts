@@ -1,3 +1,4 @@
+import { LockLostError } from '@copycat/core'
 import { TestCluster } from '@copycat/testing'
 import type { Context } from '@copycat/utils'
 import type { JobJson, MinimalJob } from 'bullmq'
@@ -197,12 +198,12 @@ it('an attempt completes although an earlier one with the same token got no answ
 })
 
 describe('a job that fails during a drain', () => {
-  async function failAfter(delay: number) {
+  async function failAfter(delay: number, { message, stack }: Error) {
     const { cluster, copycat, queue, worker } = await withRunningJob()
     const draining = copycat.drain({ timeout: 10_000 })
     await cluster.advance(delay)
 
-    const reported = worker.moveToFailed(job, 'the lock is lost', false, token, false).then(
+    const reported = worker.moveToFailed(job, message, false, token, false, { stacktrace: JSON.stringify([stack]) }).then(
       () => true,
       () => false,
     )
@@ -210,11 +211,17 @@ describe('a job that fails during a drain', () => {
     return { isFailureReported, state: await queue.getState('1') }
   }
 
-  it('has failed', async () => {
-    expect(await failAfter(1_000)).toEqual({ isFailureReported: true, state: 'failed' })
+  it.each([
+    [1_000, new LockLostError('the session has expired')],
+    [9_000, new Error('the card was declined')],
+  ])('has failed after %i ms with %s', async (delay, error) => {
+    expect(await failAfter(delay, error)).toEqual({ isFailureReported: true, state: 'failed' })
   })
 
-  it('waits again once the drain has told the holders of locks to stop', async () => {
-    expect(await failAfter(9_000)).toEqual({ isFailureReported: false, state: 'waiting' })
-  })
+  it.each([new LockLostError('a drain told the holder to stop'), AbortSignal.abort().reason as Error])(
+    'waits again if the drain has interrupted it with %s',
+    async (error) => {
+      expect(await failAfter(9_000, error)).toEqual({ isFailureReported: false, state: 'waiting' })
+    },
+  )
 })

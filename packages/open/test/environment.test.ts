@@ -292,7 +292,7 @@ it.each(['/srv/APP_ENV=prod/data', '/mnt/by-UUID=1234/data', '/srv/K8S_ENV=prod'
 )
 
 it('accepts a client that is named like the subject of a certificate', () => {
-  expect(readSettings({}, { COPYCAT_CLIENT: 'O=acme,OU=shop' })).toMatchObject({ client: 'O=acme,OU=shop' })
+  expect(readSettings({}, { COPYCAT_CLIENT: 'O=acme, OU=shop' })).toMatchObject({ client: 'O=acme, OU=shop' })
 })
 
 it.each([

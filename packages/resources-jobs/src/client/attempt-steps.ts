@@ -284,7 +284,7 @@ export class AttemptSteps {
   /** The error with the class that a replay gives it. With the original, `instanceof` could pick another path now than then. */
   private copyOf(original: unknown): unknown {
     const { serializer } = this.queue.context
-    const encoded = encodeStepError(original, serializer)
+    const encoded = encodeStepError(original, serializer, this.finalErrors.size + this.openErrors.size)
     const copy = copyStepError(encoded, serializer, original)
     if (isError(copy) && isError(original)) copy.stack = original.stack ?? ''
 

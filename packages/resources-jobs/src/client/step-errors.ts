@@ -10,16 +10,22 @@ const maxFields = 32
 const maxFieldLength = 1_000
 
 /** Loggers read these of any error, so a replay can't refuse them. Instead, every attempt sees them as they were stored. */
-const loggedFields = new Set(['name', 'message', 'code'])
+const loggedFields = new Set(['name', 'message', 'code', 'stack'])
 
-/** The most characters of the outermost error's message, which often has the whole output of a tool. */
-const maxMessageLength = 8_000
+/** A message often has the whole output of a tool, so more of it is kept, but only a few times, or it would fill the job. */
+const longMessages = { length: 8_000, count: 4 }
 
 /** The most errors that are kept of an `AggregateError`, and of all that one error contains. */
 const maxListedErrors = 8
 const maxErrors = 24
 
 const unreadable = JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
+
+/** How many more errors may be stored, and how many characters of the outermost one's message. */
+interface Budget {
+  errors: number
+  readonly messageLength: number
+}
 
 /** The stored form of an error. Its other properties are the error's fields. */
 interface PlainError extends StoredClass {
@@ -30,10 +36,14 @@ interface PlainError extends StoredClass {
   readonly '~numbers'?: Readonly<Record<string, string>> | undefined
 }
 
-/** Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it. */
-export function encodeStepError(thrown: unknown, serializer: Serializer): string {
+/**
+ * Encodes what a step has thrown as JSON: its class, name, message and primitive fields, and the same of the errors in it.
+ * @param earlierErrors how many other steps of the job have failed.
+ */
+export function encodeStepError(thrown: unknown, serializer: Serializer, earlierErrors: number = 0): string {
+  const messageLength = earlierErrors < longMessages.count ? longMessages.length : maxFieldLength
   try {
-    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors }, serializer))
+    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors, messageLength }, serializer))
   } catch {
     // A getter or proxy trap of the thrown value has itself thrown.
     return unreadable
@@ -55,8 +65,7 @@ export function decodeStepError(json: string, serializer: Serializer, onDroppedR
 
 /** Like {@link decodeStepError}, in the attempt in which the step has thrown `original`, which has what was cut or dropped. */
 export function copyStepError(json: string, serializer: Serializer, original: unknown): unknown {
-  const hasNoFields = json === unreadable || typeof original === 'string'
-  return fromPlain(JSON.parse(json), hasNoFields ? undefined : original, serializer, (copy, stored, source) =>
+  return fromPlain(JSON.parse(json), json === unreadable ? undefined : original, serializer, (copy, stored, source) =>
     forwardFields(copy, stored['~dropped'] ?? {}, source),
   )
 }
@@ -74,8 +83,8 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   return names.includes(undefined) ? undefined : names[0]
 }
 
-function toPlain(value: unknown, depth: number, budget: { errors: number }, serializer: Serializer): unknown {
-  const messageLength = depth === 0 ? maxMessageLength : maxFieldLength
+function toPlain(value: unknown, depth: number, budget: Budget, serializer: Serializer): unknown {
+  const messageLength = depth === 0 ? budget.messageLength : maxFieldLength
   if (typeof value === 'string') return cut(value, messageLength)
   if (isPrimitive(value)) return value
 
@@ -122,13 +131,16 @@ function fromPlain(
   serializer: Serializer,
   addDropped: (copy: Error, stored: PlainError, original: object) => void,
 ): unknown {
-  if (isPrimitive(plain)) return isPrimitive(original) ? original : plain
+  // A text stays as it was stored, so that every attempt sees the same.
+  if (isPrimitive(plain)) return isPrimitive(original) && typeof plain !== 'string' ? original : plain
 
   if (Array.isArray(original) && !Array.isArray(plain)) return original
 
   const source = Object(original) as Record<string | number, unknown>
-  const inner = (value: unknown, key: string | number): unknown =>
-    typeof value === 'string' && loggedFields.has(String(key)) ? value : fromPlain(value, source[key], serializer, addDropped)
+  const inner = (value: unknown, key: string | number): unknown => {
+    const isRefusedInReplay = typeof value === 'string' && Object.hasOwn((plain as PlainError)['~cut'] ?? {}, key)
+    return isRefusedInReplay ? source[key] : fromPlain(value, source[key], serializer, addDropped)
+  }
   const listed: readonly unknown[] = Array.isArray(original) ? original : []
   if (Array.isArray(plain)) return [...plain.map(inner), ...listed.slice(plain.length)]
 

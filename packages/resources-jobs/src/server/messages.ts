@@ -66,9 +66,13 @@ export class Messages {
 
   /** Call {@link check} first. A job that is gone gets nothing. */
   send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
-    const { mailboxes, waits } = this.state
+    const { mailboxes, waits, executor } = this.state
     const job = this.state.select(selector)
-    if (job === undefined || isGone(job) || mailboxes.hasKey(job.id, key)) return { id: job?.id ?? 0, isNew: false }
+    if (job !== undefined && mailboxes.hasKey(job.id, key)) return { id: job.id, isNew: false }
+    if (job === undefined || isGone(job)) {
+      executor.warn(`the message '${message.name}' was dropped, because ${describe(selector)} ${whyUnreachable(job)}`)
+      return { id: job?.id ?? 0, isNew: false }
+    }
 
     // The timeout has won even if its timer is late, or the job is between two attempts.
     const wait = waits.get(job.id)
@@ -113,14 +117,13 @@ function isGone(job: JobRecord): boolean {
 }
 
 function undeliverable(selector: JobSelector, job: JobRecord | undefined): CopycatError {
-  const [code, reason] =
-    job === undefined
-      ? ['COPYCAT_JOB_NOT_FOUND', 'does not exist, or has finished and is no longer known']
-      : ['COPYCAT_JOB_FINISHED', endOf(job)]
-  return new CopycatError(code, `the message was not sent, because ${describe(selector)} ${reason}`, { outcome: 'not-applied' })
+  const code = job === undefined ? 'COPYCAT_JOB_NOT_FOUND' : 'COPYCAT_JOB_FINISHED'
+  const message = `the message was not sent, because ${describe(selector)} ${whyUnreachable(job)}`
+  return new CopycatError(code, message, { outcome: 'not-applied' })
 }
 
-function endOf(job: JobRecord): string {
+function whyUnreachable(job: JobRecord | undefined): string {
+  if (job === undefined) return 'does not exist, or has finished and is no longer known'
   if (!hasEnded(job)) return 'is ended by the same transaction'
   return job.state === 'cancelled' ? 'was cancelled' : `has ${job.state}`
 }

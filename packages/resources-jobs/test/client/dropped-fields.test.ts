@@ -154,6 +154,35 @@ it.each([
   expect(await runJob(replaying, new Error('x'.repeat(length)))).toMatchObject({ result: [seen, seen] })
 })
 
+it('every attempt sees the same text as a cause', async () => {
+  const use: Use = async ({ cause }, job) => {
+    const first = await job.step('first', () => String(cause).length)
+    await job.sleep('wait', 1_000)
+    return String(cause).length - first
+  }
+
+  expect(await runJob(use, new Error('down', { cause: 'x'.repeat(2_000) }))).toMatchObject({ result: 0 })
+})
+
+it('a replay can log a long stack that is an ordinary field', async () => {
+  const use = afterSleep((error) => error.stack!.startsWith('at'))
+
+  expect(await runJob(use, { message: 'down', stack: 'at x\n'.repeat(500) })).toMatchObject({ result: true })
+})
+
+it('many long messages fit into one job', async () => {
+  const fail = () => Promise.reject(new Error('x'.repeat(9_000)))
+  const { shop, queue } = await openShop()
+  await queue.work(async (job) => {
+    for (let item = 0; item < 150; item++) await job.step(`item ${item}`, fail).catch(() => {})
+  })
+
+  const { id } = await queue.add('order')
+  for (let round = 0; round < 200; round++) await shop.pass(1)
+
+  expect(await queue.get(id)).toMatchObject({ state: 'completed' })
+})
+
 it('a replay that looks into a list of errors that was cut fails the job', async () => {
   const thrown = new AggregateError(Array.from({ length: 12 }, (_, index) => new Error(`down ${index}`)))
   const use: Use = (error) => error.errors.length === 12
