@@ -24,6 +24,9 @@ export interface CommonOptions extends ConnectionOptions {
 const firstProgressDelay = 1_000
 const progressInterval = 5_000
 
+/** Milliseconds for which a command that got no answer waits for the members to say why. */
+const diagnosisTimeout = 1_000
+
 /** The error codes which mean that the cluster did not answer, or turned the connection down. */
 const noAnswer = /^COPYCAT_(TIMEOUT|INDETERMINATE|TRANSPORT_.*)$/
 
@@ -161,7 +164,9 @@ export class Cli {
     } catch (error) {
       const cause = error instanceof CommandFailure ? error.cause : error
       const isOtherCluster = cause instanceof ConfigurationError && cause.option === 'clusterId'
-      if (isOtherCluster || (CopycatError.is(cause) && noAnswer.test(cause.code))) this.nameCluster()
+      const isUnanswered = CopycatError.is(cause) && noAnswer.test(cause.code)
+      if (isUnanswered) await this.noteLostMajority(clients.admin(diagnosisTimeout))
+      if (isOtherCluster || isUnanswered) this.nameCluster()
       throw error
     }
   }
@@ -172,6 +177,11 @@ export class Cli {
 
     this.hasNamedCluster = true
     this.notify(`This command is using ${this.origin}.`)
+  }
+
+  private async noteLostMajority(admin: AdminClient): Promise<void> {
+    const lost = lostMajorityText(await admin.reports())
+    if (lost !== undefined) this.notify(lost)
   }
 
   private async checkLeader(admin: AdminClient): Promise<void> {
@@ -189,9 +199,8 @@ export class Cli {
 
   /** Warns that the result may be out of date, or ends the command if it can't be known at all. */
   private doubt(asked: readonly MemberReportResult[], isKnown: boolean): void {
-    const { summary, problems } = diagnose(asked)
-    const lost = problems.find(({ advice }) => advice === lostDataAdvice)
-    const reason = lost === undefined ? summary : `The majority is lost: ${lost.message}. ${lostDataAdvice}`
+    const lost = lostMajorityText(asked)
+    const reason = lost ?? diagnose(asked).summary
     if (!isKnown || lost !== undefined)
       throw new CommandFailure(`${reason} What the cluster holds is not known. Run \`copycat status\` for details.`)
 
@@ -211,6 +220,11 @@ export class Cli {
       // The delay was aborted because the awaited promise has settled.
     }
   }
+}
+
+function lostMajorityText(asked: readonly MemberReportResult[]): string | undefined {
+  const lost = diagnose(asked).problems.find(({ advice }) => advice === lostDataAdvice)
+  return lost && `The majority is lost: ${lost.message}. ${lostDataAdvice}`
 }
 
 function hasState({ lastApplied }: MemberReport): boolean {

@@ -190,6 +190,20 @@ describe('the commands that read what one member knows', () => {
     },
   )
 
+  it('`members list` says that the cluster cannot write', async () => {
+    const { errors } = await runWithoutLeader(reportsOf(['intact', 'empty', 'empty']), 'members list')
+
+    expect(errors).toMatch(/cannot .*write.*copycat status/i)
+  })
+
+  it('a command that gets no answer says first that the majority is lost', async () => {
+    vi.spyOn(AdminClient.prototype, 'sessions').mockRejectedValue(new TimeoutError('no response'))
+
+    const { errors } = await runWithoutLeader(reportsOf(['intact', 'empty', 'empty']), 'sessions list')
+
+    expect(errors).toMatch(/^The majority is lost: members 2 and 3 have no data/)
+  })
+
   it('warn and fail if a member has its data, but no leader', async () => {
     const [first, ...others] = reportsOf(['intact', 'stopped', 'stopped'])
     const asked = [{ ...first!, report: { ...first!.report!, lastApplied: 120 } }, ...others]

@@ -129,7 +129,9 @@ function removalWarning(id: number, { members, leader }: ClusterStatus): string 
 }
 
 async function list(cli: Cli): Promise<void> {
-  const { members: known, leader } = await fetchStatus(cli)
+  const { members: known, leader, canWrite, summary } = await fetchStatus(cli)
+  if (!canWrite) cli.notify(`${summary} Run \`copycat status\` for details.`)
+
   const listed = known.map(({ memberId, address, type, health }) => ({
     memberId,
     address,
