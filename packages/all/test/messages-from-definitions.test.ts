@@ -42,8 +42,9 @@ async function open({ failures = 0 } = {}) {
   const approvals = await client.create('/approvals', Approvals)
 
   const decided: string[] = []
+  let attempts = 0
   await releases.work(async (job) => {
-    if (failures-- > 0) throw new UnrecoverableError('a typo')
+    if (++attempts <= failures) throw new UnrecoverableError('a typo')
 
     const { value } = await job.waitForMessage('decision', 'decided')
     decided.push(`${job.data} by ${value.by}`)

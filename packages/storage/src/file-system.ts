@@ -21,7 +21,7 @@ export interface File {
    * retry.
    */
   sync(): Promise<void>
-  /** Reads `length` bytes, or fewer at the end of the file. */
+  /** Reads `length` bytes, or fewer at the end of the file. They belong to the caller, which may free them. */
   read(position: number, length: number): Promise<Uint8Array>
   /** Releases the file without syncing it. */
   close(): Promise<void>

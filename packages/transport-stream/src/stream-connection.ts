@@ -358,7 +358,12 @@ export class StreamConnection extends BaseConnection {
     if (this.#isPongQueued || this.state !== 'open') return
 
     this.#isPongQueued = true
-    this.#outgoing.addUrgent(FrameKind.pong)
+    this.#queueUrgent(FrameKind.pong)
+  }
+
+  #queueUrgent(kind: FrameKind): void {
+    this.#outgoing.addUrgent(kind)
+    this.#disposable?.postpone(this.#outgoing.addedBytes)
     this.#scheduleFlush()
   }
 
@@ -408,8 +413,7 @@ export class StreamConnection extends BaseConnection {
     }
     if (verdict === 'alive' && !buggify('stream-connection.early-ping')) return this.#outgoing.release()
 
-    this.#outgoing.addUrgent(FrameKind.ping)
-    this.#scheduleFlush()
+    this.#queueUrgent(FrameKind.ping)
   }
 
   #onStreamEnded(reason: CloseReason): void {

@@ -1,5 +1,4 @@
-import { silentLogger } from '@copycat/utils'
-import { markDisposable } from '@copycat/utils/internal'
+import { markDisposable, silentLogger } from '@copycat/utils'
 import { VirtualContext } from '@copycat/utils/testing'
 import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
@@ -44,6 +43,22 @@ it('a part that its sender has given up is freed, but only once the stream has s
   wire.drain()
   context.runFor(1)
   expect({ length: part.length, received }).toEqual({ length: 0, received: [sampleOf(50_000)] })
+})
+
+it('a part is not freed early because a ping has overtaken it', () => {
+  const { context, wire, sender } = openPair()
+  const part = markDisposable(sampleOf(50_000))
+  wire.isStuck = true
+  sender.send(1, [Uint8Array.of(1)])
+  context.runFor(1)
+  sender.send(1, [part])
+  context.runFor(2_000)
+  wire.drain()
+
+  wire.drain(wire.queuedBytes - 1)
+  context.runFor(1_000)
+
+  expect(part).toHaveLength(50_000)
 })
 
 it('other parts stay', () => {

@@ -17,7 +17,10 @@ export function freeBytes(bytes: Uint8Array): void {
   if (isWorthFreeing(bytes)) (bytes.buffer as ArrayBuffer).transfer(0)
 }
 
-/** Gives up the whole buffer behind `bytes`: the one consumer that gets this very view may free it after use. */
+/**
+ * Gives up the whole buffer behind `bytes`: the one consumer that gets this very view may free it after use.
+ * @experimental
+ */
 export function markDisposable(bytes: Uint8Array): Uint8Array {
   if (isWorthFreeing(bytes)) disposable.add(bytes)
   return bytes

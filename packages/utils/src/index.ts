@@ -26,7 +26,7 @@ export {
   TimeoutError,
 } from './errors.ts'
 export type { CopycatErrorOptions, Outcome } from './errors.ts'
-export { freeBytes, isDisposable } from './free-bytes.ts'
+export { freeBytes, isDisposable, markDisposable } from './free-bytes.ts'
 export type { LogIndex, MemberId, SessionId, Term } from './identifiers.ts'
 export { joinBytes } from './join-bytes.ts'
 export { Lifecycle } from './lifecycle.ts'

@@ -33,8 +33,5 @@ export { Heap } from './heap.ts'
 // State that must exist only once, however many copies of a package are loaded.
 export { shareState } from './shared-state.ts'
 
-// How a producer of large buffers lets their consumer free them.
-export { markDisposable } from './free-bytes.ts'
-
 // What some browsers lack.
 export { PortableSuppressedError } from './suppressed-error.ts'

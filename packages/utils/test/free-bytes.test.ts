@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import { freeBytes, isDisposable } from '../src/index.ts'
-import { markDisposable } from '../src/internal.ts'
+import { freeBytes, isDisposable, markDisposable } from '../src/index.ts'
 
 it('freeBytes leaves every view of a large buffer empty', () => {
   const bytes = new Uint8Array(10_000).fill(7)

@@ -1,9 +1,8 @@
 import { encodeEvents, encodeSessionEnded, type EventBatch, MessageType } from '@copycat/protocol/wire'
 import type { SessionEvents, SessionRegistry } from '@copycat/replicated-state'
 import type { Connection } from '@copycat/transport'
-import { type Context, CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
+import { type Context, CopycatError, type LogIndex, markDisposable, type SessionId } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
-import { markDisposable } from '@copycat/utils/internal'
 
 /** Returns an event as a client may see it, or undefined if the client must be told of a gap instead. */
 export type EventFilter = (event: Uint8Array) => Uint8Array | undefined

@@ -118,7 +118,7 @@ const maxScratchBytes = 1024 * 1024
 /** The buffer that {@link fieldResult} reuses, because allocating one takes longer than encoding a short result. */
 let scratch: HeapBuffer | undefined
 
-/** A result that a field encodes. Unless it is huge, it becomes a string, which is much cheaper to allocate than an `ArrayBuffer`. */
+/** A result that a field encodes. Unless it is huge, it becomes a string, which is much cheaper than an `ArrayBuffer`. */
 export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Result> {
   return {
     encodeResult(result) {
@@ -128,8 +128,12 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
 
       if (out.capacity > maxScratchBytes) return out.bytes.subarray(0, out.position)
 
+      const encoded = latin1FromBytes(out.bytes, 0, out.position)
+
+      // Bytes that the next field skips must be zeros.
+      out.bytes.fill(0, 0, out.position)
       scratch = out
-      return latin1FromBytes(out.bytes, 0, out.position)
+      return encoded
     },
     decodeResult: (bytes) => decodeField(field, bytes ?? new Uint8Array(0)),
   }

@@ -67,8 +67,8 @@ async function fillWorkflows(setting: Setting): Promise<Jobs> {
 
   await jobs.q.work(
     async (job) => {
-      if (job.data === 'child') return
-      if (job.data !== 'parent') return job.waitForMessage('wait', 'go')
+      if (job.data === value) await job.waitForMessage('wait', 'go')
+      if (job.data !== 'parent') return
 
       await job.addChildren('add', children)
       await drain(await job.waitForChildren('wait'))
