@@ -45,6 +45,7 @@ const unlisted = [
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Tools that replace the cluster in a test, so no requests of an application run beside them.
   /^(StateMachine(Client|Cluster)|Virtual(Clock|Context)|MalformedOperations|MemoryFileSystemFaults)\./,
+  /^DefinedResourceType\.stateMachine\(/,
   // Parts of a state machine, which run where its handlers run.
   /^(Executor\.onDowntime|new IncrementalLoop|new StoredValues|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
   /^NumberMapOptions\./,
