@@ -1,4 +1,4 @@
-import { LockLostError } from '@copycat/core'
+import { DistributedLock } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 import type { Context } from '@copycat/utils'
 import type { JobJson, MinimalJob } from 'bullmq'
@@ -20,7 +20,7 @@ const longOutage = 100_000
 
 async function openCluster(): Promise<TestCluster> {
   // No job here does real I/O. Time would otherwise wait for each of them while an earlier test file has a timer or a socket.
-  const cluster = await TestCluster.open({ size: 1, resources: [BullMQQueues], ioTimeout: 0 })
+  const cluster = await TestCluster.open({ size: 1, resources: [BullMQQueues, DistributedLock], ioTimeout: 0 })
   onTestFinished(() => cluster.close())
   return cluster
 }
@@ -197,31 +197,21 @@ it('an attempt completes although an earlier one with the same token got no answ
   expect(await queue.getState('1')).toBe('completed')
 })
 
-describe('a job that fails during a drain', () => {
-  async function failAfter(delay: number, { message, stack }: Error) {
-    const { cluster, copycat, queue, worker } = await withRunningJob()
-    const draining = copycat.drain({ timeout: 10_000 })
-    await cluster.advance(delay)
+it.each([
+  { holder: 'uses its signal', delay: 9_000, state: 'waiting' },
+  { holder: 'uses its signal', delay: 1_000, state: 'failed' },
+  { holder: 'ignores its signal', delay: 9_000, state: 'failed' },
+])('a job that fails $delay ms into a drain is $state if the holder of a lock $holder', async ({ holder, delay, state }) => {
+  const { cluster, copycat, queue, worker } = await withRunningJob()
+  const handle = await (await copycat.create('/lock', DistributedLock)).lock()
+  if (holder === 'uses its signal') handle.signal.throwIfAborted()
+  const draining = copycat.drain({ timeout: 10_000 })
+  await cluster.advance(delay)
 
-    const reported = worker.moveToFailed(job, message, false, token, false, { stacktrace: JSON.stringify([stack]) }).then(
-      () => true,
-      () => false,
-    )
-    const [isFailureReported] = await cluster.until(Promise.all([reported, draining]))
-    return { isFailureReported, state: await queue.getState('1') }
-  }
+  const [report] = await cluster.until(Promise.allSettled([worker.moveToFailed(job, 'canceled', false, token, false), draining]))
 
-  it.each([
-    [1_000, new LockLostError('the session has expired')],
-    [9_000, new Error('the card was declined')],
-  ])('has failed after %i ms with %s', async (delay, error) => {
-    expect(await failAfter(delay, error)).toEqual({ isFailureReported: true, state: 'failed' })
+  expect({ state: await queue.getState('1'), report: report.status }).toEqual({
+    state,
+    report: state === 'failed' ? 'fulfilled' : 'rejected',
   })
-
-  it.each([new LockLostError('a drain told the holder to stop'), AbortSignal.abort().reason as Error])(
-    'waits again if the drain has interrupted it with %s',
-    async (error) => {
-      expect(await failAfter(9_000, error)).toEqual({ isFailureReported: false, state: 'waiting' })
-    },
-  )
 })

@@ -17,7 +17,10 @@ export function onDrainNotice(
   const signal = client[moment]
   const notify = (): void => {
     // A closed client ends its session, and the holder learns of that loss instead.
-    if (!client.isClosed) stop(reasons.getOrInsertComputed(signal, createReason))
+    if (client.isClosed) return
+
+    if (moment === 'stopping') client.hasStoppedHolders = true
+    stop(reasons.getOrInsertComputed(signal, createReason))
   }
 
   if (!signal.aborted) return withoutAsyncContext(() => context.onAbort(signal, notify))
