@@ -215,3 +215,16 @@ it.each([
     report: state === 'failed' ? 'fulfilled' : 'rejected',
   })
 })
+
+it('a job that a drain has interrupted uses no attempt although its error has no message', async () => {
+  const { cluster, copycat, queue, worker } = await withRunningJob()
+  const handle = await (await copycat.create('/lock', DistributedLock)).lock()
+  handle.signal.throwIfAborted()
+  const draining = copycat.drain({ timeout: 10_000 })
+  await cluster.advance(9_000)
+
+  const backingOff = worker.moveToDelayed('1', cluster.now(), 600_000, token, { fieldsToUpdate: { stacktrace: '[]' } })
+  await cluster.until(Promise.allSettled([backingOff, draining]))
+
+  expect(await queue.getState('1')).toBe('waiting')
+})
