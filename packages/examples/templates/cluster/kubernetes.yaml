@@ -78,8 +78,7 @@ spec:
               value: 0.0.0.0
             # Half of the container's memory. The state may take half of the heap: about 600,000 entries of 100 bytes.
             - name: NODE_OPTIONS
-              # This replaces the image's value, so it repeats the option against long garbage collection pauses.
-              value: --max-old-space-size=512 --max-semi-space-size=16
+              value: --max-old-space-size=512
             - name: COPYCAT_DATA_DIR
               value: /data/copycat
           ports:

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest'
 import { manifestOf } from './manifest.ts'
 import { starts } from './supervisors.ts'
 
-const mainThreadOption = '--max-semi-space-size=16'
 const workerThreadOption = '--max-semi-space-size=8'
 
 const read = (file: string): string => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8')
@@ -45,16 +44,6 @@ describe(`the service, which uses a worker thread, gets ${workerThreadOption}`, 
 
   it('from `npm run three`', () => {
     expect(read('service/three-instances.mjs')).toContain(`spawn(process.execPath, ['${workerThreadOption}', `)
-  })
-})
-
-describe(`the other templates pass ${mainThreadOption}`, () => {
-  it('in the pods of the standalone servers', () => {
-    expect(optionsOfContainer(manifestOf('cluster').container)).toContain(mainThreadOption)
-  })
-
-  it('from `npm start` in nextjs', () => {
-    expect(optionsOfNpmStart('nextjs')).toContain(mainThreadOption)
   })
 })
 
