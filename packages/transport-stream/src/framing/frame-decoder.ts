@@ -38,18 +38,18 @@ export class FrameDecoder {
   private readonly checksum: Checksum
   private tags: BatchTags | undefined
   /** Size of the header of a batch. Its last four bytes are the length. */
-  private headerBytes = batchHeaderBytes
+  #headerBytes = batchHeaderBytes
   private readonly maxFrameBytes: number
   private readonly maxBatchBytes: number
   private readonly sink: FrameSink
   private readonly header = new Uint8Array(tagBytes + 4)
-  private readonly headerView = new DataView(this.header.buffer)
+  readonly #headerView = new DataView(this.header.buffer)
   /** The bytes of an incomplete batch. While its header is incomplete, they are in `header`. */
-  private partial: Uint8Array | undefined
-  private partialLength = 0
+  #partial: Uint8Array | undefined
+  #partialLength = 0
   /** Length of the batch in `partial`, including its header. */
-  private partialTotal = 0
-  private stopped = false
+  #partialTotal = 0
+  #stopped = false
   private paused = false
   /** Input that {@link pause} has held back: the remaining frames of a batch, and the rest of a chunk. */
   private undelivered: Batch | undefined
@@ -67,17 +67,17 @@ export class FrameDecoder {
 
   /** Number of received bytes of an incomplete batch. */
   get partialBytes(): number {
-    return this.partialLength
+    return this.#partialLength
   }
 
   /** The size that the frames of the incomplete batch will have, or 0 if no header has announced one. */
   get announcedBytes(): number {
-    return this.partial === undefined ? 0 : this.partialTotal - this.headerBytes
+    return this.#partial === undefined ? 0 : this.#partialTotal - this.#headerBytes
   }
 
   /** Bytes of memory allocated for the incomplete batch. */
   get heldBytes(): number {
-    return this.partial?.length ?? 0
+    return this.#partial?.length ?? 0
   }
 
   get isPaused(): boolean {
@@ -87,14 +87,14 @@ export class FrameDecoder {
   /** Switches from CRC checksums to MAC tags for all batches. Call it before the first batch. */
   useTags(tags: BatchTags): void {
     this.tags = tags
-    this.headerBytes = tagBytes + 4
+    this.#headerBytes = tagBytes + 4
   }
 
   /** Drops everything from now on, also the rest of the current batch. */
   stop(): void {
-    this.stopped = true
-    this.partial = undefined
-    this.partialLength = 0
+    this.#stopped = true
+    this.#partial = undefined
+    this.#partialLength = 0
     this.undelivered = undefined
     this.rest = undefined
   }
@@ -114,8 +114,8 @@ export class FrameDecoder {
     this.undelivered = undefined
     this.rest = undefined
 
-    if (undelivered !== undefined) this.deliverFrames(undelivered)
-    if (rest === undefined || this.stopped) return
+    if (undelivered !== undefined) this.#deliverFrames(undelivered)
+    if (rest === undefined || this.#stopped) return
 
     if (this.paused) this.rest = rest
     else this.decode(rest)
@@ -127,21 +127,21 @@ export class FrameDecoder {
    * @throws {TransportError} `…_FRAME_TOO_LARGE` or `…_FRAME_INVALID`. The rest of the stream cannot be decoded then.
    */
   decode(chunk: Uint8Array): boolean {
-    const copiedBytes = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
-    if (copiedBytes === chunk.length || this.stopped) return true
+    const copiedBytes = this.#partialLength === 0 ? 0 : this.#continuePartial(chunk)
+    if (copiedBytes === chunk.length || this.#stopped) return true
 
     let offset = copiedBytes
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
-    while (!this.stopped && !this.paused && chunk.length - offset >= this.headerBytes) {
-      const total = this.checkBatchHeader(view, offset)
+    while (!this.#stopped && !this.paused && chunk.length - offset >= this.#headerBytes) {
+      const total = this.#checkBatchHeader(view, offset)
       if (chunk.length - offset < total) break
       this.deliver(chunk, view, offset, offset + total)
       offset += total
     }
-    if (offset === chunk.length || this.stopped) return false
+    if (offset === chunk.length || this.#stopped) return false
 
     if (this.paused) this.rest = chunk.subarray(offset)
-    else this.continuePartial(chunk.subarray(offset))
+    else this.#continuePartial(chunk.subarray(offset))
     return offset === copiedBytes && this.rest === undefined
   }
 
@@ -149,59 +149,59 @@ export class FrameDecoder {
    * Adds the bytes of `chunk` that the incomplete batch needs.
    * @returns the number of these bytes.
    */
-  private continuePartial(chunk: Uint8Array): number {
+  #continuePartial(chunk: Uint8Array): number {
     let offset = 0
-    if (this.partialLength < this.headerBytes) {
+    if (this.#partialLength < this.#headerBytes) {
       cover('frame-decoder.header-in-pieces')
-      offset = Math.min(this.headerBytes - this.partialLength, chunk.length)
-      this.header.set(offset === chunk.length ? chunk : chunk.subarray(0, offset), this.partialLength)
-      this.partialLength += offset
-      if (this.partialLength < this.headerBytes) return offset
+      offset = Math.min(this.#headerBytes - this.#partialLength, chunk.length)
+      this.header.set(offset === chunk.length ? chunk : chunk.subarray(0, offset), this.#partialLength)
+      this.#partialLength += offset
+      if (this.#partialLength < this.#headerBytes) return offset
 
-      this.partialTotal = this.checkBatchHeader(this.headerView, 0)
-      this.partial = new Uint8Array(this.capacityFor(Math.min(chunk.length, partialBytesAtOnce)))
-      this.partial.set(this.header.subarray(0, this.headerBytes))
+      this.#partialTotal = this.#checkBatchHeader(this.#headerView, 0)
+      this.#partial = new Uint8Array(this.#capacityFor(Math.min(chunk.length, partialBytesAtOnce)))
+      this.#partial.set(this.header.subarray(0, this.#headerBytes))
     }
 
-    const added = Math.min(this.partialTotal - this.partialLength, chunk.length - offset)
+    const added = Math.min(this.#partialTotal - this.#partialLength, chunk.length - offset)
     if (added > 0) {
-      this.reserve(this.partialLength + added).set(chunk.subarray(offset, offset + added), this.partialLength)
-      this.partialLength += added
+      this.reserve(this.#partialLength + added).set(chunk.subarray(offset, offset + added), this.#partialLength)
+      this.#partialLength += added
     }
 
-    if (this.partialLength === this.partialTotal) this.deliverPartial()
+    if (this.#partialLength === this.#partialTotal) this.#deliverPartial()
     return offset + added
   }
 
   private reserve(length: number): Uint8Array {
-    let buffer = this.partial!
+    let buffer = this.#partial!
     if (buffer.length < length) {
-      buffer = new Uint8Array(this.capacityFor(length, Math.max(buffer.length * 2, length)))
-      buffer.set(this.partial!.subarray(0, this.partialLength))
-      freeBytes(this.partial!)
-      this.partial = buffer
+      buffer = new Uint8Array(this.#capacityFor(length, Math.max(buffer.length * 2, length)))
+      buffer.set(this.#partial!.subarray(0, this.#partialLength))
+      freeBytes(this.#partial!)
+      this.#partial = buffer
     }
     return buffer
   }
 
-  private capacityFor(arrivedBytes: number, leastBytes: number = partialBytesAtOnce): number {
+  #capacityFor(arrivedBytes: number, leastBytes: number = partialBytesAtOnce): number {
     const trustedBytes = Math.min(trustFactor * arrivedBytes, maxTrustedBytes)
-    return Math.min(this.partialTotal, Math.max(leastBytes, trustedBytes))
+    return Math.min(this.#partialTotal, Math.max(leastBytes, trustedBytes))
   }
 
-  private deliverPartial(): void {
-    const batch = this.partial!
-    this.partial = undefined
-    this.partialLength = 0
-    this.deliver(batch, new DataView(batch.buffer, batch.byteOffset, batch.byteLength), 0, this.partialTotal)
+  #deliverPartial(): void {
+    const batch = this.#partial!
+    this.#partial = undefined
+    this.#partialLength = 0
+    this.deliver(batch, new DataView(batch.buffer, batch.byteOffset, batch.byteLength), 0, this.#partialTotal)
   }
 
   /**
    * Checks the header of the batch at `offset`.
    * @returns the length of the batch, including the header.
    */
-  private checkBatchHeader(view: DataView, offset: number): number {
-    const length = view.getUint32(offset + this.headerBytes - 4, true)
+  #checkBatchHeader(view: DataView, offset: number): number {
+    const length = view.getUint32(offset + this.#headerBytes - 4, true)
     if (length > this.maxBatchBytes) {
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
@@ -215,7 +215,7 @@ export class FrameDecoder {
       )
     }
 
-    return this.headerBytes + length
+    return this.#headerBytes + length
   }
 
   /** Delivers the frames of the batch from `start` to `end`. */
@@ -230,19 +230,19 @@ export class FrameDecoder {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
 
-    this.deliverFrames({ bytes, view, offset: start + this.headerBytes, end })
+    this.#deliverFrames({ bytes, view, offset: start + this.#headerBytes, end })
   }
 
-  private deliverFrames({ bytes, view, offset: start, end }: Batch): void {
+  #deliverFrames({ bytes, view, offset: start, end }: Batch): void {
     const { sink } = this
-    for (let offset = start; offset < end && !this.stopped;) {
+    for (let offset = start; offset < end && !this.#stopped;) {
       if (this.paused) {
         this.undelivered = { bytes, view, offset, end }
         return
       }
 
       const bodyOffset = offset + frameHeaderBytes
-      const next = bodyOffset + this.checkFrameHeader(view, offset, end)
+      const next = bodyOffset + this.#checkFrameHeader(view, offset, end)
       this.frames += 1
       sink(
         view.getUint8(offset + 4) as FrameKind,
@@ -258,7 +258,7 @@ export class FrameDecoder {
    * Checks the header of the frame at `offset`, which must end at or before `end`.
    * @returns the length of its body.
    */
-  private checkFrameHeader(view: DataView, offset: number, end: number): number {
+  #checkFrameHeader(view: DataView, offset: number, end: number): number {
     const room = end - offset - frameHeaderBytes
     const length = room < 0 ? 0 : view.getUint32(offset, true)
     if (length > room || room < 0)
