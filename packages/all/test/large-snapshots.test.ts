@@ -118,7 +118,12 @@ it('snapshots have the same chunks and hashes as in 0.10.0, even if they overlap
   })
 })
 
-it.each(kinds)('a snapshot allocates two bytes for each byte of a value (%s)', async (kind) => {
+it.each([
+  ['map', 1],
+  ['jobs', 1],
+  ['queue', 2],
+  ['table', 2],
+] as const)('a snapshot of a %s allocates %i times the bytes of its values', async (kind, times) => {
   const valueCount = 300
   const valueBytes = 20_000
   const { manager, store } = await createResources()
@@ -126,5 +131,5 @@ it.each(kinds)('a snapshot allocates two bytes for each byte of a value (%s)', a
 
   const allocatedBytes = countAllocatedBytes(() => [...manager.snapshot()])
 
-  expect(Math.round(allocatedBytes / (valueCount * valueBytes))).toBe(2)
+  expect(Math.round(allocatedBytes / (valueCount * valueBytes))).toBe(times)
 })
