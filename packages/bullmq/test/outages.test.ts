@@ -203,7 +203,8 @@ it.each([
   { holder: 'ignores its signal', delay: 9_000, state: 'failed' },
 ])('a job that fails $delay ms into a drain is $state if the holder of a lock $holder', async ({ holder, delay, state }) => {
   const { cluster, copycat, queue, worker } = await withRunningJob()
-  const handle = await (await copycat.create('/lock', DistributedLock)).lock()
+  const lock = await copycat.create('/lock', DistributedLock)
+  const handle = await lock.lock()
   if (holder === 'uses its signal') handle.signal.throwIfAborted()
   const draining = copycat.drain({ timeout: 10_000 })
   await cluster.advance(delay)
@@ -218,7 +219,8 @@ it.each([
 
 it('a job that a drain has interrupted uses no attempt although its error has no message', async () => {
   const { cluster, copycat, queue, worker } = await withRunningJob()
-  const handle = await (await copycat.create('/lock', DistributedLock)).lock()
+  const lock = await copycat.create('/lock', DistributedLock)
+  const handle = await lock.lock()
   handle.signal.throwIfAborted()
   const draining = copycat.drain({ timeout: 10_000 })
   await cluster.advance(9_000)
