@@ -98,14 +98,46 @@ it("a timer's message to a job that is gone is reported, and doesn't reach the n
   expect(warnings.join()).toContain("the message 'decided' was dropped, because the job with the key 'v1' does not exist")
 })
 
-it("a timer's message to a failed job is there when the job is retried", async () => {
-  const { cluster, approvals, releases, decided } = await open({ failures: 1 })
-  await approvals.requestAndReserve('v1')
-  await cluster.advance(10_000)
-  expect(await releases.counts()).toMatchObject({ failed: 1 })
+it.each(['request', 'requestAndReserve'] as const)(
+  "a timer's message to a failed job is there when the job is retried (%s)",
+  async (request) => {
+    const { cluster, approvals, releases, decided, warnings } = await open({ failures: 1 })
+    await approvals[request]('v1')
+    await cluster.advance(10_000)
+    expect(await releases.counts()).toMatchObject({ failed: 1 })
 
-  await releases.retryAll()
+    await releases.retryAll()
+    await cluster.advance(1_000)
+
+    expect(decided).toEqual(['v1 by the deadline'])
+    expect(warnings.join()).not.toContain('dropped')
+  },
+)
+
+it("a failed job doesn't get the message for a later job with its key", async () => {
+  const { cluster, approvals, releases, decided } = await open({ failures: 1 })
+  const failed = await releases.add('old', { key: 'v1' })
+  await cluster.advance(1_000)
+  await approvals.request('v1')
+  await releases.send({ key: 'v1' }, 'decided', { by: 'ada' })
+  await cluster.advance(10_000)
+
+  await releases.retry(failed.id)
   await cluster.advance(1_000)
 
-  expect(decided).toEqual(['v1 by the deadline'])
+  expect([decided, (await releases.get(failed.id))?.state]).toEqual([['v1 by ada'], 'delayed'])
+})
+
+it("a transaction's message goes to the job that it adds, and not to a failed one with that key", async () => {
+  const { cluster, client, approvals, releases, decided } = await open({ failures: 1 })
+  await releases.add('old', { key: 'v1' })
+  await cluster.advance(1_000)
+
+  await client.transaction((t) => {
+    t.on(approvals).request('v1')
+    t.on(approvals).approve({ key: 'v1', by: 'ada' })
+  })
+  await cluster.advance(1_000)
+
+  expect(decided).toEqual(['v1 by ada'])
 })

@@ -102,7 +102,7 @@ const operations = {
   countsWithWaits: new flows.CountWithWaits('g'),
   reserveIds: new ReserveIds(300),
   restoreLink: new RestoreLink({
-    ...{ number: 300, message, messageKey: 'ké', unread: 2, wait, parentage: { parent: 1, index: 2 } },
+    ...{ number: 300, message, messageKey: 'ké', unread: 2, failedKey: 'ké', wait, parentage: { parent: 1, index: 2 } },
     ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },
   }),
   restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2 }),

@@ -47,6 +47,8 @@ export interface JobLink {
   readonly message?: Message | undefined
   readonly messageKey?: string | undefined
   readonly unread?: number | undefined
+  /** The key of a failed job, if no job has had it since. */
+  readonly failedKey?: string | undefined
   readonly wait?: Wait | undefined
   readonly parentage?: Parentage | undefined
   readonly family?: Family | undefined
@@ -60,6 +62,7 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
     message: optionalField(messageField),
     messageKey: optionalField(nameField),
     unread: optionalField(countField),
+    failedKey: optionalField(nameField),
     wait: optionalField(waitField),
     parentage: optionalField(parentageField),
     family: optionalField(familyField),

@@ -23,11 +23,10 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   const needsFull = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
   if (needsFull && !isFull) throw tooEarly('failed jobs, reserved keys or settings of groups', 2)
 
-  const links = new LinkBackup(
-    state,
-    jobStates.values().flatMap((name) => jobs.inState(name)),
-  )
-  if (!links.isEmpty && !hasQueueRule(revision, 'workflows')) throw tooEarly('jobs with messages, waits or children', 3)
+  const hasWorkflows = hasQueueRule(revision, 'workflows')
+  const all = jobStates.values().flatMap((name) => jobs.inState(name))
+  const links = new LinkBackup(state, all, hasWorkflows)
+  if (!links.isEmpty && !hasWorkflows) throw tooEarly('jobs with messages, waits or children', 3)
   if (ready.isFair && !hasQueueRule(revision, 'fairGroups')) throw tooEarly('the setting fairGroups', 3)
 
   function* commands(): Generator<Command<unknown>, void, undefined> {

@@ -305,6 +305,7 @@ export class JobTransitions {
     waiters.onJobEnded(job.id, ended)
     this.countOpen(job.id, spec, false)
 
+    if (mayRunAgain && keys.ownerOf(spec.key) === job.id && this.state.has('workflows')) keys.failed.set(spec.key, job.id)
     const successor = keys.onJobEnded(ended, time)
     const next = successor === 0 ? undefined : jobs.get(successor)
     if (next?.state === 'waiting') ready.add(next)

@@ -14,9 +14,12 @@ export class LinkBackup {
   private readonly state: QueueState
   /** By old id. */
   private readonly numbers = new Map<number, number>()
+  private readonly hasFailedKeys: boolean
 
-  constructor(state: QueueState, jobs: Iterable<JobRecord>) {
+  /** @param hasFailedKeys whether the target needs them. They matter only to messages, so they stop no restore. */
+  constructor(state: QueueState, jobs: Iterable<JobRecord>, hasFailedKeys: boolean) {
     this.state = state
+    this.hasFailedKeys = hasFailedKeys
 
     const ids = new Set<number>()
     for (const job of jobs)
@@ -47,12 +50,13 @@ export class LinkBackup {
   }
 
   private *linksOf(job: JobRecord, rename: (id: number) => number): Generator<Omit<JobLink, 'number'>, void, undefined> {
-    const { mailboxes, families, waits } = this.state
-    const { id } = job
+    const { mailboxes, families, waits, keys } = this.state
+    const { id, spec } = job
 
     for (const { name, body } of mailboxes.messagesOf(id)) yield { message: { name, body } }
     for (const messageKey of mailboxes.keysOf(id)) yield { messageKey }
     if (mailboxes.unreadOf(id) > 0) yield { unread: mailboxes.unreadOf(id) }
+    if (this.hasFailedKeys && keys.failed.idOf(spec.key) === id) yield { failedKey: spec.key }
     if (waits.get(id) !== undefined) yield { wait: waits.get(id) }
 
     const parentage = families.parentageOf(id)
@@ -94,8 +98,8 @@ export class LinkedRestores {
   }
 
   restoreLink({ operation, session }: CommitOf<typeof RestoreLink>): void {
-    const { mailboxes, families, waits } = this.state
-    const { number, message, messageKey = '', unread, wait, parentage, family, child } = operation.input
+    const { mailboxes, families, waits, keys } = this.state
+    const { number, message, messageKey = '', unread, failedKey, wait, parentage, family, child } = operation.input
     const id = this.freeIdOf(session.id, number)
     const parent = parentage && this.idOf(session.id, parentage.parent)
     const childId = child && this.idOf(session.id, child.child.id)
@@ -103,6 +107,7 @@ export class LinkedRestores {
     if (message !== undefined) mailboxes.add(id, message)
     mailboxes.addKey(id, messageKey)
     if (unread !== undefined) mailboxes.setUnread(id, unread)
+    if (failedKey !== undefined && keys.ownerOf(failedKey) === 0) keys.failed.set(failedKey, id)
     if (wait !== undefined) waits.restore(id, wait)
     if (parentage !== undefined) families.restoreParentage(id, { ...parentage, parent: parent! })
     if (family !== undefined) families.restoreFamily(id, family)

@@ -33,13 +33,13 @@ export class Messages {
   /** Throws unless the job can take the message, or has it already. */
   check({ job: selector, message, key }: Delivery, sender: SessionId, earlier?: EarlierParts): void {
     const { mailboxes, waits, executor } = this.state
-    const job = this.state.select(selector)
+    const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
+    const job = isBeingAdded ? this.state.select(selector) : this.recipientOf(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return
 
     // A definition's timer or hook has no caller to tell, so a failed job keeps its message for a retry.
     const hasGone = sender === 0 ? isGone : hasEnded
     const isOpen = job !== undefined && !hasGone(job) && earlier?.ended.has(job.id) !== true
-    const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
     if (!isOpen && !isBeingAdded) {
       // A timer would be retried for ever, or until another job takes the key.
       if (sender === 0) return
@@ -67,7 +67,7 @@ export class Messages {
   /** Call {@link check} first. A job that is gone gets nothing. */
   send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
     const { mailboxes, waits, executor } = this.state
-    const job = this.state.select(selector)
+    const job = this.recipientOf(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return { id: job.id, isNew: false }
     if (job === undefined || isGone(job)) {
       executor.warn(`the message '${message.name}' was dropped, because ${describe(selector)} ${whyUnreachable(job)}`)
@@ -109,6 +109,11 @@ export class Messages {
 
     jobs.set(endWait(this.state, job, end))
     return { status: 'done', body: end.step!.value }
+  }
+
+  private recipientOf(selector: JobSelector): JobRecord | undefined {
+    const { jobs, keys } = this.state
+    return this.state.select(selector) ?? (selector.id === 0 ? jobs.get(keys.failed.idOf(selector.key)) : undefined)
   }
 }
 

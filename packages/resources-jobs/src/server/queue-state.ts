@@ -106,7 +106,10 @@ export class QueueState {
       ['workerProcesses', this.workers.locationParts],
       ['downtimeCounts', [this.shifts]],
       ['startsCarryOver', this.groupLimits.ownIndex.parts],
-      ['workflows', [...this.mailboxes.parts, ...this.families.parts, ...this.waits.parts, this.reservedIds]],
+      [
+        'workflows',
+        [...[this.mailboxes, this.families, this.waits, this.keys.failed].flatMap(({ parts }) => parts), this.reservedIds],
+      ],
       ['fairGroups', this.ready.turnParts],
       ['connectedWorkersStay', this.workers.disconnectionParts],
     ]
@@ -137,6 +140,7 @@ export class QueueState {
     this.mailboxes.remove(job.id)
     this.families.remove(job.id)
     this.waits.delete(job)
+    this.keys.failed.onRemoved(job)
   }
 
   /** The job, if this attempt is its active one. */

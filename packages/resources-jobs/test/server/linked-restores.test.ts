@@ -97,3 +97,56 @@ it('a cluster at revision 2 refuses a queue with waits before the first command'
 it('a link is refused unless its session has reserved the id', () => {
   expect(() => openQueue().session.submit(new RestoreLink({ number: 0, unread: 1 }))).toThrow('lost its session')
 })
+
+describe('the key of a failed job', () => {
+  function openWithFailure(): Queue & { id: number } {
+    const queue = openQueue()
+    queue.session.submit(startWorker(1, 3))
+    queue.session.submit(new jobs.Add([input({ key: 'order-7' })]))
+    const { id } = queue.attempt('order-7')
+    queue.finish('order-7', { outcome: 'unrecoverable' })
+    return { ...queue, id }
+  }
+
+  it('leads to that job, also after a restore', () => {
+    const queue = openWithFailure()
+
+    expect(() => queue.send('order-7', 'go')).toThrow("the job with the key 'order-7' has failed")
+    expect(() => restore(queue).send('order-7', 'go')).toThrow("the job with the key 'order-7' has failed")
+  })
+
+  it('leads nowhere once a later job has had it, also after a restore', () => {
+    const queue = openWithFailure()
+    queue.session.submit(new jobs.Add([input({ key: 'order-7' })]))
+    queue.finish('order-7', {})
+
+    expect(() => queue.send('order-7', 'go')).toThrow('does not exist')
+    expect(() => restore(queue).send('order-7', 'go')).toThrow('does not exist')
+  })
+
+  it('leads nowhere after a restore into a queue whose own job has had it', () => {
+    const target = openQueue()
+    target.session.submit(startWorker(1))
+    target.session.submit(new jobs.Add([input({ key: 'order-7' })]))
+
+    restore(openWithFailure(), target).finish('order-7', {})
+
+    expect(() => target.send('order-7', 'go')).toThrow('does not exist')
+  })
+
+  it('takes no memory once the job is removed', () => {
+    const { session, tester, id } = openWithFailure()
+    const isStored = () => Buffer.concat([...tester.machine.snapshot()]).includes('order-7')
+    expect(isStored()).toBe(true)
+
+    session.submit(new jobs.Remove(byId(id)))
+
+    expect(isStored()).toBe(false)
+  })
+
+  it("doesn't stop a restore into a cluster at revision 2", () => {
+    const { tester } = openWithFailure()
+
+    expect([...tester.machine.recreate(tester.time, 2)].filter((command) => command instanceof RestoreLink)).toEqual([])
+  })
+})
