@@ -75,7 +75,7 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   for (const [name, error] of errors) if (error === thrown) return name
   if (errors.size === 0 || depth === maxCauses || !(thrown instanceof Error)) return undefined
 
-  const wrapped: unknown[] = thrown instanceof AggregateError ? (thrown.errors ?? []) : [thrown.cause]
+  const wrapped = listedErrorsOf(thrown) ?? [thrown.cause]
   // An error without a cause does not wrap that of a step which has thrown `undefined`.
   if (wrapped.includes(undefined)) return undefined
 
@@ -104,11 +104,12 @@ function toPlain(value: unknown, depth: number, budget: Budget, serializer: Seri
 
   budget.errors -= 1
   const inner = (error: unknown): unknown => toPlain(error, depth + 1, budget, serializer)
+  const listed = listedErrorsOf(value)
   if (depth < maxCauses && budget.errors > 0)
     Object.assign(plain, {
       ...(cause !== undefined && { cause: inner(cause) }),
       ...(isSuppressedError(value) && { suppressed: inner(value.suppressed), error: inner(value.error) }),
-      ...(value instanceof AggregateError && { errors: (value.errors ?? []).slice(0, maxListedErrors).map(inner) }),
+      ...(listed !== undefined && { errors: listed.slice(0, maxListedErrors).map(inner) }),
     })
 
   const dropped = typeof value === 'object' ? droppedFieldsOf(value!, plain) : undefined
@@ -119,9 +120,15 @@ function cutFieldsOf(error: unknown, fields: readonly [string, unknown][]): Drop
   const cutFields = fields
     .filter(([key, field]) => typeof field === 'string' && field.length > maxFieldLength && !loggedFields.has(key))
     .map(([key]): [string, DroppedFields[string]] => [key, 'inherited value'])
-  if (error instanceof AggregateError && (error.errors ?? []).length > maxListedErrors) cutFields.push(['errors', 'object'])
+  if ((listedErrorsOf(error)?.length ?? 0) > maxListedErrors) cutFields.push(['errors', 'object'])
 
   return cutFields.length === 0 ? undefined : Object.fromEntries(cutFields)
+}
+
+/** Undefined also for a replayed error whose list was dropped. Looking into that would count as the handler's read. */
+function listedErrorsOf(error: unknown): readonly unknown[] | undefined {
+  const listed: unknown = error instanceof AggregateError ? (error.errors ?? []) : undefined
+  return Array.isArray(listed) ? listed : undefined
 }
 
 /** @param original what was stored as `plain`, if it is at hand. */

@@ -256,3 +256,16 @@ describe.each<[string, (use: Use) => Use]>([
     expect([job.state, print.mock.calls.length > 0]).toEqual(['completed', true])
   })
 })
+
+const failures = (count: number) => Array.from({ length: count }, () => new Error('down'))
+
+it.each([
+  ['a long list', new AggregateError(failures(9))],
+  ['nested lists', new AggregateError(Array.from({ length: 6 }, () => new AggregateError(failures(4))))],
+])('a later step may fail with a replayed error as its cause, which has %s', async (_, thrown) => {
+  const fallBack: Use = (cause, job) => job.step('fallback', () => Promise.reject(new Error('down too', { cause })))
+
+  const { state, error } = await runJob(afterSleep(fallBack), thrown)
+
+  expect([state, error?.message]).toEqual(['retrying', 'down too'])
+})
