@@ -1,8 +1,8 @@
 import type { SnapshotInstallation } from '@copycat/state-machine'
 import { sortPositions } from './sort-positions.ts'
 
-/** Largest number of keys in a chunk. */
-const maxChunkKeys = 512
+/** Largest number of keys in a chunk. A removal moves half of them on average. */
+const maxChunkKeys = 128
 
 /** Keys that follow each other in the sequence. */
 interface Chunk {

@@ -52,7 +52,9 @@ export class SortedKeys {
     if (chunks[chunkIndex]![place] !== key) return
 
     const chunk = this.makeChangeable(chunkIndex)
-    chunk.splice(place, 1)
+    // Ranges are deleted from the front, and `shift` moves nothing.
+    if (place === 0) chunk.shift()
+    else chunk.splice(place, 1)
     this.count -= 1
     if (chunk.length === 0 && chunks.length > 1) chunks.splice(chunkIndex, 1)
   }
