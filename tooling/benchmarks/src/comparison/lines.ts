@@ -90,6 +90,7 @@ export const lines: readonly Line[] = [
 export const largeValueLines: readonly Line[] = [
   rate('writes of 10 kB per second, 64 in flight', 'write', 64, { size: 'large' }),
   { ...rate('up-to-date reads of 10 kB per second, 64 in flight', 'read', 64), without: ['zookeeper'] },
+  rate('possibly stale reads of 10 kB per second, 64 in flight', 'serializable', 64, { connection: 'follower' }),
   jobs('jobs of 10 kB added and processed per second, 64 at a time', addAndWork, { count: 4_000, size: 'large' }),
 ]
 
