@@ -1,7 +1,7 @@
 import { IndeterminateError, QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, expectTypeOf, it } from 'vitest'
-import { DistributedJobQueue, type Job, JobNotFoundError, UnrecoverableError } from '../../src/index.ts'
+import { DistributedJobQueue, type Job, type JobHandler, JobNotFoundError, UnrecoverableError } from '../../src/index.ts'
 import { openShop, problemsOf } from '../shop.ts'
 import { day, startWorkflow, waitToGo } from '../workflow.ts'
 
@@ -143,6 +143,11 @@ describe('a message', () => {
     // @ts-expect-error There is no such name.
     await expect(queue.send(id, 'aprove', { by: 'ada' })).rejects.toThrow('has completed')
   })
+})
+
+it("a handler's type asks nothing of the results of children", () => {
+  expectTypeOf<JobHandler<string, number>>().toExtend<JobHandler<string, unknown>>()
+  expectTypeOf<JobHandler<string, number>>().toExtend<(job: Job<string>) => unknown>()
 })
 
 describe('a message in a transaction', () => {
