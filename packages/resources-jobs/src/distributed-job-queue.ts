@@ -60,7 +60,6 @@ import { decodeError } from './formats/stored-error.ts'
 import { SendMessage } from './formats/workflow-operations.ts'
 import type {
   AddedJob,
-  Job,
   JobBulkChange,
   JobCleanFilter,
   JobCountOptions,
@@ -187,7 +186,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
    * context. A second worker from this client on this queue logs a warning.
    * @throws (rejects) {QuotaError} when this client has 64 workers on the queue.
    */
-  async work(handler: (job: Job<T, R, M>) => R | PromiseLike<R>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
+  async work(handler: JobHandler<T, R, M>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
     return startWorker(this, handler as JobHandler<T, R>, options, (command) => this.submit(command, callOptionsOf(options)))
   }
 

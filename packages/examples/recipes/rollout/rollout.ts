@@ -15,7 +15,7 @@ export interface Report {
 
 type Task = Rollout | { readonly device: string; readonly version: string }
 type Messages = { approve: { by: string }; cancel: void }
-type RolloutJob = Job<Task, Report | void, Messages>
+type RolloutJob = Job<Task, Messages>
 export type Rollouts = DistributedJobQueue<Task, Report | void, Messages>
 
 /** The share of the fleet that has the update after each stage. */

@@ -36,7 +36,7 @@ export class ActiveJob<T> implements Job<T> {
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
     this.#controls.waitForMessage(step, names, options)) as Job<T>['waitForMessage']
   readonly addChildren = (step: string, jobs: Iterable<NewJob<unknown>>): Promise<void> => this.#controls.addChildren(step, jobs)
-  readonly waitForChildren = (step: string): Promise<FinishedChildren<unknown>> => this.#controls.waitForChildren(step)
+  readonly waitForChildren = <R>(step: string): Promise<FinishedChildren<R>> => this.#controls.waitForChildren(step)
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls

@@ -148,6 +148,7 @@ describe('a message', () => {
 it("a handler's type asks nothing of the results of children", () => {
   expectTypeOf<JobHandler<string, number>>().toExtend<JobHandler<string, unknown>>()
   expectTypeOf<JobHandler<string, number>>().toExtend<(job: Job<string>) => unknown>()
+  expectTypeOf<Parameters<DistributedJobQueue<string, number>['work']>[0]>().toEqualTypeOf<JobHandler<string, number>>()
 })
 
 describe('a message in a transaction', () => {

@@ -35,7 +35,7 @@ await photos.work(async ({ data, addChildren, waitForChildren }) => {
   await addChildren('resize', resizes)
 
   let bytes = 0
-  for await (const child of await waitForChildren('resized')) {
+  for await (const child of await waitForChildren<number>('resized')) {
     if (child.state === 'completed') bytes += child.result ?? 0
     else console.log(data[child.index], child.error?.message)
   }
