@@ -102,10 +102,10 @@ const operations = {
   countsWithWaits: new flows.CountWithWaits('g'),
   reserveIds: new ReserveIds(300),
   restoreLink: new RestoreLink({
-    ...{ number: 300, message, messageKey: 'ké', unread: 2, failedKey: 'ké', wait, parentage: { parent: 1, index: 2 } },
+    ...{ number: 300, message, messageKey: 'ké', unread: 2, wait, parentage: { parent: 1, index: 2 } },
     ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },
   }),
-  restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2 }),
+  restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2, hadKeyLast: true }),
 }
 
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }

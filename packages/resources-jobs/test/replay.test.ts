@@ -642,7 +642,7 @@ describeReplay(
     log.send(queue, new ReserveIds(2))
     log.send(queue, new RestoreLink({ number: 1, message: { name: 'm', body: 'b' }, parentage: { parent: 0, index: 0 } }))
     log.takeSnapshot()
-    log.send(queue, new RestoreLinkedJob({ stored, keyTtl: 0, number: 1 }))
+    log.send(queue, new RestoreLinkedJob({ stored, keyTtl: 0, number: 1, hadKeyLast: false }))
     log.send(queue, new ReserveIds(0))
   },
   2,

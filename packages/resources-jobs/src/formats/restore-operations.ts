@@ -1,4 +1,13 @@
-import { type CommandType, countField, defineCommand, noResult, optionalField, rangeField, recordField } from '@copycat/kit'
+import {
+  type CommandType,
+  countField,
+  defineCommand,
+  flagField,
+  noResult,
+  optionalField,
+  rangeField,
+  recordField,
+} from '@copycat/kit'
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { limits, nameField } from './fields.ts'
 import {
@@ -47,8 +56,6 @@ export interface JobLink {
   readonly message?: Message | undefined
   readonly messageKey?: string | undefined
   readonly unread?: number | undefined
-  /** The key of a failed job, if no job has had it since. */
-  readonly failedKey?: string | undefined
   readonly wait?: Wait | undefined
   readonly parentage?: Parentage | undefined
   readonly family?: Family | undefined
@@ -62,7 +69,6 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
     message: optionalField(messageField),
     messageKey: optionalField(nameField),
     unread: optionalField(countField),
-    failedKey: optionalField(nameField),
     wait: optionalField(waitField),
     parentage: optionalField(parentageField),
     family: optionalField(familyField),
@@ -72,10 +78,13 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
   { since: 3 },
 )
 
-/** Like {@link RestoreJob}, under the reserved id with this number. */
-export const RestoreLinkedJob: CommandType<RestoredJob & { number: number }> = defineCommand(
+/**
+ * Like {@link RestoreJob}, under the reserved id with this number. With `hadKeyLast`, the job has failed, and no job has had its key
+ * since.
+ */
+export const RestoreLinkedJob: CommandType<RestoredJob & { number: number; hadKeyLast: boolean }> = defineCommand(
   'restoreLinkedJob',
-  { stored: detailedJobField, keyTtl: ttlField, number: countField },
+  { stored: detailedJobField, keyTtl: ttlField, number: countField, hadKeyLast: flagField },
   noResult,
   { since: 3 },
 )

@@ -65,7 +65,8 @@ function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Ge
     const stored = { job, steps: jobs.stepsOf(job), session: 0, failures: jobs.failures.of(job.id) }
     const restored = { stored, keyTtl: remaining(keys.reservedUntil(job)) }
     const number = links.numberOf(job.id)
-    return number === undefined ? new RestoreJob(restored) : new RestoreLinkedJob({ ...restored, number })
+    if (number === undefined) return new RestoreJob(restored)
+    return new RestoreLinkedJob({ ...restored, number, hadKeyLast: keys.failed.leadsTo(job) })
   }
 
   // Keys go first, so that producers which are already running add no duplicates.

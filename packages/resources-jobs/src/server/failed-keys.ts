@@ -18,6 +18,10 @@ export class FailedKeys {
     return this.ids.size === 0 ? 0 : (this.ids.get(key) ?? 0)
   }
 
+  leadsTo({ id, spec }: JobRecord): boolean {
+    return this.idOf(spec.key) === id
+  }
+
   set(key: string, id: number): void {
     this.ids.set(key, id)
   }
@@ -26,7 +30,7 @@ export class FailedKeys {
     if (this.idOf(key) !== 0) this.ids.delete(key)
   }
 
-  onRemoved({ id, spec }: JobRecord): void {
-    if (this.idOf(spec.key) === id) this.ids.delete(spec.key)
+  onRemoved(job: JobRecord): void {
+    if (this.leadsTo(job)) this.ids.delete(job.spec.key)
   }
 }

@@ -319,6 +319,12 @@ export class JobTransitions {
     return error !== '' && this.state.executor.isOverQuota ? withNameOnly(error) : error
   }
 
+  tellParent({ id, error, output }: Pick<JobRecord, 'id' | 'error' | 'output'>, end: ChildEnd, logEntry: DatedPosition): void {
+    const { families, waits } = this.state
+    const parent = families.onEnded(id, end, error, output)
+    if (waits.get(parent)?.kind === 'children') this.resume(parent, logEntry)
+  }
+
   /** A failed job keeps its messages, its wait and its children for a retry. */
   private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
     const { mailboxes, families, waits } = this.state
@@ -328,12 +334,6 @@ export class JobTransitions {
     waits.delete(job)
     mailboxes.dropMessages(job.id)
     families.release(job.id, end === 'cancelled')
-  }
-
-  private tellParent({ id, error, output }: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
-    const { families, waits } = this.state
-    const parent = families.onEnded(id, end, error, output)
-    if (waits.get(parent)?.kind === 'children') this.resume(parent, logEntry)
   }
 
   /** Lets the parent of a retried job wait for it again, unless the two would then wait for each other. */

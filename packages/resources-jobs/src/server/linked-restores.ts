@@ -1,10 +1,12 @@
 import type { CommitOf } from '@copycat/kit'
 import { ApplicationError, type Command } from '@copycat/protocol'
+import type { DatedPosition } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 import { type JobLink, ReserveIds, RestoreLink, type RestoreLinkedJob } from '../formats/restore-operations.ts'
 import { mayGoOn } from './families.ts'
 import type { JobTransitions } from './job-transitions.ts'
 import type { QueueState } from './queue-state.ts'
+import type { HasTime } from './tables.ts'
 
 // A restored job gets a new id, which the commands can't know, because they are made in advance. So a restore reserves a range of
 // ids, and names jobs by their numbers in it. The links come before the jobs, because a job may start as soon as it is there.
@@ -14,17 +16,17 @@ export class LinkBackup {
   private readonly state: QueueState
   /** By old id. */
   private readonly numbers = new Map<number, number>()
-  private readonly hasFailedKeys: boolean
 
   /** @param hasFailedKeys whether the target needs them. They matter only to messages, so they stop no restore. */
   constructor(state: QueueState, jobs: Iterable<JobRecord>, hasFailedKeys: boolean) {
     this.state = state
-    this.hasFailedKeys = hasFailedKeys
 
     const ids = new Set<number>()
-    for (const job of jobs)
+    for (const job of jobs) {
+      if (hasFailedKeys && state.keys.failed.leadsTo(job)) ids.add(job.id)
       for (const { parentage, child } of this.linksOf(job, (id) => id))
         for (const id of [job.id, parentage?.parent, child?.child.id]) if (id !== undefined) ids.add(id)
+    }
     for (const id of [...ids].sort((a, b) => a - b)) this.numbers.set(id, this.numbers.size)
   }
 
@@ -50,13 +52,12 @@ export class LinkBackup {
   }
 
   private *linksOf(job: JobRecord, rename: (id: number) => number): Generator<Omit<JobLink, 'number'>, void, undefined> {
-    const { mailboxes, families, waits, keys } = this.state
-    const { id, spec } = job
+    const { mailboxes, families, waits } = this.state
+    const { id } = job
 
     for (const { name, body } of mailboxes.messagesOf(id)) yield { message: { name, body } }
     for (const messageKey of mailboxes.keysOf(id)) yield { messageKey }
     if (mailboxes.unreadOf(id) > 0) yield { unread: mailboxes.unreadOf(id) }
-    if (this.hasFailedKeys && keys.failed.idOf(spec.key) === id) yield { failedKey: spec.key }
     if (waits.get(id) !== undefined) yield { wait: waits.get(id) }
 
     const parentage = families.parentageOf(id)
@@ -93,13 +94,37 @@ export class LinkedRestores {
 
   reserve(commit: CommitOf<typeof ReserveIds>): void {
     const count = commit.operation.input
-    if (count === 0) this.state.reservedIds.delete(commit.session.id)
-    else this.state.reservedIds.set(commit.session.id, { first: this.transitions.reserveIds(count, commit), count })
+    this.end(commit.session.id)
+    if (count > 0) this.state.reservedIds.set(commit.session.id, { first: this.transitions.reserveIds(count, commit), count })
+  }
+
+  /** Ends the restore of a session, if it has one. */
+  end(session: number): void {
+    const range = this.state.reservedIds.delete(session)
+    if (range !== undefined) this.state.unsweptIds.set(range.first, range.count)
+  }
+
+  /** An interrupted restore leaves links of jobs that never came. They would take memory, and a parent would wait for ever. */
+  sweep(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, mailboxes, families, waits, unsweptIds } = this.state
+    while (unsweptIds.size > 0 && hasTime()) {
+      const { key: first, value: count } = unsweptIds.ceiling()!
+      if (count === 1) unsweptIds.delete(first)
+      else unsweptIds.set(first, count - 1)
+
+      const id = first + count - 1
+      if (jobs.get(id) !== undefined) continue
+
+      this.transitions.tellParent({ id, error: '', output: '' }, 'cancelled', logEntry)
+      mailboxes.remove(id)
+      families.remove(id)
+      waits.discard(id)
+    }
   }
 
   restoreLink({ operation, session }: CommitOf<typeof RestoreLink>): void {
-    const { mailboxes, families, waits, keys } = this.state
-    const { number, message, messageKey = '', unread, failedKey, wait, parentage, family, child } = operation.input
+    const { mailboxes, families, waits } = this.state
+    const { number, message, messageKey = '', unread, wait, parentage, family, child } = operation.input
     const id = this.freeIdOf(session.id, number)
     const parent = parentage && this.idOf(session.id, parentage.parent)
     const childId = child && this.idOf(session.id, child.child.id)
@@ -107,7 +132,6 @@ export class LinkedRestores {
     if (message !== undefined) mailboxes.add(id, message)
     mailboxes.addKey(id, messageKey)
     if (unread !== undefined) mailboxes.setUnread(id, unread)
-    if (failedKey !== undefined && keys.ownerOf(failedKey) === 0) keys.failed.set(failedKey, id)
     if (wait !== undefined) waits.restore(id, wait)
     if (parentage !== undefined) families.restoreParentage(id, { ...parentage, parent: parent! })
     if (family !== undefined) families.restoreFamily(id, family)
@@ -115,8 +139,14 @@ export class LinkedRestores {
   }
 
   restoreJob(commit: CommitOf<typeof RestoreLinkedJob>): void {
-    const { number, ...restored } = commit.operation.input
-    this.transitions.restore(restored, commit, this.freeIdOf(commit.session.id, number))
+    const { keys } = this.state
+    const { number, hadKeyLast, ...restored } = commit.operation.input
+    const { key } = restored.stored.job.spec
+    const id = this.freeIdOf(commit.session.id, number)
+
+    // The queue's own jobs are the later ones.
+    if (hadKeyLast && keys.ownerOf(key) === 0 && keys.failed.idOf(key) === 0) keys.failed.set(key, id)
+    this.transitions.restore(restored, commit, id)
   }
 
   private idOf(session: number, number: number): number {

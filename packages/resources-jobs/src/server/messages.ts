@@ -58,10 +58,11 @@ export class Messages {
       throw new QuotaError(
         'the queue is over quota, so a job takes only a message that it is waiting for: remove jobs or add memory',
       )
-    if (sent + (isOpen ? mailboxes.unreadOf(job.id) : 0) >= workflowLimits.unreadMessages)
-      throw new QuotaError(
-        `${describe(selector)} has ${workflowLimits.unreadMessages} unread messages: send again once it has read some`,
-      )
+    if (sent + (isOpen ? mailboxes.unreadOf(job.id) : 0) >= workflowLimits.unreadMessages) {
+      const advice =
+        isOpen && job.state === 'failed' ? 'it has failed, so retry or remove it' : 'send again once it has read some'
+      throw new QuotaError(`${describe(selector)} has ${workflowLimits.unreadMessages} unread messages: ${advice}`)
+    }
   }
 
   /** Call {@link check} first. A job that is gone gets nothing. */

@@ -16,7 +16,7 @@ import { RateWindows } from './rate-windows.ts'
 import { ReadyQueue } from './ready-queue.ts'
 import { ResultWaiters } from './result-waiters.ts'
 import { ScheduledJobs } from './scheduled-jobs.ts'
-import { recordMap } from './tables.ts'
+import { idMap, recordMap } from './tables.ts'
 import { WaitTable } from './wait-table.ts'
 import { WorkerTable } from './worker-table.ts'
 
@@ -74,6 +74,8 @@ export class QueueState {
   readonly waits: WaitTable = new WaitTable()
   /** The ids that restores have reserved, by their sessions. */
   readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
+  /** The ids of restores that have ended, until the links of missing jobs are removed: how many, by the first. */
+  readonly unsweptIds: NumberMap<number> = idMap()
 
   get settings(): Settings {
     return this.currentSettings ?? convertSettings(firstSettings, firstRevision, this.executor.revision)
@@ -106,14 +108,16 @@ export class QueueState {
       ['workerProcesses', this.workers.locationParts],
       ['downtimeCounts', [this.shifts]],
       ['startsCarryOver', this.groupLimits.ownIndex.parts],
-      [
-        'workflows',
-        [...[this.mailboxes, this.families, this.waits, this.keys.failed].flatMap(({ parts }) => parts), this.reservedIds],
-      ],
+      ['workflows', this.workflowParts],
       ['fairGroups', this.ready.turnParts],
       ['connectedWorkersStay', this.workers.disconnectionParts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
+  }
+
+  private get workflowParts(): Snapshottable[] {
+    const tables = [this.mailboxes, this.families, this.waits, this.keys.failed]
+    return [...tables.flatMap(({ parts }) => parts), this.reservedIds, this.unsweptIds]
   }
 
   private get shifts(): Snapshottable {

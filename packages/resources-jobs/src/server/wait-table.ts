@@ -39,6 +39,11 @@ export class WaitTable {
     this.waits.set(id, { ...wait, isParked: false })
   }
 
+  /** Undoes {@link restore}. */
+  discard(id: number): void {
+    this.waits.delete(id)
+  }
+
   set(job: JobRecord, wait: Wait): void {
     this.index(job, this.waits.set(job.id, wait), -1)
     this.index(job, wait, 1)

@@ -2,7 +2,7 @@ import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import type { JobInput } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
-import { RestoreLink } from '../../src/formats/restore-operations.ts'
+import { ReserveIds, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
@@ -134,6 +134,15 @@ describe('the key of a failed job', () => {
     expect(() => target.send('order-7', 'go')).toThrow('does not exist')
   })
 
+  it("stays with the target's own failed job in a restore", () => {
+    const target = openWithFailure()
+    restore(openWithFailure(), target)
+
+    target.session.submit(new jobs.Remove(byId(target.id)))
+
+    expect(() => target.send('order-7', 'go')).toThrow('does not exist')
+  })
+
   it('takes no memory once the job is removed', () => {
     const { session, tester, id } = openWithFailure()
     const isStored = () => Buffer.concat([...tester.machine.snapshot()]).includes('order-7')
@@ -147,6 +156,49 @@ describe('the key of a failed job', () => {
   it("doesn't stop a restore into a cluster at revision 2", () => {
     const { tester } = openWithFailure()
 
-    expect([...tester.machine.recreate(tester.time, 2)].filter((command) => command instanceof RestoreLink)).toEqual([])
+    expect([...tester.machine.recreate(tester.time, 2)].filter((command) => command instanceof RestoreLinkedJob)).toEqual([])
+  })
+})
+
+describe('a restore that is interrupted', () => {
+  function restoreUntil(old: Queue, isLast: (command: unknown) => boolean) {
+    const target = openQueue()
+    for (const command of old.tester.machine.recreate(old.tester.time, 3)) {
+      if (isLast(command)) break
+      target.session.submit(command)
+    }
+    return target
+  }
+
+  const restores = (key: string) => (command: unknown) =>
+    command instanceof RestoreLinkedJob && command.input.stored.job.spec.key === key
+
+  it.each([
+    ['its session ends', ({ tester, session }: Queue) => tester.expire(session)],
+    ['it starts again', ({ session }: Queue) => session.submit(new ReserveIds(1))],
+  ])('leaves nothing of the jobs that it has not restored when %s', (_, end) => {
+    const target = restoreUntil(openFamily(), (command) => command instanceof RestoreLinkedJob)
+    const stored = () =>
+      ['early', 'first', 'wait'].filter((text) => Buffer.concat([...target.tester.machine.snapshot()]).includes(text))
+    expect(stored()).toEqual(['early', 'first', 'wait'])
+
+    end(target)
+
+    expect(stored()).toEqual([])
+  })
+
+  it('lets a restored parent go on without its missing child', () => {
+    const old = openFamily([input({ key: 'late' }, { delay: 9_000 })])
+    old.send('open', 'go')
+    old.finish('open', {})
+    const commands = [...old.tester.machine.recreate(old.tester.time, 3)]
+    const { tester, get } = openQueue()
+    const restorer = tester.register()
+    for (const command of commands.slice(0, -1)) if (!restores('late')(command)) restorer.submit(command)
+    expect(get('parent').job.state).toBe('delayed')
+
+    tester.expire(restorer)
+
+    expect(get('parent')).toMatchObject({ job: { state: 'waiting' }, children: { completed: 2, cancelled: 1 } })
   })
 })
