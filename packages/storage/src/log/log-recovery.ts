@@ -55,7 +55,7 @@ export interface LogVisitor {
    * Called after the last block. Nothing on disk has changed yet.
    * @throws {StorageCorruptionError} when the log is not accepted.
    */
-  onEnd(): void
+  onEnd(missingSegment: StorageCorruptionError | undefined): void
 }
 
 interface Progress {
@@ -135,7 +135,7 @@ async function recover(
   }
   // Only the newest segment can have a torn write, so this one is damaged as well.
   if (torn !== undefined && missingSegment !== undefined) throw missingSegment
-  visitor.onEnd()
+  visitor.onEnd(missingSegment)
 
   // The previous process may have crashed before a new segment's name was durable. Sync the folder before deleting the old files.
   if (leftovers.length > 0) await fileSystem.syncDirectory(directory.path)

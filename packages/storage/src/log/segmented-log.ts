@@ -76,10 +76,11 @@ export class SegmentedLog implements Log {
         // The body is copied, because it is a view of all the bytes that were read with it.
         if (block.kind === 'configuration') configurations.push({ ...block, body: block.body.slice() })
       },
-      onEnd: () => {
+      onEnd: (missing) => {
         // A corrupt snapshot can be ignored only if the log has its entries. A snapshot from a leader may be this member's only
         // copy.
         if (corrupt !== undefined && !contents.holds(corrupt)) throw corrupt.error
+        if (missing !== undefined && !options.isReplicated) throw missing
       },
     })
 
@@ -95,7 +96,7 @@ export class SegmentedLog implements Log {
     const isBehindSnapshot = !contents.holds(newest)
     try {
       if (missingSegment !== undefined) {
-        if (!options.isReplicated || files.count === 0) throw missingSegment
+        if (files.count === 0) throw missingSegment
       } else if (files.count === 0)
         await files.add({ firstIndex: newest.index + 1, generation: files.generation, previousTerm: newest.term }, 0)
       else if (isBehindSnapshot) {
