@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { listReleases, readFiles, saveRecording, unpackRecording } from '@copycat-tooling/vitest-config/recordings'
 import * as all from '../src/index.ts'
 import { golden } from './releases/previous-release.ts'
+import { revision3Samples } from './releases/revision-3-samples.ts'
 import { builtInSamples, checkSamples, customSamples, writeSamples } from './releases/samples.ts'
 
 // Each folder of `golden` has what one release wrote: the data directories of two members, a join token and a backup.
@@ -16,7 +17,12 @@ import { builtInSamples, checkSamples, customSamples, writeSamples } from './rel
 const newPath = temporaryFiles()
 const writingDay = '2026-06-01'
 const readingDay = '2026-06-08'
-const samples = { ...builtInSamples, ...customSamples }
+const ownTypes = [...Object.values(customSamples), revision3Samples['signups']!].map(({ type }) => type)
+
+function samplesOf(release: string): typeof builtInSamples {
+  const hasRevision3 = release.localeCompare('0.13.0', 'en', { numeric: true }) >= 0
+  return { ...builtInSamples, ...customSamples, ...(hasRevision3 && revision3Samples) }
+}
 
 /** Machines on a network inside this process. Each has its data in a folder with its name. */
 class Site {
@@ -35,7 +41,7 @@ class Site {
       listen: { host: name },
       dataDir: path.join(this.directory, name),
       transport: () => this.createTransport(),
-      resources: Object.values(customSamples).map(({ type }) => type),
+      resources: ownTypes,
       logger: silentLogger,
       handleSignals: false,
       openTimeout: 30_000,
@@ -74,10 +80,10 @@ async function record(site: Site): Promise<void> {
   onTestFinished(() => writer.close())
 
   // A backup makes its member take a snapshot.
-  await writeSamples(writer, '/snapshot', samples)
+  await writeSamples(writer, '/snapshot', samplesOf(copycatVersion))
   await founder.server!.cluster.backup(site.backupFile)
   await joiner.server!.cluster.backup(newPath())
-  await writeSamples(writer, '/log', samples)
+  await writeSamples(writer, '/log', samplesOf(copycatVersion))
 
   await joiner.close()
   await founder.close()
@@ -89,8 +95,8 @@ async function checkDirectories(release: string): Promise<void> {
   unpackRecording(release, site.directory, golden)
 
   const [founder, joiner] = await Promise.all([site.open('founder'), site.open('joiner')])
-  await checkSamples(joiner, '/snapshot', samples, { hasSession: true })
-  await checkSamples(joiner, '/log', samples, { hasSession: true })
+  await checkSamples(joiner, '/snapshot', samplesOf(release), { hasSession: true })
+  await checkSamples(joiner, '/log', samplesOf(release), { hasSession: true })
 
   // A member that could not read its files would have moved them aside, and copied the data from the other.
   for (const name of ['founder', 'joiner']) expect(existsSync(path.join(site.directory, name, 'quarantine'))).toBe(false)
@@ -105,7 +111,7 @@ async function checkBackup(release: string): Promise<void> {
   unpackRecording(release, site.directory, golden)
 
   const restored = await site.open('restored', { bootstrap: 'single', restore: site.backupFile })
-  await checkSamples(restored, '/snapshot', samples, { hasSession: false })
+  await checkSamples(restored, '/snapshot', samplesOf(release), { hasSession: false })
   expect(await restored.keys('/log')).toEqual([])
 }
 

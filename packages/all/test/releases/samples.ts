@@ -9,13 +9,13 @@ export interface Sample<R extends all.Resource = all.Resource> {
   readonly type: all.ResourceType<R>
   write(resource: R, copycat: all.Copycat): Promise<unknown>
   /** @param hasSession whether the writer's session still exists. It is not restored from a backup. */
-  check(resource: R, hasSession: boolean): Promise<void>
+  check(resource: R, hasSession: boolean, copycat: all.Copycat): Promise<void>
 }
 
 const logins = { max: 10, duration: 86_400_000 }
 const values = { date: new Date(0), big: 2n ** 70n, text: 'größer', map: new Map([[1.5, new Set([null, true])]]) }
 
-function sample<R extends all.Resource>(type: all.ResourceType<R>, methods: Omit<Sample<R>, 'type'>): Sample {
+export function sample<R extends all.Resource>(type: all.ResourceType<R>, methods: Omit<Sample<R>, 'type'>): Sample {
   return { type, ...methods }
 }
 
@@ -257,6 +257,6 @@ export async function checkSamples(
   for (const [name, one] of Object.entries(samples)) {
     const resource = await copycat.get(`${prefix}/${name}`, one.type)
     expect(resource, `${prefix}/${name}`).toBeDefined()
-    await one.check(resource!, hasSession)
+    await one.check(resource!, hasSession, copycat)
   }
 }
