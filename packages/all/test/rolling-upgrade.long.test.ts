@@ -49,7 +49,8 @@ class MixedCluster {
     const memberId = typeof id === 'number' ? id : undefined
     const isUpgraded = this.code.get(id) === 'checkout'
     const file = path.join(isUpgraded ? this.project.folder : this.previous, 'remote.mjs')
-    const OPTIONS = JSON.stringify({ hasTickets: true, sessionTimeout: 30_000 })
+    const bootstrap = this.started.length < ids.length ? 'all' : undefined
+    const OPTIONS = JSON.stringify({ hasTickets: true, sessionTimeout: 30_000, bootstrap })
 
     const program = this.project.run(file, { ...deployed(this.ports, memberId), OPTIONS })
     this.started.push(program)

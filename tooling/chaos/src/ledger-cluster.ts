@@ -22,7 +22,11 @@ export type LedgerNews =
 
 /** The second build also has a later revision of Copycat's own code. */
 const laterCopycat = [
-  { file: 'state-machine/src/capabilities.ts', replace: "'copycat', revision: 2", by: "'copycat', revision: 3" },
+  {
+    file: 'state-machine/src/capabilities.ts',
+    replace: "{ type: 'copycat', revision: ",
+    by: "{ type: 'copycat', revision: 1 + ",
+  },
 ]
 
 /** Processes that run different builds. Members 1 to 3 found the cluster, and further ones join as learners. */
