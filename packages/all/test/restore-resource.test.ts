@@ -4,9 +4,20 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@copycat/utils'
 import { removeFolder } from '@copycat-tooling/vitest-config/temporary-files'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { RestoreResourceOptions } from '@copycat/replica'
-import { allResources, CopycatReplica, defineResource, LocalTransport, restoreResource, Storage, table } from '../src/index.ts'
+import {
+  allResources,
+  CopycatReplica,
+  defineResource,
+  DistributedJobQueue,
+  LocalTransport,
+  ResourceContext,
+  restoreResource,
+  Storage,
+  table,
+  UnrecoverableError,
+} from '../src/index.ts'
 
 const hour = 3_600_000
 
@@ -125,5 +136,57 @@ describe('restoreResource', () => {
     isStuck = false
     const copy = await after.replica.create('/copy', Log)
     await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([2])
+  })
+})
+
+/** Only for the commands of a restore, which are written as bytes. */
+function refuseCommandsLike(pattern: RegExp): void {
+  const submit = Reflect.get(ResourceContext.prototype, 'submitCommand')
+  const spy = vi.spyOn(ResourceContext.prototype, 'submitCommand')
+  onTestFinished(() => spy.mockRestore())
+
+  spy.mockImplementation(function (this: ResourceContext, write, ...rest) {
+    const writeBytes = vi.fn((bytes: Uint8Array) => bytes)
+    write({ writeBytes } as never)
+    return pattern.test(Buffer.from(writeBytes.mock.lastCall![0]).toString())
+      ? Promise.reject(new Error('no room'))
+      : submit.call(this, write, ...rest)
+  })
+}
+
+describe('restoring a job queue with linked jobs', () => {
+  it('works for two merges at once', async () => {
+    const { replica, restore, backup } = await open(allResources)
+    for (const path of ['/a', '/b']) {
+      const queue = await replica.create(path, DistributedJobQueue<string>)
+      const added = await queue.addBulk(Array.from({ length: 300 }, () => ({ data: path })))
+      await Promise.all(added.map(({ id }) => queue.send(id, 'note', path)))
+    }
+    await backup()
+
+    await Promise.all(['/a', '/b'].map((path) => restore(path, { to: '/all', merge: true })))
+
+    const all = await replica.create('/all', DistributedJobQueue<string>)
+    const jobs = await Array.fromAsync(all.jobs('waiting'))
+    expect(jobs.map(({ unreadMessages }) => unreadMessages)).toEqual(Array(600).fill(1))
+  })
+
+  it('ends its restore if a command fails', async () => {
+    const { replica, restore, backup } = await open(allResources)
+    const queue = await replica.create('/a', DistributedJobQueue<string>)
+    const worker = await queue.work(async (job) => {
+      await job.addChildren('add', [{ data: 'child', delay: hour }])
+      throw new UnrecoverableError('a typo')
+    })
+    await queue.add('parent', { key: 'parent', keyTtl: hour })
+    await expect.poll(() => queue.counts()).toMatchObject({ failed: 1 })
+    await worker.close()
+    await backup()
+    refuseCommandsLike(/restoreLinkedJob.*child/s)
+
+    await expect(restore('/a', { to: '/b' })).rejects.toThrow('no room')
+
+    const copy = await replica.create('/b', DistributedJobQueue<string>)
+    expect(await copy.get({ key: 'parent' })).toMatchObject({ children: { total: 1, cancelled: 1 } })
   })
 })

@@ -6,7 +6,14 @@ import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
-import { ReserveIds, RestoreJob, RestoreKey, RestoreLink, RestoreLinkedJob } from '../src/formats/restore-operations.ts'
+import {
+  EndRestore,
+  ReserveIds,
+  RestoreJob,
+  RestoreKey,
+  RestoreLink,
+  RestoreLinkedJob,
+} from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
@@ -101,6 +108,7 @@ const operations = {
   findLinked: new flows.FindLinkedJobs({ ...page('failed'), ...conditions }),
   countsWithWaits: new flows.CountWithWaits('g'),
   reserveIds: new ReserveIds(300),
+  endRestore: new EndRestore(),
   restoreLink: new RestoreLink({
     ...{ number: 300, message, messageKey: 'ké', unread: 2, wait, parentage: { parent: 1, index: 2 } },
     ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },

@@ -7,7 +7,14 @@ import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
-import { ReserveIds, RestoreJob, RestoreKey, RestoreLink, RestoreLinkedJob } from '../src/formats/restore-operations.ts'
+import {
+  EndRestore,
+  ReserveIds,
+  RestoreJob,
+  RestoreKey,
+  RestoreLink,
+  RestoreLinkedJob,
+} from '../src/formats/restore-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
@@ -643,7 +650,7 @@ describeReplay(
     log.send(queue, new RestoreLink({ number: 1, message: { name: 'm', body: 'b' }, parentage: { parent: 0, index: 0 } }))
     log.takeSnapshot()
     log.send(queue, new RestoreLinkedJob({ stored, keyTtl: 0, number: 1, hadKeyLast: false }))
-    log.send(queue, new ReserveIds(0))
+    log.send(queue, new EndRestore())
   },
   2,
 )

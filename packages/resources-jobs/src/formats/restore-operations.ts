@@ -3,6 +3,7 @@ import {
   countField,
   defineCommand,
   flagField,
+  noField,
   noResult,
   optionalField,
   rangeField,
@@ -47,8 +48,11 @@ export const RestoreKey: CommandType<{ key: string; keyTtl: number }> = defineCo
   { since: 2 },
 )
 
-/** Reserves so many ids for the jobs that this session restores with their links. 0 ends the restore. */
-export const ReserveIds: CommandType<number> = defineCommand('reserveIds', rangeField(0, 2 ** 31), noResult, { since: 3 })
+/** Reserves ids for the linked jobs that this session is about to restore. */
+export const ReserveIds: CommandType<number> = defineCommand('reserveIds', rangeField(1, 2 ** 31), noResult, { since: 3 })
+
+/** Frees the ids of this session's restore, and the links of the jobs that it has not restored. */
+export const EndRestore: CommandType<void> = defineCommand('endRestore', noField, noResult, { allowedOverQuota: true, since: 3 })
 
 /** Something that belongs to a job which is yet to be restored. In place of ids, it has numbers among the reserved ones. */
 export interface JobLink {

@@ -4,7 +4,7 @@ import { limits } from '../formats/fields.ts'
 import { ConfigureGroup } from '../formats/group-operations.ts'
 import { isPostponed, type JobRecord, jobStates } from '../formats/job-records.ts'
 import { Add, Configure, ConfigureWithTurns } from '../formats/operations.ts'
-import { ReserveIds, RestoreJob, RestoreKey, RestoreLinkedJob } from '../formats/restore-operations.ts'
+import { EndRestore, RestoreJob, RestoreKey, RestoreLinkedJob } from '../formats/restore-operations.ts'
 import { convertSettings } from '../formats/settings.ts'
 import { hasQueueRule } from '../revisions.ts'
 import { doomedJobs, LinkBackup } from './linked-restores.ts'
@@ -83,7 +83,7 @@ function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Ge
     cancelled.map(({ id }) => id),
   )
   for (const job of unfinished) yield restoration(doomed.has(job.id) ? { ...job, state: 'cancelled' } : job)
-  if (!links.isEmpty) yield new ReserveIds(0)
+  if (!links.isEmpty) yield new EndRestore()
 }
 
 /** At revision 1, a job can block its group only by starting, so it is due at once. Its stored step sends it back to sleep. */

@@ -2,7 +2,7 @@ import type { CommitOf } from '@copycat/kit'
 import { ApplicationError, type Command } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
-import { type JobLink, ReserveIds, RestoreLink, type RestoreLinkedJob } from '../formats/restore-operations.ts'
+import { EndRestore, type JobLink, ReserveIds, RestoreLink, type RestoreLinkedJob } from '../formats/restore-operations.ts'
 import { mayGoOn } from './families.ts'
 import type { JobTransitions } from './job-transitions.ts'
 import type { QueueState } from './queue-state.ts'
@@ -42,7 +42,7 @@ export class LinkBackup {
   *commands(): Generator<Command<unknown>, void, undefined> {
     if (this.isEmpty) return
 
-    yield new ReserveIds(this.numbers.size)
+    yield Object.assign(new ReserveIds(this.numbers.size), { '~onFailedRestore': new EndRestore() })
     for (const [id, number] of this.numbers) {
       const job = this.state.jobs.get(id)
       if (job === undefined) continue
@@ -95,7 +95,7 @@ export class LinkedRestores {
   reserve(commit: CommitOf<typeof ReserveIds>): void {
     const count = commit.operation.input
     this.end(commit.session.id)
-    if (count > 0) this.state.reservedIds.set(commit.session.id, { first: this.transitions.reserveIds(count, commit), count })
+    this.state.reservedIds.set(commit.session.id, { first: this.transitions.reserveIds(count, commit), count })
   }
 
   /** Ends the restore of a session, if it has one. */
