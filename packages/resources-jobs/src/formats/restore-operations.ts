@@ -83,8 +83,8 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
 )
 
 /**
- * Like {@link RestoreJob}, under the reserved id with this number. With `hadKeyLast`, the job has failed, and no job has had its key
- * since.
+ * Like {@link RestoreJob}, under the reserved id with this number. With `hadKeyLast`, the job has failed, and no job has had its
+ * key since.
  */
 export const RestoreLinkedJob: CommandType<RestoredJob & { number: number; hadKeyLast: boolean }> = defineCommand(
   'restoreLinkedJob',

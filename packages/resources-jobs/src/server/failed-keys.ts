@@ -3,8 +3,8 @@ import type { Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 
 /**
- * The keys whose last owner has failed. A failure frees the key and a retry takes it again, so a message that is sent to the key in
- * between is for that job.
+ * The keys whose last owner has failed. A failure frees the key and a retry takes it again, so a message that is sent to the key
+ * in between is for that job.
  */
 export class FailedKeys {
   private readonly ids = versionedMapOf(countField)
