@@ -42,6 +42,14 @@ interface IdRange {
 
 const idRangeField = recordField<IdRange>({ first: countField, count: countField })
 
+/** By revision, because each command reads the settings many times. */
+const defaults: Settings[] = []
+
+function defaultsAt(revision: number): Settings {
+  defaults[revision] ??= convertSettings(firstSettings, firstRevision, revision)
+  return defaults[revision]
+}
+
 /** The tables of a job queue, without its schedules. */
 export class QueueState {
   /** Set when the state machine is configured. */
@@ -78,7 +86,7 @@ export class QueueState {
   readonly unsweptIds: NumberMap<number> = idMap()
 
   get settings(): Settings {
-    return this.currentSettings ?? convertSettings(firstSettings, firstRevision, this.executor.revision)
+    return this.currentSettings ?? defaultsAt(this.executor.revision)
   }
 
   set settings(settings: Settings) {
