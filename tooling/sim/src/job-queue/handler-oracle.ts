@@ -87,11 +87,9 @@ export class HandlerOracle {
     return run
   }
 
-  ended(run: HandlerRun, how: 'completed' | 'failed' | 'unrecoverable' | 'snoozed' | 'waiting'): void {
+  ended(run: HandlerRun, how: 'completed' | 'failed' | 'unrecoverable' | 'snoozed'): void {
     this.running.delete(run)
     if (how === 'snoozed' || how === 'unrecoverable') run.outcomes = [how]
-    // An interruption that arrives together with the answer to a wait wins, as it does a moment earlier.
-    else if (how === 'waiting') run.outcomes = run.signal?.aborted === false ? ['snoozed'] : ['snoozed', 'stopped', 'stalled']
     else if (run.signal === undefined) run.outcomes = how === 'completed' ? [how] : [how, 'stopped', 'stalled']
     else if (run.signal.aborted) run.outcomes = [CopycatError.is(run.signal.reason, 'COPYCAT_LOCK_LOST') ? 'stalled' : 'stopped']
     else run.outcomes = [how]

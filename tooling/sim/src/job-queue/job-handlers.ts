@@ -50,7 +50,7 @@ export class JobHandlers {
       return isLarge ? String(job.token).padEnd(70_000) : job.token
     } catch (error) {
       // A wait pauses the job, and a child that could never start fails it.
-      if (end !== 'snoozed' && error instanceof Error && error.message.includes('let this error propagate')) end = 'waiting'
+      if (error instanceof Error && error.message.includes('let this error propagate')) end = 'snoozed'
       if (error instanceof UnrecoverableError) end = 'unrecoverable'
 
       // The log stores the stack, which differs between machines and between a search and its replay.

@@ -32,9 +32,6 @@ export const schedulePeriod = 2_000
 /** Milliseconds of logged time by which the queue may be late. It does much work in slices of a millisecond. */
 const tolerance = 20
 
-/** Milliseconds within which a leader's next tick is logged. Several commands may come before it. */
-const tickMillis = 250
-
 /** Whatever the retention says, completed jobs stay for so many milliseconds. */
 const minCompletedAge = 60_000
 
@@ -69,8 +66,6 @@ export class QueueModel {
   private lastToken = 0
   /** The time of day since which the schedule exists. */
   private scheduledSince = Infinity
-  /** The logged time at which the time of day has last stepped. */
-  private steppedAt = -Infinity
 
   constructor(ports: ModelPorts) {
     this.ports = ports
@@ -86,8 +81,7 @@ export class QueueModel {
   follow(change: QueueChange): void {
     const { state } = this
     const isTimer = change.operation.name === 'timer'
-    if (change.timeOfDay - change.time !== state.timeOfDay - state.time) this.steppedAt = change.time
-    const hasClockStepped = change.time < this.steppedAt + tickMillis
+    const hasClockStepped = change.timeOfDay - change.time !== state.timeOfDay - state.time
 
     // All timers that were due have run before a command. After a step of the time of day, they wait for the leader's next tick.
     if (!isTimer && !hasClockStepped && change.time - state.time >= tolerance)
