@@ -1,6 +1,7 @@
 import { IndeterminateError, QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
-import { describe, expect, expectTypeOf, it } from 'vitest'
+import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest'
+import { Attempt } from '../../src/client/attempt.ts'
 import { DistributedJobQueue, type Job, type JobHandler, JobNotFoundError, UnrecoverableError } from '../../src/index.ts'
 import { openShop, problemsOf } from '../shop.ts'
 import { day, startWorkflow, waitToGo } from '../workflow.ts'
@@ -361,4 +362,24 @@ it('before the switch, the new calls are refused, and a job that needs one is re
   await queue.send(id, 'go', 'now')
   await shop.pass(1_000)
   expect(await queue.result(id)).toBe('now')
+})
+
+it.each([
+  ['message', (job: Job<string>) => job.waitForMessage('go', 'go')],
+  [
+    'children',
+    (job: Job<string>) => job.addChildren('add', [{ data: 'child', delay: day }]).then(() => job.waitForChildren('end')),
+  ],
+])('a wait for %s that has paused its job wins against an interruption in the same turn', async (kind, wait) => {
+  const pauseFor = Reflect.get(Attempt.prototype, 'pauseFor')
+  const spy = vi.spyOn(Attempt.prototype, 'pauseFor').mockImplementationOnce(function (this: Attempt, ...args) {
+    const error = pauseFor.apply(this, args)
+    this.interrupt(new Error('the worker is closing'), 'stopped')
+    return error
+  })
+  onTestFinished(() => spy.mockRestore())
+
+  const { job } = await startWorkflow(wait, { atMostOnce: true, backoff: undefined })
+
+  expect(await job()).toMatchObject({ state: 'delayed', waitsFor: { kind } })
 })
