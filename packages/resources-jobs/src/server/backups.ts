@@ -66,7 +66,7 @@ function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Ge
     const restored = { stored, keyTtl: remaining(keys.reservedUntil(job)) }
     const number = links.numberOf(job.id)
     if (number === undefined) return new RestoreJob(restored)
-    return new RestoreLinkedJob({ ...restored, number, hadKeyLast: keys.failed.leadsTo(job) })
+    return new RestoreLinkedJob({ ...restored, number, hadKeyLast: keys.failed.isLastOwner(job) })
   }
 
   // Keys go first, so that producers which are already running add no duplicates.

@@ -1,7 +1,7 @@
 import { countField, type NumberMap, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
-import { FailedKeys } from './failed-keys.ts'
+import { FailedJobKeys } from './failed-job-keys.ts'
 import { type HasTime, recordMap } from './tables.ts'
 
 interface KeyEntry {
@@ -20,7 +20,7 @@ const unused: KeyEntry = { id: 0, until: 0, predecessor: 0 }
 export class JobKeys {
   /** Milliseconds by which each `keyTtl` ends later than is stored. Downtime makes it negative. */
   shift = 0
-  readonly failed: FailedKeys = new FailedKeys()
+  readonly failed: FailedJobKeys = new FailedJobKeys()
   private readonly entries = versionedMapOf(entryField)
   /** The keys whose `keyTtl` is running, sorted by `until` and job id. */
   private readonly expiries: NumberMap<string> = recordMap(textField)

@@ -23,7 +23,7 @@ export class LinkBackup {
 
     const ids = new Set<number>()
     for (const job of jobs) {
-      if (hasFailedKeys && state.keys.failed.leadsTo(job)) ids.add(job.id)
+      if (hasFailedKeys && state.keys.failed.isLastOwner(job)) ids.add(job.id)
       for (const { parentage, child } of this.linksOf(job, (id) => id))
         for (const id of [job.id, parentage?.parent, child?.child.id]) if (id !== undefined) ids.add(id)
     }

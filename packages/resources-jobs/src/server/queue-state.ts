@@ -82,7 +82,7 @@ export class QueueState {
   readonly waits: WaitTable = new WaitTable()
   /** The ids that restores have reserved, by their sessions. */
   readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
-  /** The ids of restores that have ended, until the links of missing jobs are removed: how many, by the first. */
+  /** The id ranges of ended restores that may still have links to clean up. Maps a range's first id to its length. */
   readonly unsweptIds: NumberMap<number> = idMap()
 
   get settings(): Settings {

@@ -3,10 +3,10 @@ import type { Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 
 /**
- * The keys whose last owner has failed. A failure frees the key and a retry takes it again, so a message that is sent to the key
- * in between is for that job.
+ * The deduplication keys whose last owner is a failed job. A failure frees the key and a retry takes it again, so a message that
+ * is sent to the key in between is for that job.
  */
-export class FailedKeys {
+export class FailedJobKeys {
   private readonly ids = versionedMapOf(countField)
 
   get parts(): Snapshottable[] {
@@ -18,7 +18,7 @@ export class FailedKeys {
     return this.ids.size === 0 ? 0 : (this.ids.get(key) ?? 0)
   }
 
-  leadsTo({ id, spec }: JobRecord): boolean {
+  isLastOwner({ id, spec }: JobRecord): boolean {
     return this.idOf(spec.key) === id
   }
 
@@ -31,6 +31,6 @@ export class FailedKeys {
   }
 
   onRemoved(job: JobRecord): void {
-    if (this.leadsTo(job)) this.ids.delete(job.spec.key)
+    if (this.isLastOwner(job)) this.ids.delete(job.spec.key)
   }
 }
