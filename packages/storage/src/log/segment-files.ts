@@ -124,6 +124,11 @@ export class SegmentFiles {
     this.spares.prepare()
   }
 
+  /** Removes spare files that are far larger than new segments are now. */
+  trimSpares(): Promise<void> {
+    return this.spares.trim()
+  }
+
   /**
    * Adds an empty segment with space for at least `bytes` of blocks. The file is durable when the promise resolves.
    * @param isSuperfluous polled while the disk is full. If it returns true, no segment is added.

@@ -163,6 +163,11 @@ export class SegmentedLog implements Log {
     if (path !== undefined) this.fail(new Error(`another program removed or truncated ${path}`))
   }
 
+  /** Gives back the disk space of spare files that the log no longer needs. */
+  async trimSpares(): Promise<void> {
+    if (!this.isClosing) await this.files.trimSpares()
+  }
+
   /** Fails the log permanently, as a failed write does. */
   fail(error: Error): void {
     this.queue.watch(Promise.reject(error))

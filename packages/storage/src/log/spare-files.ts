@@ -25,6 +25,9 @@ export interface FileRequest {
   readonly isSuperfluous?: (() => boolean) | undefined
 }
 
+/** A spare file may be this many times as large as a new segment, whose size doubles and halves between two snapshots. */
+const oversizeFactor = 2
+
 /** Whether {@link SpareFiles} gives this name to one of its files. */
 export function isSpareFileName(name: string): boolean {
   return /^spare-[1-9]\d*\.tmp$/.test(name)
@@ -133,12 +136,15 @@ export class SpareFiles {
     }
   }
 
-  /** Takes the preallocated file, if there is one. */
+  /** Takes the preallocated file, if there is one. Of two callers that wait for it, only the first gets it. */
   private async take(): Promise<SegmentFile | undefined> {
-    if (this.next === undefined) return undefined
+    const preparing = this.next
+    if (preparing === undefined) return undefined
 
     cover('spare-files.taken')
-    const next = await this.next
+    const next = await preparing
+    if (this.next !== preparing) return undefined
+
     this.next = undefined
     return next
   }
@@ -177,6 +183,25 @@ export class SpareFiles {
     // The file may be zeroed only now that the rename is durable. Otherwise a crash could leave a zeroed segment in the log.
     this.used = { path: newPath, file, capacity }
     this.space.handleChange()
+  }
+
+  /** Gives back the space of files that are far larger than a new segment, as they are after a burst of writes. */
+  async trim(): Promise<void> {
+    // On a disk that is filling up, these files are what lets the log go on.
+    if (!this.space.isAmple) return
+
+    const most = oversizeFactor * this.space.segmentSize
+    const { used } = this
+    if (used !== undefined && used.capacity > most) {
+      this.used = undefined
+      await this.discard(used)
+    }
+
+    const next = this.nextBytes > most ? await this.take() : undefined
+    if (next === undefined) return
+
+    if (!this.isClosed) this.prepare()
+    await this.discard(next)
   }
 
   /** Closes and removes the files. */

@@ -35,7 +35,7 @@ const smallestPart = 1 / 4
  * of those beyond its needs.
  */
 const busyBytesPerMilli = 4 * 1024
-const busyMillis = 10_000
+const busyMillis = 5_000
 const busyFactor = 4
 const roomySegments = 32
 
