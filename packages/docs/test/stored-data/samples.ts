@@ -107,6 +107,9 @@ function tableSample(type: all.ResourceType<Table>, expected: Record<string, num
 
 const connection = { connection: {} }
 
+/** Recordings up to 0.12.0 name each job after its state, which BullMQ no longer accepts for a new job. */
+const idSuffix = '-mail'
+
 const bullmq: Sample = {
   async write(copycat, path) {
     const backend = createBackend(copycat, { path })
@@ -114,22 +117,22 @@ const bullmq: Sample = {
     const flows = new FlowProducer(connection, backend)
     const worker = new Worker('mails', null, connection, backend)
 
-    for (const jobId of ['completed', 'failed']) await queue.add('mail', { to: jobId }, { jobId })
+    for (const to of ['completed', 'failed']) await queue.add('mail', { to }, { jobId: to + idSuffix })
     const first = await worker.getNextJob('first')
     await first.moveToCompleted('sent', 'first', false)
     const second = await worker.getNextJob('second')
     await second.moveToFailed(new Error('no such mailbox'), 'second', false)
     await worker.close()
 
-    await queue.add('mail', { to: 'waiting' }, { jobId: 'waiting', deduplication: { id: 'once' } })
-    await queue.add('mail', { to: 'prioritized' }, { jobId: 'prioritized', priority: 3 })
-    await queue.add('mail', { to: 'delayed' }, { jobId: 'delayed', delay: century })
+    await queue.add('mail', { to: 'waiting' }, { jobId: `waiting${idSuffix}`, deduplication: { id: 'once' } })
+    await queue.add('mail', { to: 'prioritized' }, { jobId: `prioritized${idSuffix}`, priority: 3 })
+    await queue.add('mail', { to: 'delayed' }, { jobId: `delayed${idSuffix}`, delay: century })
     await queue.upsertJobScheduler('news', { every: century, startDate: Date.UTC(2100, 0) })
     await flows.add({
       name: 'mail',
       queueName: 'mails',
       data: { to: 'waiting-children' },
-      opts: { jobId: 'waiting-children' },
+      opts: { jobId: `waiting-children${idSuffix}` },
       children: [{ name: 'render', queueName: 'pages' }],
     })
     await Promise.all([queue.close(), flows.close()])
@@ -137,14 +140,15 @@ const bullmq: Sample = {
 
   async check(copycat, path) {
     const queue = new Queue('mails', connection, createBackend(copycat, { path }))
+    const suffix = (await queue.getJob('completed')) === undefined ? idSuffix : ''
 
     for (const state of ['completed', 'failed', 'waiting', 'prioritized', 'delayed', 'waiting-children']) {
-      const job = await queue.getJob(state)
+      const job = await queue.getJob(state + suffix)
       expect({ state: await job?.getState(), data: job?.data }).toEqual({ state, data: { to: state } })
     }
-    expect(await queue.getJob('completed')).toMatchObject({ returnvalue: 'sent' })
-    expect(await queue.getJob('failed')).toMatchObject({ failedReason: 'no such mailbox' })
-    expect(await queue.getDeduplicationJobId('once')).toBe('waiting')
+    expect(await queue.getJob(`completed${suffix}`)).toMatchObject({ returnvalue: 'sent' })
+    expect(await queue.getJob(`failed${suffix}`)).toMatchObject({ failedReason: 'no such mailbox' })
+    expect(await queue.getDeduplicationJobId('once')).toBe(`waiting${suffix}`)
     expect(await queue.getJobScheduler('news')).toMatchObject({ every: century })
     await queue.close()
   },
