@@ -1,4 +1,4 @@
-import { buggify } from './instruments.ts'
+import { buggify } from '@copycat/utils/instruments'
 
 // V8 collects the whole heap after about 64 MB of new buffers (nodejs/node#61967), which stalls an application with a large
 // heap. Buffers that are freed don't count. Freeing detaches a buffer, so a late reader finds no bytes, and never another's.

@@ -28,9 +28,7 @@ describe('removeInstruments', () => {
       return readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => path.join(folder, file))
     })
 
-    const instrumented = sources.filter(
-      (file) => file.endsWith('.ts') && readFileSync(file, 'utf8').includes('@copycat/utils/instruments'),
-    )
+    const instrumented = sources.filter((file) => file.endsWith('.ts') && readFileSync(file, 'utf8').includes('/instruments'))
 
     expect(instrumented.length).toBeGreaterThan(0)
     for (const file of instrumented) expect(() => removeInstruments(readFileSync(file, 'utf8'), file)).not.toThrow()
