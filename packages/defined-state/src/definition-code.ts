@@ -86,7 +86,7 @@ export interface Draft {
   timer(timer: FireTimer): Error | undefined
   /**
    * Sets a due timer again without running it, because the external writes of its last run were refused.
-   * @returns as {@link timer}.
+   * @returns as {@link Draft.timer}.
    */
   postpone(timer: FireTimer, refusal: WriteRefusal): Error | undefined
 }
