@@ -126,7 +126,7 @@ export class SegmentFiles {
 
   /** Removes spare files that are far larger than new segments are now. */
   trimSpares(): Promise<void> {
-    return this.spares.trim()
+    return this.spares.trim(this.bytes - this.spares.bytes)
   }
 
   /**

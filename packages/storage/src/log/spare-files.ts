@@ -28,6 +28,12 @@ export interface FileRequest {
 /** A spare file may be this many times as large as a new segment, whose size doubles and halves between two snapshots. */
 const oversizeFactor = 2
 
+/**
+ * A log whose files have at most the size of this many new segments keeps its spare files. Otherwise each short burst of writes
+ * would fill a large file with zeros, only for it to be removed.
+ */
+const keptSegments = 12
+
 /** Whether {@link SpareFiles} gives this name to one of its files. */
 export function isSpareFileName(name: string): boolean {
   return /^spare-[1-9]\d*\.tmp$/.test(name)
@@ -185,19 +191,25 @@ export class SpareFiles {
     this.space.handleChange()
   }
 
-  /** Gives back the space of files that are far larger than a new segment, as they are after a burst of writes. */
-  async trim(): Promise<void> {
+  /**
+   * Gives back the space of files that are far larger than a new segment, as they are after a burst of writes.
+   * @param segmentBytes the size of the log's other files.
+   */
+  async trim(segmentBytes: number): Promise<void> {
     // On a disk that is filling up, these files are what lets the log go on.
     if (!this.space.isAmple) return
 
-    const most = oversizeFactor * this.space.segmentSize
+    const { segmentSize } = this.space
+    const isExcess = (capacity: number): boolean =>
+      capacity > oversizeFactor * segmentSize && segmentBytes + this.bytes > keptSegments * segmentSize
+
     const { used } = this
-    if (used !== undefined && used.capacity > most) {
+    if (used !== undefined && isExcess(used.capacity)) {
       this.used = undefined
       await this.discard(used)
     }
 
-    const next = this.nextBytes > most ? await this.take() : undefined
+    const next = isExcess(this.nextBytes) ? await this.take() : undefined
     if (next === undefined) return
 
     if (!this.isClosed) this.prepare()

@@ -36,14 +36,16 @@ async function largeSpares() {
 }
 
 it.each([
-  { segmentSize: small, isAmple: true, left: [small] },
-  { segmentSize: large / 2, isAmple: true, left: [large, large] },
-  { segmentSize: small, isAmple: false, left: [large, large] },
-])('leaves spare files of $left bytes for segments of $segmentSize if isAmple is $isAmple', async ({ left, ...now }) => {
+  { when: 'in a long log', segments: 3, segmentSize: small, isAmple: true, left: [small] },
+  { when: 'in a shorter log', segments: 2, segmentSize: small, isAmple: true, left: [large] },
+  { when: 'after a short burst', segments: 1, segmentSize: small, isAmple: true, left: [large, large] },
+  { when: 'if segments have only halved', segments: 9, segmentSize: large / 2, isAmple: true, left: [large, large] },
+  { when: 'on a disk that is filling up', segments: 3, segmentSize: small, isAmple: false, left: [large, large] },
+])('leaves spare files of $left bytes $when', async ({ left, segments, segmentSize, isAmple }) => {
   const { space, spares, sizes } = await largeSpares()
-  Object.assign(space, now)
+  Object.assign(space, { segmentSize, isAmple })
 
-  await spares.trim()
+  await spares.trim(segments * large)
 
   expect(await sizes()).toEqual(left)
   expect(spares.bytes).toBe(left.reduce((sum, bytes) => sum + bytes))
@@ -55,7 +57,7 @@ it.each([0, 1, 2, 4, 8, 16])('never removes the file of a segment that begins %i
   spares.prepare()
   space.segmentSize = small
 
-  const trimming = spares.trim()
+  const trimming = spares.trim(3 * large)
   for (let turn = 0; turn < turns; turn++) await Promise.resolve()
   const second = await spares.obtain(request())
   await trimming
