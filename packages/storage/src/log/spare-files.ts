@@ -52,8 +52,13 @@ export class SpareFiles {
   private readonly space: LogSpace
   /** The next segment's file, when it is filled and durable; undefined if that has failed. */
   private next: Promise<SegmentFile | undefined> | undefined
+  /** The file of {@link next}, once it is filled. */
+  private filled: SegmentFile | undefined
+  private isTaking = false
   private nextBytes = 0
   private used: SegmentFile | undefined
+  /** Resolves when {@link trim} has removed its files. It never rejects. */
+  private trimming: Promise<void> = Promise.resolve()
   private lastNumber = 0
   private waiting = false
   private isClosed = false
@@ -81,10 +86,13 @@ export class SpareFiles {
 
     this.nextBytes = this.used?.capacity ?? this.space.segmentSize
     const preparing = this.used === undefined ? this.make(this.nextBytes) : this.reuse(this.used)
-    this.next = preparing.catch(() => {
-      this.next = undefined
-      return undefined
-    })
+    this.next = preparing.then(
+      (file) => (this.filled = file),
+      () => {
+        this.next = undefined
+        return undefined
+      },
+    )
   }
 
   /**
@@ -142,16 +150,16 @@ export class SpareFiles {
     }
   }
 
-  /** Takes the preallocated file, if there is one. Of two callers that wait for it, only the first gets it. */
+  /** Takes the preallocated file, if there is one. */
   private async take(): Promise<SegmentFile | undefined> {
-    const preparing = this.next
-    if (preparing === undefined) return undefined
+    if (this.next === undefined) return undefined
 
     cover('spare-files.taken')
-    const next = await preparing
-    if (this.next !== preparing) return undefined
-
+    this.isTaking = true
+    const next = await this.next
+    this.isTaking = false
     this.next = undefined
+    this.filled = undefined
     return next
   }
 
@@ -192,33 +200,44 @@ export class SpareFiles {
   }
 
   /**
-   * Gives back the space of files that are far larger than a new segment, as they are after a burst of writes.
+   * Removes the files that are far larger than a new segment, as they are after a burst of writes.
    * @param segmentBytes the size of the log's other files.
    */
   async trim(segmentBytes: number): Promise<void> {
+    const removals = this.takeOversized(segmentBytes).map((file) => this.discard(file))
+    if (removals.length === 0) return
+
+    this.trimming = Promise.allSettled([this.trimming, ...removals]).then(() => undefined)
+    await Promise.all(removals)
+  }
+
+  private takeOversized(segmentBytes: number): SegmentFile[] {
     // On a disk that is filling up, these files are what lets the log go on.
-    if (!this.space.isAmple) return
+    if (!this.space.isAmple) return []
 
     const { segmentSize } = this.space
-    const isExcess = (capacity: number): boolean =>
+    const isOversized = ({ capacity }: SegmentFile): boolean =>
       capacity > oversizeFactor * segmentSize && segmentBytes + this.bytes > keptSegments * segmentSize
 
-    const { used } = this
-    if (used !== undefined && isExcess(used.capacity)) {
+    const files: SegmentFile[] = []
+    if (this.used !== undefined && isOversized(this.used)) {
+      files.push(this.used)
       this.used = undefined
-      await this.discard(used)
     }
 
-    const next = isExcess(this.nextBytes) ? await this.take() : undefined
-    if (next === undefined) return
-
-    if (!this.isClosed) this.prepare()
-    await this.discard(next)
+    if (this.filled !== undefined && !this.isTaking && isOversized(this.filled)) {
+      files.push(this.filled)
+      this.filled = undefined
+      this.next = undefined
+      this.prepare()
+    }
+    return files
   }
 
   /** Closes and removes the files. */
   async close(): Promise<void> {
     this.isClosed = true
+    await this.trimming
     const files = [await this.take(), this.used]
     this.used = undefined
     for (const spare of files) {

@@ -6,7 +6,7 @@ import { SpareFiles } from '../../src/log/spare-files.ts'
 const large = 16_384
 const small = 4_096
 
-/** Both spare files of a log whose segments are large: a recycled one, and one that is still being filled. */
+/** Both spare files of a log whose segments are large: a recycled one, and a preallocated one. */
 async function largeSpares() {
   const fileSystem = new MemoryFileSystem()
   await fileSystem.makeDirectory('log')
@@ -43,6 +43,7 @@ it.each([
   { when: 'on a disk that is filling up', segments: 3, segmentSize: small, isAmple: false, left: [large, large] },
 ])('leaves spare files of $left bytes $when', async ({ left, segments, segmentSize, isAmple }) => {
   const { space, spares, sizes } = await largeSpares()
+  await sizes()
   Object.assign(space, { segmentSize, isAmple })
 
   await spares.trim(segments * large)
@@ -51,18 +52,37 @@ it.each([
   expect(spares.bytes).toBe(left.reduce((sum, bytes) => sum + bytes))
 })
 
-it.each([0, 1, 2, 4, 8, 16])('never removes the file of a segment that begins %i turns after the trimming', async (turns) => {
-  const { fileSystem, space, spares, request, sizes } = await largeSpares()
-  const first = await spares.obtain(request())
+it('leaves a file that is still being filled', async () => {
+  const { space, spares, request } = await largeSpares()
+  await spares.obtain(request())
   spares.prepare()
   space.segmentSize = small
 
-  const trimming = spares.trim(3 * large)
-  for (let turn = 0; turn < turns; turn++) await Promise.resolve()
-  const second = await spares.obtain(request())
-  await trimming
-  await spares.close()
+  await spares.trim(3 * large)
 
-  expect(fileSystem.contentOf(second!.path)).toHaveLength(second!.capacity)
-  expect(await sizes()).toEqual([first!.capacity, second!.capacity])
+  expect(await spares.obtain(request())).toMatchObject({ capacity: large })
+})
+
+it('leaves the file that a new segment has asked for', async () => {
+  const { space, spares, request, sizes } = await largeSpares()
+  await sizes()
+  space.segmentSize = small
+
+  const [file] = await Promise.all([spares.obtain(request()), spares.trim(3 * large)])
+
+  expect({ capacity: file!.capacity, sizes: await sizes() }).toEqual({ capacity: large, sizes: [large] })
+})
+
+it('reports a file that cannot be removed, and still closes', async () => {
+  const { fileSystem, space, spares } = await largeSpares()
+  space.segmentSize = small
+  fileSystem.faults.before = (operation) => {
+    if (operation === 'unlink') throw new Error('EIO')
+  }
+
+  await expect(spares.trim(2 * large)).rejects.toThrow('EIO')
+
+  delete fileSystem.faults.before
+  await spares.close()
+  expect(await fileSystem.list('log')).toHaveLength(1)
 })
