@@ -1,10 +1,13 @@
 import { execFile } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import path from 'node:path'
+import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it } from 'vitest'
 import { mutants } from '../mutants/index.ts'
 
 const root = path.resolve(import.meta.dirname, '../../..')
 const vitest = path.join(root, 'node_modules/vitest/vitest.mjs')
+const newPath = temporaryFiles()
 const tested = mutants.flatMap(({ name, test }) => (test === undefined ? [] : [{ name, ...test }]))
 
 /** What of a report in JSON counts here. */
@@ -18,15 +21,14 @@ interface Report {
 async function failuresWith(mutant: string, file: string, title: string): Promise<string[]> {
   const folder = path.join(root, 'packages', file.split('/', 1)[0]!)
   const config = path.join(import.meta.dirname, 'mutated.config.ts')
-  const own = ['--root', folder, '--config', config, '--reporter', 'json', '--testNamePattern', title]
-  const output = await new Promise<string>((resolve) => {
+  const report = newPath()
+  const own = ['--root', folder, '--config', config, '--reporter', 'json', '--outputFile', report, '--testNamePattern', title]
+  await new Promise((resolve) => {
     const env = { PATH: process.env['PATH'], MUTANT: mutant, TEST_RUNS: 'full' }
-    execFile(process.execPath, [vitest, 'run', ...own, path.join(root, 'packages', file)], { env }, (_, stdout) =>
-      resolve(stdout),
-    )
+    execFile(process.execPath, [vitest, 'run', ...own, path.join(root, 'packages', file)], { env }, resolve)
   })
 
-  const { testResults } = JSON.parse(output.slice(output.indexOf('{"'))) as Report
+  const { testResults } = JSON.parse(readFileSync(report, 'utf8')) as Report
   const results = testResults.flatMap(({ assertionResults }) => assertionResults)
   return results.filter(({ status }) => status === 'failed').map((result) => result.title)
 }
