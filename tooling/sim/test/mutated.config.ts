@@ -6,8 +6,11 @@ import { editSource, pathOf } from '../src/mutation/edit-source.ts'
 
 const edits = mutants.find(({ name }) => name === process.env['MUTANT'])?.edits ?? []
 
-/** Runs tests of a package with the bug that the variable `MUTANT` names. The sources stay as they are. */
-const config: ViteUserConfig = mergeConfig(vitestConfig({ cache: false }), {
+/**
+ * Runs tests of a package with the bug that the variable `MUTANT` names. The sources stay as they are, so a cache of modules
+ * would mix up the mutants.
+ */
+const config: ViteUserConfig = mergeConfig(vitestConfig({ cache: false, fsModuleCache: false }), {
   plugins: [
     {
       name: 'mutant',
