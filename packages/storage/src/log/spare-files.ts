@@ -238,10 +238,14 @@ export class SpareFiles {
   async close(): Promise<void> {
     this.isClosed = true
     await this.trimming
-    const files = [await this.take(), this.used]
+    const next = await this.take()
+    const { used } = this
     this.used = undefined
-    for (const spare of files) {
-      if (spare !== undefined) await this.discard(spare)
+
+    try {
+      if (next !== undefined) await this.discard(next)
+    } finally {
+      if (used !== undefined) await this.discard(used)
     }
   }
 
