@@ -1,4 +1,5 @@
 import type { LogPosition } from '@copycat/raft-types'
+import { closeAll } from '../close-all.ts'
 import type { Checksum } from '../checksum.ts'
 import type { LogIndex } from '@copycat/utils'
 import { closedOnFailure } from '../closed-on-failure.ts'
@@ -229,13 +230,9 @@ export class SegmentFiles {
 
   /** Closes all files, and removes those that are no longer part of the log. */
   async close(): Promise<void> {
-    try {
-      // A failure has been reported to the caller of `compact` already.
-      await this.compaction.catch(() => undefined)
-      await this.spares.close()
-    } finally {
-      for (const { file } of [...this.leaving, ...this.segments]) await file.close()
-    }
+    // A failure has been reported to the caller of `compact` already.
+    await this.compaction.catch(() => undefined)
+    await closeAll([this.spares, ...[...this.leaving, ...this.segments].map(({ file }) => file)])
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { LogIndex } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
+import { closeAll } from '../close-all.ts'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { makeDirectoryDurably, renameDurably } from '../durable-files.ts'
 import { onDisk } from '../errors.ts'
@@ -202,8 +203,7 @@ export class SnapshotFolder implements SnapshotStore {
     }
     this.unfinished.clear()
 
-    for (const snapshot of [...this.snapshots, ...this.leaving]) await snapshot.close()
-    for (const file of files) await file.close()
+    await closeAll([...this.snapshots, ...this.leaving, ...files])
   }
 
   private add(snapshot: SnapshotFile): void {

@@ -1,0 +1,85 @@
+import { closeSync, fstatSync, openSync } from 'node:fs'
+import { type File, MemoryFileSystem, NodeFileSystem } from '@copycat/storage'
+import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { RecordedMember } from '../recorded-member.ts'
+
+const newPath = temporaryFiles()
+
+/** A member with several segments, two snapshots and two spare files. `afterClose` is the result of closing a file. */
+async function openMember(afterClose: (path: string) => unknown = () => Promise.resolve()) {
+  const disk = new MemoryFileSystem()
+  const closes = new Map<File, number>()
+  const open = disk.open.bind(disk)
+  let isReady = false
+  vi.spyOn(disk, 'open').mockImplementation(async (path, options) => {
+    const file = await open(path, options)
+    const close = file.close.bind(file)
+    vi.spyOn(file, 'close').mockImplementation(() => {
+      closes.set(file, closes.get(file)! + 1)
+      const closing = close()
+      return isReady ? (afterClose(path) as Promise<void>) : closing
+    })
+    closes.set(file, 0)
+    return file
+  })
+
+  const member = new RecordedMember(disk)
+  await member.open()
+  for (let entry = 0; entry < 18; entry++) {
+    member.append(1, [900])
+    await member.sync()
+  }
+  await member.snapshot(9)
+  await member.snapshot(15)
+  member.log.compact(9)
+  await new Promise((resolve) => setImmediate(resolve))
+  expect((await disk.list('data/log')).filter((name) => name.startsWith('spare-'))).toHaveLength(2)
+
+  isReady = true
+  return { disk, member: member.member, closeCounts: () => new Set(closes.values()) }
+}
+
+it('closes every file, also if its spare files cannot be removed', async () => {
+  const { disk, member, closeCounts } = await openMember()
+  disk.faults.before = (operation, path) => {
+    if (operation === 'unlink' && path.includes('spare-')) throw new Error('EIO')
+  }
+
+  await expect(member.close()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+  expect(closeCounts()).toEqual(new Set([1]))
+})
+
+it.each(['data/log/', 'data/snapshots/', 'data/meta'])('closes every file, also if closing fails in %s', async (place) => {
+  const { member, closeCounts } = await openMember((path) =>
+    path.startsWith(place) ? Promise.reject(new Error('EIO')) : Promise.resolve(),
+  )
+
+  await expect(member.close()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+  expect(closeCounts()).toEqual(new Set([1]))
+})
+
+it('closes files whose close() returns no promise', async () => {
+  const { member, closeCounts } = await openMember(() => undefined)
+
+  await member.close()
+  expect(closeCounts()).toEqual(new Set([1]))
+})
+
+it('closes each file once, also if it is closed again', async () => {
+  const { member, closeCounts } = await openMember()
+
+  await member.close()
+  await member.close()
+  expect(closeCounts()).toEqual(new Set([1]))
+})
+
+it("leaves the application's files open when a real file is closed again", async () => {
+  const file = await new NodeFileSystem().open(newPath(), { create: true })
+  await file.close()
+  const descriptors = Array.from({ length: 8 }, () => openSync(import.meta.filename, 'r'))
+  onTestFinished(() => descriptors.forEach((descriptor) => closeSync(descriptor)))
+
+  await file.close()
+  expect(descriptors.every((descriptor) => fstatSync(descriptor).isFile())).toBe(true)
+})
