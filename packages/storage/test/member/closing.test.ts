@@ -66,12 +66,22 @@ it('closes files whose close() returns no promise', async () => {
   expect(closeCounts()).toEqual(new Set([1]))
 })
 
-it('closes each file once, also if it is closed again', async () => {
-  const { member, closeCounts } = await openMember()
+it('releases the lock at a second close, if the first could not', async () => {
+  const disk = new MemoryFileSystem()
+  const lock = disk.lock.bind(disk)
+  vi.spyOn(disk, 'lock').mockImplementationOnce(async (...parameters) => {
+    const held = await lock(...parameters)
+    vi.spyOn(held, 'release').mockRejectedValueOnce(new Error('EIO'))
+    return held
+  })
+  const recorded = new RecordedMember(disk)
+  await recorded.open()
 
-  await member.close()
-  await member.close()
-  expect(closeCounts()).toEqual(new Set([1]))
+  await expect(recorded.member.close()).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+  await recorded.member.close()
+
+  await recorded.open()
+  await recorded.close()
 })
 
 it("leaves the application's files open when a real file is closed again", async () => {
