@@ -3,6 +3,7 @@ import { LogLimit } from '@copycat/utils/flow'
 import { cover } from '@copycat/utils/instruments'
 import { isOutOfDescriptors, isShortage, messageOf } from '../errors.ts'
 import type { File, FileLock, FileSystem } from '../file-system.ts'
+import { guardedFile } from '../guarded-file.ts'
 
 /** Milliseconds between two attempts. */
 const retryInterval = 100
@@ -34,7 +35,7 @@ export class RetryingFileSystem implements FileSystem {
   }
 
   async open(path: string, options?: { readonly create?: boolean }): Promise<File> {
-    const file = await this.run(() => this.inner.open(path, options))
+    const file = guardedFile(await this.run(() => this.inner.open(path, options)))
 
     return {
       read: (position, length) => this.run(() => file.read(position, length)),

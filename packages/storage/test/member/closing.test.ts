@@ -66,6 +66,25 @@ it('closes files whose close() returns no promise', async () => {
   expect(closeCounts()).toEqual(new Set([1]))
 })
 
+it('closes each file once, also if it is closed again', async () => {
+  const { member, closeCounts } = await openMember()
+
+  await member.close()
+  await member.close()
+  expect(closeCounts()).toEqual(new Set([1]))
+})
+
+it('writes nothing once it is closed', async () => {
+  const { disk, member } = await openMember()
+  await member.close()
+  const before = disk.contentOf('data/meta')!.slice()
+
+  const error = await new Promise((resolve) => member.storeHardState({ ...member.hardState, currentTerm: 99 }, resolve))
+
+  expect(error).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
+  expect(disk.contentOf('data/meta')).toEqual(before)
+})
+
 it('releases the lock at a second close, if the first could not', async () => {
   const disk = new MemoryFileSystem()
   const lock = disk.lock.bind(disk)
@@ -84,11 +103,17 @@ it('releases the lock at a second close, if the first could not', async () => {
   await recorded.close()
 })
 
-it("leaves the application's files open when a real file is closed again", async () => {
+it("leaves the application's files alone when a real file is used after its close", async () => {
   const file = await new NodeFileSystem().open(newPath(), { create: true })
   await file.close()
   const descriptors = Array.from({ length: 8 }, () => openSync(import.meta.filename, 'r'))
   onTestFinished(() => descriptors.forEach((descriptor) => closeSync(descriptor)))
+
+  expect(() => file.write(new Uint8Array(1), 0)).toThrow('EBADF')
+  for (const call of [file.size(), file.read(0, 1), file.sync(), file.truncate(0), file.allocate(1)].map((use) =>
+    use.catch(String),
+  ))
+    expect(await call).toBe('Error: EBADF: the file is closed')
 
   await file.close()
   expect(descriptors.every((descriptor) => fstatSync(descriptor).isFile())).toBe(true)
