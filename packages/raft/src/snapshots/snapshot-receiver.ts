@@ -8,6 +8,7 @@ import type { Driver } from '../replication/driver.ts'
 
 /** Replaces the state with that of a received snapshot. `RaftNode` implements it. */
 export interface SnapshotInstaller {
+  readonly isStopped: boolean
   /** @throws (rejects) when the server must stop, because its state would be wrong. */
   install(snapshot: StoredSnapshot): Promise<void>
   /** Called when more of a snapshot has arrived than in any earlier attempt. */
@@ -52,6 +53,9 @@ export class SnapshotReceiver {
     try {
       answer(await this.take(request as FilledInstallSnapshot))
     } catch (error) {
+      // The storage of a server that has stopped refuses the chunk, which is no fault.
+      if (this.installer.isStopped) return
+
       cover('snapshot-receiver.not-stored')
       this.logger.warn(`a chunk of the snapshot at entry ${request.lastIndex} cannot be stored`, error)
 

@@ -39,6 +39,7 @@ function createReceiver() {
   const driver = { step: (input: Input) => void requestedOffsets.push((input as Input & { type: 'snapshotReceived' }).offset) }
   const progress: number[] = []
   const installer = {
+    isStopped: false,
     onProgress: () => void progress.push(disk.received),
     install: ({ index }: StoredSnapshot) => Promise.resolve(void installed.push(index)),
     fail: (error: Error) => {
@@ -60,7 +61,7 @@ function createReceiver() {
   })
   const receive = (offset: number): Promise<void> =>
     receiver.receive({ type: 'receiveSnapshot', from: 's1', request: chunkAt(offset) })
-  return { requestedOffsets, disk, installed, progress, receive, timers }
+  return { requestedOffsets, disk, installed, installer, progress, receive, timers }
 }
 
 it('asks for one chunk after the other, and installs the snapshot when it is whole', async () => {
@@ -97,6 +98,16 @@ it('asks for the same chunk a second later when the disk is full', async () => {
 
   timers[0]!()
   expect(requestedOffsets).toEqual([40, 40])
+})
+
+it('does not ask again for a chunk that a stopped server could not store', async () => {
+  const { requestedOffsets, disk, installer, receive, timers } = createReceiver()
+  disk.isFull = true
+  installer.isStopped = true
+
+  await receive(0)
+
+  expect({ requestedOffsets, timers }).toEqual({ requestedOffsets: [], timers: [] })
 })
 
 it('reports each new chunk as progress, but not a transfer that keeps starting again', async () => {

@@ -5,7 +5,6 @@ import { closeAll } from '../close-all.ts'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { makeDirectoryDurably, renameDurably } from '../durable-files.ts'
 import { onDisk } from '../errors.ts'
-import type { File } from '../file-system.ts'
 import { beforeFirst } from '../log/log-contents.ts'
 import type { SnapshotsOfLog } from '../log/log-recovery.ts'
 import { NewSnapshot } from './new-snapshot.ts'
@@ -27,8 +26,9 @@ export class SnapshotFolder implements SnapshotStore {
   /** Snapshots that were removed, but whose files stay open because they are still being read. */
   private readonly leaving = new Set<SnapshotFile>()
   private lastNumber = 0
-  /** Each resolves when a call of {@link publish} has ended. */
-  private readonly publishing = new Set<Promise<unknown>>()
+  /** Each resolves when a change of the folder has ended. */
+  private readonly changes = new Set<Promise<unknown>>()
+  private isClosed = false
 
   private constructor(directory: SnapshotDirectory, whole: readonly SnapshotFile[], corrupt: readonly CorruptSnapshot[]) {
     this.directory = directory
@@ -88,7 +88,7 @@ export class SnapshotFolder implements SnapshotStore {
     this.lastNumber += 1
     const path = `${folder}/${unfinishedName({ index, term }, this.lastNumber, 'tmp')}`
 
-    return onDisk(path, 'cannot be created', async () => {
+    return this.beginFile(path, 'cannot be created', async () => {
       await this.directory.freeSpace()
       const file = await fileSystem.open(path, { create: true })
       const target = new UnfinishedSnapshot(path, file)
@@ -107,7 +107,7 @@ export class SnapshotFolder implements SnapshotStore {
     const name = unfinishedName({ index, term }, size, 'part')
     const path = `${folder}/${name}`
 
-    return onDisk(path, 'cannot be received', async () => {
+    return this.beginFile(path, 'cannot be received', async () => {
       await this.directory.freeSpace()
       const names = await fileSystem.list(folder)
       for (const other of names.filter(isUnfinishedName)) {
@@ -132,7 +132,7 @@ export class SnapshotFolder implements SnapshotStore {
     const { fileSystem, path } = this.directory
     const removed = this.snapshots.slice(count)
     // Keep corrupt snapshots while there is no complete one, so that recovery can still report what was lost.
-    if (this.snapshots.length === 0) return
+    if (this.snapshots.length === 0 || this.isClosed) return
 
     const corrupt = this.corruptOnes
     if (removed.length === 0 && corrupt.length === 0) return
@@ -140,11 +140,11 @@ export class SnapshotFolder implements SnapshotStore {
     this.snapshots = this.snapshots.slice(0, count)
     this.corruptOnes = []
 
-    await onDisk(path, 'cannot be cleaned', async () => {
+    const removal = onDisk(path, 'cannot be cleaned', async () => {
       for (const snapshot of [...removed, ...corrupt]) await fileSystem.unlink(snapshot.path)
       await fileSystem.syncDirectory(path)
     })
-    for (const snapshot of removed) this.leave(snapshot)
+    await this.track(removal.finally(() => removed.forEach((snapshot) => this.leave(snapshot))))
   }
 
   /**
@@ -152,10 +152,7 @@ export class SnapshotFolder implements SnapshotStore {
    * @param finish writes the remaining parts of the file.
    */
   publish(target: UnfinishedSnapshot, subject: SnapshotSubject, finish: () => void): Promise<StoredSnapshot> {
-    const published = this.publishNow(target, subject, finish)
-    const ended: Promise<unknown> = published.catch(() => undefined).then(() => this.publishing.delete(ended))
-    this.publishing.add(ended)
-    return published
+    return this.track(this.publishNow(target, subject, finish))
   }
 
   private async publishNow(target: UnfinishedSnapshot, subject: SnapshotSubject, finish: () => void): Promise<StoredSnapshot> {
@@ -182,7 +179,11 @@ export class SnapshotFolder implements SnapshotStore {
     }
   }
 
-  async discard(target: UnfinishedSnapshot): Promise<void> {
+  discard(target: UnfinishedSnapshot): Promise<void> {
+    return this.track(this.discardNow(target))
+  }
+
+  private async discardNow(target: UnfinishedSnapshot): Promise<void> {
     if (!this.unfinished.has(target)) return
 
     this.forget(target)
@@ -193,17 +194,38 @@ export class SnapshotFolder implements SnapshotStore {
 
   /** Closes all files. A partly received snapshot stays on disk, so that a later process can resume the transfer. */
   async close(): Promise<void> {
-    // Nothing may be renamed after the directory is unlocked.
-    await Promise.all(this.publishing)
+    // Nothing may change after the directory is unlocked.
+    this.isClosed = true
+    while (this.changes.size > 0) await Promise.all(this.changes)
 
-    const files: File[] = []
-    for (const target of this.unfinished) {
-      await target.waitForSync()
-      files.push(target.file)
-    }
+    const unfinished = [...this.unfinished]
     this.unfinished.clear()
+    for (const target of unfinished) await target.waitForSync()
 
-    await closeAll([...this.snapshots, ...this.leaving, ...files])
+    await closeAll([...this.snapshots, ...this.leaving, ...unfinished.map(({ file }) => file)])
+  }
+
+  /** Makes {@link close} wait for a change of the folder. */
+  private track<T>(change: Promise<T>): Promise<T> {
+    const ended: Promise<unknown> = change.catch(() => undefined).then(() => this.changes.delete(ended))
+    this.changes.add(ended)
+    return change
+  }
+
+  /** Runs `open`, which adds an unfinished file. It rejects if the folder closes first, because the file is then closed too. */
+  private beginFile<T>(path: string, problem: string, open: () => Promise<T>): Promise<T> {
+    const checkOpen = (): void => {
+      if (this.isClosed) throw new Error('the storage is closed')
+    }
+
+    return this.track(
+      onDisk(path, problem, async () => {
+        checkOpen()
+        const opened = await open()
+        checkOpen()
+        return opened
+      }),
+    )
   }
 
   private add(snapshot: SnapshotFile): void {

@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync } from 'node:fs'
-import { type File, MemoryFileSystem, NodeFileSystem } from '@copycat/storage'
+import { type File, MemoryFileSystem, NodeFileSystem, type SnapshotStore } from '@copycat/storage'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { RecordedMember } from '../recorded-member.ts'
@@ -83,6 +83,49 @@ it('writes nothing once it is closed', async () => {
 
   expect(error).toMatchObject({ code: 'COPYCAT_STORAGE_FAILED' })
   expect(disk.contentOf('data/meta')).toEqual(before)
+})
+
+const position = { index: 17, term: 1 }
+
+it.each([
+  ['receives a snapshot', 'open', (snapshots: SnapshotStore) => snapshots.receive(position, 100), 'COPYCAT_STORAGE_FAILED'],
+  ['begins a snapshot', 'open', (snapshots: SnapshotStore) => snapshots.create(position), 'COPYCAT_STORAGE_FAILED'],
+  ['removes an old snapshot', 'unlink', (snapshots: SnapshotStore) => snapshots.retain(1), undefined],
+] as const)('keeps the lock while it %s, and leaves no file open', async (_, method, change, code) => {
+  const { disk, member, closeCounts } = await openMember()
+  const reached = Promise.withResolvers<void>()
+  const resumed = Promise.withResolvers<void>()
+  const spy = vi.spyOn(disk, method as 'unlink')
+  spy.mockImplementationOnce(async (...parameters) => {
+    reached.resolve()
+    await resumed.promise
+    return disk[method as 'unlink'](...parameters)
+  })
+  const outcome = change(member.snapshots).then(
+    () => undefined,
+    (error: { code: string }) => error.code,
+  )
+  await reached.promise
+
+  const closing = member.close()
+  const first = await Promise.race([closing, new Promise((resolve) => setImmediate(resolve, 'still open'))])
+  resumed.resolve()
+  await closing
+
+  expect({ first, code: await outcome, closes: closeCounts() }).toEqual({ first: 'still open', code, closes: new Set([1]) })
+})
+
+it('changes no snapshot once it is closed', async () => {
+  const { disk, member } = await openMember()
+  const { snapshots } = member
+  await member.close()
+  const names = await disk.list('data/snapshots')
+
+  await expect(snapshots.receive(position, 100)).rejects.toThrow('the storage is closed')
+  await expect(snapshots.create(position)).rejects.toThrow('the storage is closed')
+  await snapshots.retain(1)
+
+  expect(await disk.list('data/snapshots')).toEqual(names)
 })
 
 it('releases the lock at a second close, if the first could not', async () => {
