@@ -219,6 +219,8 @@ export class SegmentedLog implements Log {
   compact(throughIndex: LogIndex): void {
     const { contents, files } = this
     assert(throughIndex <= this.lastIndex, 'a snapshot covers only entries of the log')
+    // Closing would not wait for these removals, so they could hit the next owner of the directory.
+    if (this.isClosing) return
     // While a reset is pending, skip compaction: the files still belong to the old log, and the reset removes them anyway.
     if (contents.isResetAhead || this.giveUpMissingSegment !== undefined) return
 

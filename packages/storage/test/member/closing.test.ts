@@ -37,7 +37,7 @@ async function openMember(afterClose: (path: string) => unknown = () => Promise.
   expect((await disk.list('data/log')).filter((name) => name.startsWith('spare-'))).toHaveLength(2)
 
   isReady = true
-  return { disk, member: member.member, closeCounts: () => new Set(closes.values()) }
+  return { disk, member: member.member, log: member.log, closeCounts: () => new Set(closes.values()) }
 }
 
 it('closes every file, also if its spare files cannot be removed', async () => {
@@ -126,6 +126,19 @@ it('changes no snapshot once it is closed', async () => {
   await snapshots.retain(1)
 
   expect(await disk.list('data/snapshots')).toEqual(names)
+})
+
+it('removes no segment once its log is closing', async () => {
+  const { disk, member, log } = await openMember()
+  const segments = async () => (await disk.list('data/log')).filter((name) => name.endsWith('.seg'))
+  const before = await segments()
+
+  await log.close()
+  log.compact(15)
+  await member.close()
+  await new Promise((resolve) => setImmediate(resolve))
+
+  expect(await segments()).toEqual(before)
 })
 
 it('releases the lock at a second close, if the first could not', async () => {
