@@ -200,21 +200,32 @@ export class SpareFiles {
   }
 
   /**
-   * Removes the files that are far larger than a new segment, as they are after a burst of writes.
+   * Removes the files that are far larger than a new segment, as they are after a burst of writes, or one that stops all writes.
    * @param segmentBytes the size of the log's other files.
    */
   async trim(segmentBytes: number): Promise<void> {
-    const removals = this.takeOversized(segmentBytes).map((file) => this.discard(file))
+    const files = this.space.isAmple ? this.takeOversized(segmentBytes) : this.takeBlocking()
+    const removals = files.map((file) => this.discard(file))
     if (removals.length === 0) return
 
     this.trimming = Promise.allSettled([this.trimming, ...removals]).then(() => undefined)
     await Promise.all(removals)
   }
 
-  private takeOversized(segmentBytes: number): SegmentFile[] {
-    // On a disk that is filling up, these files are what lets the log go on.
-    if (!this.space.isAmple) return []
+  /**
+   * Takes the second file if its space is all that the disk lacks, because the refused writes would never use it up. On a fuller
+   * disk, these files are what lets the log go on.
+   */
+  private takeBlocking(): SegmentFile[] {
+    const { used } = this
+    const { shortfall = 0 } = this.space
+    if (used === undefined || this.filled === undefined || shortfall === 0 || shortfall > used.capacity) return []
 
+    this.used = undefined
+    return [used]
+  }
+
+  private takeOversized(segmentBytes: number): SegmentFile[] {
     const { segmentSize } = this.space
     const isOversized = ({ capacity }: SegmentFile): boolean =>
       capacity > oversizeFactor * segmentSize && segmentBytes + this.bytes > keptSegments * segmentSize

@@ -142,6 +142,11 @@ export class DiskSpace implements LogSpace {
     return this.status.pressure === 'none'
   }
 
+  get shortfall(): number {
+    const { freeBytes, neededBytes: needed } = this.status
+    return Math.max(0, needed - freeBytes)
+  }
+
   async segmentBytes(least: number, wanted: number): Promise<number | undefined> {
     await this.check()
 

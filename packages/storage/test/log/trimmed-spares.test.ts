@@ -1,7 +1,8 @@
 import { MemoryFileSystem } from '@copycat/storage'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { Segment } from '../../src/log/segment.ts'
 import { SpareFiles } from '../../src/log/spare-files.ts'
+import { RecordedMember } from '../recorded-member.ts'
 
 const large = 16_384
 const small = 4_096
@@ -52,6 +53,20 @@ it.each([
   expect(spares.bytes).toBe(left.reduce((sum, bytes) => sum + bytes))
 })
 
+it.each([
+  { shortfall: large, left: [large] },
+  { shortfall: large + 1, left: [large, large] },
+  { shortfall: 0, left: [large, large] },
+])('leaves spare files of $left bytes on a nearly full disk that lacks $shortfall', async ({ shortfall, left }) => {
+  const { space, spares, sizes } = await largeSpares()
+  await sizes()
+  Object.assign(space, { isAmple: false, shortfall })
+
+  await spares.trim(large)
+
+  expect(await sizes()).toEqual(left)
+})
+
 it('leaves a file that is still being filled', async () => {
   const { space, spares, request } = await largeSpares()
   await spares.obtain(request())
@@ -85,4 +100,24 @@ it('reports a file that cannot be removed, and still closes', async () => {
   delete fileSystem.faults.before
   await spares.close()
   expect(await fileSystem.list('log')).toHaveLength(1)
+})
+
+it('lets a member accept writes again if its second spare file has the space that the disk lacks', async () => {
+  const disk = new MemoryFileSystem()
+  const recorded = new RecordedMember(disk)
+  await recorded.open()
+  onTestFinished(() => recorded.close())
+  for (let entry = 0; entry < 12; entry++) {
+    recorded.append(1, [900])
+    await recorded.sync()
+  }
+  await recorded.snapshot(12)
+  recorded.log.compact(12)
+  await new Promise((resolve) => setImmediate(resolve))
+
+  const pressures = new Set<string>()
+  recorded.member.onMeasured(() => pressures.add(recorded.member.disk.pressure))
+  disk.faults.capacity = disk.usedBytes + recorded.member.disk.neededBytes - 100
+
+  await expect.poll(() => pressures.has('low-space') && recorded.member.disk.pressure).toBe('none')
 })
