@@ -6,8 +6,6 @@ export interface LogSpace {
   readonly segmentSize: number
   /** Whether the disk has enough space to prepare a segment before it is needed. */
   readonly isAmple: boolean
-  /** How many more free bytes the disk needs until commands may grow the state again, or 0. */
-  readonly shortfall?: number
   /**
    * How large the file of a new segment may be, in bytes: `wanted`, or less when the disk is short of space.
    * @returns undefined when the disk has no space for `least`, the bytes that the file must have.

@@ -75,6 +75,11 @@ export class SegmentFiles {
     return this.last.capacity - this.last.end + this.spares.bytes
   }
 
+  /** Size of the spare files beyond the one for the next segment. */
+  get surplusBytes(): number {
+    return this.spares.surplusBytes
+  }
+
   /** Whether a new segment waits until the disk has space for it. */
   get isWaitingForSpace(): boolean {
     return this.spares.isWaiting

@@ -142,6 +142,11 @@ export class SegmentedLog implements Log {
     return this.files.freeBytes
   }
 
+  /** Size of the spare files beyond the one for the next segment. */
+  get surplusBytes(): number {
+    return this.files.surplusBytes
+  }
+
   /** Bytes of the blocks that were appended, and are not in the files yet. */
   get unwrittenBytes(): number {
     return this.queue.unwrittenBytes

@@ -74,6 +74,11 @@ export class SpareFiles {
     return (this.next === undefined ? 0 : this.nextBytes) + (this.used?.capacity ?? 0)
   }
 
+  /** Size of the second file in bytes, or 0 unless there are two. */
+  get surplusBytes(): number {
+    return this.next === undefined ? 0 : (this.used?.capacity ?? 0)
+  }
+
   /** Whether a request for a new segment file is waiting for free disk space. */
   get isWaiting(): boolean {
     return this.waiting
@@ -200,32 +205,21 @@ export class SpareFiles {
   }
 
   /**
-   * Removes the files that are far larger than a new segment, as they are after a burst of writes, or one that stops all writes.
+   * Removes the files that are far larger than a new segment, as they are after a burst of writes.
    * @param segmentBytes the size of the log's other files.
    */
   async trim(segmentBytes: number): Promise<void> {
-    const files = this.space.isAmple ? this.takeOversized(segmentBytes) : this.takeBlocking()
-    const removals = files.map((file) => this.discard(file))
+    const removals = this.takeOversized(segmentBytes).map((file) => this.discard(file))
     if (removals.length === 0) return
 
     this.trimming = Promise.allSettled([this.trimming, ...removals]).then(() => undefined)
     await Promise.all(removals)
   }
 
-  /**
-   * Takes the second file if its space is all that the disk lacks, because the refused writes would never use it up. On a fuller
-   * disk, these files are what lets the log go on.
-   */
-  private takeBlocking(): SegmentFile[] {
-    const { used } = this
-    const { shortfall = 0 } = this.space
-    if (used === undefined || this.filled === undefined || shortfall === 0 || shortfall > used.capacity) return []
-
-    this.used = undefined
-    return [used]
-  }
-
   private takeOversized(segmentBytes: number): SegmentFile[] {
+    // On a disk that is filling up, these files are what lets the log go on.
+    if (!this.space.isAmple) return []
+
     const { segmentSize } = this.space
     const isOversized = ({ capacity }: SegmentFile): boolean =>
       capacity > oversizeFactor * segmentSize && segmentBytes + this.bytes > keptSegments * segmentSize

@@ -12,7 +12,7 @@ export interface DiskStatus {
   readonly pressure: DiskPressure
   /** Infinity if the file system names no limit. */
   readonly freeBytes: number
-  /** The free bytes that are required for the pressure to be `none`. They grow and shrink with the replicated state. */
+  /** With this many free bytes, the pressure is `none`. They grow and shrink with the replicated state. */
   readonly neededBytes: number
   /** The estimated size of the state: the newest snapshot and the log since, because all of the log may be new state. */
   readonly stateBytes: number
@@ -42,6 +42,8 @@ export interface DiskUse {
   readonly isSnapshotInProgress: boolean
   /** How many bytes of blocks the log can take without new space; undefined as long as it is not open. */
   readonly logFreeBytes: number | undefined
+  /** Size of the log's spare files beyond the one for its next segment. */
+  readonly logSurplusBytes: number
   /** Whether a block of the log waits until the disk has space for it. */
   readonly isLogWaiting: boolean
 }
@@ -87,6 +89,17 @@ export function nextSnapshotBytes(sizes: SegmentSizes, use: DiskUse): number {
  * that delete data. Unwritten blocks count twice, because they will take space in the log and in the snapshot.
  */
 export function neededBytes(sizes: SegmentSizes, use: DiskUse): number {
-  const forDeletions = Math.min(2 * segmentSize(sizes, use), sizes.maxSegmentSize)
-  return nextSnapshotBytes(sizes, use) + forDeletions + 2 * use.unwrittenBytes
+  return nextSnapshotBytes(sizes, use) + deletionBytes(sizes, use) + 2 * use.unwrittenBytes
+}
+
+/**
+ * The part of {@link neededBytes} that the log holds already, in a surplus file. Ignoring it could stop writes for good, because
+ * only writes use that file up.
+ */
+export function preallocatedBytes(sizes: SegmentSizes, use: DiskUse): number {
+  return Math.min(deletionBytes(sizes, use), use.logSurplusBytes)
+}
+
+function deletionBytes(sizes: SegmentSizes, use: DiskUse): number {
+  return Math.min(2 * segmentSize(sizes, use), sizes.maxSegmentSize)
 }

@@ -10,6 +10,7 @@ import {
   type DiskUse,
   neededBytes,
   nextSnapshotBytes,
+  preallocatedBytes,
   reserveSize,
   segmentSize,
   type SegmentSizes,
@@ -102,7 +103,7 @@ export class DiskSpace implements LogSpace {
     const needed = neededBytes(this.options, use) + this.reserve.missingBytes
 
     return {
-      pressure: this.pressureWith(use, free >= needed),
+      pressure: this.pressureWith(use, free + preallocatedBytes(this.options, use) >= needed),
       freeBytes: free,
       neededBytes: needed,
       stateBytes: stateBytes(use),
@@ -140,11 +141,6 @@ export class DiskSpace implements LogSpace {
 
   get isAmple(): boolean {
     return this.status.pressure === 'none'
-  }
-
-  get shortfall(): number {
-    const { freeBytes, neededBytes: needed } = this.status
-    return Math.max(0, needed - freeBytes)
   }
 
   async segmentBytes(least: number, wanted: number): Promise<number | undefined> {

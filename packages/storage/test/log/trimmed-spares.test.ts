@@ -53,20 +53,6 @@ it.each([
   expect(spares.bytes).toBe(left.reduce((sum, bytes) => sum + bytes))
 })
 
-it.each([
-  { shortfall: large, left: [large] },
-  { shortfall: large + 1, left: [large, large] },
-  { shortfall: 0, left: [large, large] },
-])('leaves spare files of $left bytes on a nearly full disk that lacks $shortfall', async ({ shortfall, left }) => {
-  const { space, spares, sizes } = await largeSpares()
-  await sizes()
-  Object.assign(space, { isAmple: false, shortfall })
-
-  await spares.trim(large)
-
-  expect(await sizes()).toEqual(left)
-})
-
 it('leaves a file that is still being filled', async () => {
   const { space, spares, request } = await largeSpares()
   await spares.obtain(request())
@@ -102,7 +88,7 @@ it('reports a file that cannot be removed, and still closes', async () => {
   expect(await fileSystem.list('log')).toHaveLength(1)
 })
 
-it('lets a member accept writes again if its second spare file has the space that the disk lacks', async () => {
+it('counts a second spare file as room for deletions, and keeps it on a nearly full disk', async () => {
   const disk = new MemoryFileSystem()
   const recorded = new RecordedMember(disk)
   await recorded.open()
@@ -112,12 +98,13 @@ it('lets a member accept writes again if its second spare file has the space tha
     await recorded.sync()
   }
   await recorded.snapshot(12)
+  const neededWithOneSpare = recorded.member.disk.neededBytes
   recorded.log.compact(12)
   await new Promise((resolve) => setImmediate(resolve))
 
-  const pressures = new Set<string>()
-  recorded.member.onMeasured(() => pressures.add(recorded.member.disk.pressure))
-  disk.faults.capacity = disk.usedBytes + recorded.member.disk.neededBytes - 100
+  const freeBytes = neededWithOneSpare - 100
+  disk.faults.capacity = disk.usedBytes + freeBytes
 
-  await expect.poll(() => pressures.has('low-space') && recorded.member.disk.pressure).toBe('none')
+  await expect.poll(() => recorded.member.disk).toMatchObject({ freeBytes, pressure: 'none' })
+  expect((await disk.list('data/log')).filter((name) => name.startsWith('spare-'))).toHaveLength(2)
 })

@@ -14,6 +14,7 @@ const use = {
   snapshotFilesBytes: 0,
   isSnapshotInProgress: false,
   logFreeBytes: 0,
+  logSurplusBytes: 0,
   isLogWaiting: false,
 }
 
