@@ -12,7 +12,7 @@ export interface DiskStatus {
   readonly pressure: DiskPressure
   /** Infinity if the file system names no limit. */
   readonly freeBytes: number
-  /** With this many free bytes, the pressure is `none`. They grow and shrink with the replicated state. */
+  /** The free bytes that are required for the pressure to be `none`. They grow and shrink with the replicated state. */
   readonly neededBytes: number
   /** The estimated size of the state: the newest snapshot and the log since, because all of the log may be new state. */
   readonly stateBytes: number
@@ -89,17 +89,8 @@ export function nextSnapshotBytes(sizes: SegmentSizes, use: DiskUse): number {
  * that delete data. Unwritten blocks count twice, because they will take space in the log and in the snapshot.
  */
 export function neededBytes(sizes: SegmentSizes, use: DiskUse): number {
-  return nextSnapshotBytes(sizes, use) + deletionBytes(sizes, use) + 2 * use.unwrittenBytes
-}
-
-/**
- * The part of {@link neededBytes} that the log holds already, in a surplus file. Ignoring it could stop writes for good, because
- * only writes use that file up.
- */
-export function preallocatedBytes(sizes: SegmentSizes, use: DiskUse): number {
-  return Math.min(deletionBytes(sizes, use), use.logSurplusBytes)
-}
-
-function deletionBytes(sizes: SegmentSizes, use: DiskUse): number {
-  return Math.min(2 * segmentSize(sizes, use), sizes.maxSegmentSize)
+  const forDeletions = Math.min(2 * segmentSize(sizes, use), sizes.maxSegmentSize)
+  // A surplus file is such room already. Ignoring it could stop writes for good, because only writes use it up.
+  const unallocated = Math.max(0, forDeletions - use.logSurplusBytes)
+  return nextSnapshotBytes(sizes, use) + unallocated + 2 * use.unwrittenBytes
 }

@@ -10,7 +10,6 @@ import {
   type DiskUse,
   neededBytes,
   nextSnapshotBytes,
-  preallocatedBytes,
   reserveSize,
   segmentSize,
   type SegmentSizes,
@@ -103,7 +102,7 @@ export class DiskSpace implements LogSpace {
     const needed = neededBytes(this.options, use) + this.reserve.missingBytes
 
     return {
-      pressure: this.pressureWith(use, free + preallocatedBytes(this.options, use) >= needed),
+      pressure: this.pressureWith(use, free >= needed),
       freeBytes: free,
       neededBytes: needed,
       stateBytes: stateBytes(use),
