@@ -6,7 +6,7 @@ import { type ChildCounts, type ChildEnd, workflowLimits } from '../formats/work
 import type { JobError, NewJob } from '../job-types.ts'
 import type { FinishedChild, FinishedChildren, JobMessage, MessageWaitOptions } from '../workflow-types.ts'
 import type { AttemptSteps, StepOwner } from './attempt-steps.ts'
-import { type BatchProgress, ChildBatches } from './child-batches.ts'
+import { batchNameOf, type BatchProgress, ChildBatches } from './child-batches.ts'
 import { checkName, checkNewJob, inputOf } from './job-options.ts'
 import { decodeValue, encodeValue, optionalText } from './job-values.ts'
 import { messageRequestOf } from './messages.ts'
@@ -66,7 +66,7 @@ export class AttemptWaits {
     let batches: ChildBatches<NewJob<unknown>> | undefined
     let progress: BatchProgress | undefined
     for (let part = 1; progress === undefined || progress.added < progress.total; part++) {
-      const name = part === 1 ? step : `${step} (part ${part})`
+      const name = batchNameOf(step, part)
       const earlier = progress
       const add = (): Promise<BatchProgress> => this.addBatch(name, (batches ??= this.batchesOf(step, jobs, earlier)))
       progress = await owner.runStep(name, add, true)

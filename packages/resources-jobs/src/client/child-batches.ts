@@ -1,9 +1,14 @@
+import { utf8Length } from '@copycat/buffer'
 import { hashText, mixHash } from '@copycat/state-machine'
 import { limits } from '../formats/fields.ts'
 import type { JobInput } from '../formats/job-records.ts'
+import { cut } from './thrown-value.ts'
 
 /** Bytes of jobs after which a batch ends. It has at least one. */
 const maxBatchBytes = 512 * 1024
+
+/** Characters that are left of a name that has no room for the number of a batch. */
+const shortNameLength = 100
 
 /** How far a call of `addChildren` has got. Each batch stores this as the value of its step. */
 export interface BatchProgress {
@@ -11,6 +16,17 @@ export interface BatchProgress {
   readonly total: number
   /** Of the children that are added. */
   readonly hash: number
+}
+
+/** The name of the step that adds a batch. Later attempts find the step by it, so it must never change. */
+export function batchNameOf(step: string, part: number): string {
+  if (part === 1) return step
+
+  const name = `${step} (part ${part})`
+  if (utf8Length(name) <= limits.nameBytes) return name
+
+  // The hash tells apart long names that begin alike.
+  return `${cut(step, shortNameLength)} ${hashText(step, Infinity)} (part ${part})`
 }
 
 /** Divides the children of one call into batches. */

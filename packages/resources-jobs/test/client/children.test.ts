@@ -102,6 +102,17 @@ describe('a parent', () => {
     expect(await job()).toMatchObject(outcome)
   })
 
+  it('adds several batches once under names of the greatest length, which differ only at their ends', async () => {
+    const list = Array.from({ length: 1_001 }, () => ({ data: 'child', delay: 900_000 }))
+    let tries = 0
+    const { job } = await startWorkflow(async ({ addChildren }) => {
+      for (const end of 'ab') await addChildren(`${'€'.repeat(341)}${end}`, list)
+      if (++tries === 1) throw new Error('once more')
+    })
+
+    expect(await job()).toMatchObject({ state: 'completed', children: { total: 2_002 } })
+  })
+
   it('fails without adding any if it would have too many', async () => {
     const { job } = await startWorkflow(async ({ addChildren }) => {
       await addChildren('first', childrenOf('a'))
