@@ -1,6 +1,8 @@
 // A step's stored error has only primitive fields, because nested ones often hold credentials. It also lists the names of the
 // others, so that a handler never takes a dropped field for one that the error didn't have.
 
+import { findKept, isCollectingValues, type KeptValues } from './kept-values.ts'
+
 /** What a dropped field held. A `value` is anything that is not known to be an object or a method, such as a getter's result. */
 type FieldKind = 'object' | 'array' | 'function' | 'value'
 
@@ -55,13 +57,29 @@ export function forwardFields(copy: Error, fields: DroppedFields, original: obje
   }
 }
 
-/** Makes a replayed error report each use of a dropped field. */
-export function guardFields(copy: Error, fields: DroppedFields, onRead: OnDroppedRead): void {
+/** Makes a replayed error report each use of a dropped field, except of the values that were kept. */
+export function guardFields(copy: Error, fields: DroppedFields, values: KeptValues, onRead: OnDroppedRead): void {
   addFields(copy, fields, (name, kind) => {
-    const report = (): void => onRead(name)
-    if (kind === 'value') return report
+    const report = (): void => {
+      if (isCollectingValues()) throw new Error(`'${name}' was not stored`)
+      onRead(name)
+    }
+    if (kind === 'function') return () => report
 
-    const placeholder = kind === 'function' ? report : placeholderOf(name, kind === 'array' ? [] : {}, report)
+    const kept = findKept(values, name)
+    if (kind === 'value' || kept.kind === 'primitive') return readerOf(values, name, report)
+
+    // Code may test whether the field is there, and print it.
+    const readField = fieldReaderOf(values, kept.kind === 'unknown' ? name : kept.path, report)
+    const placeholder = new Proxy(kind === 'array' ? [] : {}, {
+      ...reportingTraps(report),
+      get: (_, key) => {
+        if (key === 'toJSON') return () => '[not stored]'
+        return key === streamProbe ? undefined : readField(key)
+      },
+      // Loggers test the class of `errors`.
+      ...(name === 'errors' && { getPrototypeOf: Reflect.getPrototypeOf }),
+    })
     return () => placeholder
   })
 }
@@ -74,8 +92,29 @@ function kindOf(name: string, value: unknown): FieldKind {
   return typeof value === 'object' && value !== null ? 'object' : 'value'
 }
 
-/** Stands for an object. Code may test whether it is there, and print it, but can't look inside. */
-function placeholderOf(name: string, target: object, report: () => void): object {
+/** Makes a getter for a kept value, or for a placeholder of an object that has some. It reports any other path. */
+function readerOf(values: KeptValues, path: string, report: () => void): () => unknown {
+  const kept = findKept(values, path)
+  if (kept.kind === 'unknown') return report
+  if (kept.kind === 'primitive') return () => kept.value
+
+  const readField = fieldReaderOf(values, kept.path, report)
+  const placeholder = new Proxy(kept.kind === 'array' ? [] : {}, { ...reportingTraps(report), get: (_, key) => readField(key) })
+  return () => placeholder
+}
+
+function fieldReaderOf(values: KeptValues, path: string, report: () => void): (key: string | symbol) => unknown {
+  const readers = new Map<string, () => unknown>()
+  return (key) => {
+    if (typeof key === 'symbol' || key.includes('.')) return report()
+
+    if (!readers.has(key)) readers.set(key, readerOf(values, `${path}.${key}`, report))
+    return readers.get(key)!()
+  }
+}
+
+/** A placeholder can't tell which fields its object had, or its class. */
+function reportingTraps(report: () => void): ProxyHandler<object> {
   const reporting =
     <A extends unknown[], R>(trap: (...call: A) => R) =>
     (...call: A): R => {
@@ -83,17 +122,12 @@ function placeholderOf(name: string, target: object, report: () => void): object
       return trap(...call)
     }
 
-  return new Proxy(target, {
-    get: (_, key) => {
-      if (key === 'toJSON') return () => '[not stored]'
-      return key === streamProbe ? undefined : report()
-    },
+  return {
     has: reporting(Reflect.has),
     ownKeys: reporting(Reflect.ownKeys),
     getOwnPropertyDescriptor: reporting(Reflect.getOwnPropertyDescriptor),
-    // Loggers test the class of `errors`.
-    getPrototypeOf: name === 'errors' ? Reflect.getPrototypeOf : reporting(Reflect.getPrototypeOf),
-  })
+    getPrototypeOf: reporting(Reflect.getPrototypeOf),
+  }
 }
 
 /** The fields are not enumerable, so they stay out of logs and stored values. A registered class keeps what it has restored. */

@@ -3,6 +3,7 @@ import { formatValue } from '@copycat/utils'
 import { maxCauses } from '../formats/stored-error.ts'
 import { type DroppedFields, droppedFieldsOf, forwardFields, guardFields, type OnDroppedRead } from './dropped-fields.ts'
 import { createError, type StoredClass, storedClassOf } from './error-classes.ts'
+import { type KeptValues, keptValuesOf } from './kept-values.ts'
 import { cut, isSuppressedError } from './thrown-value.ts'
 
 /** The most fields that are kept of an error, and the most characters of each. */
@@ -15,21 +16,26 @@ const loggedFields = new Set(['name', 'message', 'code', 'stack'])
 /** A message often has the whole output of a tool, so more of it is kept, but only a few times, or it would fill the job. */
 const longMessages = { length: 8_000, count: 4 }
 
+/** Characters for an error's inherited and nested values. After `count` errors there are fewer, or they would fill the job. */
+const keptLengths = { first: 1_000, count: 16, later: 160 }
+
 /** The most errors that are kept of an `AggregateError`, and of all that one error contains. */
 const maxListedErrors = 8
 const maxErrors = 24
 
 const unreadable = JSON.stringify({ name: 'Error', message: 'the step threw a value that cannot be read' })
 
-/** How many more errors may be stored, and how many characters of the outermost one's message. */
+/** How many more errors may be stored, and how many characters of the outermost one's message and kept values. */
 interface Budget {
   errors: number
   readonly messageLength: number
+  readonly keptLength: number
 }
 
 /** The stored form of an error. Its other properties are the error's fields. */
 interface PlainError extends StoredClass {
   readonly '~dropped'?: DroppedFields | undefined
+  readonly '~kept'?: KeptValues | undefined
   /** The texts and lists of which only the beginning is stored. */
   readonly '~cut'?: DroppedFields | undefined
   /** The fields that are `NaN` or infinite, which JSON writes as `null`. */
@@ -42,8 +48,9 @@ interface PlainError extends StoredClass {
  */
 export function encodeStepError(thrown: unknown, serializer: Serializer, earlierErrors: number = 0): string {
   const messageLength = earlierErrors < longMessages.count ? longMessages.length : maxFieldLength
+  const keptLength = earlierErrors < keptLengths.count ? keptLengths.first : keptLengths.later
   try {
-    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors, messageLength }, serializer))
+    return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors, messageLength, keptLength }, serializer))
   } catch {
     // A getter or proxy trap of the thrown value has itself thrown.
     return unreadable
@@ -59,7 +66,7 @@ export function decodeStepError(json: string, serializer: Serializer, onDroppedR
     const cutFields = stored['~cut'] ?? {}
     for (const name of Object.keys(cutFields)) Reflect.deleteProperty(copy, name)
 
-    guardFields(copy, { ...stored['~dropped'], ...cutFields }, onDroppedRead)
+    guardFields(copy, { ...stored['~dropped'], ...cutFields }, stored['~kept'] ?? {}, onDroppedRead)
   })
 }
 
@@ -113,7 +120,9 @@ function toPlain(value: unknown, depth: number, budget: Budget, serializer: Seri
     })
 
   const dropped = typeof value === 'object' ? droppedFieldsOf(value!, plain) : undefined
-  return { ...plain, '~dropped': dropped, '~cut': cutFieldsOf(value, fields) }
+  const keptLength = depth === 0 ? budget.keptLength : budget.keptLength / 2
+  const kept = dropped === undefined ? undefined : keptValuesOf(value as object, Object.keys(dropped), keptLength)
+  return { ...plain, '~dropped': dropped, '~kept': kept, '~cut': cutFieldsOf(value, fields) }
 }
 
 function cutFieldsOf(error: unknown, fields: readonly [string, unknown][]): DroppedFields | undefined {

@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import { Serializer } from '@copycat/serializer'
 import { loggerOf } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
+import { encodeStepError } from '../../src/client/step-errors.ts'
 import type { Job } from '../../src/index.ts'
 import { openShop } from '../shop.ts'
 
@@ -12,7 +13,7 @@ class ApiError extends Error {
   readonly retryAt = new Date(1_000)
   readonly body = `${'x'.repeat(2_000)} overloaded`
   readonly request: object | undefined = undefined
-  readonly code = { http: 503 }
+  readonly code = { http: 503, reason: 'busy' }
   readonly retryAfter = NaN
   readonly error = new TypeError('offline')
   readonly #status = 503
@@ -35,7 +36,7 @@ async function runJob(use: Use, thrown: unknown = new ApiError('down'), serializ
   await queue.work((job) => job.step('call', () => Promise.reject(thrown as Error)).catch((error: ApiError) => use(error, job)))
 
   const { id } = await queue.add('order')
-  for (let round = 0; round < 3; round++) await shop.pass(1_000)
+  for (let round = 0; round < 4; round++) await shop.pass(1_000)
 
   return {
     ...(await queue.get(id))!,
@@ -51,14 +52,13 @@ const afterSleep =
     job.sleep('wait', 1_000).then(() => use(error, job))
 
 const reads: [field: string, read: Use][] = [
-  ['response', (error) => error.response.status >= 500],
+  ['response', (error) => error.response.headers.authorization.startsWith('Bearer')],
   ['response', (error) => 'status' in error.response],
   ['errors', (error) => error.errors[0]?.field === 'card'],
-  ['bounced', (error) => Array.isArray(error.bounced) && error.bounced.length === 2],
+  ['bounced', (error) => Array.isArray(error.bounced) && error.bounced[0] === 'ada'],
   ['retryAt', (error) => error.retryAt instanceof Date],
-  ['code', (error) => error.code.http === 503],
+  ['code', (error) => error.code.reason === 'busy'],
   ['error', (error) => error.error instanceof TypeError],
-  ['status', (error) => error.status === 503],
   ['body', (error) => error.body.endsWith('overloaded')],
   ['isRetryable', (error) => error.isRetryable()],
 ]
@@ -76,7 +76,7 @@ describe("a field that a step's stored error lacks", () => {
   })
 
   it('fails the job although the handler catches the refusal', async () => {
-    const use: Use = (error) => Promise.try(() => error.response.status).catch(() => 'declined')
+    const use: Use = (error) => Promise.try(() => error.response.headers.authorization).catch(() => 'declined')
 
     expect(await runJob(afterSleep(use))).toMatchObject({ state: 'failed' })
   })
@@ -140,6 +140,109 @@ describe("a field that a step's stored error lacks", () => {
     const job = await runJob(afterSleep(print), Object.assign(new Error('down'), { response: { status: 503 } }))
 
     expect(job.result).toContain('"response":"[not stored]"')
+  })
+})
+
+describe('a value in a dropped field', () => {
+  const errorWith = (fields: object): Error => Object.assign(new Error('down'), fields)
+  const inheriting = (fields: object): Error => Object.setPrototypeOf(new Error('down'), fields) as Error
+  const at = (error: unknown, path: string): unknown => path.split('.').reduce((value, name) => Reflect.get(value!, name), error)
+  const flags = Object.fromEntries(Array.from({ length: 60 }, (_, index) => [`isFlag${index}`, true]))
+
+  it.each<[string, string, unknown, unknown]>([
+    ['an inherited number', 'status', inheriting({ status: 404 }), 404],
+    ['an inherited text', 'type', inheriting({ type: 'card' }), 'card'],
+    ['a getter', 'status', new ApiError(), 503],
+    ['a hidden number', 'errno', Object.defineProperty(new Error(), 'errno', { value: -2 }), -2],
+    ['a nested number', 'response.status', new ApiError(), 503],
+    ['a deep boolean', 'response.data.error.isFinal', errorWith({ response: { data: { error: { isFinal: false } } } }), false],
+    ['an infinite number', 'limits.wait', errorWith({ limits: { wait: Infinity } }), Infinity],
+    ['the length of a list', 'bounced.length', new ApiError(), 2],
+    ['the status of a Response', 'response.status', errorWith({ response: new Response('', { status: 429 }) }), 429],
+    ['a status that the response lacks', 'response.statusCode', new ApiError(), undefined],
+    ['a status after many other values', 'response.status', errorWith({ config: flags, response: { status: 502 } }), 502],
+    ['a status in a cause', 'cause.response.status', new Error('no sale', { cause: new ApiError() }), 503],
+  ])('is the same in a replay: %s', async (_, path, thrown, expected) => {
+    const read = afterSleep((error) => [at(error, path)])
+
+    expect(await runJob(read, thrown)).toMatchObject({ state: 'completed', result: [expected] })
+  })
+
+  it('stays out of the own fields of a replayed error if it was inherited', async () => {
+    const { result } = await runJob(afterSleep(Object.keys), inheriting({ name: 'NotFound', status: 404 }))
+
+    expect(result).toEqual(['name', 'message'])
+  })
+
+  it.each<[string, string, unknown]>([
+    ['text beside a number', 'response.body', errorWith({ response: { status: 503, body: 'hunter2' } })],
+    ['hidden text', 'token', Object.defineProperty(new Error(), 'token', { value: 'hunter2' })],
+    ['a key that is data', 'seen.hunter2@example', errorWith({ seen: { 'hunter2@example': true } })],
+    ['bytes', 'body.0', errorWith({ body: Buffer.from('hunter2') })],
+    ['past the bound', 'config.isFlag59', errorWith({ config: flags })],
+  ])('is not stored, and fails a replay that reads it: %s', async (_, path, thrown) => {
+    const read = afterSleep((error) => at(error, path))
+
+    const { state, stored } = await runJob(read, thrown)
+
+    expect({ state, isStored: stored.includes('hunter2') }).toEqual({ state: 'failed', isStored: false })
+  })
+
+  it('does not let a replay pass on the object around it', async () => {
+    const read = afterSleep((error) => JSON.stringify(at(error, 'response.data')))
+
+    expect(await runJob(read, errorWith({ response: { data: { id: 1, name: 'ada' } } }))).toMatchObject({ state: 'failed' })
+  })
+
+  it('is kept beside getters that fail, cycles, and nested getters, which are not called', async () => {
+    const load = vi.fn()
+    const response = Object.defineProperty({ status: 503 }, 'owner', { get: load, enumerable: true })
+    class Awkward extends Error {
+      readonly response = Object.assign(response, { self: response })
+      get broken(): never {
+        throw new Error('not available')
+      }
+      get body(): Promise<never> {
+        return Promise.reject(new Error('already read'))
+      }
+    }
+    const read = afterSleep((error) => error.response.status)
+
+    expect(await runJob(read, new Awkward())).toMatchObject({ result: 503 })
+    expect(load).not.toHaveBeenCalled()
+  })
+
+  it('is kept in a replayed error that causes another one, whose getter reads what was dropped', async () => {
+    class Wrapped extends Error {
+      get headers(): object {
+        return (this.cause as ApiError).response.headers
+      }
+    }
+    const fallBack: Use = async (cause, job) => {
+      const error = await job.step('fallback', () => Promise.reject(new Wrapped('', { cause }))).catch((error: unknown) => error)
+      await job.sleep('wait again', 500)
+      return at(error, 'cause.response.status')
+    }
+
+    const { state, result, error } = await runJob(afterSleep(fallBack))
+
+    expect({ state, result, error }).toEqual({ state: 'completed', result: 503 })
+  })
+
+  it('is still listed as dropped, for workers that do not know such values', () => {
+    const stored = JSON.parse(encodeStepError(new ApiError(), new Serializer())) as object
+
+    expect(stored).toMatchObject({ '~dropped': { response: 'object', status: 'inherited value' } })
+    expect(Object.keys(stored).filter((key) => !key.startsWith('~'))).toEqual(['name', 'message', 'body', 'retryAfter'])
+  })
+
+  it('leaves room for the errors of 999 steps', () => {
+    const thrown = errorWith({ config: flags, response: { status: 502 } })
+
+    const stored = Array.from({ length: 999 }, (_, earlier) => encodeStepError(thrown, new Serializer(), earlier))
+
+    expect(stored.join('').length).toBeLessThan(300_000)
+    expect(stored.at(-1)).toContain('"response.status":502')
   })
 })
 
