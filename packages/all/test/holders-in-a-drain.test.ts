@@ -66,19 +66,19 @@ describe.each<[string, Take<LockHandle>, Take<LockHandle>]>([
     expect(drained).toHaveBeenCalled()
   })
 
-  it('fires its signal two seconds before the deadline, and keeps it held', async () => {
+  it('leaves it alone until the deadline', async () => {
     const { cluster, client, held, next } = await contend(take, takeNext)
-    const { signal, token } = held
+    const { signal } = held
 
     void client.drain()
-    await cluster.advance(8_100)
-    expect(signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
-    expect(held.token).toBe(token)
+    await cluster.advance(9_900)
+    expect(signal.aborted).toBe(false)
     expect(next).not.toHaveBeenCalled()
 
-    await expect(held.release()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
-    await cluster.advance(200)
+    await cluster.advance(300)
+    expect(signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     expect(next).toHaveBeenCalled()
+    await expect(held.release()).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
   })
 })
 
@@ -124,11 +124,11 @@ describe('withLock', () => {
   it.each([
     ['is aborted by', sleep],
     ['returns at', ({ signal }: LockHandle) => once(signal, 'abort')],
-  ])('reports a lost lock if its callback %s the notice of a drain', async (_, callback) => {
+  ])('reports a lost lock if its callback %s the deadline of a drain', async (_, callback) => {
     const { cluster, client, outcome } = await run(callback)
 
     void client.drain()
-    await cluster.advance(8_100)
+    await cluster.advance(10_100)
 
     expect(await outcome).toMatchObject(lockLost)
   })

@@ -197,36 +197,15 @@ it('an attempt completes although an earlier one with the same token got no answ
   expect(await queue.getState('1')).toBe('completed')
 })
 
-it.each([
-  { holder: 'uses its signal', delay: 9_000, state: 'waiting' },
-  { holder: 'uses its signal', delay: 1_000, state: 'failed' },
-  { holder: 'ignores its signal', delay: 9_000, state: 'failed' },
-])('a job that fails $delay ms into a drain is $state if the holder of a lock $holder', async ({ holder, delay, state }) => {
+it('a job that fails late in a drain stays failed, whoever else holds a lock', async () => {
   const { cluster, copycat, queue, worker } = await withRunningJob()
   const lock = await copycat.create('/lock', DistributedLock)
-  const handle = await lock.lock()
-  if (holder === 'uses its signal') handle.signal.throwIfAborted()
-  const draining = copycat.drain({ timeout: 10_000 })
-  await cluster.advance(delay)
-
-  const [report] = await cluster.until(Promise.allSettled([worker.moveToFailed(job, 'canceled', false, token, false), draining]))
-
-  expect({ state: await queue.getState('1'), report: report.status }).toEqual({
-    state,
-    report: state === 'failed' ? 'fulfilled' : 'rejected',
-  })
-})
-
-it('a job that a drain has interrupted uses no attempt although its error has no message', async () => {
-  const { cluster, copycat, queue, worker } = await withRunningJob()
-  const lock = await copycat.create('/lock', DistributedLock)
-  const handle = await lock.lock()
-  handle.signal.throwIfAborted()
+  const { signal } = await lock.lock()
   const draining = copycat.drain({ timeout: 10_000 })
   await cluster.advance(9_000)
 
-  const backingOff = worker.moveToDelayed('1', cluster.now(), 600_000, token, { fieldsToUpdate: { stacktrace: '[]' } })
-  await cluster.until(Promise.allSettled([backingOff, draining]))
+  await cluster.until(worker.moveToFailed(job, 'declined', false, token, false))
 
-  expect(await queue.getState('1')).toBe('waiting')
+  expect({ state: await queue.getState('1'), isAborted: signal.aborted }).toEqual({ state: 'failed', isAborted: false })
+  await cluster.until(draining)
 })

@@ -1,10 +1,11 @@
-import type { CallOptions, ListenerOptions } from '@copycat/core'
+import { type CallOptions, type ListenerOptions, LockLostError } from '@copycat/core'
 import { callRules, checkArgumentCount, checkListening, undecodable, ValueDecoder } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import {
   bindAsyncContext,
   checkCallback,
   checkOptions,
+  ClosedError,
   ConfigurationError,
   ContextFreeAbortController,
   type InstanceTest,
@@ -19,7 +20,6 @@ import {
 } from '@copycat/utils'
 import { Candidacy, type CandidacyPorts, type ElectionListener, type Leadership } from './permits/candidacy.ts'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
-import { onDrainNotice } from './permits/drain-notice.ts'
 import { ElectionStateMachine, leaderChanged } from './permits/election-state-machine.ts'
 import { NotHeldError } from './errors.ts'
 import { type Holder, Holders } from './permits/permit-operations.ts'
@@ -221,7 +221,15 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
 
     const stopping = new ContextFreeAbortController()
     ended.addEventListener('abort', () => stopping.abort(ended.reason), { once: true })
-    handle.closeAtEnd(onDrainNotice(this['~context'], 'closing', (reason) => stopping.abort(reason)))
+
+    const context = this['~context']
+    const stop = (): void => {
+      // A closed client ends its session, and the leader learns of that loss instead.
+      if (!context.client.isClosed) stopping.abort(drainReason())
+    }
+    if (context.closing.aborted) stop()
+    else handle.closeAtEnd(context.onAbort(context.closing, stop))
+
     return stopping.signal
   }
 
@@ -263,4 +271,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       [Symbol.asyncDispose]: () => resign(),
     }
   }
+}
+
+function drainReason(): LockLostError {
+  const cause = new ClosedError('the client is shutting down', { outcome: 'not-applied' })
+  return new LockLostError('the client is shutting down, so this leader must stop and resign', { cause })
 }

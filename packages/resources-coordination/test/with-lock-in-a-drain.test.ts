@@ -45,18 +45,15 @@ describe('withLock during a drain', () => {
     })
   })
 
-  it('fires its signal when jobs are told to stop, and then rejects, because the work may be incomplete', async () => {
-    const { lock, otherLock, stopping } = await openDraining()
-    const seen: boolean[] = []
+  it('fires no signal when jobs are told to stop, so that work which then finishes counts', async () => {
+    const { lock, stopping } = await openDraining()
 
-    const booking = lock.withLock(async ({ signal }) => {
+    const wasAborted = lock.withLock(({ signal }) => {
       stopping.abort()
-      seen.push(signal.aborted, await otherLock.isLocked())
+      return signal.aborted
     })
 
-    await expect(booking).rejects.toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
-    expect(seen).toEqual([true, true])
-    expect(await otherLock.isLocked()).toBe(false)
+    expect(await wasAborted).toBe(false)
   })
 
   it('keeps waiting when jobs are told to stop', async () => {
