@@ -66,6 +66,21 @@ describe.each<[string, Take<LockHandle>, Take<LockHandle>]>([
     expect(drained).toHaveBeenCalled()
   })
 
+  it('grants no new one in its last two seconds', async () => {
+    const { cluster, client, held } = await contend(take, () => Promise.resolve())
+    const keptOpen = client.session.lease.hold()
+    void client.drain()
+    await held.release()
+    await cluster.advance(7_900)
+    await (await take(client)).release()
+
+    await cluster.advance(200)
+
+    await expect(take(client)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
+    await takeNext(await cluster.client())
+    keptOpen.close()
+  })
+
   it('leaves it alone until the deadline', async () => {
     const { cluster, client, held, next } = await contend(take, takeNext)
     const { signal } = held
@@ -95,6 +110,22 @@ it("a drain fires a leader's signal at once, and waits until it resigns", async 
   await held.resign()
   await cluster.advance(200)
   expect(next).toHaveBeenCalled()
+})
+
+it('a leader task can still take a lock at the end of a drain', async () => {
+  const { cluster, client, held: resource } = await contend(lockOf)
+  const election = await client.create('/election', DistributedLeaderElection)
+  const lastSecond = Promise.withResolvers<void>()
+  const save = vi.fn()
+  await election.onElection(() => lastSecond.promise.then(() => resource.withLock(save)))
+  await cluster.advance(100)
+
+  const drained = client.drain()
+  await cluster.advance(9_000)
+  lastSecond.resolve()
+  await cluster.until(drained)
+
+  expect(save).toHaveBeenCalled()
 })
 
 it.each<[string, (client: Copycat) => Promise<void>, number]>([

@@ -56,6 +56,9 @@ async function deployDuring(handler: Handler, { atMostOnce = false } = {}) {
 
   const drained = client.drain({ timeout: 10_000 })
   await cluster.advance(9_000)
+
+  // Only the job may still take locks.
+  await expect(lock.forKey('request').withLock(ignore)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   beginLastSecond()
   await cluster.until(drained)
 

@@ -209,3 +209,13 @@ it('a job that fails late in a drain stays failed, whoever else holds a lock', a
   expect({ state: await queue.getState('1'), isAborted: signal.aborted }).toEqual({ state: 'failed', isAborted: false })
   await cluster.until(draining)
 })
+
+it('a job can take a lock late in a drain, because a refusal would use up its attempt', async () => {
+  const { cluster, copycat } = await withRunningJob()
+  const lock = await copycat.create('/lock', DistributedLock)
+  const draining = copycat.drain({ timeout: 10_000 })
+  await cluster.advance(9_000)
+
+  expect(await cluster.until(lock.withLock(() => 'booked'))).toBe('booked')
+  await cluster.until(draining)
+})

@@ -1,6 +1,9 @@
+import { once } from 'node:events'
 import { settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
+
+const tooLate = { code: 'COPYCAT_CLOSED', outcome: 'not-applied' }
 
 async function openDraining() {
   const { one, other } = await twoClients(DistributedLock)
@@ -56,24 +59,41 @@ describe('withLock during a drain', () => {
     expect(await wasAborted).toBe(false)
   })
 
-  it('keeps waiting when jobs are told to stop', async () => {
+  it('starts no callback whose lock arrives after jobs were told to stop, and gives the lock back', async () => {
     const { lock, otherLock, stopping } = await openDraining()
     const held = await otherLock.lock()
-    const booking = lock.withLock(() => 'booked')
+    const book = vi.fn()
+    const booking = lock.withLock(book).catch((error: unknown) => error)
     await settled()
 
     stopping.abort()
     await held.release()
 
-    expect(await booking).toBe('booked')
+    expect(await booking).toMatchObject(tooLate)
+    expect(book).not.toHaveBeenCalled()
+    expect(await lock.isLocked()).toBe(false)
   })
 
-  it('takes a free lock after jobs were told to stop', async () => {
+  it('lets a running callback take a second lock after jobs were told to stop', async () => {
     const { lock, stopping } = await openDraining()
+
+    const transfer = lock.forKey('from').withLock(() => {
+      stopping.abort()
+      return lock.forKey('to').withLock(() => 'transferred')
+    })
+
+    expect(await transfer).toBe('transferred')
+  })
+
+  it('starts no callback for what an earlier one has left behind', async () => {
+    const { lock, stopping } = await openDraining()
+    const { leftBehind } = await lock.withLock(() => ({
+      leftBehind: once(stopping.signal, 'abort').then(() => lock.withLock(() => 'booked')),
+    }))
 
     stopping.abort()
 
-    expect(await lock.withLock(() => 'booked')).toBe('booked')
+    await expect(leftBehind).rejects.toMatchObject(tooLate)
   })
 })
 

@@ -14,6 +14,17 @@ interface Scope {
 
 type ScopeClass = new (type: string) => Scope
 
+/** What we use of `AsyncLocalStorage` of Node.js. */
+export interface AsyncStorage<T> {
+  run<R>(store: T, fn: () => R): R
+  getStore(): T | undefined
+}
+
+interface AsyncHooks {
+  readonly AsyncResource: ScopeClass
+  readonly AsyncLocalStorage: new <T>() => AsyncStorage<T>
+}
+
 /** Undefined in browsers, which have no async context. It is looked up at run time, so that a bundle needs nothing of Node.js. */
 const AsyncResource = /* @__PURE__ */ findAsyncResource()
 
@@ -35,6 +46,12 @@ export function bindAsyncContext<A extends unknown[], R>(callback: (...values: A
   return (...values) => runIn(scope, () => callback(...values))
 }
 
+/** Creates an `AsyncLocalStorage`. Undefined in browsers. */
+export function createAsyncStorage<T>(): AsyncStorage<T> | undefined {
+  const hooks = findAsyncHooks()
+  return hooks && new hooks.AsyncLocalStorage<T>()
+}
+
 /** An `AbortController` whose signal fires in an empty async context, whichever request aborts it. */
 export class ContextFreeAbortController extends AbortController {
   override abort(reason?: unknown): void {
@@ -51,8 +68,11 @@ function runIn<R>(scope: Scope, run: () => R): R {
 }
 
 function findAsyncResource(): ScopeClass | undefined {
-  const hooks = globalThis.process?.getBuiltinModule?.('node:async_hooks') as { AsyncResource: ScopeClass } | undefined
-  return hooks?.AsyncResource
+  return findAsyncHooks()?.AsyncResource
+}
+
+function findAsyncHooks(): AsyncHooks | undefined {
+  return globalThis.process?.getBuiltinModule?.('node:async_hooks') as AsyncHooks | undefined
 }
 
 /**

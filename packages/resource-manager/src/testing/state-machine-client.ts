@@ -1,5 +1,6 @@
 import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
 import type { SessionLease } from '@copycat/client'
+import { isInsideHandler, runningHandler } from '@copycat/client/internal'
 import type { OperationClient } from '@copycat/core'
 import { ApplicationError, type EncodedResult, SessionExpiredError } from '@copycat/protocol'
 import { decodeResults, ResultsWriter } from '@copycat/protocol/wire'
@@ -107,6 +108,14 @@ export class StateMachineClient implements OperationClient {
       if (!isDone) this.workCount -= 1
       isDone = true
     }
+  }
+
+  beginHandler(): ReturnType<OperationClient['beginHandler']> {
+    return runningHandler(this.beginWork())
+  }
+
+  get isTooLateForWork(): boolean {
+    return this.stopping.aborted && !isInsideHandler()
   }
 
   /**

@@ -109,6 +109,12 @@ export class CountedClient implements OperationClient {
     return this.client.beginWork(outlivesSession)
   }
 
+  beginHandler: OperationClient['beginHandler'] = (outlivesSession) => this.client.beginHandler(outlivesSession)
+
+  get isTooLateForWork(): boolean {
+    return this.client.isTooLateForWork
+  }
+
   onEvent(callback: (bytes: Uint8Array) => void): Listener {
     return this.client.onEvent(callback)
   }
