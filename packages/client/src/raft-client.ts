@@ -98,6 +98,11 @@ export class RaftClient {
     return this.core.close()
   }
 
+  /** @internal The default timeout of a drain, in milliseconds. */
+  get '~drainTimeout'(): number {
+    return this.core.drainTimeout
+  }
+
   /** Rejects new calls, except those with `whileDraining`, waits for the calls in flight, and closes. */
   drain(options?: ClientDrainOptions): Promise<void> {
     return this.core.drain(options)

@@ -163,6 +163,11 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     this.parts?.client.quiesce()
   }
 
+  /** @internal The default timeout of a drain, in milliseconds. */
+  get '~drainTimeout'(): number {
+    return this.options.drainTimeout
+  }
+
   /** @internal Lets members that drain know of a drain that has not begun yet. */
   '~announceDrain'(): void {
     this.parts?.client.announceDrain()

@@ -29,6 +29,7 @@ import {
   shareClass,
   SystemContext,
   toError,
+  toMilliseconds,
   warningLogger,
   withoutTemporal,
 } from '@copycat/utils'
@@ -255,6 +256,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     this.running?.client.quiesce()
   }
 
+  /** @internal The default timeout of a drain, in milliseconds. */
+  get '~drainTimeout'(): number {
+    return toMilliseconds('drainTimeout', this.#options.drainTimeout ?? 10_000)
+  }
+
   /** @internal Lets members that drain know of a drain that has not begun yet. */
   '~announceDrain'(): void {
     this.running?.client['~announceDrain']()
@@ -268,7 +274,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * @throws (rejects) {ConfigurationError}
    */
   async drain(options: ClientDrainOptions = {}): Promise<void> {
-    const timeout = checkDuration('timeout', options.timeout ?? this.#options.drainTimeout ?? 10_000, { allowZero: true })
+    const timeout = checkDuration('timeout', options.timeout ?? this['~drainTimeout'], { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
     const leave = (client: CopycatClient): Promise<void> => client.drain({ ...options, timeout: timeout - transfer })
 

@@ -25,13 +25,18 @@ import { handleStopSignals } from './stop-signals.ts'
 /** Options for {@link drainOnSignals}. */
 export interface SignalDrainOptions extends ClientDrainOptions {
   /**
+   * Milliseconds for `before` and the drain together. `before` may take up to half of them.
+   * @default `drainTimeout`
+   */
+  readonly timeout?: Duration | undefined
+  /**
    * Called first. Draining begins when the promise that it returns has settled. It is the place to close an HTTP server whose
    * requests use the replica. The idle connections of a closed HTTP server are closed, so that they do not hold it up.
    */
   readonly before?: (() => unknown) | undefined
   /**
-   * Milliseconds after which draining begins even if `before` has not finished.
-   * @default half of `timeout`: 5000
+   * Gives `before` a limit of its own, in milliseconds, after which draining begins. The drain then gets all of `timeout`.
+   * @default none
    */
   readonly beforeTimeout?: Duration | undefined
   /**
@@ -55,6 +60,9 @@ const optionRules: OptionRules<SignalDrainOptions> = Object.freeze({
 /** Milliseconds between two checks for idle connections. A request in transit has this long to arrive. */
 const idleInterval = 250
 
+/** Milliseconds for `before` if the drain's timeout is unknown. */
+const defaultBeforeTimeout = 5_000
+
 /** Milliseconds after the drain in which the application can finish, for instance the code after a `watch` loop. */
 const exitDelay = 1_000
 
@@ -66,6 +74,12 @@ const resourceNames: Readonly<Record<string, string>> = Object.freeze({
   ProcessWrap: 'child processes',
   MessagePort: 'threads',
 })
+
+/** What our replicas and clients have besides `drain`. An application's own object may lack it. */
+interface OwnTarget {
+  readonly '~drainTimeout'?: number
+  '~announceDrain'?(): void
+}
 
 /** Drains in progress. A process with several replicas or clients exits after the last one. */
 const drains = /* @__PURE__ */ shareState('drains', { inFlight: 0 })
@@ -148,11 +162,20 @@ class Shutdown {
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
 
     // Members that got the same signal may be done with their own `before` long before this one is.
-    const announcing = this.copycat as { '~announceDrain'?(): void }
-    announcing['~announceDrain']?.()
+    const own = this.copycat as OwnTarget
+    own['~announceDrain']?.()
 
-    await this.runBefore().catch((error: unknown) => this.report('the `before` function failed', error))
-    await this.drain().catch((error: unknown) => this.report('the drain failed', error))
+    const { before, beforeTimeout, timeout = own['~drainTimeout'] } = withoutTemporal(this.options)
+    const start = this.context.monotonic()
+    const beforeLimit = beforeTimeout ?? (timeout === undefined ? defaultBeforeTimeout : timeout / 2)
+    await this.runBefore(beforeLimit).catch((error: unknown) => this.report('the `before` function failed', error))
+
+    // If `before` has blocked the event loop past its limit, running jobs still need their half.
+    const isShared = before !== undefined && beforeTimeout === undefined
+    const spent = isShared ? Math.min(this.context.monotonic() - start, beforeLimit) : 0
+    await this.drain(timeout === undefined ? {} : { timeout: timeout - spent }).catch((error: unknown) =>
+      this.report('the drain failed', error),
+    )
 
     // This timer fires only if something else keeps the process alive.
     setTimeout(() => {
@@ -162,17 +185,16 @@ class Shutdown {
     }, exitDelay).unref()
   }
 
-  private async drain(): Promise<void> {
+  private async drain(options: ClientDrainOptions): Promise<void> {
     // A failed instance of `openCopycat` closes by itself. Draining it would let a request open a new one just before the exit.
     const { unhandledFailure, closed } = this.copycat as { unhandledFailure?: Error; closed?: Promise<void> }
     if (unhandledFailure !== undefined) return closed
 
-    const { timeout } = this.options
-    await this.copycat.drain(timeout === undefined ? {} : { timeout })
+    await this.copycat.drain(options)
   }
 
-  private async runBefore(): Promise<void> {
-    const { before, timeout = 10_000, beforeTimeout = timeout / 2 } = withoutTemporal(this.options)
+  private async runBefore(beforeTimeout: number): Promise<void> {
+    const { before } = this.options
     let timer: Timer | undefined
     const late = new Promise<void>((resolve) => {
       timer = this.context.timer(this.context.monotonic() + beforeTimeout, () => {

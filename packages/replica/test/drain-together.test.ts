@@ -1,4 +1,5 @@
 import { CopycatClient } from '@copycat/core'
+import { DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -31,6 +32,25 @@ async function millisToDrain(...all: readonly (CopycatReplica | CopycatClient)[]
   await Promise.all(all.map((copycat) => copycat.drain()))
   return now() - start
 }
+
+it('a lock for the life of a process is free once `before` has closed the worker and released it', async () => {
+  const cluster = await openCluster(1, () => [DistributedJobQueue, DistributedLock])
+  const [client, standby] = [await clientOf(cluster), await clientOf(cluster)]
+  const handle = await (await client.create('/only-one', DistributedLock)).lock()
+  const queue = await client.create('/imports', DistributedJobQueue<string, void>)
+  const events: string[] = []
+  const worker = await queue.work(() => sleep(3_000).then(() => void events.push('job finished')))
+  await queue.add('import')
+  await sleep(100)
+
+  using _ = drainOnSignals(client, { before: () => worker.close().then(() => handle.release()), exit: false })
+  process.emit('SIGTERM', 'SIGTERM')
+  const start = now()
+  await (await standby.create('/only-one', DistributedLock)).withLock(() => events.push('standby started'))
+
+  expect(events).toEqual(['job finished', 'standby started'])
+  expect(now() - start).toBeLessThan(3_500)
+})
 
 describe('members that drain together', () => {
   it.each([

@@ -26,7 +26,7 @@ describe.each(starts)('service/%s', (_file, instances) => {
     }
   })
 
-  it('waits longer than the 17 seconds that a drain may take', () => {
+  it('waits well over the 12 seconds that a shutdown may take', () => {
     for (const { graceSeconds } of instances) expect(graceSeconds).toBeGreaterThan(17)
   })
 })
