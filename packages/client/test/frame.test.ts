@@ -1,10 +1,14 @@
 import type { HeapBuffer } from '@copycat/buffer'
 import { MessageType } from '@copycat/protocol/wire'
-import { describe, expect, it } from 'vitest'
+import { freeBytes } from '@copycat/utils'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { Frame, maxFrameBytes } from '../src/operations/frame.ts'
 import { NumberedFrame } from '../src/operations/numbered-frame.ts'
 import { closeClient, command, query, statusesOf } from './calls.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
+
+// Buffers are freed only once many bytes have arrived in a short time.
+beforeAll(() => freeBytes(new Uint8Array(100_000_000)))
 
 describe('many calls in one turn', () => {
   it('leave in frames of at most 512, so that no answer settles thousands of them in one turn', async () => {

@@ -1,11 +1,14 @@
-import { markDisposable, silentLogger } from '@copycat/utils'
+import { freeBytes, markDisposable, silentLogger } from '@copycat/utils'
 import { VirtualContext } from '@copycat/utils/testing'
 import * as fc from 'fast-check'
-import { expect, it, vi } from 'vitest'
+import { beforeAll, expect, it, vi } from 'vitest'
 import { StreamConnection } from '../src/stream-connection.ts'
 import { PipeEnd } from './pipe.ts'
 
 const sampleOf = (length: number): Uint8Array => Uint8Array.from({ length }, (_, at) => at + length)
+
+// Buffers are freed only once many bytes have arrived in a short time.
+beforeAll(() => freeBytes(new Uint8Array(100_000_000)))
 
 function openPair({ copiesBytes = true, chunkBytes = Infinity } = {}) {
   const context = new VirtualContext()

@@ -1,20 +1,34 @@
 import { buggify } from '@copycat/utils/instruments'
+import { realClocks } from './real-timers.ts'
 
 // V8 collects the whole heap after about 64 MB of new buffers (nodejs/node#61967), which stalls an application with a large
 // heap. Buffers that are freed don't count. Freeing detaches a buffer, so a late reader finds no bytes, and never another's.
+//
+// But the first detached buffer turns off an optimization of V8 for good, in the whole thread, and the application's own loops
+// over typed arrays then take half as long again. So freeing begins only when buffers arrive fast enough to cause collections.
 
 /** Smaller buffers are left to the garbage collector, which is cheaper for them. */
 const minFreedBytes = 4096
+
+/** Freeing begins when this many bytes have arrived beyond a harmless rate, which is in bytes per millisecond. */
+const maxBurstBytes = 64 * 1024 * 1024
+const harmlessRate = (2 * 1024 * 1024) / 1_000
+
+/** A leaky bucket of the bytes that were left to the garbage collector. It belongs to the thread, as the optimization does. */
+const unfreed = { bytes: 0, time: 0 }
 
 const disposable = new WeakSet<Uint8Array>()
 
 /**
  * Frees the whole buffer behind `bytes`, and leaves every view of it empty. Only its sole owner may call this, once nothing reads
- * from it any more, including a socket or a file.
+ * from it any more, including a socket or a file. Until large buffers arrive at a high rate, it leaves them to the collector.
  * @experimental
  */
 export function freeBytes(bytes: Uint8Array): void {
-  if (isWorthFreeing(bytes)) (bytes.buffer as ArrayBuffer).transfer(0)
+  if (!isWorthFreeing(bytes)) return
+
+  const buffer = bytes.buffer as ArrayBuffer
+  if (freesEverything() || overflowsWith(buffer.byteLength)) buffer.transfer(0)
 }
 
 /**
@@ -35,5 +49,22 @@ export function isDisposable(bytes: Uint8Array): boolean {
 }
 
 function isWorthFreeing({ buffer }: Uint8Array): boolean {
-  return buffer.byteLength >= minFreedBytes || (buggify('free-bytes.of-any-size') && buffer.byteLength > 0)
+  return buffer.byteLength >= minFreedBytes || (freesEverything() && buffer.byteLength > 0)
+}
+
+/** The simulator does, to find late readers. */
+function freesEverything(): boolean {
+  return buggify('free-bytes.of-any-size')
+}
+
+/** Once the bucket has overflowed, it stays full, because the optimization doesn't come back. */
+function overflowsWith(byteLength: number): boolean {
+  if (unfreed.bytes > maxBurstBytes) return true
+
+  // The collector works in real time, whatever the context's clock shows, and no result depends on whether a buffer is freed.
+  const now = realClocks().monotonic()
+  const leaked = Math.max(0, now - unfreed.time) * harmlessRate
+  unfreed.bytes = Math.max(0, unfreed.bytes - leaked) + byteLength
+  unfreed.time = now
+  return unfreed.bytes > maxBurstBytes
 }
