@@ -63,6 +63,18 @@ describe('the commands for jobs', () => {
     expect(await queue.result(parent.id)).toEqual({ by: 'ada' })
   })
 
+  it('refuse to send a number that would be rounded', async () => {
+    const { replica, env } = await openReplica()
+    const queue = await replica.create('/refunds', DistributedJobQueue)
+    const { id } = await queue.add('refund')
+    const terminal = new FakeTerminal(env)
+
+    const code = await runCli(['jobs', 'send', '/refunds', String(id), 'approve', '{"account":1234567890123456789}'], terminal)
+
+    expect({ code, unread: (await queue.get(id))!.unreadMessages }).toEqual({ code: ExitCode.usage, unread: undefined })
+    expect(terminal.errors.replace(/\s+/g, ' ')).toContain('1234567890123456789 cannot be stored exactly')
+  })
+
   it('list failed jobs with their errors, the newest first, page by page', async () => {
     const { run, ids } = await openFailed()
 

@@ -1,6 +1,7 @@
 import type { DistributedJobQueue, JobState } from '@copycat/resources-jobs'
 import { obstacles, sentText, stopOutcome } from '@copycat/resources-jobs/internal'
 import { checkInteger, ConfigurationError } from '@copycat/utils'
+import { parseExactJson } from '@copycat/utils/internal'
 import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
 import type { RequestQuery } from './request-query.ts'
 
@@ -98,8 +99,9 @@ async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promi
 function messageValueOf(parameters: RequestQuery): unknown {
   const text = parameters.optionalText('value')
   try {
-    return text === undefined ? undefined : JSON.parse(text)
-  } catch {
+    return text === undefined ? undefined : parseExactJson(text)
+  } catch (error) {
+    if (error instanceof RangeError) throw new ConfigurationError('value', text, 'must have exact numbers', error.message)
     throw new ConfigurationError('value', text, 'must be JSON, such as {"by":"ada"} or "text"')
   }
 }

@@ -81,6 +81,7 @@ it('shows what a job waits for, and sends it a message', async () => {
   expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({ wait })
 
   await expectStatus(change('send&name=approve%1B&value=ada', id), 400)
+  await expectStatus(change('send&name=approve%1B&value=[1234567890123456789]', id), 400)
   await expectStatus(change('send&name=approve%1B', ids.short), 409)
   expect(await textOf(change('send&name=approve%1B&value="ada"', id))).toContain(`Sent the message to job ${id}.`)
   expect(await mails.result(id)).toBe('ada')

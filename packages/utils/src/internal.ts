@@ -11,6 +11,9 @@ export { truncateValue } from './format-value.ts'
 export { escapeControls } from './logger.ts'
 export { looksLikeSecret } from './looks-like-secret.ts'
 
+// How the `copycat` command and the console read a value that somebody has typed.
+export { parseExactJson } from './exact-json.ts'
+
 // How clients and servers open and notify listeners.
 export { AbortListeners } from './abort-listeners.ts'
 export { listenerLogger } from './listeners.ts'

@@ -1,4 +1,5 @@
 import { sentText } from '@copycat/resources-jobs/internal'
+import { parseExactJson } from '@copycat/utils/internal'
 import { type Command, InvalidArgumentError } from 'commander'
 import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
@@ -28,8 +29,9 @@ export function addJobMessages(jobs: Command, cli: Cli): void {
 /** The value is wrapped, because Commander replaces a `null`. */
 function parseValue(text: string): { value: unknown } {
   try {
-    return { value: JSON.parse(text) as unknown }
-  } catch {
+    return { value: parseExactJson(text) }
+  } catch (error) {
+    if (error instanceof RangeError) throw new InvalidArgumentError(error.message)
     throw new InvalidArgumentError('It must be JSON, such as \'{"by":"ada"}\' or \'"text"\'.')
   }
 }
