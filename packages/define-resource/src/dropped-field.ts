@@ -8,7 +8,7 @@ export const itemMark = '#'
  * The names of the fields, at any depth, that a schema has dropped from an input. A transform may have turned a missing field
  * into something else, so the schema runs once more to show which fields it reads. A name is listed as `?name` if the schema
  * neither reads it nor passes it on, and as `-name` if it is missing from an object that has gained no field in its place.
- * The last item of a list is listed as `#index` if the schema neither reads it nor passes it on.
+ * The last defined item of a list is listed as `#index` if the schema neither reads it nor passes it on.
  * @param input must be plain data.
  */
 export function findDroppedFields(input: unknown, output: unknown, validate: (input: unknown) => unknown): string[] {
@@ -62,7 +62,7 @@ function findUnreadFields(input: unknown, validate: (input: unknown) => unknown)
 
   for (const object of objectsIn(copy)) {
     // A tuple that drops items leaves the last one unread, and watching every item of a long list would be slow.
-    const watched = Array.isArray(object) ? [String(object.length - 1)] : Object.keys(object)
+    const watched = Array.isArray(object) ? [String(object.findLastIndex((item) => item !== undefined))] : Object.keys(object)
     const names = new Set(watched.filter((name) => object[name] !== undefined))
     unread.push({ mark: Array.isArray(object) ? itemMark : '?', names })
     for (const name of names) {

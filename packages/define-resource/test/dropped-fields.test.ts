@@ -155,6 +155,30 @@ describe('an item of a list', () => {
     expect(outcomesOf(calls)).toMatchObject([{ code: 'COPYCAT_INVALID_INPUT' }, { code: 'COPYCAT_INVALID_INPUT' }])
   })
 
+  const text = v.string()
+  const number = v.number()
+  const named = (tuple: v.GenericSchema<unknown, unknown[]>): InputSchema =>
+    v.pipe(
+      tuple,
+      v.transform(([name]) => ({ name })),
+    )
+
+  it.each<[string, InputSchema, InputSchema]>([
+    ['before an absent one', v.tuple([text]), v.tuple([text, number, v.optional(number)])],
+    ['before a transform', named(v.tuple([text])), named(v.tuple([text, number]))],
+    ['before a transform that only the member has', named(v.tuple([text])), v.tuple([text, number])],
+  ])('is refused if the member would drop it %s', (_, member, caller) => {
+    const refusal = { code: 'COPYCAT_INVALID_INPUT', message: expect.stringMatching(/would drop its field .1./) as string }
+
+    expect(outcomesOf({ member, caller, input: ['seat', 2] })).toMatchObject([refusal, refusal])
+  })
+
+  it('may be unread before an absent one if the caller watches only the very last item', () => {
+    const sent = { input: ['seat', 2, undefined], dropped: [] }
+
+    expect(receivedInput('place', named(v.tuple([text])), sent)).toEqual({ name: 'seat' })
+  })
+
   it('may be unread if a caller that reports no items can have the same transform', () => {
     const member = z.object({ euros: z.number() }).transform(({ euros }) => ({ cents: euros * 100 }))
     const sent = { input: { euros: 2, tags: ['a', 'b'] }, dropped: ['?tags'] }
@@ -164,6 +188,7 @@ describe('an item of a list', () => {
 
   it.each<[string, InputSchema]>([
     ['a tuple that the caller has too', v.tuple([v.string()])],
+    ['a tuple and a transform that the caller has too', named(v.tuple([text]))],
     ['a filter', z.array(z.string()).transform((items) => items.filter((item) => item !== 'b').map((item) => `${item}!`))],
     ['a count', z.any().transform((items: string[]) => ({ count: items.length }))],
   ])('may be dropped by %s', (_, member) => {
