@@ -121,6 +121,16 @@ describe('ManifestTypeResolver', () => {
     expect(classNameOf(serializer, 7)).toBe('Point')
   })
 
+  it('reads a package.json that begins with a byte order mark', async () => {
+    write('marked/package.json', '\uFEFF{ "dependencies": { "points": "1" } }')
+    write('marked/node_modules/points/package.json', '\uFEFF{ "type": "module", "copycat": { "types": ["./types.js"] } }')
+    write('marked/node_modules/points/types.js', decorated('Point', 7))
+
+    const resolver = await ManifestTypeResolver.load(path.join(root, 'marked'))
+
+    expect(classNameOf(new Serializer().resolve(resolver), 7)).toBe('Point')
+  })
+
   const listing = (types: unknown): object => ({ type: 'module', name: 'faulty', copycat: { types } })
 
   it.each([

@@ -101,7 +101,8 @@ async function readPackage(folder: string): Promise<FoundPackage | undefined> {
   }
 
   try {
-    const manifest = JSON.parse(text) as Manifest | null
+    // Node.js and npm accept a byte order mark, which some editors on Windows write.
+    const manifest = JSON.parse(text.replace(/^\uFEFF/, '')) as Manifest | null
     if (typeof manifest === 'object' && manifest !== null) return { directory, manifest }
   } catch (cause) {
     throw new RegistrationError(`the package.json in ${directory} is not valid JSON`, cause)
