@@ -1,6 +1,6 @@
 import path from 'node:path'
 import { buildPackages, root } from './build-packages.ts'
-import { installedIn, installInto } from './project.ts'
+import { installedIn, installInto, ProjectError } from './project.ts'
 
 // Builds packages from this clone, and installs them in a project: for versions that the registry does not have.
 
@@ -17,6 +17,15 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
   // The `copycat` command depends on `all`, so `all` cannot bring it along as a dependency.
   if (named.has('@copycat/all')) named.add('@copycat/cli')
   const wanted = [...named]
-  const manager = await installInto(root, project, wanted, buildPackages)
-  console.log(`Installed ${wanted.join(', ')} in ${project}. Keep its vendor directory, because ${manager} installs from there.`)
+  try {
+    const manager = await installInto(root, project, wanted, buildPackages)
+    console.log(
+      `Installed ${wanted.join(', ')} in ${project}.`,
+      `Keep its vendor directory, because ${manager} installs from there.`,
+    )
+  } catch (error) {
+    if (!(error instanceof ProjectError)) throw error
+    console.error(error.message)
+    process.exitCode = 1
+  }
 }

@@ -14,6 +14,9 @@ interface Overrides {
   add(ranges: Ranges): void
 }
 
+/** A problem that the project's owner can fix, and that needs no stack trace. */
+export class ProjectError extends Error {}
+
 const installFlags = { npm: ['--no-audit', '--no-fund', '--loglevel=error'], pnpm: ['--no-frozen-lockfile'], yarn: [] }
 
 // npx puts our version of pnpm first in the PATH, but a project must be installed with its owner's version.
@@ -47,7 +50,8 @@ export async function installInto(
 
   const workspace = workspaceOf(project)
   const manager = await detectManager(project, workspace)
-  const overrides = overridesOf(manager, workspace)
+  const version = versionOf(manager, workspace)
+  const overrides = overridesOf(manager, version, workspace)
 
   // The projects of a workspace share their overrides, and all of those must come from one build.
   const overridden = publishedFolders(root).filter((folder) => overrides?.current?.[`@copycat/${folder}`] !== undefined)
@@ -80,14 +84,23 @@ async function detectManager(project: string, workspace: string): Promise<Packag
   const detected = await detect({ cwd: workspace, stopDir: workspace, packageJsonParser: () => manifestIn(workspace) })
   const manager = detected?.name ?? 'npm'
   if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
-    throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
+    throw new ProjectError(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
 
   return manager
 }
 
-function overridesOf(manager: PackageManager, workspace: string): Overrides | undefined {
+/** Asked before the build, so that a project is left as it was if its package manager is missing. */
+function versionOf(manager: PackageManager, workspace: string): string {
+  const { failed, stdout, stderr } = run(manager, ['--version'], { cwd: workspace, reject: false })
+  if (!failed) return stdout
+
+  const problem = `${workspace} uses ${manager}, but \`${manager} --version\` failed there. Install ${manager}, and try again.`
+  throw new ProjectError([problem, stderr].join('\n').trim())
+}
+
+function overridesOf(manager: PackageManager, version: string, workspace: string): Overrides | undefined {
   if (manager === 'npm') return undefined
-  return manager === 'pnpm' ? pnpmOverrides(workspace) : yarnResolutions(workspace)
+  return manager === 'pnpm' ? pnpmOverrides(workspace, version) : yarnResolutions(workspace)
 }
 
 function fileRange(from: string, tarball: string): string {
@@ -135,9 +148,9 @@ function yarnResolutions(workspace: string): Overrides {
 }
 
 /** pnpm 9 reads overrides only from package.json, pnpm 11 only from pnpm-workspace.yaml, and pnpm 10 from either. */
-function pnpmOverrides(workspace: string): Overrides {
+function pnpmOverrides(workspace: string, version: string): Overrides {
   const settings = pnpmSettingsIn(workspace)
-  if (!settings.has('overrides') && pnpmMajorVersion(workspace) < 11) return pnpmManifestOverrides(workspace)
+  if (!settings.has('overrides') && Number.parseInt(version) < 11) return pnpmManifestOverrides(workspace)
 
   const current = (settings.toJS() as { overrides?: Ranges | null } | null)?.overrides ?? undefined
   return {
@@ -149,11 +162,6 @@ function pnpmOverrides(workspace: string): Overrides {
       writePnpmSettings(workspace, settings)
     },
   }
-}
-
-function pnpmMajorVersion(workspace: string): number {
-  const { stdout } = run({ cwd: workspace })`pnpm --version`
-  return Number.parseInt(stdout)
 }
 
 function pnpmManifestOverrides(workspace: string): Overrides {

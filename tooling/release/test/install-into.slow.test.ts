@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import path from 'node:path'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { execaSync } from 'execa'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { installInto } from '../src/project.ts'
 
 const newPath = temporaryFiles()
@@ -44,6 +44,23 @@ it('a new project gets one dependency, in a folder with ordinary permissions', a
     type: 'module',
     dependencies: { '@copycat/all': `file:vendor/${folder}/copycat-all-1.0.0.tgz` },
   })
+})
+
+it.each([
+  ['pnpm', 'pnpm-lock.yaml'],
+  ['yarn', 'yarn.lock'],
+])('a project whose %s is not installed stays unchanged, and its owner is told', async (manager, lockfile) => {
+  const project = folderWith({ 'package.json': { name: 'shop' }, [lockfile]: '' })
+  vi.stubEnv('PATH', newPath())
+  onTestFinished(() => void vi.unstubAllEnvs())
+  // The module reads the PATH when it is loaded.
+  vi.resetModules()
+  const withoutManagers = await import('../src/project.ts')
+
+  const installing = withoutManagers.installInto(cloneWith('text'), project, ['all'])
+
+  await expect(installing).rejects.toThrow(`Install ${manager}, and try again`)
+  expect(readdirSync(project).toSorted()).toEqual(['package.json', lockfile])
 })
 
 const workspace = { 'package.json': { private: true, workspaces: ['shop'] } }
