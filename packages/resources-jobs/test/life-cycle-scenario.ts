@@ -175,3 +175,26 @@ export async function everyTransition(log: Recorder, revision: number): Promise<
     }
   }
 }
+
+/** Restores jobs whose key a canceled job has lost, and wakes them while that job is still active. */
+export function transitionsBehindPredecessor(log: Recorder): void {
+  for (const { group, change } of groupings) {
+    for (const phase of ['delayed', 'parked', 'retrying', 'failed']) {
+      const subject = new Subject(log, group)
+      subject.send(new jobs.Configure(change))
+      beginnings[phase]!.run(subject)
+
+      subject.send(new jobs.Add([input({ key: 'copy' })]))
+      subject.start().send(new jobs.Cancel({ ...byId(0), key: 'copy' }))
+
+      const { state } = subject.backUp().stored.job
+      if (phase === 'parked') subject.restoreWithWait()
+      else subject.send(new RestoreJob(subject.backUp()))
+
+      const copy = byId(log.ask(subject.queue, new jobs.ListJobs(page(state))).jobs.at(-1)!.job.id)
+      subject.send(new jobs.Cancel(byId(subject.id)), new PromoteJobs([copy]), new jobs.Retry(copy))
+      subject.send(new SendMessage({ job: copy, message, key: '' }), startWorker(1, 2))
+      subject.finish('stopped').finish('completed')
+    }
+  }
+}

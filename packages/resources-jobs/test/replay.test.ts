@@ -20,7 +20,7 @@ import { noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
-import { everyTransition } from './life-cycle-scenario.ts'
+import { everyTransition, transitionsBehindPredecessor } from './life-cycle-scenario.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
 const { url } = import.meta
@@ -143,6 +143,7 @@ describeReplay(url, 'ends-of-attempts', types, (log) => {
 describeReplay(url, 'life-cycle', types, (log) => everyTransition(log, Infinity))
 describeReplay(url, 'life-cycle-at-revision-1', types, (log) => everyTransition(log, 1), 1)
 describeReplay(url, 'life-cycle-at-revision-2', types, (log) => everyTransition(log, 2), 2)
+describeReplay(url, 'life-cycle-behind-predecessor', types, transitionsBehindPredecessor)
 
 describeReplay(url, 'long-backoffs', types, (log) => {
   for (const outcome of ['failed', 'stalled'] as const) {
