@@ -11,7 +11,7 @@ import type { StoredEntry } from './checked-in-log.ts'
 import { ObservedMember } from './observed-member.ts'
 import { Recorder, type Recording } from './recorder.ts'
 
-export type { Recorder }
+export { Recorder }
 
 /** A recording of more than this many bytes takes half a second or more to replay. */
 const maxLightBytes = 40_000

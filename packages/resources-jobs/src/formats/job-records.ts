@@ -220,7 +220,7 @@ export const jobField: FieldCodec<JobRecord> = {
   }),
 }
 
-export function hasEnded({ state }: JobRecord): boolean {
+export function hasEnded({ state }: Pick<JobRecord, 'state'>): boolean {
   return state === 'completed' || state === 'failed' || state === 'cancelled'
 }
 

@@ -1,15 +1,7 @@
 import type { DatedPosition } from '@copycat/state-machine'
 import { byBothClocks } from '../formats/clock-skew.ts'
 import { limits } from '../formats/fields.ts'
-import {
-  hasEnded,
-  isPostponed,
-  type JobInput,
-  type JobRecord,
-  type JobSpec,
-  type Step,
-  wakeUpStep,
-} from '../formats/job-records.ts'
+import { hasEnded, isPostponed, type JobInput, type JobRecord, type Step, wakeUpStep } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import type { RestoredJob } from '../formats/restore-operations.ts'
 import { withNameOnly } from '../formats/stored-error.ts'
@@ -17,6 +9,8 @@ import { stopped } from '../formats/worker-operations.ts'
 import type { ChildEnd } from '../formats/workflow-records.ts'
 import type { AddedJob } from '../job-types.ts'
 import { dependentsOf } from './deadlocks.ts'
+import { move } from './move.ts'
+import { phaseOf } from './phases.ts'
 import type { QueueState } from './queue-state.ts'
 import type { HasTime } from './tables.ts'
 import { endWait, findWaitEnd } from './wait-ends.ts'
@@ -32,11 +26,9 @@ const maxKeptDataBytes = 512
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
 export class JobTransitions {
   private readonly state: QueueState
-  private readonly onScheduledJobEnded: (schedule: string) => void
 
-  constructor(state: QueueState, onScheduledJobEnded: (schedule: string) => void) {
+  constructor(state: QueueState) {
     this.state = state
-    this.onScheduledJobEnded = onScheduledJobEnded
   }
 
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
@@ -51,8 +43,6 @@ export class JobTransitions {
     // A child is cancelled instead, because its parent must not take the result of other work for the child's. So is a job with
     // messages, which were meant for its data.
     if (old?.token === 0 && families.parentageOf(owner) === undefined && mailboxes.unreadOf(owner) === 0) {
-      this.leaveLine(old)
-      this.countOpen(owner, old.spec, false)
       jobs.removeSteps(old)
       this.begin(owner, input, logEntry)
       return { id: owner, isNew: false }
@@ -60,7 +50,7 @@ export class JobTransitions {
 
     // Replacing does not interrupt the old job's active attempt, which may still succeed. The new job runs after it.
     if (old?.state === 'active') keys.free(key, owner)
-    else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, logEntry)
+    else if (old !== undefined && !hasEnded(old)) this.end(old, 'cancelled', logEntry)
 
     const id = this.nextId(logEntry)
     this.begin(id, input, logEntry)
@@ -72,7 +62,7 @@ export class JobTransitions {
    * @param reservedId the id under which the job's links are already restored, if it has any.
    */
   restore({ stored, keyTtl }: RestoredJob, logEntry: DatedPosition, reservedId?: number): void {
-    const { jobs, keys, ready, waits, settings, nextNumber } = this.state
+    const { jobs, keys, waits, settings, nextNumber } = this.state
     const { spec, state, attempts, token, place, due } = stored.job
     if (!hasEnded(stored.job) && keys.ownerOf(spec.key) !== 0) {
       if (reservedId === undefined) return
@@ -82,12 +72,12 @@ export class JobTransitions {
     }
 
     const id = reservedId ?? this.nextId(logEntry)
-    const job: JobRecord = { ...stored.job, id, worker: 0, stop: '', due: 0, stepBytes: this.addSteps(id, stored.steps) }
+    const job: JobRecord = { ...stored.job, id, worker: 0, stepBytes: this.addSteps(id, stored.steps) }
     for (const failure of stored.failures) jobs.failures.add(id, failure)
 
     if (hasEnded(job)) {
       // With a token of 0, a replacement would take the job for one that is yet to start.
-      jobs.set({ ...job, position: nextNumber(), keepsGroup: false, token: Math.max(1, token) })
+      move(this.state, { ...job, token: Math.max(1, token) }, state, { time: logEntry.time, timeOfDay: job.since })
       if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
       this.endLinks(job, state as ChildEnd, logEntry)
       return
@@ -95,10 +85,6 @@ export class JobTransitions {
 
     const wasActive = state === 'active'
     const keepsGroup = spec.group !== '' && (job.keepsGroup || (wasActive && settings.orderedGroups))
-    if (keepsGroup) ready.enter(spec.group)
-    keys.take(spec.key, id)
-    this.countOpen(id, spec, true)
-
     const changes = { keepsGroup, place: place === 0 ? 0 : nextNumber(), attempts: Math.max(0, attempts - Number(wasActive)) }
     if (state === 'delayed' && waits.get(id)?.token === token) return this.park({ ...job, ...changes }, logEntry)
 
@@ -119,7 +105,7 @@ export class JobTransitions {
   /** Ends a delay, a backoff or a sleep, as if its time had come. */
   promote(selector: JobSelector, logEntry: DatedPosition): boolean {
     const job = this.state.select(selector)
-    if (job === undefined || !isPostponed(job) || this.state.waits.isParked(job.id)) return false
+    if (job === undefined || !isPostponed(job) || phaseOf(this.state, job) === 'parked') return false
 
     this.moveToWaiting(job.state === 'delayed' ? this.awakened(job) : job, logEntry)
     return true
@@ -136,7 +122,7 @@ export class JobTransitions {
     if (hasEnded(job)) return false
 
     if (job.state === 'active') this.stop(job, 'cancel', logEntry)
-    else this.cancelQueued(job, logEntry)
+    else this.end(job, 'cancelled', logEntry)
     return true
   }
 
@@ -154,8 +140,6 @@ export class JobTransitions {
     const job = this.state.select(selector)
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
 
-    keys.take(job.spec.key, job.id)
-    this.countOpen(job.id, job.spec, true)
     this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, logEntry)
     this.rejoinParent(job)
     return true
@@ -193,7 +177,7 @@ export class JobTransitions {
       if (job === undefined || job.since <= timeOfDay) break
       if (!hasTime()) return
 
-      if (job.token !== 0 && !this.state.waits.isParked(job.id))
+      if (job.token !== 0 && phaseOf(this.state, job) !== 'parked')
         jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
       counters.unadjustedBefore = job.position
     }
@@ -211,29 +195,16 @@ export class JobTransitions {
     }
   }
 
-  /**
-   * Makes a job `delayed` until its wait ends.
-   * @param job as for {@link enqueue}.
-   */
+  /** Makes a job `delayed` until its wait ends. */
   park(job: JobRecord, logEntry: DatedPosition): void {
-    const { jobs, ready, waits, nextNumber } = this.state
+    const { waits } = this.state
     const wait = waits.get(job.id)!
 
     // Such children are refused, unless `orderedGroups` was off when they were added. The order then yields to progress.
     const blocksChildren = wait.kind === 'children' && job.keepsGroup && dependentsOf(this.state, job).isCyclic
-    if (blocksChildren) ready.leave(job.spec.group)
 
-    const keepsGroup = job.keepsGroup && !blocksChildren
-    jobs.set({
-      ...job,
-      state: 'delayed',
-      position: nextNumber(),
-      since: logEntry.timeOfDay,
-      stop: '',
-      keepsGroup,
-      due: wait.deadline,
-    })
     waits.set(job, { ...wait, isParked: true })
+    move(this.state, blocksChildren ? { ...job, keepsGroup: false } : job, 'delayed', logEntry, wait.deadline)
     this.resume(job.id, logEntry)
   }
 
@@ -261,54 +232,30 @@ export class JobTransitions {
     }, hasTime)
   }
 
-  /**
-   * Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future. 0 means at once.
-   * @param job must not be in the `ReadyQueue`. If `keepsGroup` is set, it must still be counted as active in its group.
-   */
+  /** Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future. 0 means at once. */
   enqueue(job: JobRecord, dueAt: number, logEntry: DatedPosition): void {
     if (dueAt <= logEntry.timeOfDay) return this.moveToWaiting(job, logEntry, dueAt)
 
-    const { jobs, nextNumber } = this.state
     // Only a job whose attempt failed or was interrupted still has its place in the line.
-    const state = job.place === 0 ? 'delayed' : 'retrying'
-    jobs.set({ ...job, state, position: nextNumber(), since: logEntry.timeOfDay, stop: '', due: dueAt })
+    move(this.state, job, job.place === 0 ? 'delayed' : 'retrying', logEntry, dueAt)
   }
 
-  /**
-   * Moves a job to a final state.
-   * @param job must not be in the `ReadyQueue`, nor be counted as active in its group.
-   */
+  /** Moves a job to a final state. */
   end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
-    const { time, timeOfDay } = logEntry
-    const { jobs, keys, ready, waiters, executor, nextNumber } = this.state
+    const { jobs, keys, waiters, executor } = this.state
+    const { id, spec, error, output } = job
     const mayRunAgain = state === 'failed'
-    const spec = mayRunAgain || job.spec.data.length <= maxKeptDataBytes ? job.spec : { ...job.spec, data: '' }
-    const stepBytes = mayRunAgain ? job.stepBytes : 0
-    const ended: JobRecord = {
-      ...job,
-      spec,
-      state,
-      position: nextNumber(),
-      since: timeOfDay,
-      stop: '',
-      keepsGroup: false,
-      due: 0,
-      stepBytes,
-    }
-
     if (!mayRunAgain) jobs.removeSteps(job)
+    else if (keys.ownerOf(spec.key) === id && this.state.has('workflows')) keys.failed.set(spec.key, id)
+
+    let kept = job
+    if (!mayRunAgain && job.stepBytes !== 0) kept = { ...kept, stepBytes: 0 }
+    if (!mayRunAgain && spec.data.length > maxKeptDataBytes) kept = { ...kept, spec: { ...spec, data: '' } }
     // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
-    const dropsResult = state === 'completed' && job.output !== '' && executor.isOverQuota
-    const stored = dropsResult ? { ...ended, error: resultDropped, output: '' } : ended
-    jobs.set(stored)
+    if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
-    waiters.onJobEnded(job.id, ended)
-    this.countOpen(job.id, spec, false)
-
-    if (mayRunAgain && keys.ownerOf(spec.key) === job.id && this.state.has('workflows')) keys.failed.set(spec.key, job.id)
-    const successor = keys.onJobEnded(ended, time)
-    const next = successor === 0 ? undefined : jobs.get(successor)
-    if (next?.state === 'waiting') ready.add(next)
+    const stored = move(this.state, kept, state, logEntry)
+    waiters.onJobEnded(id, { state, error, output })
 
     // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
     this.endLinks(stored, state, logEntry)
@@ -371,8 +318,6 @@ export class JobTransitions {
 
   private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
     const stepBytes = this.addSteps(id, steps)
-    this.state.keys.take(spec.key, id)
-    this.countOpen(id, spec, true)
 
     // The fields have the order of `jobField`, so that all jobs have one shape in V8.
     const job: JobRecord = {
@@ -403,40 +348,7 @@ export class JobTransitions {
   }
 
   /** @param dueAt the time of day for which the job has waited. Its worker's clock may not have reached that yet. */
-  private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition, dueAt: number = 0): void {
-    const { jobs, keys, ready, nextNumber } = this.state
-    const due = this.state.has('bothClocks') ? dueAt : 0
-    const place = job.place === 0 ? nextNumber() : job.place
-    const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due }
-    jobs.set(waiting)
-
-    // Release the job's ordered group. The job sorts first in that group, so `adjust` below makes it the group's next job.
-    if (job.keepsGroup) ready.leave(job.spec.group)
-    if (!keys.isBlocked(job.spec.key)) ready.add(waiting)
-    if (job.keepsGroup) ready.adjust(job.spec.group)
-  }
-
-  private cancelQueued(job: JobRecord, logEntry: DatedPosition): void {
-    this.leaveLine(job)
-    this.end(job, 'cancelled', logEntry)
-  }
-
-  /** Takes a waiting, delayed or retrying job out of the ready queue. */
-  private leaveLine(job: JobRecord): void {
-    const { keys, ready } = this.state
-    if (job.state === 'waiting') {
-      if (!keys.isBlocked(job.spec.key)) ready.remove(job)
-    } else if (job.keepsGroup) {
-      ready.leave(job.spec.group)
-      ready.adjust(job.spec.group)
-    }
-  }
-
-  private countOpen(id: number, { schedule }: JobSpec, isOpen: boolean): void {
-    if (schedule === '') return
-    if (isOpen) return this.state.scheduledJobs.add(schedule, id)
-
-    this.state.scheduledJobs.delete(schedule, id)
-    this.onScheduledJobEnded(schedule)
+  private moveToWaiting(job: JobRecord, logEntry: DatedPosition, dueAt: number = 0): void {
+    move(this.state, job, 'waiting', logEntry, this.state.has('bothClocks') ? dueAt : 0)
   }
 }

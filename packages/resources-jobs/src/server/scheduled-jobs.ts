@@ -4,6 +4,8 @@ import { prefixOf } from './tables.ts'
 
 /** For each schedule, the jobs it added that have not ended. After a `retry`, these may include older jobs than its latest. */
 export class ScheduledJobs {
+  /** Called when a job of a schedule has ended or was replaced. Set when the state machine is configured. */
+  onDeleted!: (schedule: string) => void
   private readonly counts = versionedMapOf(countField)
   /** The job ids, keyed by schedule name and job id. */
   private readonly ids = versionedMapOf(countField)
@@ -22,14 +24,19 @@ export class ScheduledJobs {
   }
 
   add(schedule: string, id: number): void {
+    if (schedule === '') return
+
     this.counts.set(schedule, this.countOf(schedule) + 1)
     this.ids.set(prefixOf(schedule) + numberKey(id), id)
   }
 
   delete(schedule: string, id: number): void {
+    if (schedule === '') return
+
     const count = this.countOf(schedule) - 1
     if (count === 0) this.counts.delete(schedule)
     else this.counts.set(schedule, count)
     this.ids.delete(prefixOf(schedule) + numberKey(id))
+    this.onDeleted(schedule)
   }
 }

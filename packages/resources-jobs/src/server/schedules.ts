@@ -93,7 +93,8 @@ export class Schedules {
   }
 
   configure(): void {
-    const { executor } = this.queue
+    const { executor, scheduledJobs } = this.queue
+    scheduledJobs.onDeleted = (name) => this.onJobEnded(name)
     executor.register(SetSchedule, (commit) => this.set(commit.operation.input, commit))
     executor.register(Unschedule, (commit) => this.remove(commit.operation.input, commit))
     executor.register(RunSchedules, (commit) => this.runDue(commit))

@@ -12,6 +12,7 @@ import * as flows from '../../src/formats/workflow-operations.ts'
 import type { JobState } from '../../src/index.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, startWorker } from '../samples.ts'
+import { isAllowed, type Transition, watchTransitions } from '../transitions.ts'
 
 const outcomes = [
   'completed',
@@ -34,6 +35,9 @@ function hasDuplicate(names: readonly string[]): boolean {
 function runRandomCalls(seed: number): void {
   const random = SeededRandom.of(seed)
   const tester = new StateMachineTester(new JobQueueStateMachine())
+  const transitions: Transition[] = []
+  watchTransitions(tester.machine, (transition) => transitions.push(transition))
+
   const session = tester.register()
   const processes = [tester.register(), tester.register()]
 
@@ -156,6 +160,10 @@ function runRandomCalls(seed: number): void {
 
   expect(chunksOf(tester.machine), `seed ${seed}`).toEqual(chunksOf(new StateMachineTester(new JobQueueStateMachine()).machine))
   expect(tester.scheduled, `seed ${seed}`).toEqual([])
+  expect(
+    transitions.filter((transition) => !isAllowed(transition)),
+    `seed ${seed}`,
+  ).toEqual([])
 }
 
 it('after random calls, all jobs end, and every table of the queue is empty again', { timeout: 60_000 }, () => {

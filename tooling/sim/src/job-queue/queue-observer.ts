@@ -1,7 +1,7 @@
 import { EventType, type ResourceType } from '@copycat/core'
 import { Query } from '@copycat/protocol'
 import { DistributedJobQueue, type JobState } from '@copycat/resources-jobs'
-import type { JobRateLimit } from '@copycat/resources-jobs/test/white-box'
+import { isAllowed, type JobRateLimit, watchTransitions } from '@copycat/resources-jobs/test/white-box'
 import { Serializer } from '@copycat/serializer'
 import type { Commit, DatedPosition, Executor, StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
@@ -146,6 +146,7 @@ export class QueueObserver {
       key === 'stateMachine' ? () => this.observed(target.stateMachine()) : Reflect.get(target, key),
   })
   private readonly changed: (change: QueueChange) => void
+  private readonly strayed: (transition: string) => void
   private readonly serializer = new Serializer()
   private readonly receivers = new Map<number, ReturnType<QueueChange['receiverOf']>>()
   /** Changes wait here until their entry is applied, because the events of a transaction are published at its end. */
@@ -153,8 +154,10 @@ export class QueueObserver {
   /** The index of the last change, and its number among the changes of that entry. */
   private last = { index: 0, number: 0 }
 
-  constructor(changed: (change: QueueChange) => void) {
+  /** @param strayed gets each transition of a job that the queue's table lacks. */
+  constructor(changed: (change: QueueChange) => void, strayed: (transition: string) => void) {
     this.changed = changed
+    this.strayed = strayed
   }
 
   /** Call it for the runtime of each server. */
@@ -200,6 +203,10 @@ export class QueueObserver {
       const revision = revisionOf()
       this.unreported.push({ operation, session, index, time, timeOfDay, revision, receiverOf, ...stateOf(queries, timeOfDay) })
     }
+
+    watchTransitions(machine, (transition) => {
+      if (!isAllowed(transition)) this.strayed(`job ${transition.id} goes from ${transition.from} to ${transition.to}`)
+    })
 
     const configure = machine.configure.bind(machine)
     const onClose = machine.onClose!.bind(machine)

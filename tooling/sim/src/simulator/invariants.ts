@@ -87,6 +87,7 @@ export const invariants = {
 
   // Job queues, including the backend for BullMQ
   'job-calls': 'Each call to a job queue has its documented effect and answer, and no job is lost or added twice.',
+  'job-life-cycle': 'A job changes its phase only as the table of transitions allows.',
   'job-completion': 'Only the latest attempt finishes a job, along with all of its transaction, and everybody sees that result.',
   'job-concurrency': 'A job starts only if its queue is not paused, and its queue, group, schedule and worker have room.',
   'job-order': 'Jobs start by priority, position and ordered group, parents after children, and their events come in order.',

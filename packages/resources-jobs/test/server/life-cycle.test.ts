@@ -1,0 +1,36 @@
+// @module-tag heavy
+import { Recorder } from '@copycat/resource-manager/test/replay'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { Add } from '../../src/formats/operations.ts'
+import { DistributedJobQueue } from '../../src/index.ts'
+import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
+import { nextPhases } from '../../src/server/phases.ts'
+import { everyTransition, transitionsBehindPredecessor } from '../life-cycle-scenario.ts'
+import { input, startWorker } from '../samples.ts'
+import { watchTransitions } from '../transitions.ts'
+
+function timeOutAttempt(log: Recorder): void {
+  const queue = log.create(DistributedJobQueue)
+  log.send(queue, startWorker(1))
+  log.send(queue, new Add([input({ attemptTimeout: 100 })]))
+  log.advance(100)
+  log.advance(200)
+}
+
+it('jobs make each transition of the table, and no other', async () => {
+  const seen = new Set<string>()
+  const spy = vi.spyOn(DistributedJobQueue, 'stateMachine').mockImplementation(() => {
+    const machine = new JobQueueStateMachine()
+    watchTransitions(machine, ({ from, to }) => seen.add(`${from} to ${to}`))
+    return machine
+  })
+  onTestFinished(() => spy.mockRestore())
+  const log = new Recorder([DistributedJobQueue])
+
+  await everyTransition(log, Infinity)
+  transitionsBehindPredecessor(log)
+  timeOutAttempt(log)
+
+  const table = Object.entries(nextPhases).flatMap(([from, next]) => next.map((to) => `${from} to ${to}`))
+  expect([...seen].sort()).toEqual(table.sort())
+})
