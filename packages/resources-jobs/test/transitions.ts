@@ -1,6 +1,6 @@
 import type { StateMachine } from '@copycat/state-machine'
 import type { JobRecord } from '../src/formats/job-records.ts'
-import { nextPhases, type Phase, phaseOf } from '../src/server/phases.ts'
+import { nextPhases, type Phase, phaseOf } from '../src/server/life-cycle/phases.ts'
 import type { QueueState } from '../src/server/queue-state.ts'
 
 export interface Transition {

@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.ts'
 
-const attempts = 'resources-jobs/src/server/attempts.ts'
-const transitions = 'resources-jobs/src/server/job-transitions.ts'
+const attempts = 'resources-jobs/src/server/life-cycle/attempts.ts'
+const transitions = 'resources-jobs/src/server/life-cycle/job-transitions.ts'
 const workers = 'resources-jobs/src/server/worker-table.ts'
 const worker = 'resources-jobs/src/client/worker.ts'
 const attempt = 'resources-jobs/src/client/attempt.ts'

@@ -16,7 +16,7 @@ import {
   type StoredSchedule,
   Unschedule,
 } from '../formats/schedule-operations.ts'
-import type { JobTransitions } from './job-transitions.ts'
+import type { JobTransitions } from './life-cycle/job-transitions.ts'
 import type { QueueState } from './queue-state.ts'
 
 /** Milliseconds after which an occurrence that has not run counts as missed. */

@@ -2,7 +2,7 @@ import { memoryOf } from '@copycat/state-machine'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { JobRecord } from '../../src/formats/job-records.ts'
-import { JobTable } from '../../src/server/job-table.ts'
+import { JobTable } from '../../src/server/jobs/job-table.ts'
 
 function jobOf(group: string, fields: Pick<JobRecord, 'id' | 'state' | 'position' | 'since'>): JobRecord {
   const spec = { data: '', name: '', group, key: '', traceContext: '', schedule: '' }

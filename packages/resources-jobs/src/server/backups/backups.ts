@@ -1,0 +1,97 @@
+import type { Command } from '@copycat/protocol'
+import { ConfigurationError } from '@copycat/utils'
+import { limits } from '../../formats/fields.ts'
+import { ConfigureGroup } from '../../formats/group-operations.ts'
+import { isPostponed, type JobRecord, jobStates } from '../../formats/job-records.ts'
+import { Add, Configure, ConfigureWithTurns } from '../../formats/operations.ts'
+import { EndRestore, RestoreJob, RestoreKey, RestoreLinkedJob } from '../../formats/restore-operations.ts'
+import { convertSettings } from '../../formats/settings.ts'
+import { hasQueueRule } from '../../revisions.ts'
+import { doomedJobs, LinkBackup } from './linked-restores.ts'
+import type { QueueState } from '../queue-state.ts'
+import type { Schedules } from '../schedules.ts'
+
+/**
+ * The commands that write a queue into another one.
+ * @param time the logged time that the queue would have now.
+ * @param revision of the cluster that gets the commands.
+ * @throws {ConfigurationError} at once, if that revision can't take all that matters.
+ */
+export function recreate(state: QueueState, schedules: Schedules, time: number, revision: number): Iterable<Command<unknown>> {
+  const { jobs, keys, groupLimits, ready, settings, executor } = state
+  const isFull = hasQueueRule(revision, 'fullRestores')
+  const needsFull = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
+  if (needsFull && !isFull) throw tooEarly('failed jobs, reserved keys or settings of groups', 2)
+
+  const hasWorkflows = hasQueueRule(revision, 'workflows')
+  const all = jobStates.values().flatMap((name) => jobs.inState(name))
+  const links = new LinkBackup(state, all, hasWorkflows)
+  if (!links.isEmpty && !hasWorkflows) throw tooEarly('jobs with messages, waits or children', 3)
+  if (ready.isFair && !hasQueueRule(revision, 'fairGroups')) throw tooEarly('the setting fairGroups', 3)
+
+  function* commands(): Generator<Command<unknown>, void, undefined> {
+    const change = convertSettings(settings, executor.revision, Infinity)
+    yield ready.isFair ? new ConfigureWithTurns({ change, fairGroups: true }) : new Configure(change)
+    for (const [group, own] of groupLimits.entries()) yield new ConfigureGroup({ group, ...own })
+    yield* schedules.recreate()
+    yield* isFull ? restorationsOf(state, links, time) : additionsOf(state)
+  }
+  return commands()
+}
+
+function tooEarly(contents: string, revision: number): ConfigurationError {
+  const message =
+    `the queue has ${contents}, which can be restored only after the cluster has switched to revision ${revision}. `
+    + 'The target queue exists now, but nothing was added. Finish the upgrade, and restore again with merge'
+  return new ConfigurationError('path', undefined, 'must name a queue that this cluster can restore', message)
+}
+
+/** The unfinished jobs in the order of the line, beginning with those that block their groups. */
+function unfinishedJobs({ jobs }: QueueState): JobRecord[] {
+  const started = [...jobs.inState('active'), ...jobs.inState('waiting'), ...jobs.inState('retrying')]
+  const all = [...started.sort((a, b) => a.place - b.place), ...jobs.inState('delayed')]
+  const isBlocking = (job: JobRecord): boolean => job.keepsGroup || job.state === 'active'
+  return [...all.filter(isBlocking), ...all.filter((job) => !isBlocking(job))]
+}
+
+function willBeCancelled({ keys }: QueueState, job: JobRecord): boolean {
+  return job.stop === 'cancel' || keys.isSuperseded(job)
+}
+
+function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Generator<Command<unknown>, void, undefined> {
+  const { jobs, keys } = state
+  const remaining = (until: number): number => Math.min(Math.max(0, Math.ceil(until - time)), limits.duration)
+  const restoration = (job: JobRecord): Command<unknown> => {
+    const stored = { job, steps: jobs.stepsOf(job), session: 0, failures: jobs.failures.of(job.id) }
+    const restored = { stored, keyTtl: remaining(keys.reservedUntil(job)) }
+    const number = links.numberOf(job.id)
+    if (number === undefined) return new RestoreJob(restored)
+    return new RestoreLinkedJob({ ...restored, number, hadKeyLast: keys.failed.isLastOwner(job) })
+  }
+
+  // Keys go first, so that producers which are already running add no duplicates.
+  for (const { key, id, until } of keys.reserved())
+    if (jobs.get(id) === undefined && until > time) yield new RestoreKey({ key, keyTtl: remaining(until) })
+
+  yield* links.commands()
+  for (const name of ['completed', 'failed', 'cancelled'] as const) for (const job of jobs.inState(name)) yield restoration(job)
+
+  const unfinished = unfinishedJobs(state)
+  const cancelled = unfinished.filter((job) => willBeCancelled(state, job))
+  const doomed = doomedJobs(
+    state,
+    cancelled.map(({ id }) => id),
+  )
+  for (const job of unfinished) yield restoration(doomed.has(job.id) ? { ...job, state: 'cancelled' } : job)
+  if (!links.isEmpty) yield new EndRestore()
+}
+
+/** At revision 1, a job can block its group only by starting, so it is due at once. Its stored step sends it back to sleep. */
+function* additionsOf(state: QueueState): Generator<Command<unknown>, void, undefined> {
+  for (const job of unfinishedJobs(state)) {
+    if (willBeCancelled(state, job)) continue
+
+    const runAt = isPostponed(job) && !job.keepsGroup ? job.due : 0
+    yield new Add([{ spec: job.spec, delay: 0, runAt, replaces: false, steps: state.jobs.stepsOf(job) }])
+  }
+}

@@ -1,0 +1,308 @@
+import type { DatedPosition } from '@copycat/state-machine'
+import { cover } from '@copycat/utils/instruments'
+import { encodeBorrowed } from '../../formats/fields.ts'
+import { type Assignment, assignmentField, describeJob, type JobRecord } from '../../formats/job-records.ts'
+import { encodeError } from '../../formats/stored-error.ts'
+import {
+  given,
+  released,
+  type Report,
+  type ReportAnswer,
+  type SavedSteps,
+  type WorkerStop,
+} from '../../formats/worker-operations.ts'
+import { backoffAfter, delayAfterInterruption } from './backoff.ts'
+import { briefError, briefErrorWithCauses } from '../jobs/failure-history.ts'
+import type { JobTransitions } from './job-transitions.ts'
+import { move } from './move.ts'
+import type { QueueState } from '../queue-state.ts'
+import type { HasTime } from '../tables.ts'
+import type { WorkerRecord } from '../worker-table.ts'
+
+/** Jobs larger than this many bytes are not sent in the `given` event, because servers buffer only a few megabytes per client. */
+// Decides replicated state.
+const maxEventBytes = 16 * 1024
+
+type AttemptEnd = Omit<Report, 'id' | 'token'>
+
+const returned: AttemptEnd = { outcome: 'returned', delay: 0, error: '', result: '' }
+const stoppedEnd: AttemptEnd = { ...returned, outcome: 'stopped' }
+const stalledEnd: AttemptEnd = { ...returned, outcome: 'stalled' }
+
+/**
+ * How attempts begin and end. A job starts again only when its worker has reported the end of the handler, or has had its
+ * `lockDuration` to stop it.
+ */
+export class Attempts {
+  private readonly state: QueueState
+  private readonly transitions: JobTransitions
+
+  constructor(state: QueueState, transitions: JobTransitions) {
+    this.state = state
+    this.transitions = transitions
+  }
+
+  /** Logged time at which {@link runDue} has something to do, or `Infinity`. */
+  get nextDue(): number {
+    return Math.min(this.state.jobs.deadlines.firstKey, this.state.workers.nextLockEnd)
+  }
+
+  /** Assigns ready jobs to workers with free capacity, within the queue's concurrency and rate limits. */
+  dispatch(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, ready, workers, window, settings } = this.state
+    if (settings.isPaused) return
+
+    while (workers.hasRoom && jobs.count('active') < settings.globalConcurrency && window.remaining('', settings.rateLimit) > 0) {
+      const id = ready.first
+      const worker = workers.next()
+      if (id === undefined || worker === undefined || !hasTime()) return
+
+      const job = jobs.get(id)!
+      if (ready.isOverLimit(job.spec.group)) ready.adjust(job.spec.group)
+      else if (!ready.yieldTurn(job)) this.start(job, worker, logEntry)
+    }
+  }
+
+  finish(report: Report, logEntry: DatedPosition): ReportAnswer {
+    const { jobs } = this.state
+    const active = this.state.activeJob(report)
+    if (active !== undefined) this.end(active, report, logEntry)
+
+    // A resent report, whose response the worker missed. Return the job's state again, unless another attempt has started.
+    const job = jobs.get(report.id)
+    return job?.token === report.token && job.worker !== 0 ? job.state : 'stale'
+  }
+
+  stopWorker(request: WorkerStop, logEntry: DatedPosition): void {
+    const { jobs, workers } = this.state
+    const worker = workers.find(request)
+    if (worker === undefined) return
+
+    workers.stop(worker, request.stage === 'interrupted' ? 'interrupted' : 'draining', logEntry.time)
+    // A worker has at most 1,000 jobs, as many as one `addBulk` adds, so this loop can run in a single step.
+    if (request.stage === 'closed') for (const id of workers.jobsOf(worker)) this.end(jobs.get(id)!, returned, logEntry)
+  }
+
+  /** @throws {TooLargeError} */
+  saveSteps({ id, token, steps }: SavedSteps): boolean {
+    const { jobs } = this.state
+    const job = this.state.activeJob({ id, token })
+    if (job === undefined) return false
+
+    // The command may be repeated in a new session.
+    const names = new Set(jobs.stepsOf(job).map(({ name }) => name))
+    const added = steps.filter(({ name }) => !names.has(name))
+    if (added.length === 0) return true
+
+    jobs.checkSteps(job, added)
+    jobs.set(jobs.withSteps(job, added))
+    return true
+  }
+
+  assignmentOf(job: JobRecord, timeOfDay: number): Assignment {
+    return { attempt: job.attempts, timeOfDay, addedAt: job.addedAt, spec: job.spec, steps: this.state.jobs.stepsOf(job) }
+  }
+
+  /** Handles timeouts and locks that have run out. Only a timer may call it, so that no attempt ends within a transaction. */
+  runDue(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, workers } = this.state
+    while (workers.nextLockEnd <= logEntry.time && hasTime()) {
+      const worker = workers.firstLocked
+      const [id] = workers.jobsOf(worker)
+      const job = jobs.get(id!)!
+      if (worker.session !== 0) this.abandon(job, logEntry)
+      else {
+        // A timeout that came after the worker had gone says nothing about the job. The crash or the deploy must use no attempt.
+        const stop = job.stop === 'timeout' && job.due > worker.lockedUntil ? '' : job.stop
+        this.release({ ...job, stop }, worker.stage === 'running' ? stalledEnd : stoppedEnd, logEntry)
+      }
+    }
+
+    while (jobs.deadlines.firstKey <= logEntry.time && hasTime()) {
+      const job = jobs.get(jobs.deadlines.firstValue!)!
+      if (job.stop === '') this.transitions.stop(job, 'timeout', logEntry)
+      else this.abandon(job, logEntry)
+    }
+  }
+
+  private start(waiting: JobRecord, worker: WorkerRecord, logEntry: DatedPosition): void {
+    const { workers, window, settings, counters, executor } = this.state
+    const { index, time, timeOfDay } = logEntry
+    const { id, spec } = waiting
+    const token = Math.max(counters.lastToken + 1, index)
+    counters.lastToken = token
+
+    const assigned = { ...waiting, attempts: waiting.attempts + 1, token, worker: worker.id, output: '' }
+    const job = move(this.state, assigned, 'active', logEntry, spec.attemptTimeout === 0 ? 0 : time + spec.attemptTimeout)
+    window.add('', settings.rateLimit, time)
+    workers.addJob(worker, id, token, job.interruptions > 0)
+
+    const request = worker.number
+    const event =
+      spec.data.length + job.stepBytes > maxEventBytes
+        ? { request, id, token }
+        : { request, id, token, assignment: encodeBorrowed(assignmentField, this.assignmentOf(job, timeOfDay)) }
+    const { due } = waiting
+    executor.context.sessions.get(worker.session)?.publish(given.of(due === 0 ? event : { ...event, due }))
+  }
+
+  private abandon(job: JobRecord, logEntry: DatedPosition): void {
+    const { workers, executor } = this.state
+    const { lockDuration } = workers.get(job.worker)!
+
+    cover('attempts.abandoned')
+    executor.warn(
+      `the handler of ${describeJob(job)} was abandoned: it was still running ${lockDuration} ms after its signal fired`,
+    )
+    this.release(job, stoppedEnd, logEntry)
+  }
+
+  /** Ends an attempt that the worker has not reported, and sends the worker a `released` event. */
+  private release(job: JobRecord, end: AttemptEnd, logEntry: DatedPosition): void {
+    const { jobs, workers, executor } = this.state
+    const { session, number } = workers.get(job.worker)!
+    this.end(job, end, logEntry)
+
+    const after = jobs.get(job.id)!
+    jobs.set({ ...after, worker: 0 })
+    executor.context.sessions.get(session)?.publish(released.of({ request: number, token: job.token, state: after.state }))
+  }
+
+  private end(job: JobRecord, end: AttemptEnd, logEntry: DatedPosition): void {
+    const { workers, ready, executor } = this.state
+    const worker = workers.get(job.worker)!
+    workers.removeJob(worker, job.token)
+
+    if (end.outcome === 'stalled')
+      executor.warn(`${describeJob(job)} stalled: its worker crashed, or was disconnected or blocked for its lockDuration`)
+
+    this.decide(job, end, worker, logEntry)
+    // The slot is given away last, because the job itself, its key's successor or its parent may be next in the group.
+    ready.adjust(job.spec.group)
+  }
+
+  /** Picks the job's next state. A stop request overrides a reported success, because the handler may have returned early. */
+  private decide(
+    job: JobRecord,
+    { outcome, delay, error, result }: AttemptEnd,
+    worker: WorkerRecord,
+    logEntry: DatedPosition,
+  ): void {
+    const { atMostOnce, attemptTimeout } = job.spec
+    // A previously interrupted job that started later on the same worker is the likelier cause of a crash.
+    const isSpared = worker.lastInterruptedToken > job.token
+
+    if (job.stop === 'cancel') return this.transitions.end(job, 'cancelled', logEntry)
+    if (outcome === 'unrecoverable') return this.fail(job, worker, error, true, logEntry)
+    if (job.stop === 'timeout' && outcome !== 'returned')
+      return this.fail(
+        job,
+        worker,
+        // This text is stored, so it decides replicated state.
+        errorOf('TimeoutError', `the attempt took longer than its attemptTimeout of ${attemptTimeout} ms`),
+        false,
+        logEntry,
+      )
+
+    const isRequeued = job.stop === 'requeue' && outcome !== 'returned' && outcome !== 'stalled'
+    switch (isRequeued ? 'stopped' : outcome) {
+      case 'completed':
+        return this.transitions.end({ ...job, error: this.transitions.storedError(error), output: result }, 'completed', logEntry)
+      case 'failed':
+        return this.fail(job, worker, error, false, logEntry)
+      case 'snoozed':
+        return this.snooze({ ...job, place: 0, attempts: job.attempts - 1, interruptions: 0 }, delay, logEntry)
+      case 'stalled':
+        if (atMostOnce)
+          // This text is stored, so it decides replicated state.
+          return this.fail(job, worker, errorOf('StalledError', 'the attempt stalled, and the job is atMostOnce'), true, logEntry)
+        if (job.stop !== 'requeue') return this.interrupt(job, worker, !isSpared, logEntry)
+        break
+      case 'stopped':
+        if (atMostOnce)
+          // This text is stored, so it decides replicated state.
+          return this.fail(
+            job,
+            worker,
+            errorOf('StoppedError', 'the attempt was stopped, and the job is atMostOnce'),
+            true,
+            logEntry,
+          )
+        // A drain never fails a job, because deploys must not use up long jobs.
+        if (job.stop !== 'requeue') return this.interrupt(job, worker, false, logEntry)
+        break
+      case 'returned':
+    }
+
+    this.runAgain({ ...job, attempts: job.attempts - 1 }, 0, logEntry)
+  }
+
+  /** An interruption uses no attempt. The growing delay separates a job that takes its process down from its neighbours. */
+  private interrupt(job: JobRecord, worker: WorkerRecord, mayFail: boolean, logEntry: DatedPosition): void {
+    const interruptions = job.interruptions + 1
+    if (mayFail && interruptions >= job.spec.maxInterruptions) {
+      cover('attempts.too-many-interruptions')
+      // This text is stored, so it decides replicated state.
+      const message =
+        `the job stalled, and has now been interrupted ${interruptions} times in a row (maxInterruptions); `
+        + 'it may be crashing its worker'
+      return this.fail(job, worker, errorOf('StalledError', message), true, logEntry, interruptions)
+    }
+
+    if (interruptions > 1) cover('attempts.interrupted-again')
+    this.runAgain({ ...job, attempts: job.attempts - 1, interruptions }, delayAfterInterruption(job.id, interruptions), logEntry)
+  }
+
+  private fail(
+    active: JobRecord,
+    worker: WorkerRecord,
+    error: string,
+    isFinal: boolean,
+    logEntry: DatedPosition,
+    interruptions: number = 0,
+  ): void {
+    const { id, spec, attempts } = active
+    const job = { ...active, interruptions, error: this.transitions.storedError(error) }
+    this.remember(job, worker, logEntry)
+
+    if (isFinal || spec.atMostOnce || attempts >= spec.maxAttempts) this.transitions.end(job, 'failed', logEntry)
+    else this.runAgain(job, backoffAfter(spec, id, attempts), logEntry)
+  }
+
+  private remember({ id, attempts, since, error }: JobRecord, worker: WorkerRecord, { timeOfDay }: DatedPosition): void {
+    const { jobs, executor } = this.state
+    if (!this.state.has('failureHistory')) return
+
+    const failure = {
+      attempt: attempts,
+      startedAt: since,
+      duration: Math.max(0, timeOfDay - since),
+      session: worker.session === 0 ? worker.origin : worker.session,
+      error: this.state.has('failureCauses') ? briefErrorWithCauses(error) : briefError(error),
+    }
+    jobs.failures.add(id, failure, executor.isOverQuota)
+  }
+
+  /** Parks the job if this attempt has begun a wait that is still going on. */
+  private snooze(job: JobRecord, delay: number, logEntry: DatedPosition): void {
+    const { keys, waits } = this.state
+    if (waits.get(job.id)?.token === job.token && !keys.isSuperseded(job))
+      return this.transitions.park(this.betweenAttempts(job), logEntry)
+
+    this.runAgain(job, delay, logEntry)
+  }
+
+  private runAgain(job: JobRecord, delay: number, logEntry: DatedPosition): void {
+    if (this.state.keys.isSuperseded(job)) return this.transitions.end(job, 'cancelled', logEntry)
+
+    this.transitions.enqueue(this.betweenAttempts(job), delay === 0 ? 0 : logEntry.timeOfDay + delay, logEntry)
+  }
+
+  private betweenAttempts(job: JobRecord): JobRecord {
+    return { ...job, keepsGroup: this.state.settings.orderedGroups && job.spec.group !== '' }
+  }
+}
+
+function errorOf(name: string, message: string): string {
+  return encodeError({ name, message })
+}

@@ -1,0 +1,44 @@
+import { hasEnded, type JobRecord } from '../../formats/job-records.ts'
+import type { QueueState } from '../queue-state.ts'
+
+/** A search looks at this many parents of other families. A mere backlog can have more, and must not count as a cycle. */
+// Decides replicated state.
+const maxSearchedJobs = 10_000
+
+/** What can't go on until a job has ended. */
+export interface Dependents {
+  /** Whether no further job of this ordered group can start until then. */
+  holds(group: string): boolean
+  /** Whether the job is among its own dependents. */
+  readonly isCyclic: boolean
+}
+
+/**
+ * Follows the jobs that wait for this one: its parent, and if it holds an ordered group, the parents of the children that are
+ * behind it there. A parent holds its own group while it waits, so two parents could otherwise wait for each other's groups.
+ */
+export function dependentsOf({ jobs, families, settings }: QueueState, start: JobRecord): Dependents {
+  const groups = new Set<string>()
+  const found = new Set([start.id])
+  let isCyclic = false
+  let budget = maxSearchedJobs
+
+  // Iterating over a set also visits what is added meanwhile.
+  for (const id of found) {
+    const job = id === start.id ? start : jobs.get(id)
+    if (job === undefined || hasEnded(job)) continue
+
+    const { group } = job.spec
+    const isNewGroup = group !== '' && (settings.orderedGroups || job.keepsGroup) && !groups.has(group)
+    if (isNewGroup) groups.add(group)
+
+    const behind = isNewGroup ? [...families.parentsIn(group).take(budget)] : []
+    budget -= behind.length
+    for (const parent of [families.expectantParentOf(id), ...behind]) {
+      isCyclic ||= parent === start.id
+      found.add(parent)
+    }
+  }
+
+  return { holds: (name) => groups.has(name), isCyclic }
+}

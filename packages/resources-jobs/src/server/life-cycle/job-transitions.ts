@@ -1,0 +1,354 @@
+import type { DatedPosition } from '@copycat/state-machine'
+import { byBothClocks } from '../../formats/clock-skew.ts'
+import { limits } from '../../formats/fields.ts'
+import { hasEnded, isPostponed, type JobInput, type JobRecord, type Step, wakeUpStep } from '../../formats/job-records.ts'
+import type { JobSelector } from '../../formats/operations.ts'
+import type { RestoredJob } from '../../formats/restore-operations.ts'
+import { withNameOnly } from '../../formats/stored-error.ts'
+import { stopped } from '../../formats/worker-operations.ts'
+import type { ChildEnd } from '../../formats/workflow-records.ts'
+import type { AddedJob } from '../../job-types.ts'
+import { dependentsOf } from './deadlocks.ts'
+import { move } from './move.ts'
+import { phaseOf } from './phases.ts'
+import type { QueueState } from '../queue-state.ts'
+import type { HasTime } from '../tables.ts'
+import { endWait, findWaitEnd } from './wait-ends.ts'
+
+/** The error stored in place of the result, when a job completes while its queue is over quota. */
+// Decides replicated state.
+const resultDropped = 'QuotaError'
+
+/** A completed or cancelled job keeps data of up to this many bytes, so that people can recognize it in a list. */
+// Decides replicated state.
+const maxKeptDataBytes = 512
+
+/** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
+export class JobTransitions {
+  private readonly state: QueueState
+
+  constructor(state: QueueState) {
+    this.state = state
+  }
+
+  add(input: JobInput, logEntry: DatedPosition): AddedJob {
+    const { jobs, keys, families, mailboxes } = this.state
+    const { key } = input.spec
+    if (this.state.has('downtimeCounts')) keys.expireKey(key, logEntry.time)
+
+    const owner = keys.ownerOf(key)
+    if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
+
+    const old = owner === 0 ? undefined : jobs.get(owner)
+    // A child is cancelled instead, because its parent must not take the result of other work for the child's. So is a job with
+    // messages, which were meant for its data.
+    if (old?.token === 0 && families.parentageOf(owner) === undefined && mailboxes.unreadOf(owner) === 0) {
+      jobs.removeSteps(old)
+      this.begin(owner, input, logEntry)
+      return { id: owner, isNew: false }
+    }
+
+    // Replacing does not interrupt the old job's active attempt, which may still succeed. The new job runs after it.
+    if (old?.state === 'active') keys.free(key, owner)
+    else if (old !== undefined && !hasEnded(old)) this.end(old, 'cancelled', logEntry)
+
+    const id = this.nextId(logEntry)
+    this.begin(id, input, logEntry)
+    return { id, isNew: true }
+  }
+
+  /**
+   * Adds a job from a backup. An attempt that was active doesn't count, and its job waits at the front of its group.
+   * @param reservedId the id under which the job's links are already restored, if it has any.
+   */
+  restore({ stored, keyTtl }: RestoredJob, logEntry: DatedPosition, reservedId?: number): void {
+    const { jobs, keys, waits, settings, nextNumber } = this.state
+    const { spec, state, attempts, token, place, due } = stored.job
+    if (!hasEnded(stored.job) && keys.ownerOf(spec.key) !== 0) {
+      if (reservedId === undefined) return
+
+      this.tellParent({ ...stored.job, id: reservedId, error: '' }, 'duplicate', logEntry)
+      return this.state.forgetLinks({ ...stored.job, id: reservedId })
+    }
+
+    const id = reservedId ?? this.nextId(logEntry)
+    const job: JobRecord = { ...stored.job, id, worker: 0, stepBytes: this.addSteps(id, stored.steps) }
+    for (const failure of stored.failures) jobs.failures.add(id, failure)
+
+    if (hasEnded(job)) {
+      // With a token of 0, a replacement would take the job for one that is yet to start.
+      move(this.state, { ...job, token: Math.max(1, token) }, state, { time: logEntry.time, timeOfDay: job.since })
+      if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
+      this.endLinks(job, state as ChildEnd, logEntry)
+      return
+    }
+
+    const wasActive = state === 'active'
+    const keepsGroup = spec.group !== '' && (job.keepsGroup || (wasActive && settings.orderedGroups))
+    const changes = { keepsGroup, place: place === 0 ? 0 : nextNumber(), attempts: Math.max(0, attempts - Number(wasActive)) }
+    if (state === 'delayed' && waits.get(id)?.token === token) return this.park({ ...job, ...changes }, logEntry)
+
+    this.enqueue({ ...job, ...changes }, isPostponed(job) ? Math.min(due, limits.date) : 0, logEntry)
+  }
+
+  /** @returns the first of so many ids, which no other job gets. */
+  reserveIds(count: number, logEntry: DatedPosition): number {
+    const first = this.nextId(logEntry)
+    this.state.counters.lastId += count - 1
+    return first
+  }
+
+  restoreKey(key: string, keyTtl: number, logEntry: DatedPosition): void {
+    this.state.keys.reserve(key, this.nextId(logEntry), logEntry.time + keyTtl)
+  }
+
+  /** Ends a delay, a backoff or a sleep, as if its time had come. */
+  promote(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const job = this.state.select(selector)
+    if (job === undefined || !isPostponed(job) || phaseOf(this.state, job) === 'parked') return false
+
+    this.moveToWaiting(job.state === 'delayed' ? this.awakened(job) : job, logEntry)
+    return true
+  }
+
+  cancel(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const { keys } = this.state
+    const job = this.state.select(selector)
+    // The job is gone, but its key may still be reserved by `keyTtl`. Cancelling by key frees it.
+    if (job === undefined && selector.id === 0 && selector.position === 0) keys.free(selector.key)
+    if (job === undefined) return false
+
+    if (keys.ownerOf(job.spec.key) === job.id) keys.free(job.spec.key, job.state === 'active' ? job.id : undefined)
+    if (hasEnded(job)) return false
+
+    if (job.state === 'active') this.stop(job, 'cancel', logEntry)
+    else this.end(job, 'cancelled', logEntry)
+    return true
+  }
+
+  requeue(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const job = this.state.select(selector)
+    if (job?.state !== 'active' || job.stop === 'cancel') return false
+
+    this.stop(job, 'requeue', logEntry)
+    return true
+  }
+
+  /** Moves a failed job back to `waiting`. It keeps its id and its steps, and its attempt count is reset. */
+  retry(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const { keys } = this.state
+    const job = this.state.select(selector)
+    if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
+
+    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, logEntry)
+    this.rejoinParent(job)
+    return true
+  }
+
+  /** Removes a job that has ended. Its deduplication key stays reserved until its `keyTtl` is over. */
+  remove(selector: JobSelector): boolean {
+    const job = this.state.select(selector)
+    if (job === undefined || !hasEnded(job)) return false
+
+    this.state.jobs.remove(job)
+    return true
+  }
+
+  /** Tells the worker to stop an attempt. The job stays active until the handler has ended, or for `lockDuration`. */
+  stop(job: JobRecord, stop: JobRecord['stop'], { time }: DatedPosition): void {
+    const { jobs, workers, executor } = this.state
+    if (job.stop !== '') return jobs.set({ ...job, stop })
+
+    const { session, number, lockDuration } = workers.get(job.worker)!
+    jobs.set({ ...job, stop, due: time + lockDuration })
+    executor.context.sessions.get(session)?.publish(stopped.of({ request: number, token: job.token, stop }))
+  }
+
+  /**
+   * Restarts the backoffs and snoozes that began while the clock was ahead. Otherwise a backoff of a second would last until the
+   * clock reaches that time again. Jobs that have never started keep their dates, which the application may have meant.
+   */
+  adjustDelays({ timeOfDay }: DatedPosition, hasTime: HasTime): void {
+    const { jobs, counters } = this.state
+    if (counters.unadjustedBefore === 0) return
+
+    for (;;) {
+      const job = jobs.lastPostponed(counters.unadjustedBefore)
+      if (job === undefined || job.since <= timeOfDay) break
+      if (!hasTime()) return
+
+      if (job.token !== 0 && phaseOf(this.state, job) !== 'parked')
+        jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
+      counters.unadjustedBefore = job.position
+    }
+
+    counters.unadjustedBefore = 0
+  }
+
+  /** Moves the delayed and retrying jobs that are due to `waiting`. */
+  promoteDue(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, waits } = this.state
+    while (jobs.delays.firstKey <= logEntry.timeOfDay && hasTime()) {
+      const id = jobs.delays.firstValue!
+      if (waits.isParked(id)) this.resume(id, logEntry)
+      else this.moveToWaiting(jobs.get(id)!, logEntry, jobs.delays.firstKey)
+    }
+  }
+
+  /** Makes a job `delayed` until its wait ends. */
+  park(job: JobRecord, logEntry: DatedPosition): void {
+    const { waits } = this.state
+    const wait = waits.get(job.id)!
+
+    // Such children are refused, unless `orderedGroups` was off when they were added. The order then yields to progress.
+    const blocksChildren = wait.kind === 'children' && job.keepsGroup && dependentsOf(this.state, job).isCyclic
+
+    waits.set(job, { ...wait, isParked: true })
+    move(this.state, blocksChildren ? { ...job, keepsGroup: false } : job, 'delayed', logEntry, wait.deadline)
+    this.resume(job.id, logEntry)
+  }
+
+  /** Ends the wait of a job, if it has one and that is over. A job that isn't parked learns of it when it asks again. */
+  resume(id: number, logEntry: DatedPosition): void {
+    const { jobs, waits } = this.state
+    const wait = waits.get(id)
+    const job = jobs.get(id)
+    const end = wait && findWaitEnd(this.state, id, wait, logEntry.timeOfDay)
+    if (wait === undefined || job === undefined || end === undefined) return
+
+    const resumed = endWait(this.state, job, end)
+    if (wait.isParked) this.moveToWaiting(resumed, logEntry, end.message === undefined ? wait.deadline : 0)
+    else jobs.set(resumed)
+  }
+
+  /** Continues to cancel the descendants of cancelled jobs, and to forget the children that nobody will read. */
+  sweepChildren(logEntry: DatedPosition, hasTime: HasTime): void {
+    const { jobs, families } = this.state
+    if (!families.isSweeping) return
+
+    families.sweep((id) => {
+      const job = jobs.get(id)
+      if (job !== undefined && !hasEnded(job)) this.cancel({ id, key: '', position: 0 }, logEntry)
+    }, hasTime)
+  }
+
+  /** Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future. 0 means at once. */
+  enqueue(job: JobRecord, dueAt: number, logEntry: DatedPosition): void {
+    if (dueAt <= logEntry.timeOfDay) return this.moveToWaiting(job, logEntry, dueAt)
+
+    // Only a job whose attempt failed or was interrupted still has its place in the line.
+    move(this.state, job, job.place === 0 ? 'delayed' : 'retrying', logEntry, dueAt)
+  }
+
+  /** Moves a job to a final state. */
+  end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
+    const { jobs, keys, waiters, executor } = this.state
+    const { id, spec, error, output } = job
+    const mayRunAgain = state === 'failed'
+    if (!mayRunAgain) jobs.removeSteps(job)
+    else if (keys.ownerOf(spec.key) === id && this.state.has('workflows')) keys.failed.set(spec.key, id)
+
+    let kept = job
+    if (!mayRunAgain && job.stepBytes !== 0) kept = { ...kept, stepBytes: 0 }
+    if (!mayRunAgain && spec.data.length > maxKeptDataBytes) kept = { ...kept, spec: { ...spec, data: '' } }
+    // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
+    if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
+
+    const stored = move(this.state, kept, state, logEntry)
+    waiters.onJobEnded(id, { state, error, output })
+
+    // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
+    this.endLinks(stored, state, logEntry)
+  }
+
+  /** Over quota, keeps only the error's name. Reports bypass the quota, so many long errors could multiply the queue's size. */
+  storedError(error: string): string {
+    return error !== '' && this.state.executor.isOverQuota ? withNameOnly(error) : error
+  }
+
+  tellParent({ id, error, output }: Pick<JobRecord, 'id' | 'error' | 'output'>, end: ChildEnd, logEntry: DatedPosition): void {
+    const { families, waits } = this.state
+    const parent = families.onEnded(id, end, error, output)
+    if (waits.get(parent)?.kind === 'children') this.resume(parent, logEntry)
+  }
+
+  /** A failed job keeps its messages, its wait and its children for a retry. */
+  private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
+    const { mailboxes, families, waits } = this.state
+    this.tellParent(job, end, logEntry)
+    if (end === 'failed') return
+
+    waits.delete(job)
+    mailboxes.dropMessages(job.id)
+    families.release(job.id, end === 'cancelled')
+  }
+
+  /** Lets the parent of a retried job wait for it again, unless the two would then wait for each other. */
+  private rejoinParent(failed: JobRecord): void {
+    const { jobs, families } = this.state
+    families.reopen(failed)
+
+    const parent = jobs.get(families.expectantParentOf(failed.id))
+    if (parent !== undefined && dependentsOf(this.state, parent).isCyclic) families.onEnded(failed.id, 'failed', failed.error, '')
+  }
+
+  /** Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it. */
+  private nextId({ index }: DatedPosition): number {
+    const { counters } = this.state
+    counters.lastId = Math.max(counters.lastId + 1, index)
+    return counters.lastId
+  }
+
+  /** @returns their size. */
+  private addSteps(id: number, steps: readonly Step[]): number {
+    let bytes = 0
+    for (let number = 0; number < steps.length; number++) bytes += this.state.jobs.addStep(id, number, steps[number]!)
+    return bytes
+  }
+
+  /** A sleep has stored its end as a step, which would send the job back to sleep. A snooze looks the same here. */
+  private awakened(job: JobRecord): JobRecord {
+    const { jobs } = this.state
+    const steps = jobs.stepsOf(job)
+    const isFull = steps.length >= limits.steps || job.stepBytes >= limits.stepBytes
+    if (steps.length === 0 || steps.at(-1)!.name === wakeUpStep.name || isFull) return job
+
+    return { ...job, stepBytes: job.stepBytes + jobs.addStep(job.id, steps.length, wakeUpStep) }
+  }
+
+  private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
+    const stepBytes = this.addSteps(id, steps)
+
+    // The fields have the order of `jobField`, so that all jobs have one shape in V8.
+    const job: JobRecord = {
+      id,
+      spec,
+      addedAt: logEntry.timeOfDay,
+      state: 'waiting',
+      position: 0,
+      since: logEntry.timeOfDay,
+      place: 0,
+      attempts: 0,
+      interruptions: 0,
+      token: 0,
+      worker: 0,
+      stop: '',
+      keepsGroup: false,
+      due: 0,
+      stepBytes,
+      error: '',
+      output: '',
+    }
+    this.enqueue(job, Math.max(this.endOfDelay(delay, runAt, logEntry), Math.min(runAt, limits.date)), logEntry)
+  }
+
+  private endOfDelay(delay: number, runAt: number, { timeOfDay }: DatedPosition): number {
+    if (delay === 0) return 0
+    return this.state.has('bothClocks') ? byBothClocks(timeOfDay + delay, runAt) : timeOfDay + delay
+  }
+
+  /** @param dueAt the time of day for which the job has waited. Its worker's clock may not have reached that yet. */
+  private moveToWaiting(job: JobRecord, logEntry: DatedPosition, dueAt: number = 0): void {
+    move(this.state, job, 'waiting', logEntry, this.state.has('bothClocks') ? dueAt : 0)
+  }
+}

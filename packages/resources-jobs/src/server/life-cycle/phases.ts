@@ -1,0 +1,35 @@
+import type { JobRecord } from '../../formats/job-records.ts'
+import type { JobState } from '../../job-types.ts'
+import type { QueueState } from '../queue-state.ts'
+
+/**
+ * Where a job is in its life cycle. Phases follow from what is stored, and divide three of the states that users see:
+ * - A waiting job is `blocked`, and so not in the line, while the job whose key it has taken is active.
+ * - A delayed job is `parked` if it waits for a message or for its children.
+ * - An active job is `running`, or `stopping` once its worker was told to stop it.
+ */
+export type Phase = Exclude<JobState, 'active'> | 'blocked' | 'parked' | 'running' | 'stopping'
+
+/**
+ * The phases that can follow each phase. A backup restores a `new` job in any phase without an attempt, and a replacement begins
+ * a job again that has never started. Only tests and the simulator check this, because an omission must not stop a member.
+ */
+export const nextPhases: Readonly<Record<Phase | 'new', readonly Phase[]>> = {
+  new: ['waiting', 'blocked', 'delayed', 'parked', 'retrying', 'completed', 'failed', 'cancelled'],
+  waiting: ['running', 'waiting', 'delayed', 'cancelled'],
+  blocked: ['waiting', 'blocked', 'delayed', 'cancelled'],
+  delayed: ['waiting', 'blocked', 'delayed', 'cancelled'],
+  retrying: ['waiting', 'blocked', 'delayed', 'cancelled'],
+  parked: ['waiting', 'blocked', 'cancelled'],
+  running: ['stopping', 'waiting', 'delayed', 'parked', 'retrying', 'completed', 'failed', 'cancelled'],
+  stopping: ['waiting', 'retrying', 'failed', 'cancelled'],
+  failed: ['waiting', 'blocked'],
+  completed: [],
+  cancelled: [],
+}
+
+export function phaseOf({ keys, waits }: QueueState, { id, spec, state, stop }: JobRecord): Phase {
+  if (state === 'active') return stop === '' ? 'running' : 'stopping'
+  if (state === 'waiting' && keys.isBlocked(spec.key)) return 'blocked'
+  return state === 'delayed' && waits.isParked(id) ? 'parked' : state
+}

@@ -1,0 +1,35 @@
+import type { JobRecord } from '../../formats/job-records.ts'
+import type { QueueState } from '../queue-state.ts'
+
+/** How many of the oldest jobs in a state are asked whether they hold others up. A job that hangs is soon among them. */
+const maxBlockers = 500
+
+/** How many priorities are searched for a job that more urgent ones keep waiting. */
+const maxPriorities = 500
+
+/**
+ * The waiting jobs that may show a backlog, oldest first, without those of paused groups. That is only the first waiting job,
+ * unless its group holds it back on purpose. Such a group may have any number of jobs, so others are found by what blocks them.
+ */
+export function longestWaiting(state: QueueState): JobRecord[] {
+  const { jobs, ready, groupLimits } = state
+  const first = jobs.first('waiting')
+  if (first === undefined) return []
+  if (first.spec.group === '' || groupLimits.allowedStarts(first.spec.group) > 0) return [first]
+
+  const next = ready.firstOfEachPriority().take(maxPriorities)
+  return [first, ...next.map((id) => jobs.get(id)), ...blockedJobs(state)]
+    .filter((job): job is JobRecord => job?.state === 'waiting' && !groupLimits.of(job.spec.group).isPaused)
+    .sort((a, b) => a.since - b.since)
+}
+
+/** The jobs that are next after those which occupy a group or a key. */
+function* blockedJobs({ jobs, keys }: QueueState): Generator<JobRecord | undefined, void, undefined> {
+  for (const name of ['active', 'retrying', 'delayed'] as const)
+    for (const { spec, keepsGroup } of jobs.inState(name).take(maxBlockers)) {
+      if (name !== 'active' && !keepsGroup) continue
+
+      if (spec.group !== '') yield jobs.inState('waiting', 0, false, spec.group).next().value ?? undefined
+      if (keys.isBlocked(spec.key)) yield jobs.get(keys.ownerOf(spec.key))
+    }
+}

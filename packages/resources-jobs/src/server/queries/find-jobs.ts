@@ -1,0 +1,109 @@
+import { opaqueBytes } from '@copycat/kit'
+import { Serializer } from '@copycat/serializer'
+import type { DetailedJob, Failure } from '../../formats/failures.ts'
+import { meets } from '../../formats/job-filter.ts'
+import { type JobRecord, noSteps, type StoredJob, wakeUpStep } from '../../formats/job-records.ts'
+import type { FoundJobs, SearchRequest } from '../../formats/selection-operations.ts'
+import { decodeError } from '../../formats/stored-error.ts'
+import type { LinkedJob } from '../../formats/workflow-records.ts'
+import { containsText } from '../../job-search.ts'
+import type { QueueState } from '../queue-state.ts'
+
+/** Bytes of jobs after which a page ends, so that a turn of the event loop stays short. It has at least one job. */
+const maxPageBytes = 256 * 1024
+
+/** What it costs to examine a job, and to search it for a text, counted like bytes of the page. */
+const examineBytes = 25
+const searchBytes = 250
+
+/** A search leaves larger values to the client. */
+const maxDecodedBytes = 64 * 1024
+
+const serializer = /* @__PURE__ */ new Serializer()
+
+/** Returns a page of the jobs that meet the conditions. */
+export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
+  const { state, after, limit, reverse, isBrief, group, enteredBy, text } = request
+  const jobs: DetailedJob[] = []
+  let bytes = 0
+  let last = 0
+
+  const searchesFailures = text !== '' && queue.has('failureCauses')
+  const isByAge = enteredBy !== 0 && !reverse
+  const candidates = isByAge
+    ? queue.jobs.oldInState(state, after, group, enteredBy)
+    : queue.jobs.inState(state, after, reverse, group)
+
+  for (const job of candidates) {
+    if (jobs.length === limit || bytes >= maxPageBytes) return { jobs, next: last }
+
+    last = job.position
+    const isCandidate = meets(job, request)
+    const failures = isCandidate && searchesFailures ? queue.jobs.failures.of(job.id) : []
+    if (!isCandidate || (text !== '' && !mayContain(job, failures, text))) {
+      const searched = job.spec.data.length + job.output.length + job.error.length + bytesOfFailures(failures)
+      bytes += isCandidate ? searchBytes + searched : examineBytes
+      continue
+    }
+
+    const found = isBrief ? briefOf(job) : detailsOf(queue, job)
+    jobs.push(found)
+    bytes += bytesOf(found)
+  }
+
+  // Members skip different jobs by age. A full page says that there may be more, so that they all give the same answer.
+  return { jobs, next: isByAge && jobs.length === limit ? last : 0 }
+}
+
+export function storedJobOf({ jobs, workers }: QueueState, job: JobRecord): StoredJob {
+  const steps = jobs.stepsOf(job).filter(({ name }) => name !== wakeUpStep.name)
+  return { job, steps, session: job.state === 'active' ? workers.get(job.worker)!.session : 0 }
+}
+
+export function detailsOf(queue: QueueState, job: JobRecord): DetailedJob {
+  return { ...storedJobOf(queue, job), failures: queue.jobs.failures.of(job.id) }
+}
+
+export function withLinks({ mailboxes, families, waits }: QueueState, detailed: DetailedJob): LinkedJob {
+  const { id } = detailed.job
+  return {
+    ...detailed,
+    wait: waits.isParked(id) ? waits.get(id) : undefined,
+    parent: families.parentageOf(id)?.parent ?? 0,
+    children: families.has(id) ? families.of(id) : undefined,
+    unread: mailboxes.unreadOf(id),
+  }
+}
+
+function briefOf(job: JobRecord): DetailedJob {
+  const brief = { ...job, spec: { ...job.spec, data: '' }, error: '', output: '' }
+  return { job: brief, steps: noSteps, session: 0, failures: [] }
+}
+
+function bytesOf({ job, steps, failures }: DetailedJob): number {
+  const { data, name, key, group, traceContext, schedule } = job.spec
+  const texts = name.length + key.length + group.length + traceContext.length + schedule.length + job.error.length
+
+  // Encoding even a tiny step takes as much CPU time as 64 bytes.
+  const stepBytes = steps.length === 0 ? 0 : job.stepBytes + 64 * steps.length
+  return texts + data.length + job.output.length + stepBytes + bytesOfFailures(failures)
+}
+
+function bytesOfFailures(failures: readonly Failure[]): number {
+  return failures.reduce((sum, { error }) => sum + 64 + error.length, 0)
+}
+
+/** False only if the job surely lacks the text. Only the client may be able to decode a value, such as one of its own classes. */
+function mayContain({ id, spec, state, error, output }: JobRecord, failures: readonly Failure[], text: string): boolean {
+  const values = [spec.data, state === 'completed' ? output : '']
+  if (values.some(({ length }) => length > maxDecodedBytes)) return true
+
+  try {
+    const [data, result] = values.map((value) => (value === '' ? undefined : serializer.readObject(opaqueBytes(value))))
+    const { name, key, group } = spec
+    const decoded = error === '' ? undefined : decodeError(error)
+    return containsText({ id, name, key, group, error: decoded, failures, data, result }, text)
+  } catch {
+    return true
+  }
+}

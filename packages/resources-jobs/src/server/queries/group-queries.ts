@@ -1,0 +1,62 @@
+import { CountGroup, FindGroups, ListGroups, type StoredGroup, type StoredGroups } from '../../formats/group-operations.ts'
+import { jobStates } from '../../formats/job-records.ts'
+import type { PlainCounts } from '../../formats/operations.ts'
+import { CountWithWaits } from '../../formats/workflow-operations.ts'
+import type { JobState } from '../../job-types.ts'
+import { countsOf, waitCountsOf } from './queue-queries.ts'
+import type { QueueState } from '../queue-state.ts'
+
+const unfinishedStates = ['waiting', 'delayed', 'retrying', 'active'] as const
+
+/** Registers the queries about groups. */
+export function registerGroupQueries(state: QueueState): void {
+  state.executor.register(CountGroup, ({ operation, timeOfDay }) => groupCountsOf(state, operation.input, timeOfDay))
+  state.executor.register(CountWithWaits, ({ operation: { input: group }, timeOfDay }) => ({
+    ...(group === '' ? countsOf(state, timeOfDay) : groupCountsOf(state, group, timeOfDay)),
+    ...waitCountsOf(state, group),
+    oldestAwaitingAge: Math.max(0, timeOfDay - (state.waits.oldestSince(group) ?? timeOfDay)),
+  }))
+  state.executor.register(ListGroups, ({ operation: { input }, timeOfDay }) => pageOf(state, input.after, input.limit, timeOfDay))
+  state.executor.register(FindGroups, ({ operation: { input }, timeOfDay }) => {
+    const { kind, after, limit } = input
+    const found = kind === 'paused' ? state.groupLimits.pausedAfter(after) : state.jobs.groupRanks[kind]()
+    const names = found.take(limit + 1).toArray()
+    return { groups: names.slice(0, limit).map((name) => groupOf(state, name, timeOfDay)), hasMore: names.length > limit }
+  })
+}
+
+function groupCountsOf(state: QueueState, group: string, timeOfDay: number): PlainCounts {
+  const { name: _name, oldestAge: _oldestAge, settings, ...counts } = groupOf(state, group, timeOfDay)
+  return { ...countsOf(state, timeOfDay), ...counts, isPaused: settings.isPaused }
+}
+
+function pageOf(state: QueueState, after: string, limit: number, timeOfDay: number): StoredGroups {
+  const groups: StoredGroup[] = []
+  let name = nameAfter(state, after)
+  for (; name !== undefined && groups.length < limit; name = nameAfter(state, name)) groups.push(groupOf(state, name, timeOfDay))
+
+  return { groups, hasMore: name !== undefined }
+}
+
+/** The next group that has jobs or settings. */
+function nameAfter({ jobs, groupLimits }: QueueState, after: string): string | undefined {
+  const withJobs = jobs.groups.firstName(`${after}\0`)
+  const withSettings = groupLimits.entries(`${after}\0`).next().value?.[0]
+
+  if (withJobs === undefined || withSettings === undefined) return withJobs ?? withSettings
+  return withJobs < withSettings ? withJobs : withSettings
+}
+
+function groupOf({ jobs, groupLimits }: QueueState, name: string, timeOfDay: number): StoredGroup {
+  const counts = Object.fromEntries(jobStates.map((state) => [state, jobs.groups.count(name, state)])) as Record<JobState, number>
+  const firstJobs = unfinishedStates.map((state) => jobs.inState(state, 0, false, name).next().value)
+  const ageOf = (time: number = timeOfDay): number => Math.max(0, timeOfDay - time)
+
+  return {
+    name,
+    ...counts,
+    oldestAge: Math.max(...firstJobs.map((job) => ageOf(job?.addedAt))),
+    oldestWaitingAge: ageOf(firstJobs[0]?.since),
+    settings: groupLimits.of(name),
+  }
+}

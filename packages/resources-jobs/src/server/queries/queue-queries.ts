@@ -1,0 +1,116 @@
+import { usersOf } from '@copycat/kit'
+import type { StateSummary } from '@copycat/protocol'
+import { cannotFail } from '@copycat/state-machine'
+import { jobStates } from '../../formats/job-records.ts'
+import {
+  CountJobs,
+  FindKey,
+  GetJob,
+  ListJobs,
+  type PlainCounts,
+  ReadResult,
+  ReadSettings,
+  ReadSettingsWithTurns,
+} from '../../formats/operations.ts'
+import { FindJobs, ReadJob } from '../../formats/selection-operations.ts'
+import { convertSettings, type Settings } from '../../formats/settings.ts'
+import { IsActive, ReadAssignment, ReadAttempts } from '../../formats/worker-operations.ts'
+import { FindLinkedJobs, ReadLinkedJob } from '../../formats/workflow-operations.ts'
+import type { JobState } from '../../job-types.ts'
+import type { Attempts } from '../life-cycle/attempts.ts'
+import { longestWaiting } from './backlog.ts'
+import { detailsOf, findJobs, storedJobOf, withLinks } from './find-jobs.ts'
+import type { QueueState } from '../queue-state.ts'
+
+/** Registers the queries about jobs and workers. */
+export function registerQueries(state: QueueState, attempts: Attempts): void {
+  const { executor, jobs, keys, workers } = state
+  executor.register(GetJob, ({ operation }) => {
+    const job = state.select(operation.input)
+    return job && storedJobOf(state, job)
+  })
+  executor.register(ReadJob, ({ operation }) => {
+    const job = state.select(operation.input)
+    return job && detailsOf(state, job)
+  })
+  executor.register(ReadLinkedJob, ({ operation }) => {
+    const job = state.select(operation.input)
+    return job && withLinks(state, detailsOf(state, job))
+  })
+  executor.register(FindKey, ({ operation }) => keys.ownerOf(operation.input))
+  executor.register(ListJobs, ({ operation, timeOfDay }) => {
+    const page = findJobs(state, { ...operation.input, name: '', group: '', enteredBy: 0, text: '' })
+    return { jobs: page.jobs, hasMore: page.next !== 0, timeOfDay }
+  })
+  executor.register(FindJobs, ({ operation }) => findJobs(state, operation.input))
+  executor.register(FindLinkedJobs, ({ operation }) => {
+    const page = findJobs(state, operation.input)
+    return { ...page, jobs: page.jobs.map((job) => withLinks(state, job)) }
+  })
+  executor.register(CountJobs, ({ timeOfDay }) => countsOf(state, timeOfDay))
+
+  const activeSettings = (): Settings => convertSettings(state.settings, executor.revision, executor.active.revision)
+  executor.register(ReadSettings, activeSettings)
+  executor.register(ReadSettingsWithTurns, () => ({ settings: activeSettings(), fairGroups: state.ready.isFair }))
+  executor.register(ReadResult, ({ operation: { input: id } }) => {
+    const job = jobs.get(id)
+    return state.heldResults.get(id) ?? (job?.state === 'completed' && job.error === '' ? job.output : undefined)
+  })
+
+  executor.register(IsActive, ({ operation }) => state.activeJob(operation.input)?.stop === '', cannotFail)
+  executor.register(ReadAssignment, ({ operation, timeOfDay }) => {
+    const job = state.activeJob(operation.input)
+    return job?.stop === '' ? attempts.assignmentOf(job, timeOfDay) : undefined
+  })
+  executor.register(ReadAttempts, ({ operation, session }) => {
+    const worker = workers.find(operation.input)
+    if (worker?.session !== session.id) return undefined
+
+    return Array.from(workers.jobsOf(worker), (id) => {
+      const { token, stop } = jobs.get(id)!
+      return { id, token, stop }
+    })
+  })
+}
+
+/** What the console and the metrics show of a queue. */
+export function summaryOf(state: QueueState): StateSummary {
+  const { jobs, workers, waits, settings } = state
+  const awaitingSince = waits.oldestSince('')
+  const [waiting] = longestWaiting(state)
+  const active = jobs.first('active')
+  return {
+    counts: { ...countsByState(state), ...waitCountsOf(state, ''), workers: workers.size, paused: settings.isPaused ? 1 : 0 },
+    dates: {
+      ...(waiting !== undefined && { oldestWaitingSince: waiting.since }),
+      ...(active !== undefined && { oldestActiveSince: active.since }),
+      ...(awaitingSince !== undefined && { oldestAwaitingSince: awaitingSince }),
+    },
+    users: usersOf('worker', activeSessions(state)).filter(({ session }) => session !== 0),
+  }
+}
+
+function* activeSessions({ jobs, workers }: QueueState): Iterable<{ session: number; since: number }> {
+  for (const { worker, since } of jobs.inState('active')) yield { session: workers.get(worker)!.session, since }
+}
+
+export function countsOf(state: QueueState, timeOfDay: number): PlainCounts {
+  const { jobs, workers, counters, settings } = state
+  return {
+    ...countsByState(state),
+    dropped: counters.dropped,
+    workers: workers.size,
+    abandoned: workers.abandoned.count,
+    oldestWaitingAge: Math.max(0, timeOfDay - (jobs.first('waiting')?.since ?? timeOfDay)),
+    isPaused: settings.isPaused,
+  }
+}
+
+/** @param group `''` for the whole queue. */
+export function waitCountsOf({ waits }: QueueState, group: string): { awaitingMessage: number; awaitingChildren: number } {
+  return { awaitingMessage: waits.count(group, 'message'), awaitingChildren: waits.count(group, 'children') }
+}
+
+function countsByState({ jobs }: QueueState): Record<JobState, number> {
+  return Object.fromEntries(jobStates.map((state) => [state, jobs.count(state)])) as Record<JobState, number>
+}
