@@ -32,6 +32,9 @@ export const schedulePeriod = 2_000
 /** Milliseconds of logged time by which the queue may be late. It does much work in slices of a millisecond. */
 const tolerance = 20
 
+/** Milliseconds within which a leader logs its next tick. Several commands may come before it. */
+const tickMillis = 250
+
 /** Whatever the retention says, completed jobs stay for so many milliseconds. */
 const minCompletedAge = 60_000
 
@@ -66,6 +69,8 @@ export class QueueModel {
   private lastToken = 0
   /** The time of day since which the schedule exists. */
   private scheduledSince = Infinity
+  /** After a step of the time of day, the logged time until which the next timer may be outstanding. */
+  private awaitsTickUntil = -Infinity
 
   constructor(ports: ModelPorts) {
     this.ports = ports
@@ -81,10 +86,11 @@ export class QueueModel {
   follow(change: QueueChange): void {
     const { state } = this
     const isTimer = change.operation.name === 'timer'
-    const hasClockStepped = change.timeOfDay - change.time !== state.timeOfDay - state.time
+    if (change.timeOfDay - change.time !== state.timeOfDay - state.time) this.awaitsTickUntil = change.time + tickMillis
+    if (isTimer) this.awaitsTickUntil = -Infinity
 
     // All timers that were due have run before a command. After a step of the time of day, they wait for the leader's next tick.
-    if (!isTimer && !hasClockStepped && change.time - state.time >= tolerance)
+    if (!isTimer && change.time >= this.awaitsTickUntil && change.time - state.time >= tolerance)
       this.checkOnTime(change.time - tolerance, change.timeOfDay - tolerance)
     state.time = change.time
 

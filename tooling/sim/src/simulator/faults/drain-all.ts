@@ -1,7 +1,7 @@
 import type { ClientCore } from '@copycat/client/internal'
 import type { SimClient } from '../cluster/sim-client.ts'
 import type { SimServer } from '../cluster/sim-server.ts'
-import type { FaultClass, PlannedFault } from './fault-classes.ts'
+import { type FaultClass, type PlannedFault, transferCutsLeader } from './fault-classes.ts'
 import type { FaultWindows } from './fault-windows.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
 
@@ -17,7 +17,7 @@ const headStart = 100
 /** Milliseconds after the end of a fault until all connections work again. */
 const recoveryMillis = 5_000
 
-/** The faults that can't keep a server from hearing of a draining client. */
+/** The faults that can't keep a server from hearing of a draining client, except for a transfer that cuts the leader off. */
 export const harmlessToDrains: ReadonlySet<FaultClass> = new Set([
   'clientKill',
   'wallJump',
@@ -52,8 +52,9 @@ export class DrainAll {
   }
 
   /** Called for each fault of the run. */
-  notice({ fault, duration }: PlannedFault): void {
-    if (fault === 'drainAll' || harmlessToDrains.has(fault)) return
+  notice({ fault, duration, strength }: PlannedFault): void {
+    const isPartition = fault === 'transfer' && transferCutsLeader(strength)
+    if (fault === 'drainAll' || (harmlessToDrains.has(fault) && !isPartition)) return
 
     // Nothing ends a silent break, except for the timeouts of those who use the connection.
     const lasts = fault === 'silentBreak' ? Infinity : duration

@@ -142,3 +142,8 @@ export interface PlannedFault {
   /** Duration in milliseconds, for faults that last. */
   readonly duration: number
 }
+
+/** Whether a `transfer` of this strength also cuts the old leader off from the other servers. */
+export function transferCutsLeader(strength: number): boolean {
+  return strength % 3 === 0
+}

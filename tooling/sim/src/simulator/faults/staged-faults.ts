@@ -2,7 +2,7 @@ import { defaultLatency, SeededRandom } from '../../env/index.ts'
 import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
 import { DrainAll } from './drain-all.ts'
 import { EditedDeploy } from './edited-deploy.ts'
-import type { FaultClass, PlannedFault, StagedFaultClass } from './fault-classes.ts'
+import { type FaultClass, type PlannedFault, type StagedFaultClass, transferCutsLeader } from './fault-classes.ts'
 import type { FaultWindows } from './fault-windows.ts'
 import { FullDisks } from './full-disks.ts'
 import { LateReads } from './late-reads.ts'
@@ -189,8 +189,7 @@ export class StagedFaults {
     const letsClusterChoose = strength % 2 === 0
     this.operator.transferLeadership(letsClusterChoose ? undefined : servers[target % servers.length]!.id)
 
-    const cutsLeader = strength % 3 === 0
-    if (!cutsLeader) return
+    if (!transferCutsLeader(strength)) return
 
     const delayMillis = 0.5 + this.random.integer(40) / 10
     this.windows.later(delayMillis, () => this.cutLeader(fault, duration, { isReset: false }))
