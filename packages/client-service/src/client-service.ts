@@ -1,8 +1,9 @@
-import { ForbiddenError, NotLeaderError } from '@copycat/protocol'
+import { ForbiddenError, NotLeaderError, ProtocolError } from '@copycat/protocol'
 import {
   decodeKeepAliveRequest,
   decodeRegisterResponse,
   decodeResponse,
+  encodeFailure,
   encodeOk,
   encodeRegisterResponse,
   isOk,
@@ -122,7 +123,10 @@ export class ClientService {
       })
     }
 
-    connection.handle(MessageType.draining, () => this.drainingClients.announced(connection))
+    connection.handle(MessageType.draining, (_bytes, respond) => {
+      if (respond === undefined) this.drainingClients.announced(connection)
+      else respond(encodeFailure(new ProtocolError('a drain is announced by a message, not by a request')))
+    })
 
     const closed = (): void => {
       this.drainingClients.left(connection)

@@ -7,7 +7,7 @@ import {
   writeRecordHeader,
 } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
-import type { SessionId } from '@copycat/utils'
+import { CopycatError, type SessionId } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { encodeHello, serverVersions } from '../../src/wire/hello.ts'
 import { forwardedOffset, ServerMessageType } from '../../src/wire/server-message-type.ts'
@@ -101,12 +101,14 @@ describe('Poisoned commands', () => {
   })
 })
 
-/** @returns how many of the poisons are refused as requests of this type. */
+/** @returns how many of the poisons are refused as requests of this type. Silence is no refusal. */
 async function countRefusals(connection: Connection, type: number): Promise<number> {
   const answers = await Promise.allSettled(
     poisons.map(async (poison) => decodeResponse(await connection.request(type, [poison], { timeout: 10_000 }))),
   )
-  return answers.filter(({ status }) => status === 'rejected').length
+  return answers.filter(
+    (answer) => answer.status === 'rejected' && !CopycatError.is(answer.reason, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT'),
+  ).length
 }
 
 function command(session: SessionId, sequence: number, payload: readonly number[]): Uint8Array[] {
