@@ -47,6 +47,7 @@ import { pairFormat } from './multi-map/pair-spellings.ts'
 import { multiMapView, type MultiMapView, viewRules } from './map/transaction-views.ts'
 import { isForAll } from './map/map-resource.ts'
 import { guardSize } from './size-guard.ts'
+import { hasCollectionRule } from './revisions.ts'
 
 /**
  * A change of a {@link DistributedMultiMap}: a pair was added, removed, or has expired. It expires when its time to live has run
@@ -212,7 +213,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     const { revision } = this['~context'].client
     const seen = new KeyTable<true>()
     const decoder = ValueDecoder.strict(this, options)
-    for await (const pairs of this.pages(options, hasRule(revision, 'narrowQueries') ? ReadKeys : ReadPage))
+    for await (const pairs of this.pages(options, hasCollectionRule(revision, 'keysQuery') ? ReadKeys : ReadPage))
       for (const pair of pairs) {
         const bytes = pair.subarray(keyStart(pair), keyEnd(pair))
         const text = hasRule(revision, 'equalSpellings') ? canonicalForm(opaqueText(bytes)) : opaqueText(bytes)

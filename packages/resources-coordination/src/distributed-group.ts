@@ -39,7 +39,6 @@ import {
   checkCallback,
   checkOptions,
   CopycatError,
-  hasRule,
   type InstanceTest,
   type Listener,
   type LogIndex,
@@ -52,6 +51,7 @@ import {
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
 import { decodeMember, type GroupMember, groupSource, joined, left, LocalGroup, type StoredMember } from './group-members.ts'
 import { limitedList } from './list-limit.ts'
+import { hasCoordinationRule } from './revisions.ts'
 
 /** Milliseconds before a member that was rejected by a quota tries to rejoin again. */
 const quotaPause = 1_000
@@ -309,7 +309,7 @@ export class DistributedGroup<T> extends CoordinationResource {
   async oldest(options?: StrongReadOptions): Promise<GroupMember<T> | undefined> {
     checkOptions(options, strongReadRules, 'oldest(options)')
 
-    const query = hasRule(this['~context'].client.revision, 'narrowQueries') ? new Oldest() : new Members()
+    const query = hasCoordinationRule(this['~context'].client.revision, 'oldestQuery') ? new Oldest() : new Members()
     const [oldest] = await this.submit(query, options)
     return oldest && { id: oldest[0], session: oldest[1], metadata: this.serializer.readObject<T>(oldest[2]) }
   }

@@ -1,6 +1,7 @@
 /**
  * What each revision of Copycat has changed. Copycat and its built-in types share these numbers, and a type skips those that
- * don't change it. A released rule keeps its number, because old logs are replayed by it. The job queue has its own list.
+ * don't change it. A released rule keeps its number, because old logs are replayed by it. Each package of resources has its
+ * own list, and this one has what they share.
  */
 const introducedBy = {
   // Revision 2 came with 0.12.0.
@@ -16,28 +17,14 @@ const introducedBy = {
   suspendedResources: 2,
   /** Values that differ only in their order, or in the sign of zero, are equal. */
   equalSpellings: 2,
-  /** A map dates its changes, and forgets old ones. */
-  datedChanges: 2,
-  /** Adding a value to a set or multimap again gives it the new time to live. */
-  renewedMembers: 2,
-  /** A sorted map is cleared at once if a range covers all its keys. */
-  rangeClears: 2,
-  /** A queue can take an item back, unless it was cleared meanwhile. */
-  itemsPutBack: 2,
-  /** There are queries for the keys of a multimap, and for the oldest member of a group. */
-  narrowQueries: 2,
-  /** A rate limiter keeps the tokens of evicted keys in shared counters. */
-  sharedCounters: 2,
 
   // Revision 3 came with 0.13.0.
   /** The cluster remembers how far its time of day was set back, so that a correction doesn't count as downtime. */
   earlierTimelines: 3,
-  /** The windows of rate limiters and the timers of definitions also pass while the cluster is off. */
+  /** The timers of definitions also pass while the cluster is off. */
   downtimeCounts: 3,
   /** When values are compared, the order of a `Map` or `Set` matters. In keys it doesn't. */
   orderedValues: 3,
-  /** A conditional write also deletes the other spellings of its key, and a query counts them. */
-  oneSpelling: 3,
   /** The handlers of a definition can write to the resources that it uses. */
   externalWrites: 3,
   /** A defined resource stores the last id that its handlers have made. */

@@ -1,6 +1,7 @@
 import { defineScheduledCommand, noField, type ScheduledCommandType, type StoredChange } from '@copycat/kit'
 import { type Executor, hashNumber, mixHash, SnapshotList, type Snapshottable } from '@copycat/state-machine'
-import { hasRule, type LogIndex } from '@copycat/utils'
+import { type LogIndex } from '@copycat/utils'
+import { hasCollectionRule } from '../revisions.ts'
 
 /** Maximum changes that are kept. */
 // Decides replicated state.
@@ -93,7 +94,7 @@ export class ChangeHistory implements Snapshottable {
 
   add(change: StoredChange): void {
     const { revision, context } = this.executor!
-    const isDated = hasRule(revision, 'datedChanges')
+    const isDated = hasCollectionRule(revision, 'datedChanges')
     this.changes.push(isDated ? { ...change, at: context.timeOfDay() } : change)
     if (isDated && this.changes.length === 1) this.resume()
 

@@ -4,6 +4,7 @@ import { maxListLength } from '@copycat/protocol/codecs'
 import type { Serializer } from '@copycat/serializer'
 import { checkList, ConfigurationError, hasRule } from '@copycat/utils'
 import { CountSpellings, Delete, GetVersioned, Has, SetIfAbsent, SetValue, Size } from './map-operations.ts'
+import { hasCollectionRule } from '../revisions.ts'
 
 /**
  * A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts.
@@ -62,7 +63,7 @@ export function viewRules(resource: Resource, canonicalOf: (key: string) => stri
     defaults: callDefaults,
     idOf: (key, { written }) => (!hasRule(client.revision, 'equalSpellings') || written.has(key) ? key : canonicalOf(key)),
     count: (key, parts) =>
-      hasRule(client.revision, 'oneSpelling') ? parts.read(new CountSpellings(key)) : parts.read(new Has(key)).then(Number),
+      hasCollectionRule(client.revision, 'oneSpelling') ? parts.read(new CountSpellings(key)) : parts.read(new Has(key)).then(Number),
   }
 }
 

@@ -22,7 +22,7 @@ import {
   SnapshotList,
   SnapshotParts,
 } from '@copycat/state-machine'
-import { hasRule, type LogIndex, type SessionId } from '@copycat/utils'
+import { type LogIndex, type SessionId } from '@copycat/utils'
 import {
   AwaitItem,
   ClearQueue,
@@ -36,6 +36,7 @@ import {
   Take,
   TakeNumbered,
 } from './queue-operations.ts'
+import { hasCollectionRule } from '../revisions.ts'
 
 /** Notifies a waiting request that the queue has an item for it. */
 export const itemAvailable: EventType<{ readonly request: number }> = new EventType<{ readonly request: number }>('itemAvailable')
@@ -112,7 +113,7 @@ export class QueueStateMachine extends SlicedStateMachine {
     executor.register(QueueSize, () => this.items.size, cannotFail)
     executor.register(ClearQueue, ({ revision }) => {
       this.items.clear()
-      if (hasRule(revision, 'itemsPutBack')) this.clearedThrough = this.lastPosition
+      if (hasCollectionRule(revision, 'itemsPutBack')) this.clearedThrough = this.lastPosition
     })
   }
 

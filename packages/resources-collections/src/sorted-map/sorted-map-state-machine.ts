@@ -1,10 +1,10 @@
 import { type CommitOf, type KeyFormat, Spellings, type StoredValue } from '@copycat/kit'
 import { ApplicationError } from '@copycat/protocol'
 import type { Executor } from '@copycat/state-machine'
-import { hasRule } from '@copycat/utils'
 import { addFields, type Page } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
 import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, DeleteRange } from './sorted-map-operations.ts'
+import { hasCollectionRule } from '../revisions.ts'
 
 /** One step reads or removes at most this many entries or bytes, but at least one entry. */
 // Decides replicated state.
@@ -71,7 +71,7 @@ export class SortedMapStateMachine extends MapStateMachine {
     // A listener gets an event for each key. Without one, nobody can tell steps from dropping everything at once.
     const { from, to } = commit.operation.input
     const isLarge = this.values.size > maxStepEntries
-    if (hasRule(commit.revision, 'rangeClears') && isLarge && this.subscribers.isEmpty && this.values.isWithin(from, to)) {
+    if (hasCollectionRule(commit.revision, 'rangeClears') && isLarge && this.subscribers.isEmpty && this.values.isWithin(from, to)) {
       this.clear(commit)
       return false
     }

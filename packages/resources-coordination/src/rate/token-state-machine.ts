@@ -12,7 +12,7 @@ import {
   SnapshotParts,
   VersionedMap,
 } from '@copycat/state-machine'
-import { hasRule, type SessionId } from '@copycat/utils'
+import { type SessionId } from '@copycat/utils'
 import { type Account, AccountTable, limitId, limitOf, parseLimitId } from './account-table.ts'
 import { SharedCounters } from './shared-counters.ts'
 import { backAtOf, expiryOf, remainingOf, type Slot, slotsInUse, timeOfReturn, withTokens } from './slots.ts'
@@ -30,6 +30,7 @@ import {
   type TokenRequest,
   tokensFreed,
 } from './token-operations.ts'
+import { hasCoordinationRule } from '../revisions.ts'
 
 /** Maximum refused sessions recorded per key. Further sessions are not notified when tokens become available early. */
 // Decides replicated state.
@@ -123,7 +124,7 @@ export class TokenStateMachine extends SlicedStateMachine {
       ...this.table.parts,
       this.eviction,
       ...(this.hasCounters ? this.counters.parts : []),
-      ...(hasRule(this.executor!.revision, 'downtimeCounts') ? [downtime] : []),
+      ...(hasCoordinationRule(this.executor!.revision, 'downtimeCounts') ? [downtime] : []),
     )
   }
 
@@ -132,7 +133,7 @@ export class TokenStateMachine extends SlicedStateMachine {
   }
 
   private get hasCounters(): boolean {
-    return hasRule(this.executor!.revision, 'sharedCounters')
+    return hasCoordinationRule(this.executor!.revision, 'sharedCounters')
   }
 
   private get usedBytes(): number {

@@ -1,5 +1,6 @@
 import { ResourceClient } from '@copycat/core'
 import { DistributedQueue, DistributedSet } from '@copycat/resources-collections'
+import { hasCollectionRule } from '@copycat/resources-collections/test/white-box'
 import { Serializer } from '@copycat/serializer'
 import { CopycatError, hasRule } from '@copycat/utils'
 import { type Actor, type Calls, deadline } from './calls.ts'
@@ -53,7 +54,7 @@ export class CollectionUsers {
     const ttl = actor.random.logBetween(100, 1_000)
     await this.calls.attempt('add', actor, () => set.add(id, { ...limits, ttl }))
 
-    const hasSwitched = hasRule(set['~context'].client.revision, 'renewedMembers')
+    const hasSwitched = hasCollectionRule(set['~context'].client.revision, 'renewedMembers')
     const isNew = await this.calls.attempt('add', actor, () => set.add(id, limits))
     if (isNew === undefined) return
 
@@ -74,7 +75,7 @@ export class CollectionUsers {
     const parcels = await this.calls.create(path, DistributedQueue<unknown>, writer)
     if (parcels === undefined) return
 
-    const hasSwitched = hasRule(client.revision, 'itemsPutBack')
+    const hasSwitched = hasCollectionRule(client.revision, 'itemsPutBack')
     const items = await this.calls.attempt('put back', actor, async () => {
       await parcels.add(new Parcel(), limits)
       await parcels.add('next', limits)
