@@ -2,6 +2,7 @@
 
 // `CopycatClient` and `CopycatReplica` are built on the same core as `RaftClient`.
 export { ClientCore } from './client-core.ts'
+export { timeoutOfDrain } from './draining.ts'
 export { errorForCaller } from './error-for-caller.ts'
 export { resolveRaftClientOptions } from './options.ts'
 export type { ResolvedRaftClientOptions } from './options.ts'

@@ -6,22 +6,21 @@ import type {
   SessionRecovery,
   SessionState,
 } from '@copycat/client'
-import { ClientCore, type ResolvedRaftClientOptions, resolveRaftClientOptions } from '@copycat/client/internal'
+import { ClientCore, type ResolvedRaftClientOptions, resolveRaftClientOptions, timeoutOfDrain } from '@copycat/client/internal'
 import { type Health, type HealthProblem, SessionExpiredError } from '@copycat/protocol'
 import {
   ClosedError,
   ContextFreeAbortController,
   CopycatError,
   type InstanceTest,
-  Lifecycle,
   type Listener,
   Listeners,
   shareClass,
   toError,
-  withoutAsyncContext,
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import type { Copycat } from './copycat.ts'
+import { DrainingLifecycle } from './draining-lifecycle.ts'
 import { ForwardingCopycat, type ResourceCalls } from './forwarding-copycat.ts'
 import type { CallOptions } from './operation-client.ts'
 import { ResourceClient } from './resource-client.ts'
@@ -51,15 +50,12 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatClient')
 
   private readonly options: ResolvedRaftClientOptions
-  private readonly lifecycle = new Lifecycle('the client')
+  private readonly lifecycle: DrainingLifecycle
   /** Aborts a pending `open()`, so that `close()` does not wait until a server is found. */
   private readonly opening = new ContextFreeAbortController()
   private readonly states: Listeners<SessionState>
   private readonly failures: Listeners<Error>
-  /** When the client was constructed or began to close, by the wall clock. */
-  private changedAt: number
   private parts: Parts | undefined
-  private closing: Promise<void> | undefined
 
   /**
    * Constructs a client that is not open yet, so that probes and a shutdown can be set up first.
@@ -71,7 +67,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const { context, logger } = this.options
     this.states = new Listeners(listenerLogger(logger, context))
     this.failures = new Listeners(listenerLogger(logger, context))
-    this.changedAt = Math.floor(context.wall())
+    this.lifecycle = new DrainingLifecycle('the client', context)
   }
 
   /** Connects to one of the members and registers a session. Rejects as `RaftClient.open` does. */
@@ -84,13 +80,12 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
    * or failed to open, cannot be opened again.
    */
   async open(): Promise<this> {
-    if (this.closing !== undefined) throw new ClosedError('the client is closed', { outcome: 'not-applied' })
     await this.lifecycle.open(() => this.start())
     return this
   }
 
   get isOpen(): boolean {
-    return this.closing === undefined && this.parts?.client.isOpen === true
+    return this.parts?.client.isOpen === true
   }
 
   get session(): RaftSession {
@@ -126,7 +121,10 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
    * client that is waiting for all members to support a resource type (`COPYCAT_UNKNOWN_RESOURCE`) stays ready.
    */
   async health(): Promise<Health> {
-    if (this.parts === undefined || this.closing !== undefined) return this.healthWhileNotOpen()
+    // A closing client is live while it finishes its writes.
+    const { phase } = this.lifecycle
+    if (phase === 'starting') return this.lifecycle.health(phase)
+    if (phase !== 'open') return this.lifecycle.health(this.parts?.client.session.hasEnded === false ? 'draining' : 'closed')
 
     const problems: HealthProblem[] = []
     const failure = await this.resources
@@ -179,35 +177,21 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   }
 
   /** Waits for work in progress and calls in flight to finish, then closes, like `RaftClient.drain`. */
-  drain(options?: ClientDrainOptions): Promise<void> {
-    if (this.closing !== undefined) return this.closing
+  async drain(options: ClientDrainOptions = {}): Promise<void> {
     if (this.parts === undefined) return this.close()
 
-    const draining: Promise<void> = withoutAsyncContext(() =>
-      this.client.drain(options).catch((error: unknown) => {
-        // `drain` rejected its options as invalid, so the client is still open.
-        if (this.closing === draining && CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.closing = undefined
-        throw error
-      }),
-    )
-
-    this.closing = draining
-    this.changedAt = Math.floor(this.options.context.wall())
-    return draining
+    // Invalid options must leave the client open.
+    const timeout = timeoutOfDrain(options, this.options.drainTimeout)
+    await this.lifecycle.drain(() => this.client.drain({ ...options, timeout }).then(() => this.close()))
   }
 
   /** Closes the client, like `RaftClient.close`. Aborts opening if it is still in progress, and cuts short a {@link drain}. */
   close(failure?: Error): Promise<void> {
-    if (this.closing === undefined) this.changedAt = Math.floor(this.options.context.wall())
     this.opening.abort()
 
-    if (this.parts === undefined) {
-      // The opening may still succeed, if the answer of the server has arrived already.
-      this.closing = this.lifecycle.close(async () => this.parts?.client.close(failure))
-    } else {
-      this.closing = this.parts.client.close(failure)
-    }
-    return this.closing
+    // The opening may still succeed, if the answer of the server has arrived already. An open client refuses calls at once.
+    const closed = this.lifecycle.close(async () => this.parts?.client.close(failure))
+    return this.parts?.client.close(failure) ?? closed
   }
 
   protected forward<T>(_options: CallOptions | undefined, call: (target: ResourceCalls) => Promise<T>): Promise<T> {
@@ -231,14 +215,14 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const { context, logger, serializer, signal: given } = this.options
     const signal = given === undefined ? this.opening.signal : AbortSignal.any([given, this.opening.signal])
     const client = await ClientCore.open({ ...this.options, signal }).catch((cause: unknown) => {
-      if (this.closing === undefined) throw cause
+      if (this.lifecycle.closed === undefined) throw cause
       throw new ClosedError('the client was closed before it finished opening', { outcome: 'not-applied', cause })
     })
 
     this.parts = { client, resources: new ResourceClient(client, serializer, listenerLogger(logger, context)) }
 
     client.onStateChange((state) => {
-      const hasFailed = state === 'EXPIRED' && this.closing === undefined && !client.closing.aborted && !client.isOpen
+      const hasFailed = state === 'EXPIRED' && this.lifecycle.closed === undefined && !client.closing.aborted && !client.isOpen
       this.states.notify(state)
       if (hasFailed)
         this.failures.notify(
@@ -247,23 +231,6 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     })
 
     this.states.notify(client.session.state)
-  }
-
-  private healthWhileNotOpen(): Health {
-    const { parts, lifecycle } = this
-    const isStarting = lifecycle.state === 'new' || lifecycle.state === 'opening'
-    const isDraining = parts !== undefined && !parts.client.session.hasEnded
-    const closedMessage = isDraining ? 'the client is draining' : 'the client is closed'
-    const problem = isStarting
-      ? { code: 'COPYCAT_STARTING', message: 'the client is not open yet' }
-      : { code: 'COPYCAT_CLOSED', message: closedMessage }
-
-    return {
-      isLive: isStarting || isDraining,
-      isReady: false,
-      canWrite: false,
-      problems: [{ ...problem, since: this.changedAt }],
-    }
   }
 }
 

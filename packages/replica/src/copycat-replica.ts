@@ -1,4 +1,5 @@
 import type { ClientDrainOptions, ClientStall, RaftSession, SessionRecovery, SessionState } from '@copycat/client'
+import { timeoutOfDrain } from '@copycat/client/internal'
 import {
   type CallOptions,
   type Copycat,
@@ -8,6 +9,7 @@ import {
   type ResourceCalls,
   type ResourceType,
 } from '@copycat/core'
+import { DrainingLifecycle } from '@copycat/core/internal'
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
 import { createDeterminismGuard } from '@copycat/raft/internal'
@@ -15,13 +17,11 @@ import { defaultLimits } from '@copycat/replicated-state'
 import { ResourceManager } from '@copycat/resource-manager'
 import {
   bindAsyncContext,
-  checkDuration,
   ClosedError,
   type Context,
   ContextFreeAbortController,
   definedOptions,
   type InstanceTest,
-  Lifecycle,
   type Listener,
   Listeners,
   type Logger,
@@ -91,22 +91,17 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   private readonly context: Context
   private readonly logger: Logger
   private readonly startServer: StartServer
-  private readonly lifecycle: Lifecycle
+  private readonly lifecycle: DrainingLifecycle
   private readonly states: Listeners<SessionState>
   private readonly failures: Listeners<Error>
   /** Aborts the opening. Closing a replica must not wait until an opening has found the other members. */
   private readonly opening = new ContextFreeAbortController()
   /** Ends the time for which a draining member stays for the others. */
   private readonly staying = new ContextFreeAbortController()
+  /** Set when the replica has opened, and kept after it has closed. */
   private running: Running | undefined
   /** The server while it is opening. */
   private openingServer: OpeningServer | undefined
-  /** When the replica was constructed, began to open or closed, by the wall clock. */
-  private changedAt: number
-  /** The replica's client, set from the start of a drain. The application's running handlers may still make calls with it. */
-  private draining: CopycatClient | undefined
-  /** The running server. Set when the replica has opened, and kept after it has closed. */
-  private host: HostedServer | undefined
 
   /**
    * Constructs a replica that is not open yet.
@@ -118,7 +113,6 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     checkReplicaOptions(defined)
 
     this.context = defined.context ?? new SystemContext()
-    this.changedAt = Math.round(this.context.wall())
     this.logger = loggerOf(defined.logger ?? warningLogger(), `member ${defined.memberId}`, this.context)
 
     const { recovery } = defined
@@ -132,7 +126,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
     this.states = new Listeners(listenerLogger(this.logger, this.context))
     this.failures = new Listeners(listenerLogger(this.logger, this.context))
-    this.lifecycle = new Lifecycle(`replica ${defined.memberId}`)
+    this.lifecycle = new DrainingLifecycle(`replica ${defined.memberId}`, this.context)
   }
 
   /**
@@ -176,40 +170,26 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * @throws {ClosedError} before that.
    */
   get server(): ReplicaServer {
-    const server = (this.host ?? this.openingServer)?.server
+    const server = (this.running?.host ?? this.openingServer)?.server
     if (server === undefined) throw new ClosedError('the replica is not open', { outcome: 'not-applied' })
     return server
   }
 
   /** The health of this replica. Resolves within about a second, no matter what is wrong. */
   async health(): Promise<Health> {
-    const { running, host } = this
-    if (host === undefined || (running === undefined && host.server.state !== 'failed')) {
-      const isClosed = this.lifecycle.state === 'closed' || this.lifecycle.state === 'closing'
-      if (!isClosed && this.openingServer !== undefined)
-        return { ...(await this.openingServer.health()), isReady: false, canWrite: false }
+    const { running, openingServer } = this
+    const { phase } = this.lifecycle
+    if (phase === 'starting' && openingServer !== undefined)
+      return { ...(await openingServer.health()), isReady: false, canWrite: false }
+    if (phase !== 'open') return running?.host.server.state === 'failed' ? running.host.health() : this.lifecycle.health(phase)
 
-      const isDraining = this.draining !== undefined && this.lifecycle.state === 'closing'
-      const closedMessage = isDraining ? 'the replica is draining' : 'the replica was closed'
-      const problem = isClosed
-        ? { code: 'COPYCAT_CLOSED', message: closedMessage }
-        : { code: 'COPYCAT_STARTING', message: 'the replica is not open yet' }
-      return {
-        isLive: !isClosed || isDraining,
-        isReady: false,
-        canWrite: false,
-        problems: [{ ...problem, since: this.changedAt }],
-      }
-    }
-
+    const { host, client } = running!
     const ofServer = await host.health()
-    if (running === undefined) return ofServer
-
-    const ended = this.sessionProblem(running.client)
+    const ended = this.sessionProblem(client)
     if (ended === undefined) return ofServer
 
     // With `recovery: 'close'`, an expired session makes the replica unusable for the application, so it must be restarted.
-    const isLive = ofServer.isLive && running.client.isOpen
+    const isLive = ofServer.isLive && client.isOpen
     return { ...ofServer, isLive, isReady: false, canWrite: false, problems: [ended, ...ofServer.problems] }
   }
 
@@ -274,9 +254,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * @throws (rejects) {ConfigurationError}
    */
   async drain(options: ClientDrainOptions = {}): Promise<void> {
-    const timeout = checkDuration('timeout', options.timeout ?? this['~drainTimeout'], { allowZero: true })
+    const timeout = timeoutOfDrain(options, this['~drainTimeout'])
     const transfer = Math.min(timeout / 2, transferTimeout)
-    const leave = (client: CopycatClient): Promise<void> => client.drain({ ...options, timeout: timeout - transfer })
 
     // Stay longer than the other members work, but leave time to close before a supervisor with the same timeout kills us.
     const stayEnd = this.context.monotonic() + timeout - transfer / 2
@@ -286,12 +265,14 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       signal: this.staying.signal,
     })
 
-    this.draining ??= this.running?.client
-    // Start the client's drain at once, before the lifecycle runs `stop`, so that workers fetch no more jobs.
-    const left = this.draining === undefined ? undefined : leave(this.draining)
+    const client = this.running?.client
+    if (client === undefined) return this.close()
 
-    this.opening.abort()
-    await this.lifecycle.close(() => this.stop((client) => left ?? leave(client), depart))
+    await this.lifecycle.drain(() => {
+      // Start the client's drain at once, before the lifecycle runs `stop`, so that workers fetch no more jobs.
+      const left = client.drain({ ...options, timeout: timeout - transfer })
+      return this.lifecycle.close(() => this.stop(() => left, depart))
+    })
   }
 
   /**
@@ -310,8 +291,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   /** While the replica drains, its client decides which calls it still accepts. */
   private get client(): CopycatClient {
-    if (this.draining !== undefined) return this.draining
-    this.lifecycle.assertOpen()
+    if (!this.lifecycle.hasBegunDrain) this.lifecycle.assertOpen()
     if (this.running === undefined) throw new ClosedError('the replica is not open', { outcome: 'not-applied' })
     return this.running.client
   }
@@ -342,7 +322,6 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   private async run(signal: AbortSignal, onBegun: (() => void) | undefined): Promise<void> {
-    this.changedAt = Math.round(this.context.wall())
     const host = await this.startServer(signal, (server) => {
       this.openingServer = server
       onBegun?.()
@@ -380,7 +359,6 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       })
 
       this.running = { host, client }
-      this.host = host
       host.watchWork?.(client)
       client.onStateChange((state) => this.states.notify(state))
       client.onFailure((failure) => this.failures.notify(failure))
@@ -396,9 +374,9 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   /** The server has failed permanently. Closing the client rejects the calls that wait. */
   private handleServerFailure(): void {
     this.opening.abort()
-    if (this.host === undefined) return
+    if (this.running === undefined) return
 
-    const failure = this.host.server.status.failure ?? new Error("the replica's server failed")
+    const failure = this.running.host.server.status.failure ?? new Error("the replica's server failed")
     const wasOpen = this.lifecycle.isOpen
     this.end(failure).catch((error: unknown) =>
       this.logger.error('the replica could not be closed after its server failed', error),
@@ -413,7 +391,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   private end(failure?: Error): Promise<void> {
     this.opening.abort()
     this.staying.abort()
-    this.draining?.close(failure).catch((error: unknown) => this.logger.error('the draining replica could not be closed', error))
+    if (this.lifecycle.hasBegunDrain)
+      this.client.close(failure).catch((error: unknown) => this.logger.error('the draining replica could not be closed', error))
     return this.lifecycle.close(() => this.stop((client) => client.close(failure)))
   }
 
@@ -422,11 +401,9 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * @param depart if given, the server drains with the options that it returns.
    */
   private async stop(leave: (client: CopycatClient) => Promise<void>, depart?: () => DrainOptions): Promise<void> {
-    this.changedAt = Math.round(this.context.wall())
     const { running } = this
     if (running === undefined) return
 
-    this.running = undefined
     try {
       await leave(running.client)
     } finally {

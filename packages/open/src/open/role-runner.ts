@@ -139,26 +139,11 @@ export class RoleRunner {
     })
   }
 
-  /**
-   * Stops workers from taking new work. Calls keep working, and a standby still takes over: Ctrl+C reaches all processes at once,
-   * and it needs a member to record its last jobs.
-   */
-  quiesce(): void {
-    if (this.hasOpened) this.current.quiesce()
-  }
-
-  announceDrain(): void {
-    if (this.hasOpened) this.current['~announceDrain']()
-  }
-
   /** @param options with the milliseconds for the work in progress. */
   async drain(options: { readonly timeout: number }): Promise<void> {
-    if (!this.hasOpened) return this.close()
-
     const end = performance.now() + options.timeout
     const left = (): number => Math.max(0, end - performance.now())
 
-    this.quiesce()
     if (this.memberFile !== undefined) await this.memberFile.close()
     await this.current.drain({ ...options, timeout: left() })
     await this.standby?.stop()

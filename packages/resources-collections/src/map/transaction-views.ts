@@ -63,7 +63,9 @@ export function viewRules(resource: Resource, canonicalOf: (key: string) => stri
     defaults: callDefaults,
     idOf: (key, { written }) => (!hasRule(client.revision, 'equalSpellings') || written.has(key) ? key : canonicalOf(key)),
     count: (key, parts) =>
-      hasCollectionRule(client.revision, 'oneSpelling') ? parts.read(new CountSpellings(key)) : parts.read(new Has(key)).then(Number),
+      hasCollectionRule(client.revision, 'oneSpelling')
+        ? parts.read(new CountSpellings(key))
+        : parts.read(new Has(key)).then(Number),
   }
 }
 

@@ -71,7 +71,12 @@ export class SortedMapStateMachine extends MapStateMachine {
     // A listener gets an event for each key. Without one, nobody can tell steps from dropping everything at once.
     const { from, to } = commit.operation.input
     const isLarge = this.values.size > maxStepEntries
-    if (hasCollectionRule(commit.revision, 'rangeClears') && isLarge && this.subscribers.isEmpty && this.values.isWithin(from, to)) {
+    if (
+      hasCollectionRule(commit.revision, 'rangeClears')
+      && isLarge
+      && this.subscribers.isEmpty
+      && this.values.isWithin(from, to)
+    ) {
       this.clear(commit)
       return false
     }
