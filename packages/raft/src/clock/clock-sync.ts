@@ -47,6 +47,7 @@ export class ClockSync {
   private offset = 0
   private isFirstRound = false
   private timer: Timer | undefined
+  private onStep: ((passed: number) => void) | undefined
 
   constructor(context: Context, driver: Driver, state: ReplicatedState, spread: ClockSpread, warn: (message: string) => void) {
     this.warn = warn
@@ -64,20 +65,23 @@ export class ClockSync {
   /**
    * Called when this leader starts to serve. A majority has acknowledged its first entry, and so has reported its clocks. So
    * before it accepts commands, the leader can advance the time of day by the time that passed without a leader.
+   * @param onStep is called after each later step, with the least milliseconds of it that are no correction.
    * @returns the least milliseconds that the log lacks according to the clocks, given that its time of day may have lagged.
    */
-  start(): number {
+  start(onStep: (passed: number) => void): number {
     this.offset = this.state.clockOffset.millis
     this.isFirstRound = true
     this.adjust(precision)
     this.arm()
 
-    return this.state.control.passedIn(this.offset - this.state.clockOffset.millis) - tolerance
+    this.onStep = onStep
+    return this.passedUntil(this.offset) - tolerance
   }
 
   /** Called when leadership is lost. */
   stop(): void {
     this.timer?.cancel()
+    this.onStep = undefined
     this.isFirstRound = false
     this.readings = new Map()
     this.spread.reset()
@@ -128,6 +132,12 @@ export class ClockSync {
 
     // No retry is needed: the entry is lost only if leadership is, and the next leader compares the clocks again.
     this.driver.openBlock.add('tick', encodeClockChange(change), 1, () => undefined)
+    this.onStep?.(this.passedUntil(change.to) - this.passedUntil(change.from) - tolerance)
+  }
+
+  /** The milliseconds that have passed between the applied offset and this one. Several steps may not be applied yet. */
+  private passedUntil(offset: number): number {
+    return this.state.control.passedIn(offset - this.state.clockOffset.millis)
   }
 
   private reportStep(millis: number): void {

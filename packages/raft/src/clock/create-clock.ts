@@ -42,7 +42,7 @@ export function createClock({ driver, state, options }: FeatureDependencies, may
     },
     leadershipStarted() {
       ticks.start()
-      downtime.log(clockSync.start())
+      downtime.log(clockSync.start((passed) => downtime.logStep(passed)))
     },
     delaysServing: () => downtime.isPending,
     leadershipEnded: () => ticks.stop(),

@@ -124,6 +124,87 @@ describe('downtime', () => {
   })
 })
 
+describe('a step of the clocks after a start', () => {
+  /** A cluster that has just started, with clocks that are off by `error`. */
+  async function boot(size: number, error: number = 0) {
+    const started = await start(size)
+    await started.cluster.closeServers()
+    started.clock.error = error
+    await started.open(started.ids)
+    await started.cluster.time.sleep(5_000)
+
+    /** @returns the downtime, in minutes. */
+    const setClocks = async (to: number): Promise<number> => {
+      started.clock.error = to
+      await started.cluster.time.sleep(3_000)
+      const millis = await started.downtime()
+      return Math.round(millis / minute)
+    }
+    return { ...started, setClocks }
+  }
+
+  it.each([
+    { size: 1, boots: 'at the time of the shutdown', error: 0 },
+    { size: 3, boots: 'at the time of the shutdown', error: 0 },
+    { size: 1, boots: 'an hour before the shutdown', error: -60 * minute },
+    { size: 1, boots: 'decades ago', error: -10_000 * day },
+    { size: 3, boots: 'decades ago', error: -10_000 * day },
+  ])('is downtime if $size members boot $boots', async ({ size, error }) => {
+    const { setClocks } = await boot(size, error)
+
+    expect(await setClocks(600 * minute)).toBe(600)
+  })
+
+  it('counts once, also in parts and across another restart', async () => {
+    const { cluster, open, ids, setClocks } = await boot(1, 100 * minute)
+    await setClocks(200 * minute)
+    await setClocks(600 * minute)
+
+    await cluster.closeServers()
+    await open(ids)
+
+    expect(await setClocks(600 * minute)).toBe(600)
+  })
+
+  it('is downtime under the next leader too', async () => {
+    const { cluster, setClocks } = await boot(3)
+    const first = await cluster.leader()
+    await first.close()
+    await cluster.leader()
+
+    expect(await setClocks(600 * minute)).toBe(600)
+  })
+
+  it('is no downtime if it only corrects a clock that was behind', async () => {
+    const { setClocks } = await boot(1, -day)
+
+    expect(await setClocks(0)).toBe(0)
+  })
+
+  it('is no downtime after five minutes', async () => {
+    const { cluster, setClocks } = await boot(1)
+    await cluster.time.sleep(5 * minute)
+
+    expect(await setClocks(day)).toBe(0)
+  })
+
+  it('is no downtime if the leader was restarted while the cluster ran', async () => {
+    const { cluster, clock, open, ids, downtime } = await start(3)
+    const leader = await cluster.leader()
+    const restarted = ids.find((id) => id !== leader.memberId)!
+    await cluster.server(restarted).close()
+    await open([restarted])
+    await cluster.time.sleep(3_000)
+    await leader.cluster.transferLeadership(restarted)
+    await cluster.time.sleep(3_000)
+
+    clock.error = day
+    await cluster.time.sleep(3_000)
+
+    expect(await downtime()).toBeLessThan(2_000)
+  })
+})
+
 it('a new leader serves nothing while a feature waits for its entry', async () => {
   let isPending = true
   const leadership = new Leadership({ role: 'leader' }, () => [{ delaysServing: () => isPending }])
