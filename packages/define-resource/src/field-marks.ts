@@ -8,7 +8,6 @@ import {
   removedPrefix,
   rowCountKey,
   type StateView,
-  unmarkedBackupKey,
 } from '@copycat/defined-state'
 import { hashText } from '@copycat/state-machine'
 
@@ -20,10 +19,9 @@ export function declaredKey(keys: Iterable<string>): string {
   return declaredPrefix + hashText([...keys].sort().join()).toString(36)
 }
 
-/** Whether the last command may have run on 0.11.3 or earlier. */
-export function mayPredateMarks(state: StateView, isFromRevision1: boolean): boolean {
-  const isMarked = state.nextKey(declaredPrefix)?.startsWith(declaredPrefix) === true
-  return !isMarked && (isFromRevision1 || state.get(unmarkedBackupKey) !== undefined)
+/** Whether the state has any mark. It has none if only 0.12.0 or earlier releases have written it. */
+export function hasMarks(state: StateView): boolean {
+  return (state.nextKey(declaredPrefix) ?? afterMarksKey) < afterMarksKey
 }
 
 /** The keys of the stored fields that a definition lacks. A table has the key of its row count. */

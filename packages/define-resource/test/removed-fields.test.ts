@@ -23,9 +23,19 @@ function unmarkedCart(more: readonly string[] = []): Machine {
   return new Machine(type)
 }
 
-function deploy(machine: Machine, fields: object, switchedAt: number = 0): void {
+function deploy(machine: Machine, fields: object): void {
   machine.restart(cartWith(fields))
-  machine.manager.attach({ publish() {}, switchedAtIndex: () => switchedAt })
+}
+
+function activate(machine: Machine, revision: number): void {
+  machine.manager.activate(new Map([['copycat', { revision, operations: new Map() }]]))
+}
+
+/** Deploys a definition to a member that starts to lead at this revision. */
+function leadAt(revision: number, machine: Machine, fields: object): void {
+  deploy(machine, fields)
+  activate(machine, revision)
+  machine.manager.preparer.forget()
 }
 
 describe('removing a field, and adding another one later', () => {
@@ -84,25 +94,76 @@ describe('removing a field, and adding another one later', () => {
 })
 
 describe('a resource without marks', () => {
-  it.each([
-    ['before the switch to revision 2', Infinity, []],
-    ['after a later switch', 1_000, []],
-    ['after it was restored', 0, [unmarkedBackupKey]],
-  ])('opens %s, and is checked from its first command on', (_, switchedAt, keys) => {
-    const machine = unmarkedCart(keys)
+  it('opens before the switch to revision 2, and is checked from its first command on', () => {
+    const machine = unmarkedCart()
 
-    deploy(machine, { note: 'gift' }, switchedAt)
+    leadAt(1, machine, { note: 'gift' })
     expect([machine.query('items'), machine.command('add'), machine.problems]).toEqual([0, 1, []])
 
-    deploy(machine, { memo: '' }, switchedAt)
+    leadAt(1, machine, { memo: '' })
     expect(() => machine.query('items')).toThrow('data in the field note')
   })
 
-  it('is checked if it was created after the switch', () => {
+  it('stays open after the switch without a command, and keeps the old field', () => {
     const machine = unmarkedCart()
+    leadAt(1, machine, { note: 'gift' })
+    machine.advance(1)
 
-    deploy(machine, { note: '' }, 1)
+    leadAt(3, machine, { note: 'present' })
+    expect([machine.query('field', 'note'), machine.command('add')]).toEqual(['present', 1])
 
+    deploy(machine, { note: '', coupon: '' })
+    expect(machine.query('field', 'coupon')).toBe('SPRING')
+  })
+
+  it('stays open if the cluster switches before the leader has marked it', () => {
+    const machine = unmarkedCart()
+    leadAt(1, machine, { note: 'gift' })
+    activate(machine, 3)
+    expect(machine.query('items')).toBe(0)
+    machine.advance(1)
+
+    leadAt(3, machine, { note: 'gift' })
+
+    expect([machine.query('items'), machine.manager.preparer.hasDueTimers]).toEqual([0, false])
+  })
+
+  it('leaves the health report of a member that has refused it, once a leader has marked it', () => {
+    const machine = unmarkedCart()
+    leadAt(3, machine, { note: '' })
+    expect(() => machine.query('items')).toThrow(renamed)
+
+    activate(machine, 1)
+    machine.manager.preparer.forget()
+    machine.advance(1)
+
+    expect(machine.problems).toEqual([])
+  })
+
+  it.each([1, 3])('is checked at revision %i once a leader has seen it, although it has run no command', (revision) => {
+    const machine = unmarkedCart()
+    leadAt(1, machine, { coupon: '' })
+    machine.advance(1)
+
+    leadAt(revision, machine, { note: '' })
+    machine.advance(1)
+
+    expect(() => machine.query('items')).toThrow(renamed)
     expect(() => machine.command('add')).toThrow(renamed)
+  })
+
+  it.each([
+    ['if an earlier release has switched the cluster', 2, []],
+    ['if it was restored', 3, [unmarkedBackupKey]],
+    ['if it was restored before the switch', 1, [unmarkedBackupKey]],
+  ])('is refused %s, until the old field is declared again', (_, revision, keys) => {
+    const machine = unmarkedCart(keys)
+
+    leadAt(revision, machine, { note: '' })
+    machine.advance(1)
+    expect(() => machine.command('add')).toThrow(renamed)
+
+    leadAt(revision, machine, { note: '', coupon: '' })
+    expect([machine.command('add'), machine.query('field', 'coupon')]).toEqual([1, 'SPRING'])
   })
 })

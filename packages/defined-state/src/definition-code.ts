@@ -44,7 +44,7 @@ export interface DraftOrigin {
   readonly resources: ExternalResources
   /** The active revision of Copycat, which decides the types of values that all members can read. */
   readonly revision: number
-  /** Whether the resource was created before revision 2, when a release that did not notice renamed fields could write it. */
+  /** Whether the definition before this one may have run on a release that did not notice renamed fields. */
   readonly isFromRevision1?: boolean
   /** Called when a handler is not run because a field seems to have been renamed. */
   readonly onRenamedField?: (error: CopycatError) => void
@@ -89,6 +89,8 @@ export interface Draft {
    * @returns as {@link Draft.timer}.
    */
   postpone(timer: FireTimer, refusal: WriteRefusal): Error | undefined
+  /** Records which fields the definition has and lacks, unless the state has marks already or needs a migration. */
+  markFields(): void
 }
 
 /** The application's code for a defined type, as a replica uses it. `defineResource` implements it. */

@@ -37,6 +37,7 @@ export {
   encodeValue,
   failedSliceKey,
   fieldOf,
+  firstFieldKey,
   isTimerKey,
   lastIdKey,
   markValue,

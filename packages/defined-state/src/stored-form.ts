@@ -66,7 +66,7 @@ export const declaredPrefix = '\x04'
 // Decides replicated state.
 export const removedPrefix = '\x05'
 
-/** The mark of a resource that was restored from a backup without marks, which 0.11.3 may have written. */
+/** The mark of a resource that was restored from a backup without marks. Its definition may have had any edit since. */
 // Decides replicated state.
 export const unmarkedBackupKey = '\x06'
 

@@ -1,5 +1,5 @@
 import type { ResourceId } from '@copycat/core/internal'
-import { afterMarksKey, type Changes } from '@copycat/defined-state'
+import { type Changes, firstFieldKey } from '@copycat/defined-state'
 import type { HealthProblem } from '@copycat/protocol'
 import type { CopycatError } from '@copycat/utils'
 import type { ManagedResource } from './table/managed-resource.ts'
@@ -25,9 +25,9 @@ export class RefusedResources {
     this.refusals.set(resource, { code, message: `'${resource.path}': ${message}`, since })
   }
 
-  /** Forgets a resource whose fields have been written, because the leader's code could open it. */
+  /** Forgets a resource whose fields or marks have been written, because the leader's code could open it. */
   changed(resource: ManagedResource, { writes }: Changes): void {
-    if (this.refusals.has(resource) && writes.keys().some((key) => key >= afterMarksKey)) this.refusals.delete(resource)
+    if (this.refusals.has(resource) && writes.keys().some((key) => key >= firstFieldKey)) this.refusals.delete(resource)
   }
 
   problems(): HealthProblem[] {

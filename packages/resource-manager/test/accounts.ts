@@ -38,6 +38,7 @@ function draftOf({ state, timeLimit }: DraftOrigin, work: (millis: number) => vo
     changes: { writes, events: [] },
     externalWrites: [],
     postpone: () => undefined,
+    markFields: () => undefined,
     steps: 1,
     awaitsMigration: false,
     query: balance,

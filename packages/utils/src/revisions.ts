@@ -17,6 +17,8 @@ const introducedBy = {
   suspendedResources: 2,
   /** Values that differ only in their order, or in the sign of zero, are equal. */
   equalSpellings: 2,
+  /** Every member checks defined resources for renamed fields. */
+  checkedRenames: 2,
 
   // Revision 3 came with 0.13.0.
   /** The cluster remembers how far its time of day was set back, so that a correction doesn't count as downtime. */
