@@ -27,7 +27,7 @@ export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCa
  * The newest revision of Copycat: of what all resources share, and of the built-in types, which the cluster switches with it.
  * @experimental
  */
-export const copycatCode: { readonly type: string; readonly revision: number } = { type: 'copycat', revision: 3 }
+export const copycatCode: { readonly type: string; readonly revision: number } = { type: 'copycat', revision: 4 }
 
 /**
  * The revision of {@link copycatCode} among the active ones.
