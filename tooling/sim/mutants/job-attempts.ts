@@ -5,6 +5,7 @@ const transitions = 'resources-jobs/src/server/life-cycle/job-transitions.ts'
 const workers = 'resources-jobs/src/server/worker-table.ts'
 const worker = 'resources-jobs/src/client/worker.ts'
 const attempt = 'resources-jobs/src/client/attempt.ts'
+const verdict = 'resources-jobs/src/client/verdict.ts'
 const lock = 'resources-jobs/src/client/worker-lock.ts'
 const workersTest = 'resources-jobs/test/client/workers.test.ts'
 
@@ -251,8 +252,8 @@ export const jobAttempts: readonly Mutant[] = [
     profile: ['jobs'],
     edits: [
       {
-        file: attempt,
-        replace: 'if (this.controller?.signal.aborted === true) return this.reportOf(this.interruptedAs)',
+        file: verdict,
+        replace: 'if (interruption !== undefined && hasReadSignal) return interruption',
         by: '',
       },
     ],
@@ -333,9 +334,9 @@ export const jobAttempts: readonly Mutant[] = [
     profile: ['jobs'],
     edits: [
       {
-        file: attempt,
+        file: verdict,
         replace: 'const isFinal =',
-        by: "if (CopycatError.is(error, 'COPYCAT_TIMEOUT')) return this.reportOf('stopped'); const isFinal =",
+        by: "if (error?.code === 'COPYCAT_TIMEOUT') return { outcome: 'stopped', error }; const isFinal =",
       },
     ],
   },

@@ -2,16 +2,17 @@ import type { Precondition } from '@copycat/core'
 import type { Duration } from '@copycat/utils'
 import type { Assignment } from '../formats/job-records.ts'
 import type { Job, NewJob } from '../job-types.ts'
-import type { FinishedChildren, JobMessage, MessageWaitOptions } from '../workflow-types.ts'
+import type { FinishedChildren, MessageWaitOptions } from '../workflow-types.ts'
+import type { AttemptWaits } from './attempt-waits.ts'
 import { publicLimit } from './job-options.ts'
 import { occurrenceOf, optionalText } from './job-values.ts'
 
 /** The part of an attempt that its handler can use. */
 export interface JobControls extends Pick<
   Job<unknown>,
-  'id' | 'token' | 'signal' | 'updateProgress' | 'snooze' | 'step' | 'sleep' | 'addChildren' | 'waitForChildren' | 'precondition'
+  'id' | 'token' | 'signal' | 'updateProgress' | 'snooze' | 'step' | 'sleep' | 'precondition'
 > {
-  waitForMessage(step: string, names: unknown, options?: MessageWaitOptions): Promise<JobMessage | undefined>
+  openWaits(): AttemptWaits
 }
 
 /** The argument of a handler. Its methods are bound, so that a handler can destructure it. */
@@ -34,9 +35,11 @@ export class ActiveJob<T> implements Job<T> {
   readonly step = <V>(...call: [name: string, fn: () => V | PromiseLike<V>]): Promise<V> => this.#controls.step(...call)
   readonly sleep = (name: string, delay: Duration): Promise<void> => this.#controls.sleep(name, delay)
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
-    this.#controls.waitForMessage(step, names, options)) as Job<T>['waitForMessage']
-  readonly addChildren = (step: string, jobs: Iterable<NewJob<unknown>>): Promise<void> => this.#controls.addChildren(step, jobs)
-  readonly waitForChildren = <R>(step: string): Promise<FinishedChildren<R>> => this.#controls.waitForChildren(step)
+    this.#controls.openWaits().waitForMessage(step, names, options)) as Job<T>['waitForMessage']
+  readonly addChildren = (step: string, jobs: Iterable<NewJob<unknown>>): Promise<void> =>
+    this.#controls.openWaits().addChildren(step, jobs)
+  readonly waitForChildren = <R>(step: string): Promise<FinishedChildren<R>> =>
+    this.#controls.openWaits().waitForChildren(step) as Promise<FinishedChildren<R>>
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls

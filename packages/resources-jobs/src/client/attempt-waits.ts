@@ -41,7 +41,7 @@ export class AttemptWaits {
     this.tracing = tracing
   }
 
-  async waitForMessage(step: string, messageNames: unknown, options: MessageWaitOptions): Promise<JobMessage | undefined> {
+  async waitForMessage(step: string, messageNames: unknown, options: MessageWaitOptions = {}): Promise<JobMessage | undefined> {
     const { owner, steps, queue } = this
     const { names, timeout } = steps.validate(() => {
       checkName('waitForMessage(step)', step)
@@ -110,7 +110,7 @@ export class AttemptWaits {
 
     const list = steps.validate(() => checkList('addChildren(jobs)', jobs, Infinity))
     if (list.length > workflowLimits.children)
-      throw steps.fail(
+      throw steps.replay.fail(
         step,
         `was not run, because a job can have at most ${workflowLimits.children} children. Let some add the others`,
       )
@@ -119,7 +119,7 @@ export class AttemptWaits {
     if (earlier === undefined || steps.validate(() => batches.skipTo(earlier))) return batches
 
     const problem = `added ${earlier.added} of ${earlier.total} children in an earlier attempt, and now has another list`
-    throw steps.fail(step, `${problem}. Pass the same children in the same order, and give them keys if their data varies`)
+    throw steps.replay.fail(step, `${problem}. Pass the same children in the same order, and give them keys if their data varies`)
   }
 
   private async addBatch(step: string, batches: ChildBatches<NewJob<unknown>>): Promise<BatchProgress> {

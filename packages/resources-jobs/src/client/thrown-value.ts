@@ -2,7 +2,7 @@ import { utf8Length } from '@copycat/buffer'
 import { formatValue, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
-import { encodeError, maxCauses } from '../formats/stored-error.ts'
+import { decodeError, encodeError, maxCauses } from '../formats/stored-error.ts'
 import { titleOf } from '../job-search.ts'
 import type { JobError } from '../job-types.ts'
 import { withoutOwnFrames } from './own-frames.ts'
@@ -25,6 +25,10 @@ export function storedErrorOf(thrown: unknown): string {
     // A getter or proxy trap of the thrown value has itself thrown.
     return encodeError({ name: 'Error', message: 'the handler threw a value that cannot be read' })
   }
+}
+
+export function messageOf(thrown: unknown): string {
+  return decodeError(storedErrorOf(thrown)).message
 }
 
 /** Whether this is an `UnrecoverableError`, perhaps combined with the errors of failed disposals. */

@@ -208,7 +208,6 @@ export class Worker<T, R> implements JobWorker {
 
   private giveBack(attempt: Attempt): void {
     this.waiting.delete(attempt)
-    attempt.isOver = true
 
     // This uses no attempt. So with a timeout that is shorter than a round trip, a large job neither runs nor fails.
     if (CopycatError.is(attempt.interruption, 'COPYCAT_TIMEOUT'))
@@ -216,7 +215,7 @@ export class Worker<T, R> implements JobWorker {
         `${attempt.description} was returned to the queue: its attemptTimeout expired before its handler started`,
       )
 
-    void this.report(attempt, attempt.reportOf('returned'))
+    void this.report(attempt, attempt.giveBack())
   }
 
   private async readAssignment(attempt: Attempt): Promise<void> {
@@ -237,10 +236,7 @@ export class Worker<T, R> implements JobWorker {
 
     this.running.delete(attempt)
     if (hasTimeLeft) this.waiting.add(attempt)
-    else {
-      attempt.isOver = true
-      void this.report(attempt, attempt.reportOf('returned'))
-    }
+    else void this.report(attempt, attempt.giveBack())
     this.startWaiting()
   }
 
@@ -321,7 +317,7 @@ export class Worker<T, R> implements JobWorker {
 
   /** Called when a transaction has completed the job. The job's handler may still be running. */
   private handleCompletion(attempt: Attempt): void {
-    attempt.isReleased = true
+    attempt.onReleased()
     this.notify(attempt, 'completed')
     this.abandonLater(attempt)
   }
@@ -330,7 +326,7 @@ export class Worker<T, R> implements JobWorker {
   private handleRelease(attempt: Attempt | undefined, state: ReportAnswer): void {
     if (attempt === undefined || attempt.isReleased) return
 
-    attempt.isReleased = true
+    attempt.onReleased()
     this.abandon(attempt)
     this.notify(attempt, state)
   }

@@ -29,6 +29,10 @@ const returned: AttemptEnd = { outcome: 'returned', delay: 0, error: '', result:
 const stoppedEnd: AttemptEnd = { ...returned, outcome: 'stopped' }
 const stalledEnd: AttemptEnd = { ...returned, outcome: 'stalled' }
 
+// These texts are stored, so they decide replicated state.
+const stalledOnce = { name: 'StalledError', message: 'the attempt stalled, and the job is atMostOnce' }
+const stoppedOnce = { name: 'StoppedError', message: 'the attempt was stopped, and the job is atMostOnce' }
+
 /**
  * How attempts begin and end. A job starts again only when its worker has reported the end of the handler, or has had its
  * `lockDuration` to stop it.
@@ -182,27 +186,19 @@ export class Attempts {
   }
 
   /** Picks the job's next state. A stop request overrides a reported success, because the handler may have returned early. */
-  private decide(
-    job: JobRecord,
-    { outcome, delay, error, result }: AttemptEnd,
-    worker: WorkerRecord,
-    logEntry: DatedPosition,
-  ): void {
+  private decide(job: JobRecord, end: AttemptEnd, worker: WorkerRecord, logEntry: DatedPosition): void {
+    const { outcome, delay, error, result } = end
     const { atMostOnce, attemptTimeout } = job.spec
     // A previously interrupted job that started later on the same worker is the likelier cause of a crash.
     const isSpared = worker.lastInterruptedToken > job.token
 
     if (job.stop === 'cancel') return this.transitions.end(job, 'cancelled', logEntry)
     if (outcome === 'unrecoverable') return this.fail(job, worker, error, true, logEntry)
-    if (job.stop === 'timeout' && outcome !== 'returned')
-      return this.fail(
-        job,
-        worker,
-        // This text is stored, so it decides replicated state.
-        errorOf('TimeoutError', `the attempt took longer than its attemptTimeout of ${attemptTimeout} ms`),
-        false,
-        logEntry,
-      )
+    if (job.stop === 'timeout' && outcome !== 'returned') {
+      // This text is stored, so it decides replicated state.
+      const message = `the attempt took longer than its attemptTimeout of ${attemptTimeout} ms`
+      return this.fail(job, worker, encodeError({ name: 'TimeoutError', message }), false, logEntry)
+    }
 
     const isRequeued = job.stop === 'requeue' && outcome !== 'returned' && outcome !== 'stalled'
     switch (isRequeued ? 'stopped' : outcome) {
@@ -213,21 +209,11 @@ export class Attempts {
       case 'snoozed':
         return this.snooze({ ...job, place: 0, attempts: job.attempts - 1, interruptions: 0 }, delay, logEntry)
       case 'stalled':
-        if (atMostOnce)
-          // This text is stored, so it decides replicated state.
-          return this.fail(job, worker, errorOf('StalledError', 'the attempt stalled, and the job is atMostOnce'), true, logEntry)
+        if (atMostOnce) return this.fail(job, worker, encodeError(stalledOnce), true, logEntry)
         if (job.stop !== 'requeue') return this.interrupt(job, worker, !isSpared, logEntry)
         break
       case 'stopped':
-        if (atMostOnce)
-          // This text is stored, so it decides replicated state.
-          return this.fail(
-            job,
-            worker,
-            errorOf('StoppedError', 'the attempt was stopped, and the job is atMostOnce'),
-            true,
-            logEntry,
-          )
+        if (atMostOnce) return this.fail(job, worker, encodeError(stoppedOnce), true, logEntry)
         // A drain never fails a job, because deploys must not use up long jobs.
         if (job.stop !== 'requeue') return this.interrupt(job, worker, false, logEntry)
         break
@@ -246,7 +232,7 @@ export class Attempts {
       const message =
         `the job stalled, and has now been interrupted ${interruptions} times in a row (maxInterruptions); `
         + 'it may be crashing its worker'
-      return this.fail(job, worker, errorOf('StalledError', message), true, logEntry, interruptions)
+      return this.fail(job, worker, encodeError({ name: 'StalledError', message }), true, logEntry, interruptions)
     }
 
     if (interruptions > 1) cover('attempts.interrupted-again')
@@ -301,8 +287,4 @@ export class Attempts {
   private betweenAttempts(job: JobRecord): JobRecord {
     return { ...job, keepsGroup: this.state.settings.orderedGroups && job.spec.group !== '' }
   }
-}
-
-function errorOf(name: string, message: string): string {
-  return encodeError({ name, message })
 }
