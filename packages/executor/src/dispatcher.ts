@@ -61,7 +61,8 @@ export class Dispatcher {
       scope.sendEvents()
 
       const { audited, operation: name } = registration.type
-      if (audited === true && !scope.isReplaying) scope.host.audit?.(name, '', revisions.type, session)
+      const action = audited === true ? name : audited
+      if (typeof action === 'string' && !scope.isReplaying) scope.host.audit?.(action, '', revisions.type, session)
       return result
     } catch (error) {
       entries.onFailed(commit)

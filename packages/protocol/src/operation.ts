@@ -115,10 +115,11 @@ export interface OperationType<O extends Operation<unknown>> {
   readonly clientsMaySend?: boolean
   /**
    * Makes every member write an audit line that says who sent this command, each time it succeeds. Set it for commands that can
-   * delete much at once, such as a clear. Subclasses inherit it.
+   * delete much at once, such as a clear. Subclasses inherit it. The line names the operation, unless this is a string, which
+   * lets a command that replaces another one keep its name in the audit log.
    * @default false
    */
-  readonly audited?: boolean
+  readonly audited?: boolean | string
   /**
    * The code revision that introduced this operation. The cluster refuses the operation until it has upgraded to that revision,
    * so that a rollback stays possible until then. Subclasses inherit it.
