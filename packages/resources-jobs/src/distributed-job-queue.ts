@@ -34,28 +34,25 @@ import { startWorker } from './client/start-worker.ts'
 import { Tracing } from './client/tracing.ts'
 import { JobFailedError, JobNotFoundError } from './errors.ts'
 import { limits } from './formats/fields.ts'
-import { ConfigureGroup, FindGroups, ListGroups } from './formats/group-operations.ts'
 import { type JobEnd, jobEndField, type JobInput, jobStates } from './formats/job-records.ts'
 import {
   Add,
   AwaitEnd,
   Cancel,
-  Configure,
-  ConfigureWithTurns,
   ended,
   FindKey,
   type JobSelector,
   largeResultEnd,
   ReadResult,
-  ReadSettings,
-  ReadSettingsWithTurns,
   Remove,
   Requeue,
   Retry,
   Withdraw,
 } from './formats/operations.ts'
-import { ListSchedules, ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operations.ts'
+import { groupCommandOf, settingsCommandOf } from './formats/retired/fallbacks.ts'
+import { ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operations.ts'
 import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from './formats/selection-operations.ts'
+import { settingsChangeInput, withoutEarlyDefaults } from './formats/settings.ts'
 import { decodeError } from './formats/stored-error.ts'
 import { SendMessage } from './formats/workflow-operations.ts'
 import type {
@@ -228,7 +225,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
         },
         // `AwaitEnd` can be resent in any session, so this only checks that the cluster responds.
         isPending: async () => {
-          await this.submitWithRetry(new ReadSettings()).catch(unlessRecovering)
+          await this.submitWithRetry(new FindKey(selector.key)).catch(unlessRecovering)
           return true
         },
         withdraw: () => this.submitRelease(new Withdraw(request)),
@@ -288,8 +285,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     const isTopList = only === 'failing' || only === 'behind'
     if (isTopList && after !== '') throw new ConfigurationError('after', after, `must be left out with only: '${only}'`)
 
-    const query = only === undefined ? new ListGroups({ after, limit }) : new FindGroups({ kind: only, after, limit })
-    const { groups, hasMore } = await this.submit(query, readOptions)
+    const { groups, hasMore } = await this.reader(readOptions).groups({ only, after, limit })
     return { groups: groups.map(publicGroupOf), next: hasMore && !isTopList ? groups.at(-1)!.name : undefined }
   }
 
@@ -370,12 +366,12 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
 
   /** No job of the queue, or of one group, starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
   async pause(options: JobPauseOptions = {}): Promise<void> {
-    return this.submit(...pausingOf('pause', options))
+    return this.submit(...pausingOf('pause', options, this['~context'].client.revision))
   }
 
   /** Lets jobs start again after {@link pause}, on all workers. Resuming the queue leaves paused groups paused. */
   async resume(options: JobPauseOptions = {}): Promise<void> {
-    return this.submit(...pausingOf('resume', options))
+    return this.submit(...pausingOf('resume', options, this['~context'].client.revision))
   }
 
   /**
@@ -386,30 +382,27 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     checkOptions(options, callRules, 'configure(options)')
 
     const change = settingsChangeOf(settings)
-    const { fairGroups } = settings
-    if (fairGroups === undefined) return this.submit(new Configure(change), options)
+    const { client } = this['~context']
+    return this.submit(settingsCommandOf(change, client.revision), options).catch((error: unknown) => {
+      // What `settings()` returns must be accepted, although it has the defaults of settings that the cluster still lacks.
+      const needed = withoutEarlyDefaults(change, client.revision)
+      const isTooEarly = settingsChangeInput.earlyFields(needed, client.revision).length > 0
+      if (isTooEarly || !CopycatError.is(error, 'COPYCAT_UNKNOWN_OPERATION')) throw error
 
-    return this.submit(new ConfigureWithTurns({ change, fairGroups }), options).catch((error: unknown) => {
-      // Before the switch it is off anyway, and what `settings()` returns must be accepted.
-      if (fairGroups || !CopycatError.is(error, 'COPYCAT_UNKNOWN_OPERATION')) throw error
-      return this.submit(new Configure(change), options)
+      return this.submit(settingsCommandOf(needed, client.revision), options)
     })
   }
 
   /** Gives one group its own limits, as {@link configure} does for all. They stay until they are set to `null`. */
   async configureGroup(group: string, settings: JobGroupSettingsChange, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'configureGroup(options)')
-    return this.submit(new ConfigureGroup(groupChangeOf(group, settings)), options)
+    return this.submit(groupCommandOf(groupChangeOf(group, settings), this['~context'].client.revision), options)
   }
 
   /** Returns the settings of the queue. */
   async settings(options?: ReadOptions): Promise<JobQueueSettings> {
     checkOptions(options, readRules, 'settings(options)')
-    if (!hasQueueRule(this['~context'].client.revision, 'fairGroups'))
-      return publicSettingsOf(await this.submit(new ReadSettings(), options), false)
-
-    const { settings, fairGroups } = await this.submit(new ReadSettingsWithTurns(), options)
-    return publicSettingsOf(settings, fairGroups)
+    return publicSettingsOf(await this.reader(options).settings())
   }
 
   /**
@@ -454,7 +447,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     const { after = '', limit = Infinity, ...readOptions } = options
     const all: ScheduleInfo<T>[] = []
     while (all.length < limit) {
-      const page = await this.submit(new ListSchedules(all.at(-1)?.name ?? after), readOptions)
+      const page = await this.reader(readOptions).schedules(all.at(-1)?.name ?? after)
       if (page.length === 0) break
       for (const stored of page.slice(0, limit - all.length)) all.push(scheduleInfoOf(this['~context'], stored))
     }

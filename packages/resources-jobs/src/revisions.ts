@@ -37,9 +37,18 @@ const introducedBy = {
   workflows: 3,
   /** Groups can take turns. */
   fairGroups: 3,
+
+  // Revision 4 comes with 0.14.0.
+  /** Settings, and the queries that show a queue, are records that can gain fields. */
+  openRecords: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy
+
+/** The revision that has brought a rule. */
+export function revisionOf(rule: QueueRule): number {
+  return introducedBy[rule]
+}
 
 export function hasQueueRule(revision: number, rule: QueueRule): boolean {
   return revision >= introducedBy[rule]

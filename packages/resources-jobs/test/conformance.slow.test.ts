@@ -1,12 +1,14 @@
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { checkMalformedOperations } from '@copycat/resource-manager/testing'
 import { describe, it } from 'vitest'
-import * as groups from '../src/formats/group-operations.ts'
 import { jobStates } from '../src/formats/job-records.ts'
+import { ChangeGroup } from '../src/formats/group-operations.ts'
 import * as jobs from '../src/formats/operations.ts'
-import { ListSchedules, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import * as retired from '../src/formats/retired/operations.ts'
+import { RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { noRateLimit } from '../src/formats/settings.ts'
+import { ViewSettings } from '../src/formats/views.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
@@ -47,13 +49,13 @@ testStateMachine({
     const interrupt = random.pick([new jobs.Cancel(byId(id)), new jobs.Cancel({ ...byId(0), key }), new jobs.Requeue(byId(id))])
     const retryOrRemove = random.pick([new jobs.Retry(byId(id)), new jobs.Remove(byId(id))])
     const configure = random.pick([
-      new jobs.Configure({ groupConcurrency: 1 + random.integer(3), orderedGroups: random.chance(0.3) }),
-      new jobs.Configure({ completedCount: random.integer(4), failedCount: random.integer(3), failedAge: 300 }),
-      new jobs.Configure(random.chance(0.5) ? { rateLimit: limit } : { groupRateLimit: limit }),
+      new jobs.ChangeSettings({ groupConcurrency: 1 + random.integer(3), orderedGroups: random.chance(0.3) }),
+      new retired.Configure({ completedCount: random.integer(4), failedCount: random.integer(3), failedAge: 300 }),
+      new retired.Configure(random.chance(0.5) ? { rateLimit: limit } : { groupRateLimit: limit }),
     ])
     const { CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } = selections
     const changeInBulk = new (random.pick([CancelJobs, PromoteJobs, RemoveJobs, RetryJobs]))([byId(id), byId(id + 1)])
-    const configureGroup = new groups.ConfigureGroup({
+    const configureGroup = new (random.pick([ChangeGroup, retired.ConfigureGroup]))({
       group: 'a',
       isPaused: random.chance(0.3),
       concurrency: random.integer(3),
@@ -66,11 +68,12 @@ testStateMachine({
       new Unschedule('s'),
     ])
     const step = { ...attempt, step: key }
+    const fairGroups = random.chance(0.5)
     const workflowOperations = [
       new flows.SendMessage({ job: byId(id), message: { name: key, body: 'b' }, key: random.pick(['', key]) }),
       new flows.AddChildren({ ...step, value: 'v', inputs: [job, job], following: 0 }),
       random.pick([new flows.AwaitMessage({ ...step, names: [key], timeout: delay }), new flows.AwaitChildren(step)]),
-      new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.5) }),
+      random.pick([new retired.ConfigureWithTurns({ change: {}, fairGroups }), new jobs.ChangeSettings({ fairGroups })]),
     ]
 
     return random.pick([
@@ -89,10 +92,11 @@ testStateMachine({
     ])
   },
   probes: [
-    new jobs.CountJobs(),
-    new ListSchedules(''),
-    new groups.ListGroups({ after: '', limit: 10 }),
-    ...jobStates.map((state) => new jobs.ListJobs({ ...page(state), reverse: true })),
+    new ViewSettings({}),
+    new retired.CountJobs(),
+    new retired.ListSchedules(''),
+    new retired.ListGroups({ after: '', limit: 10 }),
+    ...jobStates.map((state) => new retired.ListJobs({ ...page(state), reverse: true })),
   ],
   logs: 3,
 })
@@ -127,9 +131,11 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       'too large a worker': startWorker(1, max.workerSize + 1),
       'a result in a command that is always allowed': new workers.Finish(report({ ...active, result: 'r' })),
       'too long an error': new workers.Finish(report({ ...active, error: 'e'.repeat(max.errorLength + 1) })),
-      'a group without places': new jobs.Configure({ groupConcurrency: 0 }),
-      'a group without a name': new groups.ConfigureGroup({ group: '', isPaused: true }),
-      'a window without length': new jobs.Configure({ rateLimit: { max: 1, duration: 0 } }),
+      'a group without places': new retired.Configure({ groupConcurrency: 0 }),
+      'a group without a name': new retired.ConfigureGroup({ group: '', isPaused: true }),
+      'a current change to a group without places': new jobs.ChangeSettings({ groupConcurrency: 0 }),
+      'a current change to a group without a name': new ChangeGroup({ group: '', isPaused: true }),
+      'a window without length': new retired.Configure({ rateLimit: { max: 1, duration: 0 } }),
       'a schedule for each millisecond': new SetSchedule(schedule('s', { every: 1 })),
       'a schedule without hours': new SetSchedule(schedule('s', { hours: [] })),
       'a schedule whose hours are out of order': new SetSchedule(schedule('s', { hours: [2, 1] })),

@@ -1,10 +1,10 @@
 import type { Operation } from '@copycat/protocol'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { describeFormats } from '@copycat/resource-manager/test/format'
-import * as groups from '../src/formats/group-operations.ts'
+import { ChangeGroup } from '../src/formats/group-operations.ts'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
-import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
+import { ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
 import {
   EndRestore,
@@ -14,8 +14,10 @@ import {
   RestoreLink,
   RestoreLinkedJob,
 } from '../src/formats/restore-operations.ts'
+import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
+import * as views from '../src/formats/views.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
@@ -64,17 +66,17 @@ const operations = {
   requeue: new jobs.Requeue(byId(300)),
   retry: new jobs.Retry(byId(300)),
   remove: new jobs.Remove(byId(300)),
-  configure: new jobs.Configure({ isPaused: true, globalConcurrency: 5, groupRateLimit: rateLimit, completedCount: 0 }),
+  configure: new retired.Configure({ isPaused: true, globalConcurrency: 5, groupRateLimit: rateLimit, completedCount: 0 }),
   awaitEnd: new jobs.AwaitEnd({ request: 1, id: 300 }),
   withdraw: new jobs.Withdraw(1),
   wake: new jobs.Wake(),
   wakeAtDate: new jobs.WakeAtDate(),
-  get: new jobs.GetJob(byId(300)),
+  get: new retired.GetJob(byId(300)),
   result: new jobs.ReadResult(300),
   findKey: new jobs.FindKey('k'),
-  list: new jobs.ListJobs({ ...page('failed'), after: 300, reverse: true }),
-  counts: new jobs.CountJobs(),
-  settings: new jobs.ReadSettings(),
+  list: new retired.ListJobs({ ...page('failed'), after: 300, reverse: true }),
+  counts: new retired.CountJobs(),
+  settings: new retired.ReadSettings(),
   isActive: new workers.IsActive(attempt),
   assignment: new workers.ReadAssignment(attempt),
   attempts: new workers.ReadAttempts(workerName),
@@ -82,31 +84,31 @@ const operations = {
   unschedule: new Unschedule('s'),
   runSchedules: new RunSchedules(),
   getSchedule: new ReadSchedule('s'),
-  schedules: new ListSchedules('s'),
+  schedules: new retired.ListSchedules('s'),
   cancelJobs: new selections.CancelJobs([byId(300), { id: 1, key: '', position: 2 }]),
   promoteJobs: new selections.PromoteJobs([byId(300)]),
   retryJobs: new selections.RetryJobs([byId(300)]),
   removeJobs: new selections.RemoveJobs([byId(300)]),
-  job: new selections.ReadJob(byId(300)),
-  find: new selections.FindJobs({ ...page('failed'), ...conditions }),
+  job: new retired.ReadJob(byId(300)),
+  find: new retired.FindJobs({ ...page('failed'), ...conditions }),
   restoreJob: new RestoreJob({ stored: detailed, keyTtl: 300 }),
   restoreKey: new RestoreKey({ key: 'ké', keyTtl: 300 }),
-  configureGroup: new groups.ConfigureGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
+  configureGroup: new retired.ConfigureGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
   locateWorker: new LocateWorker({ ...workerName, scope: 'sé', process: 'p' }),
   releaseWorker: new ReleaseWorker({ ...workerName, scope: 'sé', process: 'p' }),
-  groupCounts: new groups.CountGroup('g'),
-  findGroups: new groups.FindGroups({ kind: 'behind', after: 'g', limit: 300 }),
-  groups: new groups.ListGroups({ after: 'g', limit: 300 }),
-  configureWithTurns: new jobs.ConfigureWithTurns({ change: { groupConcurrency: 5 }, fairGroups: true }),
-  settingsWithTurns: new jobs.ReadSettingsWithTurns(),
+  groupCounts: new retired.CountGroup('g'),
+  findGroups: new retired.FindGroups({ kind: 'behind', after: 'g', limit: 300 }),
+  groups: new retired.ListGroups({ after: 'g', limit: 300 }),
+  configureWithTurns: new retired.ConfigureWithTurns({ change: { groupConcurrency: 5 }, fairGroups: true }),
+  settingsWithTurns: new retired.ReadSettingsWithTurns(),
   send: new flows.SendMessage({ job: byId(300), message, key: 'ké' }),
   awaitMessage: new flows.AwaitMessage({ ...stepId, names: ['a', 'é'], timeout: 300 }),
   awaitChildren: new flows.AwaitChildren(stepId),
   addChildren: new flows.AddChildren({ ...stepId, value: 'v\xff', inputs: [full], following: 300 }),
   children: new flows.ReadChildren({ ...attempt, from: 1, to: 300 }),
-  linkedJob: new flows.ReadLinkedJob(byId(300)),
-  findLinked: new flows.FindLinkedJobs({ ...page('failed'), ...conditions }),
-  countsWithWaits: new flows.CountWithWaits('g'),
+  linkedJob: new retired.ReadLinkedJob(byId(300)),
+  findLinked: new retired.FindLinkedJobs({ ...page('failed'), ...conditions }),
+  countsWithWaits: new retired.CountWithWaits('g'),
   reserveIds: new ReserveIds(300),
   endRestore: new EndRestore(),
   restoreLink: new RestoreLink({
@@ -114,11 +116,27 @@ const operations = {
     ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },
   }),
   restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2, hadKeyLast: true }),
+  changeSettings: new jobs.ChangeSettings({ isPaused: true, groupRateLimit: rateLimit, completedCount: 0, fairGroups: true }),
+  changeGroup: new ChangeGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
+  viewJob: new views.ViewJob(byId(300)),
+  viewJobs: new views.ViewJobs({ ...page('failed'), ...conditions }),
+  viewCounts: new views.ViewCounts({ group: 'g' }),
+  viewGroups: new views.ViewGroups({ only: 'behind', after: 'g', limit: 300 }),
+  viewSettings: new views.ViewSettings({}),
+  viewSchedules: new views.ViewSchedules({ after: 's' }),
 }
 
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
 const byState = { waiting: 1, delayed: 2, retrying: 11, active: 3, completed: 4, failed: 5, cancelled: 6 }
 const plainCounts = { ...byState, dropped: 7, workers: 8, abandoned: 9, oldestWaitingAge: 10, isPaused: true }
+const allCounts = { ...plainCounts, awaitingMessage: 1, awaitingChildren: 2, oldestAwaitingAge: 3 }
+const group = {
+  name: 'g',
+  ...byState,
+  oldestAge: 7,
+  oldestWaitingAge: 8,
+  settings: { isPaused: true, concurrency: 2, rateLimit },
+}
 
 const results: Readonly<Record<string, readonly [operation: Operation<unknown>, result: unknown]>> = {
   add: [operations.add, [{ id: 300, isNew: true }]],
@@ -137,15 +155,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   locateWorker: [operations.locateWorker, [operations.locateWorker.input]],
   job: [operations.job, detailed],
   find: [operations.find, { jobs: [detailed], next: 300 }],
-  groups: [
-    operations.groups,
-    {
-      groups: [
-        { name: 'g', ...byState, oldestAge: 7, oldestWaitingAge: 8, settings: { isPaused: true, concurrency: 2, rateLimit } },
-      ],
-      hasMore: true,
-    },
-  ],
+  groups: [operations.groups, { groups: [group], hasMore: true }],
   settingsWithTurns: [operations.settingsWithTurns, { settings: firstSettings, fairGroups: true }],
   send: [operations.send, { id: 300, isNew: true }],
   awaitMessage: [operations.awaitMessage, { status: 'pending', body: 'b\xff' }],
@@ -153,18 +163,21 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   children: [operations.children, [child]],
   linkedJob: [operations.linkedJob, linked],
   findLinked: [operations.findLinked, { jobs: [linked], next: 300 }],
-  countsWithWaits: [
-    operations.countsWithWaits,
-    { ...plainCounts, awaitingMessage: 1, awaitingChildren: 2, oldestAwaitingAge: 3 },
-  ],
+  countsWithWaits: [operations.countsWithWaits, allCounts],
   getSchedule: [operations.getSchedule, { spec: schedule('s'), timeOfDay: 300 }],
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],
+  viewJob: [operations.viewJob, linked],
+  viewJobs: [operations.viewJobs, { jobs: [linked], next: 300, timeOfDay: 301 }],
+  viewCounts: [operations.viewCounts, allCounts],
+  viewGroups: [operations.viewGroups, { groups: [group], hasMore: true }],
+  viewSettings: [operations.viewSettings, { ...firstSettings, rateLimit, fairGroups: true }],
+  viewSchedules: [operations.viewSchedules, [{ spec: schedule('s'), state }]],
 }
 
 const aQueue: FilledMachine = {
   create: () => new JobQueueStateMachine(),
   fill: (tester, [one, other]) => {
-    one.submit(new jobs.Configure({ groupConcurrency: 2, rateLimit, groupRateLimit: rateLimit }))
+    one.submit(new retired.Configure({ groupConcurrency: 2, rateLimit, groupRateLimit: rateLimit }))
     const [first] = one.submit(new jobs.Add([input({ key: 'k', keyTtl: 50 })]))
     const [next] = one.submit(new jobs.Add(Array.from({ length: 3 }, () => input({ group: 'g', attemptTimeout: 70 }))))
 
@@ -174,7 +187,7 @@ const aQueue: FilledMachine = {
 
     one.submit(new jobs.AwaitEnd({ request: 1, id: next!.id }))
     one.submit(new SetSchedule(schedule('s')))
-    one.submit(new jobs.Configure({ isPaused: true }))
+    one.submit(new retired.Configure({ isPaused: true }))
     one.submit(new workers.StartWorker({ ...startWorker(2).input, abandoned: 1 }))
     other.submit(new workers.StopWorker({ origin: 1, number: 1, stage: 'interrupted' }))
   },

@@ -10,8 +10,9 @@ import {
   RestoreLink,
   RestoreLinkedJob,
 } from '../src/formats/restore-operations.ts'
+import * as retired from '../src/formats/retired/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
-import { PromoteJobs, ReadJob } from '../src/formats/selection-operations.ts'
+import { PromoteJobs } from '../src/formats/selection-operations.ts'
 import { type AttemptOutcome, Finish } from '../src/formats/worker-operations.ts'
 import { AwaitMessage, SendMessage } from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue } from '../src/index.ts'
@@ -34,7 +35,7 @@ class Subject {
   }
 
   get activeJobs(): JobRecord[] {
-    return this.log.ask(this.queue, new jobs.ListJobs(page('active'))).jobs.map(({ job }) => job)
+    return this.log.ask(this.queue, new retired.ListJobs(page('active'))).jobs.map(({ job }) => job)
   }
 
   send(...commands: Command<unknown>[]): void {
@@ -65,7 +66,7 @@ class Subject {
 
   /** The job as a backup has it, under another key. */
   backUp(): RestoredJob {
-    const stored = this.log.ask(this.queue, new ReadJob(byId(this.id)))!
+    const stored = this.log.ask(this.queue, new retired.ReadJob(byId(this.id)))!
     const job = { ...stored.job, spec: { ...stored.job.spec, key: 'copy' } }
     return { stored: { ...stored, job }, keyTtl: 77 }
   }
@@ -81,10 +82,10 @@ class Subject {
 
   /** Exchanges a retrying job for one that has never started. No backup has such a job, but the command accepts it. */
   forgetToken(): void {
-    const stored = this.log.ask(this.queue, new ReadJob(byId(this.id)))!
+    const stored = this.log.ask(this.queue, new retired.ReadJob(byId(this.id)))!
     this.send(new jobs.Cancel(byId(this.id)))
     this.send(new RestoreJob({ stored: { ...stored, job: { ...stored.job, token: 0 } }, keyTtl: 0 }))
-    this.id = this.log.ask(this.queue, new jobs.ListJobs(page('retrying'))).jobs[0]!.job.id
+    this.id = this.log.ask(this.queue, new retired.ListJobs(page('retrying'))).jobs[0]!.job.id
   }
 }
 
@@ -161,7 +162,7 @@ export async function everyTransition(log: Recorder, revision: number): Promise<
 
       for (const event of isAvailable(beginning) ? possible.filter(isAvailable) : []) {
         const subject = new Subject(log, group)
-        subject.send(new jobs.Configure(change))
+        subject.send(new retired.Configure(change))
         beginning.run(subject)
         subject.send(new jobs.Add([input({ group }), input()]))
 
@@ -181,7 +182,7 @@ export function transitionsBehindPredecessor(log: Recorder): void {
   for (const { group, change } of groupings) {
     for (const phase of ['delayed', 'parked', 'retrying', 'failed']) {
       const subject = new Subject(log, group)
-      subject.send(new jobs.Configure(change))
+      subject.send(new retired.Configure(change))
       beginnings[phase]!.run(subject)
 
       subject.send(new jobs.Add([input({ key: 'copy' })]))
@@ -191,7 +192,7 @@ export function transitionsBehindPredecessor(log: Recorder): void {
       if (phase === 'parked') subject.restoreWithWait()
       else subject.send(new RestoreJob(subject.backUp()))
 
-      const copy = byId(log.ask(subject.queue, new jobs.ListJobs(page(state))).jobs.at(-1)!.job.id)
+      const copy = byId(log.ask(subject.queue, new retired.ListJobs(page(state))).jobs.at(-1)!.job.id)
       subject.send(new jobs.Cancel(byId(subject.id)), new PromoteJobs([copy]), new jobs.Retry(copy))
       subject.send(new SendMessage({ job: copy, message, key: '' }), startWorker(1, 2))
       subject.finish('stopped').finish('completed')

@@ -1,9 +1,11 @@
+import { countField, defineCommand, noResult } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
 import type { Calendar } from '../src/calendar/calendar.ts'
 import { endOfDelay } from '../src/formats/clock-skew.ts'
-import * as groups from '../src/formats/group-operations.ts'
+import { ChangeGroup } from '../src/formats/group-operations.ts'
 import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
+import { openInput } from '../src/formats/open-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
 import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.ts'
@@ -15,8 +17,9 @@ import {
   RestoreLink,
   RestoreLinkedJob,
 } from '../src/formats/restore-operations.ts'
+import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
-import { noRateLimit } from '../src/formats/settings.ts'
+import { firstSettingsChangeField, noRateLimit } from '../src/formats/settings.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
@@ -31,7 +34,7 @@ const outcomes = ['completed', 'failed', 'unrecoverable', 'snoozed', 'returned',
 const error = `${'Long'.repeat(10)}Error\n{"message":"no"}`
 
 function listJobs(log: Recorder, queue: number, state: JobState): JobRecord[] {
-  return log.ask(queue, new jobs.ListJobs({ ...page(state), isBrief: true })).jobs.map(({ job }) => job)
+  return log.ask(queue, new retired.ListJobs({ ...page(state), isBrief: true })).jobs.map(({ job }) => job)
 }
 
 function finishActiveJobs(log: Recorder, queue: number, outcome: workers.AttemptOutcome): void {
@@ -66,7 +69,7 @@ function pickSettings({ random }: Recorder): Command<unknown> {
     { groupRateLimit: limit },
   ])
 
-  return new jobs.Configure(change)
+  return new retired.Configure(change)
 }
 
 function pickSchedule({ random }: Recorder): Command<unknown> {
@@ -204,7 +207,7 @@ describeReplay(url, 'many-jobs', types, (log) => {
   log.endSession(worker)
   log.advance(200)
 
-  log.send(queue, new jobs.Configure({ failedCount: 1 }))
+  log.send(queue, new retired.Configure({ failedCount: 1 }))
   log.advance(1)
 })
 
@@ -299,7 +302,7 @@ describeReplay(url, 'default-retention', types, (log) => {
   }
 
   log.advance(60_000)
-  log.send(queue, new jobs.Configure({ completedCount: 0 }))
+  log.send(queue, new retired.Configure({ completedCount: 0 }))
   log.advance(1)
 })
 
@@ -348,7 +351,10 @@ describeReplay(url, 'overlap-limits', types, async (log) => {
 describeReplay(url, 'uneven-rates', types, (log) => {
   for (const duration of [1, 100, 101, 149, 1_050]) {
     const queue = log.create(DistributedJobQueue)
-    log.send(queue, new jobs.Configure({ rateLimit: { max: 3, duration }, groupRateLimit: { max: 2, duration: duration + 1 } }))
+    log.send(
+      queue,
+      new retired.Configure({ rateLimit: { max: 3, duration }, groupRateLimit: { max: 2, duration: duration + 1 } }),
+    )
     log.send(queue, new jobs.Add(['a', 'a', 'a', 'b', 'b', ''].map((group) => input({ group }))))
     log.send(queue, startWorker(1, 6))
 
@@ -360,7 +366,7 @@ describeReplay(url, 'uneven-backoffs', types, (log) => {
   const queue = log.create(DistributedJobQueue)
   const spec = { maxAttempts: 7, backoffDelay: 37, backoffMaxDelay: 1_013 }
   log.send(queue, startWorker(1, 4))
-  log.send(queue, new jobs.Configure({ failedAge: 1_499 }))
+  log.send(queue, new retired.Configure({ failedAge: 1_499 }))
   log.send(queue, new jobs.Add([1_000, 1_001, 1_499, 2_718].map((backoffFactor) => input({ ...spec, backoffFactor }))))
 
   for (let round = 0; round < 9; round++) {
@@ -378,17 +384,17 @@ describeReplay(url, 'group-limits', types, async (log) => {
     await log.sendRandomly(DistributedJobQueue, 100, (queue) => [
       ...queueCommands(log, queue),
       new jobs.Add(range(3).map(() => input({ group: 'a', priority: random.integer(2) }))),
-      new jobs.Configure({ groupConcurrency: random.pick([1, 5]) }),
+      new retired.Configure({ groupConcurrency: random.pick([1, 5]) }),
     ])
   }
 })
 
 describeReplay(url, 'lowered-concurrency', types, (log) => {
   const queue = log.create(DistributedJobQueue)
-  log.send(queue, new jobs.Configure({ groupConcurrency: 5 }))
+  log.send(queue, new retired.Configure({ groupConcurrency: 5 }))
   log.send(queue, new jobs.Add([0, 1, -1, 0, 1].map((priority) => input({ group: 'a', priority }))))
 
-  log.send(queue, new jobs.Configure({ groupConcurrency: 2 }))
+  log.send(queue, new retired.Configure({ groupConcurrency: 2 }))
   log.send(queue, startWorker(1, 5))
 
   for (const outcome of ['returned', 'failed', 'completed', 'completed'] as const) finishActiveJobs(log, queue, outcome)
@@ -444,6 +450,41 @@ describeReplay(url, 'slice-limits', types, async (log) => {
 
 describeReplay(
   url,
+  'switch-to-revision-4',
+  types,
+  (log) => {
+    const queue = log.create(DistributedJobQueue)
+    const rateLimit = { max: 3, duration: 1_234 }
+    log.send(queue, startWorker(1, 2))
+    log.send(queue, new jobs.Add(range(30).map((number) => input({ group: number < 20 ? 'large' : 'small' }))))
+    log.send(queue, new retired.ConfigureWithTurns({ change: { groupConcurrency: 3 }, fairGroups: true }))
+    log.trySend(queue, new jobs.ChangeSettings({ isPaused: true }))
+    log.takeSnapshot()
+
+    log.activate(4)
+    const added = { unknown: { field: countField, rule: 'openRecords' } } as const
+    const LaterSettings = defineCommand('changeSettings', openInput(firstSettingsChangeField, added), noResult)
+    const changes = [
+      new LaterSettings({ isPaused: true, unknown: 1 }),
+      new jobs.ChangeSettings({ groupRateLimit: rateLimit }),
+      new ChangeGroup({ group: 'small', isPaused: true, concurrency: 1 }),
+      new jobs.ChangeSettings({ fairGroups: false, completedCount: 3 }),
+      new ChangeGroup({ group: 'small', isPaused: false, rateLimit }),
+      new jobs.ChangeSettings({ fairGroups: true }),
+      new retired.Configure({ groupRateLimit: noRateLimit }),
+    ]
+    for (const change of changes) {
+      log.trySend(queue, change)
+      finishActiveJobs(log, queue, 'completed')
+      log.advance(500)
+      log.takeSnapshot()
+    }
+  },
+  3,
+)
+
+describeReplay(
+  url,
   'switch-to-revision-2',
   types,
   (log) => {
@@ -475,7 +516,7 @@ function switchToRevision3(log: Recorder): void {
     finishActiveJobs(log, queue, 'completed')
   }
   log.send(queue, startWorker(10))
-  log.send(queue, new jobs.Configure({ rateLimit: { max: 5, duration: 3_001 }, groupRateLimit: { max: 3, duration: 9_001 } }))
+  log.send(queue, new retired.Configure({ rateLimit: { max: 5, duration: 3_001 }, groupRateLimit: { max: 3, duration: 9_001 } }))
   addJobs()
   log.switchOffFor(1_001)
   log.takeSnapshot()
@@ -483,8 +524,8 @@ function switchToRevision3(log: Recorder): void {
   log.activate(3)
   for (const duration of [20_003, 53, 4_001]) {
     log.switchOffFor(2_003)
-    log.send(queue, new jobs.Configure({ rateLimit: { max: 5, duration }, groupRateLimit: { max: 3, duration } }))
-    log.send(queue, new groups.ConfigureGroup({ group: 'a', rateLimit: { max: duration % 3, duration: 2 * duration } }))
+    log.send(queue, new retired.Configure({ rateLimit: { max: 5, duration }, groupRateLimit: { max: 3, duration } }))
+    log.send(queue, new retired.ConfigureGroup({ group: 'a', rateLimit: { max: duration % 3, duration: 2 * duration } }))
     log.advance(1_501)
     addJobs()
     log.takeSnapshot()
@@ -501,8 +542,8 @@ describeReplay(url, 'tenants', types, (log) => {
     range(count).map(() => input({ group, maxAttempts: 20, backoffDelay: hour, backoffMaxDelay: hour }, others))
   const selectors = (state: JobState): jobs.JobSelector[] => listJobs(log, queue, state).map(({ id }) => byId(id))
 
-  log.send(queue, new groups.ConfigureGroup({ group: 'large', isPaused: true }))
-  log.send(queue, new groups.ConfigureGroup({ group: 'a', concurrency: 2, rateLimit: { max: 7, duration: 1_234 } }))
+  log.send(queue, new retired.ConfigureGroup({ group: 'large', isPaused: true }))
+  log.send(queue, new retired.ConfigureGroup({ group: 'a', concurrency: 2, rateLimit: { max: 7, duration: 1_234 } }))
   log.send(queue, new jobs.Add([...inGroup('a', 3), ...inGroup('large', 201)]))
   log.send(queue, new jobs.Add(inGroup('b', 1, { delay: day, steps: [{ name: 'sleep', value: 'v', next: '' }] })))
   log.send(queue, startWorker(1, 3))
@@ -516,13 +557,13 @@ describeReplay(url, 'tenants', types, (log) => {
     log.advance(311)
   }
 
-  log.send(queue, new groups.ConfigureGroup({ group: 'large', isPaused: false }))
+  log.send(queue, new retired.ConfigureGroup({ group: 'large', isPaused: false }))
   log.takeSnapshot()
   log.advance(1)
 
   for (const state of ['active', 'waiting', 'failed'] as const)
     for (const selector of selectors(state).slice(0, 2))
-      log.send(queue, new RestoreJob({ stored: log.ask(queue, new selections.ReadJob(selector))!, keyTtl: 77 }))
+      log.send(queue, new RestoreJob({ stored: log.ask(queue, new retired.ReadJob(selector))!, keyTtl: 77 }))
   log.send(queue, new RestoreKey({ key: 'k', keyTtl: 77 }))
 
   const location = { origin: 1, number: 1, scope: 'machine', process: '7' }
@@ -614,7 +655,7 @@ function workflowCommands(log: Recorder, queue: number): Command<unknown>[] {
     new flows.AddChildren({ ...step, value: 'v', inputs: [pickJob(log), pickJob(log)], following: 0 }),
     new flows.AwaitChildren(step),
     new workers.Finish(report({ id, token, outcome: 'snoozed' })),
-    new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.7) }),
+    new retired.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.7) }),
   ]
 }
 
@@ -632,7 +673,7 @@ describeReplay(
     log.send(queue, startWorker(1))
     log.send(queue, new jobs.Add([input()]))
     const { id, token } = listJobs(log, queue, 'active')[0]!
-    const stored = log.ask(queue, new selections.ReadJob(byId(id)))!
+    const stored = log.ask(queue, new retired.ReadJob(byId(id)))!
     log.takeSnapshot()
     log.activate(3)
 

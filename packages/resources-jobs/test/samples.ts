@@ -1,6 +1,7 @@
 import type { Calendar } from '../src/calendar/calendar.ts'
 import type { JobInput, JobSpec } from '../src/formats/job-records.ts'
-import type { JobSelector, PageRequest } from '../src/formats/operations.ts'
+import type { JobSelector } from '../src/formats/operations.ts'
+import type { PageRequest } from '../src/formats/selection-operations.ts'
 import type { ScheduleSpec } from '../src/formats/schedule-operations.ts'
 import { type Report, StartWorker } from '../src/formats/worker-operations.ts'
 import type { JobState } from '../src/index.ts'

@@ -1,8 +1,9 @@
 import type { CallOptions } from '@copycat/core'
 import { callRules } from '@copycat/kit'
+import type { Command } from '@copycat/protocol'
 import { checkOptions, ConfigurationError } from '@copycat/utils'
-import { ConfigureGroup, type GroupChange, noGroupSettings, type StoredGroup } from '../formats/group-operations.ts'
-import { Configure } from '../formats/operations.ts'
+import { type GroupChange, noGroupSettings, type StoredGroup } from '../formats/group-operations.ts'
+import { groupCommandOf, settingsCommandOf } from '../formats/retired/fallbacks.ts'
 import type { JobGroup, JobGroupSettingsChange, JobPauseOptions } from '../job-types.ts'
 import { checkName, groupSettingsRules, publicLimit, stored, storedRateLimit } from './job-options.ts'
 
@@ -10,10 +11,7 @@ import { checkName, groupSettingsRules, publicLimit, stored, storedRateLimit } f
  * The command that pauses or resumes a queue or a group, and the options for sending it.
  * @throws {ConfigurationError}
  */
-export function pausingOf(
-  method: 'pause' | 'resume',
-  options: JobPauseOptions,
-): [InstanceType<typeof Configure | typeof ConfigureGroup>, CallOptions] {
+export function pausingOf(method: 'pause' | 'resume', options: JobPauseOptions, revision: number): [Command, CallOptions] {
   checkOptions(options, { ...callRules, group: checkName }, `${method}(options)`)
 
   const { group, ...callOptions } = options
@@ -21,7 +19,8 @@ export function pausingOf(
     throw new ConfigurationError('group', group, `must have a value, or be left out to ${method} the whole queue`)
 
   const isPaused = method === 'pause'
-  return [group === undefined ? new Configure({ isPaused }) : new ConfigureGroup({ group, isPaused }), callOptions]
+  const command = group === undefined ? settingsCommandOf({ isPaused }, revision) : groupCommandOf({ group, isPaused }, revision)
+  return [command, callOptions]
 }
 
 /** @throws {ConfigurationError} */

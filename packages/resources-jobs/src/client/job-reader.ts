@@ -1,66 +1,78 @@
 import type { ResourceContext } from '@copycat/core'
-import type { Query, ResultOf } from '@copycat/protocol'
-import type { DetailedJob } from '../formats/failures.ts'
-import { CountGroup } from '../formats/group-operations.ts'
-import { meets } from '../formats/job-filter.ts'
-import { CountJobs, GetJob, type JobSelector, ListJobs } from '../formats/operations.ts'
-import { FindJobs, type FoundJobs, ReadJob, type SearchRequest } from '../formats/selection-operations.ts'
-import { CountWithWaits, FindLinkedJobs, ReadLinkedJob } from '../formats/workflow-operations.ts'
+import type { Query } from '@copycat/protocol'
+import type { StoredGroups } from '../formats/group-operations.ts'
+import type { JobSelector } from '../formats/operations.ts'
+import { needsRetired, RetiredReads, type SubmitQuery } from '../formats/retired/fallbacks.ts'
+import type { StoredSchedule } from '../formats/schedule-operations.ts'
+import type { FoundJobs, SearchRequest } from '../formats/selection-operations.ts'
+import type { AllSettings } from '../formats/settings.ts'
+import {
+  type GroupRequest,
+  type View,
+  ViewCounts,
+  ViewGroups,
+  ViewJob,
+  ViewJobs,
+  ViewSchedules,
+  ViewSettings,
+} from '../formats/views.ts'
 import type { LinkedJob } from '../formats/workflow-records.ts'
 import { containsText } from '../job-search.ts'
 import type { JobCounts, JobInfo, JobListOptions, JobPage, JobState } from '../job-types.ts'
-import { hasQueueRule, type QueueRule } from '../revisions.ts'
+import { hasQueueRule } from '../revisions.ts'
 import { infoOf } from './job-values.ts'
 
 export const defaultPageLength = 100
 
-type Submit = <Q extends Query<unknown>>(query: Q) => Promise<ResultOf<Q>>
 type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'search'>
 
-/** Reads the jobs of a queue. Members filter them from revision 2 on, and until then this class does. */
+/** Reads the jobs, groups, settings and schedules of a queue. */
 export class JobReader {
   private readonly context: ResourceContext
-  private readonly submit: Submit
+  private readonly submit: SubmitQuery
 
-  constructor(context: ResourceContext, submit: Submit) {
+  constructor(context: ResourceContext, submit: SubmitQuery) {
     this.context = context
     this.submit = submit
   }
 
   async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
-    const Read = this.has('workflows') ? ReadLinkedJob : this.has('failureHistory') ? ReadJob : GetJob
-    const stored = await this.submit(new Read(selector))
+    const stored = await this.read(ViewJob, selector, (retired) => retired.job(selector))
     return stored && infoOf(this.context, stored)
   }
 
   /** The position of the last job in a state, or 0, and the cluster's time of day. */
   async endOf(state: JobState): Promise<{ last: number; timeOfDay: number }> {
-    const { jobs, timeOfDay } = await this.submit(new ListJobs({ state, after: 0, limit: 1, reverse: true, isBrief: true }))
+    const request = { state, after: 0, limit: 1, reverse: true, isBrief: true, name: '', group: '', enteredBy: 0, text: '' }
+    const { jobs, timeOfDay } = await this.read(ViewJobs, request, (retired) => retired.datedJobs(request))
     return { last: jobs[0]?.job.position ?? 0, timeOfDay }
   }
 
   /** Whether the members can count the jobs of a group, or for `''` of the queue. */
   canCount(group: string): boolean {
-    return group === '' || this.has('groupSettings')
+    return group === '' || hasQueueRule(this.context.client.revision, 'groupSettings')
   }
 
   /** The counts of a group, or for `''` of the queue. */
-  async counts(group: string): Promise<JobCounts> {
-    if (this.has('workflows')) return this.submit(new CountWithWaits(group))
-
-    const counts = await this.submit(group === '' ? new CountJobs() : new CountGroup(group))
-    return { ...counts, awaitingMessage: 0, awaitingChildren: 0, oldestAwaitingAge: 0 }
+  counts(group: string): Promise<JobCounts> {
+    return this.read(ViewCounts, { group }, (retired) => retired.counts(group))
   }
 
-  async find(request: SearchRequest): Promise<FoundJobs<DetailedJob & Partial<LinkedJob>>> {
-    if (this.has('workflows')) return this.submit(new FindLinkedJobs(request))
-    if (this.has('selections')) return this.submit(new FindJobs(request))
+  find(request: SearchRequest): Promise<FoundJobs<LinkedJob>> {
+    return this.read(ViewJobs, request, (retired) => retired.jobs(request))
+  }
 
-    const { jobs, hasMore } = await this.submit(new ListJobs(request))
-    return {
-      jobs: jobs.filter(({ job }) => meets(job, request)).map((stored) => ({ ...stored, failures: [] })),
-      next: hasMore ? jobs.at(-1)!.job.position : 0,
-    }
+  groups(request: GroupRequest): Promise<StoredGroups> {
+    return this.read(ViewGroups, request, (retired) => retired.groups(request))
+  }
+
+  settings(): Promise<AllSettings> {
+    return this.read(ViewSettings, {}, (retired) => retired.settings())
+  }
+
+  /** A page of the schedules whose names sort after this one. */
+  schedules(after: string): Promise<readonly StoredSchedule[]> {
+    return this.read(ViewSchedules, { after }, (retired) => retired.schedules(after))
   }
 
   /**
@@ -100,7 +112,14 @@ export class JobReader {
     }
   }
 
-  private has(rule: QueueRule): boolean {
-    return hasQueueRule(this.context.client.revision, rule)
+  /** @param fallback answers for a cluster that hasn't switched to the views yet. */
+  private read<Request, Result, Earlier>(
+    view: View<Request, Result>,
+    request: Request,
+    fallback: (retired: RetiredReads) => Promise<Earlier>,
+  ): Promise<Result | Earlier> {
+    const { revision } = this.context.client
+    if (needsRetired(view.request, request, revision)) return fallback(new RetiredReads(this.submit, revision))
+    return this.submit<Query<Result>>(new view(request))
   }
 }

@@ -1,9 +1,8 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
 import { type FieldCodec, opaqueBytes, restField } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
-import type { DetailedJob } from '../formats/failures.ts'
 import { encodeBorrowed } from '../formats/fields.ts'
-import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
+import { isPostponed, type JobSpec } from '../formats/job-records.ts'
 import { decodeError, parseError } from '../formats/stored-error.ts'
 import { type LinkedJob, unfinishedOf } from '../formats/workflow-records.ts'
 import type { JobInfo, JobMetadata } from '../job-types.ts'
@@ -58,7 +57,7 @@ export function occurrenceOf({ schedule, scheduledAt }: JobSpec): JobMetadata['s
 /**
  * Converts a stored job to its public form. Undecodable values set `decodeFailure` instead of throwing, so the job stays visible.
  */
-export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | DetailedJob | LinkedJob): JobInfo<T, R> {
+export function infoOf<T, R>(context: ResourceContext, stored: LinkedJob): JobInfo<T, R> {
   const { job, steps, session } = stored
   const { id, spec, state, error, output } = job
   let decodeFailure: DecodeFailure | undefined
@@ -91,9 +90,9 @@ export function infoOf<T, R>(context: ResourceContext, stored: StoredJob | Detai
       next === '' ? { name, value: decoded(value) } : { name, value: undefined, error: parseError(String(decoded(value))) },
     ),
     error: error === '' ? undefined : decodeError(error),
-    failures: 'failures' in stored ? stored.failures : [],
+    failures: stored.failures,
     result: state === 'completed' ? decoded<R>(output) : undefined,
-    ...('unread' in stored && linksOf(stored)),
+    ...linksOf(stored),
   }
 
   return decodeFailure === undefined ? info : { ...info, decodeFailure }

@@ -1,28 +1,30 @@
 import {
-  choiceField,
   type CommandType,
   countField,
   defineCommand,
-  defineQuery,
   type FieldCodec,
   flagField,
-  listField,
   noResult,
   optionalField,
-  type QueryType,
   rangeField,
   recordField,
 } from '@copycat/kit'
 import type { JobState } from '../job-types.ts'
 import { limits, nameField } from './fields.ts'
-import { countsField, type PlainCounts, stateCountFields } from './operations.ts'
+import { type AddedFields, codecsOf, type OpenInput, openInput, openResult, openValue, type Optional } from './open-records.ts'
 
-/** What is special about one group. A limit of 0 means that the queue's applies. */
-export interface GroupSettings {
+/** The settings that a group has since revision 2. A limit of 0 means that the queue's applies. */
+interface FirstGroupSettings {
   readonly isPaused: boolean
   readonly concurrency: number
   readonly rateLimit: { readonly max: number; readonly duration: number }
 }
+
+/** The settings that later revisions have added. There are none so far. */
+type AddedGroupSettings = object
+
+/** What is special about one group. */
+export type GroupSettings = FirstGroupSettings & Optional<AddedGroupSettings>
 
 export const noGroupSettings: GroupSettings = Object.freeze({
   isPaused: false,
@@ -32,31 +34,47 @@ export const noGroupSettings: GroupSettings = Object.freeze({
 
 const rateLimitField = recordField<GroupSettings['rateLimit']>({ max: countField, duration: rangeField(1, limits.duration) })
 
-export const groupSettingsField: FieldCodec<GroupSettings> = recordField<GroupSettings>({
+export const firstGroupSettingsField: FieldCodec<FirstGroupSettings> = recordField<FirstGroupSettings>({
   isPaused: flagField,
   concurrency: countField,
   rateLimit: rateLimitField,
 })
 
-/** Settings that are undefined stay as they are. */
-export type GroupChange = { readonly group: string } & {
-  readonly [Name in keyof GroupSettings]?: GroupSettings[Name] | undefined
-}
+const addedFields: AddedFields<AddedGroupSettings> = {}
+const addedCodecs = codecsOf<AddedGroupSettings>(addedFields)
 
-/** Allowed over quota, because resuming a group frees memory. The handler then refuses a group that the queue doesn't know. */
-export const ConfigureGroup: CommandType<GroupChange> = defineCommand(
-  'configureGroup',
-  recordField<GroupChange>({
-    group: nameField,
-    isPaused: optionalField(flagField),
-    concurrency: optionalField(countField),
-    rateLimit: optionalField(rateLimitField),
-  }),
-  noResult,
-  { audited: true, allowedOverQuota: true, since: 2 },
+export const groupSettingsField: FieldCodec<GroupSettings> = openValue<FirstGroupSettings, AddedGroupSettings>(
+  firstGroupSettingsField,
+  addedCodecs,
+)
+export const groupSettingsView: FieldCodec<GroupSettings> = openResult<FirstGroupSettings, AddedGroupSettings>(
+  firstGroupSettingsField,
+  addedCodecs,
 )
 
-export const CountGroup: QueryType<string, PlainCounts> = defineQuery('groupCounts', nameField, countsField, { since: 2 })
+export type FirstGroupChange = { readonly group: string } & Optional<FirstGroupSettings>
+
+/** Settings that are undefined stay as they are. */
+export type GroupChange = FirstGroupChange & Optional<AddedGroupSettings>
+
+export const firstGroupChangeField: FieldCodec<FirstGroupChange> = recordField<FirstGroupChange>({
+  group: nameField,
+  isPaused: optionalField(flagField),
+  concurrency: optionalField(countField),
+  rateLimit: optionalField(rateLimitField),
+})
+
+export const groupChangeInput: OpenInput<GroupChange> = openInput<FirstGroupChange, AddedGroupSettings>(
+  firstGroupChangeField,
+  addedFields,
+)
+
+/** Allowed over quota, because resuming a group frees memory. The handler then refuses a group that the queue doesn't know. */
+export const ChangeGroup: CommandType<GroupChange> = defineCommand('changeGroup', groupChangeInput, noResult, {
+  audited: 'configureGroup',
+  allowedOverQuota: true,
+  since: 4,
+})
 
 /** A group as queries return it. */
 export interface StoredGroup extends Readonly<Record<JobState, number>> {
@@ -72,27 +90,5 @@ export interface StoredGroups {
   readonly hasMore: boolean
 }
 
-const groupField = recordField<StoredGroup>({
-  name: nameField,
-  ...stateCountFields,
-  oldestAge: countField,
-  oldestWaitingAge: countField,
-  settings: groupSettingsField,
-})
-
-const groupsField = recordField<StoredGroups>({ groups: listField(groupField, limits.jobs), hasMore: flagField })
-
-export const ListGroups: QueryType<{ after: string; limit: number }, StoredGroups> = defineQuery(
-  'groups',
-  { after: nameField, limit: rangeField(1, limits.jobs) },
-  groupsField,
-  { since: 2 },
-)
-
+/** The groups that may need attention. */
 export const groupKinds = ['failing', 'behind', 'paused'] as const
-
-/** The groups that may need attention. `after` applies only to the paused ones, which are in the order of their names. */
-export const FindGroups: QueryType<{ kind: (typeof groupKinds)[number]; after: string; limit: number }, StoredGroups> =
-  defineQuery('findGroups', { kind: choiceField(groupKinds), after: nameField, limit: rangeField(1, limits.jobs) }, groupsField, {
-    since: 3,
-  })

@@ -1,17 +1,7 @@
 // Every job passes through these codecs several times on each member. They are written out, because the generic `recordField`
 // reads fields by name, which is several times slower.
 
-import {
-  choiceField,
-  countField,
-  type FieldCodec,
-  flagField,
-  listField,
-  opaqueField,
-  rangeField,
-  recordField,
-  textField,
-} from '@copycat/kit'
+import { choiceField, type FieldCodec, flagField, listField, opaqueField, rangeField, recordField, textField } from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, readText, unlimited } from './fields.ts'
@@ -241,12 +231,6 @@ export interface StoredJob {
   /** The session of the worker that runs the job. 0: none. */
   readonly session: SessionId
 }
-
-export const storedJobField: FieldCodec<StoredJob> = recordField<StoredJob>({
-  job: jobField,
-  steps: stepsField,
-  session: countField,
-})
 
 /** What a worker needs to run an attempt. */
 export interface Assignment {

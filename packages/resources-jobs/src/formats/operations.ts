@@ -15,14 +15,13 @@ import {
   noResult,
   optionalField,
   type QueryType,
-  rangeField,
   recordField,
   type ScheduledCommandType,
 } from '@copycat/kit'
 import type { AddedJob, JobCounts, JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, shortOpaque, unlimited } from './fields.ts'
-import { inputField, type JobEnd, jobEndField, type JobInput, stateField, type StoredJob, storedJobField } from './job-records.ts'
-import { type Settings, type SettingsChange, settingsChangeField, settingsField } from './settings.ts'
+import { inputField, type JobEnd, jobEndField, type JobInput } from './job-records.ts'
+import { type SettingsChange, settingsChangeInput } from './settings.ts'
 
 /** Answers an {@link AwaitEnd}. `end` is an encoded {@link JobEnd}. */
 export const ended: EventType<{ request: number; end: Uint8Array }> = new EventType('ended')
@@ -91,18 +90,11 @@ export const Remove: CommandType<JobSelector, boolean> = defineCommand('remove',
  * Written to the audit log, because shortening the retention deletes jobs. Allowed over quota, because resuming a queue or
  * shortening its retention frees memory.
  */
-export const Configure: CommandType<SettingsChange> = defineCommand('configure', settingsChangeField, noResult, {
-  audited: true,
+export const ChangeSettings: CommandType<SettingsChange> = defineCommand('changeSettings', settingsChangeInput, noResult, {
+  audited: 'configure',
   allowedOverQuota: true,
+  since: 4,
 })
-
-/** Like {@link Configure}, with the setting that revision 3 has added. */
-export const ConfigureWithTurns: CommandType<{ change: SettingsChange; fairGroups: boolean }> = defineCommand(
-  'configureWithTurns',
-  { change: settingsChangeField, fairGroups: flagField },
-  noResult,
-  { audited: true, allowedOverQuota: true, since: 3 },
-)
 
 /**
  * Returns how a job has ended. If it has not ended, the event {@link ended} answers later. It may use the quota's reserve,
@@ -150,44 +142,8 @@ export const Wake: ScheduledCommandType = defineScheduledCommand('wake', noField
 /** Timer command on the time of day. Promotes delayed jobs that are due, and removes jobs whose retention is over. */
 export const WakeAtDate: ScheduledCommandType = defineScheduledCommand('wakeAtDate', noField, { allowedOverQuota: true })
 
-export const GetJob: QueryType<JobSelector, StoredJob | undefined> = defineQuery(
-  'get',
-  selectorField,
-  optionalField(storedJobField),
-)
-
 /** Returns the id of the job that has a key, or 0. */
 export const FindKey: QueryType<string, number> = defineQuery('findKey', nameField, countResult)
-
-/** Selects a page of the jobs in one state. */
-export interface PageRequest {
-  readonly state: JobState
-  /** The page begins after the job with this `position`. 0: at the first job, or in reverse at the last one. */
-  readonly after: number
-  readonly limit: number
-  readonly reverse: boolean
-  /** Leaves out data, steps, error and output. */
-  readonly isBrief: boolean
-}
-
-/** Jobs of one state, and whether there are more. */
-export interface StoredPage {
-  readonly jobs: readonly StoredJob[]
-  readonly hasMore: boolean
-  readonly timeOfDay: number
-}
-
-export const ListJobs: QueryType<PageRequest, StoredPage> = defineQuery(
-  'list',
-  {
-    state: stateField,
-    after: rangeField(0, unlimited - 1),
-    limit: rangeField(1, limits.jobs),
-    reverse: flagField,
-    isBrief: flagField,
-  },
-  recordField<StoredPage>({ jobs: jobsField(storedJobField), hasMore: flagField, timeOfDay: countField }),
-)
 
 export const stateCountFields: Fields<Record<JobState, number>> = {
   waiting: countField,
@@ -200,7 +156,10 @@ export const stateCountFields: Fields<Record<JobState, number>> = {
 }
 
 /** The counts that all revisions have. */
-export type PlainCounts = Omit<JobCounts, 'awaitingMessage' | 'awaitingChildren' | 'oldestAwaitingAge'>
+export type PlainCounts = Pick<JobCounts, JobState | 'dropped' | 'workers' | 'abandoned' | 'oldestWaitingAge' | 'isPaused'>
+
+/** The counts with the parked jobs. */
+export type QueueCounts = PlainCounts & Pick<JobCounts, 'awaitingMessage' | 'awaitingChildren' | 'oldestAwaitingAge'>
 
 export const plainCountFields: Fields<PlainCounts> = {
   ...stateCountFields,
@@ -210,16 +169,3 @@ export const plainCountFields: Fields<PlainCounts> = {
   oldestWaitingAge: countField,
   isPaused: flagField,
 }
-
-export const countsField: FieldCodec<PlainCounts> = recordField(plainCountFields)
-
-export const CountJobs: QueryType<void, PlainCounts> = defineQuery('counts', noField, countsField)
-
-export const ReadSettings: QueryType<void, Settings> = defineQuery('settings', noField, settingsField)
-
-export const ReadSettingsWithTurns: QueryType<void, { settings: Settings; fairGroups: boolean }> = defineQuery(
-  'settingsWithTurns',
-  noField,
-  recordField<{ settings: Settings; fairGroups: boolean }>({ settings: settingsField, fairGroups: flagField }),
-  { since: 3 },
-)

@@ -7,7 +7,6 @@ import {
   defineScheduledCommand,
   type FieldCodec,
   flagField,
-  listField,
   noField,
   noResult,
   optionalField,
@@ -16,7 +15,7 @@ import {
   type ScheduledCommandType,
 } from '@copycat/kit'
 import { type Calendar, calendarField } from '../calendar/calendar.ts'
-import { limits, nameField } from './fields.ts'
+import { nameField } from './fields.ts'
 import { type JobSpec, specField } from './job-records.ts'
 
 /** A schedule as a client sets it. */
@@ -98,10 +97,3 @@ export interface StoredSchedule {
   readonly spec: ScheduleSpec
   readonly state: ScheduleState
 }
-
-/** Returns a page of the schedules whose names sort after the given name. An empty page means that there are no more. */
-export const ListSchedules: QueryType<string, readonly StoredSchedule[]> = defineQuery(
-  'schedules',
-  nameField,
-  listField(recordField<StoredSchedule>({ spec: scheduleSpecField, state: scheduleStateField }), limits.jobs),
-)

@@ -1,28 +1,21 @@
-import {
-  type CommandType,
-  countField,
-  defineCommand,
-  defineQuery,
-  type Fields,
-  flagField,
-  listField,
-  optionalField,
-  type QueryType,
-  rangeField,
-  recordField,
-} from '@copycat/kit'
-import { type DetailedJob, detailedJobField } from './failures.ts'
+import { type CommandType, countField, defineCommand, type Fields, flagField, listField, rangeField } from '@copycat/kit'
+import type { JobState } from '../job-types.ts'
+import type { DetailedJob } from './failures.ts'
 import { limits, nameField, unlimited } from './fields.ts'
 import type { JobConditions } from './job-filter.ts'
 import { stateField } from './job-records.ts'
-import { type JobSelector, type PageRequest, selectorField } from './operations.ts'
+import { type JobSelector, selectorField } from './operations.ts'
 
-export const ReadJob: QueryType<JobSelector, DetailedJob | undefined> = defineQuery(
-  'job',
-  selectorField,
-  optionalField(detailedJobField),
-  { since: 2 },
-)
+/** Selects a page of the jobs in one state. */
+export interface PageRequest {
+  readonly state: JobState
+  /** The page begins after the job with this `position`. 0: at the first job, or in reverse at the last one. */
+  readonly after: number
+  readonly limit: number
+  readonly reverse: boolean
+  /** Leaves out data, steps, error and output. */
+  readonly isBrief: boolean
+}
 
 /** Selects a page of the jobs that meet some conditions. */
 export interface SearchRequest extends PageRequest, JobConditions {
@@ -48,13 +41,6 @@ export const searchFields: Fields<SearchRequest> = {
   enteredBy: countField,
   text: nameField,
 }
-
-export const FindJobs: QueryType<SearchRequest, FoundJobs> = defineQuery(
-  'find',
-  searchFields,
-  recordField<FoundJobs>({ jobs: listField(detailedJobField, limits.jobs), next: countField }),
-  { since: 2 },
-)
 
 /**
  * Changes several jobs, and returns for each whether it did. If the work budget ends first, the result is shorter than the input,

@@ -2,9 +2,10 @@ import { countField, type FieldCodec, type Fields, flagField, optionalField, ran
 import type { JobRateLimit } from '../job-types.ts'
 import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { limits, unlimited } from './fields.ts'
+import { type AddedFields, codecsOf, type OpenInput, openInput, openResult, type Optional } from './open-records.ts'
 
-/** The settings of a queue as they are stored. The value {@link unlimited} means no limit. */
-export interface Settings {
+/** The settings that a queue has at all revisions. The value {@link unlimited} means no limit. */
+export interface FirstSettings {
   readonly isPaused: boolean
   readonly globalConcurrency: number
   readonly groupConcurrency: number
@@ -17,8 +18,27 @@ export interface Settings {
   readonly failedAge: number
 }
 
+/** The settings that later revisions have added. Each is stored only once it is set, so that old states keep their hashes. */
+interface AddedSettings {
+  readonly fairGroups: boolean
+}
+
+const addedFields: AddedFields<AddedSettings> = {
+  fairGroups: { field: flagField, rule: 'fairGroups' },
+}
+
+/** What applies until a setting is set. So each default must be what a queue did before it had the setting. */
+export const addedDefaults: AddedSettings = Object.freeze({
+  fairGroups: false,
+})
+
+export type AllSettings = FirstSettings & Optional<AddedSettings>
+
+/** The settings as they are stored. `fairGroups` has its own part of a snapshot, in the `ReadyQueue`. */
+export type Settings = Omit<AllSettings, 'fairGroups'>
+
 /** Settings that are undefined stay as they are. */
-export type SettingsChange = { readonly [Name in keyof Settings]?: Settings[Name] | undefined }
+export type SettingsChange = Optional<AllSettings>
 
 // Decides replicated state.
 export const noRateLimit: JobRateLimit = Object.freeze({ max: unlimited, duration: 1 })
@@ -52,7 +72,7 @@ const positiveField = rangeField(1, unlimited)
 // Decides replicated state.
 const rateLimitField = recordField<JobRateLimit>({ max: positiveField, duration: rangeField(1, limits.duration) })
 
-const fields: Fields<Settings> = {
+const fields: Fields<FirstSettings> = {
   isPaused: flagField,
   globalConcurrency: positiveField,
   groupConcurrency: positiveField,
@@ -65,10 +85,20 @@ const fields: Fields<Settings> = {
   failedAge: countField,
 }
 
-export const settingsField: FieldCodec<Settings> = recordField(fields)
+export const firstSettingsField: FieldCodec<FirstSettings> = recordField(fields)
 
-export const settingsChangeField: FieldCodec<SettingsChange> = recordField(
-  Object.fromEntries(
-    Object.entries<FieldCodec<unknown>>(fields).map(([name, field]) => [name, optionalField(field)]),
-  ) as Fields<SettingsChange>,
+export const firstSettingsChangeField: FieldCodec<Optional<FirstSettings>> = recordField(
+  Object.fromEntries(Object.entries<FieldCodec<unknown>>(fields).map(([name, field]) => [name, optionalField(field)])) as Fields<
+    Optional<FirstSettings>
+  >,
 )
+
+export const settingsView: FieldCodec<AllSettings> = openResult(firstSettingsField, codecsOf(addedFields))
+export const settingsChangeInput: OpenInput<SettingsChange> = openInput(firstSettingsChangeField, addedFields)
+
+/** Leaves out the settings that `revision` lacks, if they have their defaults, which apply there anyway. */
+export function withoutEarlyDefaults(change: SettingsChange, revision: number): SettingsChange {
+  const early = settingsChangeInput.earlyFields(change, revision).map(({ name }) => name as keyof AddedSettings)
+  const unneeded = early.filter((name) => change[name] === addedDefaults[name])
+  return { ...change, ...Object.fromEntries(unneeded.map((name) => [name, undefined])) }
+}

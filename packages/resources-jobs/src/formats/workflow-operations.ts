@@ -12,19 +12,16 @@ import {
   rangeField,
   recordField,
 } from '@copycat/kit'
-import type { AddedJob, JobCounts } from '../job-types.ts'
+import type { AddedJob } from '../job-types.ts'
 import { limits, nameField } from './fields.ts'
 import { inputField, type JobInput } from './job-records.ts'
-import { addedField, type JobSelector, plainCountFields, selectorField } from './operations.ts'
-import { type FoundJobs, searchFields, type SearchRequest } from './selection-operations.ts'
+import { addedField, type JobSelector, selectorField } from './operations.ts'
 import { type AttemptId, attemptFields } from './worker-operations.ts'
 import {
   type Child,
   type ChildCounts,
   childCountsField,
   childField,
-  type LinkedJob,
-  linkedJobField,
   type Message,
   messageField,
   namesField,
@@ -106,32 +103,5 @@ export const ReadChildren: QueryType<AttemptId & { from: number; to: number }, r
   'children',
   { ...attemptFields, from: countField, to: countField },
   listField(childField, limits.jobs),
-  { since: 3 },
-)
-
-export const ReadLinkedJob: QueryType<JobSelector, LinkedJob | undefined> = defineQuery(
-  'linkedJob',
-  selectorField,
-  optionalField(linkedJobField),
-  { since: 3 },
-)
-
-export const FindLinkedJobs: QueryType<SearchRequest, FoundJobs<LinkedJob>> = defineQuery(
-  'findLinked',
-  searchFields,
-  recordField<FoundJobs<LinkedJob>>({ jobs: listField(linkedJobField, limits.jobs), next: countField }),
-  { since: 3 },
-)
-
-/** The counts of a group, or for `''` of the queue, with the parked jobs. */
-export const CountWithWaits: QueryType<string, JobCounts> = defineQuery(
-  'countsWithWaits',
-  nameField,
-  recordField<JobCounts>({
-    ...plainCountFields,
-    awaitingMessage: countField,
-    awaitingChildren: countField,
-    oldestAwaitingAge: countField,
-  }),
   { since: 3 },
 )

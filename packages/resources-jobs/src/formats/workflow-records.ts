@@ -1,14 +1,5 @@
-import {
-  choiceField,
-  countField,
-  type FieldCodec,
-  flagField,
-  listField,
-  opaqueField,
-  optionalField,
-  recordField,
-} from '@copycat/kit'
-import { type DetailedJob, detailedJobField } from './failures.ts'
+import { choiceField, countField, type FieldCodec, flagField, listField, opaqueField, recordField } from '@copycat/kit'
+import type { DetailedJob } from './failures.ts'
 import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
 
 // Decides replicated state.
@@ -113,7 +104,7 @@ export interface Parentage {
 
 export const parentageField: FieldCodec<Parentage> = recordField<Parentage>({ parent: countField, index: countField })
 
-/** A job as queries return it from revision 3 on. */
+/** A job with its links to other jobs. */
 export interface LinkedJob extends DetailedJob {
   /** Only while the job is parked. */
   readonly wait: Wait | undefined
@@ -121,19 +112,4 @@ export interface LinkedJob extends DetailedJob {
   readonly parent: number
   readonly children: ChildCounts | undefined
   readonly unread: number
-}
-
-const linksField = recordField<Omit<LinkedJob, keyof DetailedJob>>({
-  wait: optionalField(waitField),
-  parent: countField,
-  children: optionalField(childCountsField),
-  unread: countField,
-})
-
-export const linkedJobField: FieldCodec<LinkedJob> = {
-  write(out, job) {
-    detailedJobField.write(out, job)
-    linksField.write(out, job)
-  },
-  read: (input) => ({ ...detailedJobField.read(input), ...linksField.read(input) }),
 }

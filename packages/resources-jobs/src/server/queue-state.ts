@@ -3,7 +3,7 @@ import { type Executor, SnapshotList, type Snapshottable } from '@copycat/state-
 import { firstRevision } from '@copycat/utils'
 import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
-import { convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
+import { type AllSettings, convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
 import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { Families } from './links/families.ts'
@@ -91,6 +91,12 @@ export class QueueState {
 
   set settings(settings: Settings) {
     this.currentSettings = settings
+  }
+
+  /** All settings as they will be at `revision`, which the queue may have yet to reach. */
+  settingsAt(revision: number): AllSettings {
+    const settings = convertSettings(this.settings, this.executor.revision, revision)
+    return this.ready.isFair ? { ...settings, fairGroups: true } : settings
   }
 
   /** The parts that all revisions have. */

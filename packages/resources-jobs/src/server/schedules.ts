@@ -5,7 +5,6 @@ import { type Calendar, firstOccurrence, isValidCalendar, lastOccurrence, never 
 import { limits } from '../formats/fields.ts'
 import { noSteps } from '../formats/job-records.ts'
 import {
-  ListSchedules,
   ReadSchedule,
   RunSchedules,
   type ScheduleSpec,
@@ -54,7 +53,7 @@ const bytesPerUnit = 2_048
 // Decides replicated state.
 const quotaRetryDelay = 1_000
 
-/** A page of `ListSchedules` ends after this many schedules, or this many bytes of job data. */
+/** A page of schedules ends after this many schedules, or this many bytes of job data. */
 const maxPageLength = 100
 const maxPageBytes = 256 * 1024
 
@@ -99,7 +98,6 @@ export class Schedules {
     executor.register(Unschedule, (commit) => this.remove(commit.operation.input, commit))
     executor.register(RunSchedules, (commit) => this.runDue(commit))
     executor.register(ReadSchedule, ({ operation, timeOfDay }) => ({ spec: this.specs.get(operation.input), timeOfDay }))
-    executor.register(ListSchedules, ({ operation }) => this.page(operation.input))
   }
 
   /** Finds the timer that the executor has restored from a snapshot. */
@@ -251,7 +249,7 @@ export class Schedules {
     return isSmallStep ? firstOccurrence(calendar, through + 1) : first
   }
 
-  private page(after: string): StoredSchedule[] {
+  page(after: string): StoredSchedule[] {
     const page: StoredSchedule[] = []
     let bytes = 0
     for (const [name, spec] of this.specs.entries(`${after}\0`)) {

@@ -1,8 +1,7 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
-import { ConfigureGroup, ListGroups } from '../../src/formats/group-operations.ts'
 import * as jobs from '../../src/formats/operations.ts'
-import { ReadJob } from '../../src/formats/selection-operations.ts'
+import * as retired from '../../src/formats/retired/operations.ts'
 import { Finish, FinishWithResult } from '../../src/formats/worker-operations.ts'
 import type { JobState } from '../../src/index.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
@@ -11,12 +10,12 @@ import { byId, input, page, report, startWorker } from '../samples.ts'
 function openQueue() {
   const tester = new StateMachineTester(new JobQueueStateMachine())
   const session = tester.register()
-  const list = (state: JobState) => session.submit(new jobs.ListJobs(page(state))).jobs.map(({ job }) => job)
+  const list = (state: JobState) => session.submit(new retired.ListJobs(page(state))).jobs.map(({ job }) => job)
 
   /** Adds a job, and ends its first attempt. The queue must have a free worker. */
   const run = (spec: Parameters<typeof input>[0], end: Parameters<typeof report>[0]): number => {
     const { id } = session.submit(new jobs.Add([input(spec)]))[0]!
-    const { token } = session.submit(new jobs.GetJob(byId(id)))!.job
+    const { token } = session.submit(new retired.GetJob(byId(id)))!.job
     session.submit(new (end.result === undefined ? Finish : FinishWithResult)(report({ id, token, ...end })))
     return id
   }
@@ -40,7 +39,7 @@ describe('a restored queue', () => {
     const { id } = list('failed')[0]!
 
     expect(list('completed')).toMatchObject([{ output: 'receipt' }])
-    expect(session.submit(new ReadJob(byId(id)))).toMatchObject({
+    expect(session.submit(new retired.ReadJob(byId(id)))).toMatchObject({
       job: { attempts: 1 },
       failures: [{ error: 'BankError: down' }],
     })
@@ -66,8 +65,8 @@ describe('a restored queue', () => {
 
   it('has the settings of its groups, and a job in its backoff still blocks its ordered group', () => {
     const old = openQueue()
-    old.session.submit(new jobs.Configure({ orderedGroups: true }))
-    old.session.submit(new ConfigureGroup({ group: 'off', isPaused: true, concurrency: 3 }))
+    old.session.submit(new retired.Configure({ orderedGroups: true }))
+    old.session.submit(new retired.ConfigureGroup({ group: 'off', isPaused: true, concurrency: 3 }))
     old.session.submit(startWorker(1))
     old.run({ data: 'first', group: 'g', maxAttempts: 3, backoffDelay: 500, backoffMaxDelay: 500 }, { outcome: 'failed' })
     old.session.submit(new jobs.Add([input({ data: 'urgent', group: 'g', priority: -1 })]))
@@ -78,7 +77,7 @@ describe('a restored queue', () => {
 
     tester.advance(500)
     expect(list('active')).toMatchObject([{ spec: { data: 'first' }, attempts: 2 }])
-    expect(session.submit(new ListGroups({ after: 'g', limit: 1 })).groups).toMatchObject([
+    expect(session.submit(new retired.ListGroups({ after: 'g', limit: 1 })).groups).toMatchObject([
       { name: 'off', settings: { isPaused: true, concurrency: 3 } },
     ])
   })

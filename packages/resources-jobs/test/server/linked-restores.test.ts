@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { JobInput } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
 import { ReserveIds, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
+import * as retired from '../../src/formats/retired/operations.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
@@ -12,7 +13,7 @@ function openQueue() {
   const tester = new StateMachineTester(new JobQueueStateMachine())
   const session = tester.register()
   const byKey = (key: string) => ({ ...byId(0), key })
-  const get = (key: string) => session.submit(new flows.ReadLinkedJob(byKey(key)))!
+  const get = (key: string) => session.submit(new retired.ReadLinkedJob(byKey(key)))!
   const attempt = (key: string) => ({ id: get(key).job.id, token: get(key).job.token })
   const finish = (key: string, end: Parameters<typeof report>[0]) => session.submit(finishOf(report({ ...attempt(key), ...end })))
   const send = (key: string, name: string) =>
@@ -51,7 +52,7 @@ function restore({ tester }: Queue, copy: Queue = openQueue()): Queue {
 describe('a restored queue', () => {
   it('has its waits, messages and children under new ids', () => {
     const old = openFamily()
-    old.session.submit(new jobs.ConfigureWithTurns({ change: {}, fairGroups: true }))
+    old.session.submit(new retired.ConfigureWithTurns({ change: {}, fairGroups: true }))
     const target = openQueue()
     target.session.submit(new jobs.Add(Array.from({ length: 20 }, () => input({}, { delay: 9_000 }))))
     target.session.submit(startWorker(1))
@@ -59,8 +60,8 @@ describe('a restored queue', () => {
     const { session, get, attempt, finish, send } = restore(old, target)
 
     expect(get('open')).toMatchObject({ parent: get('parent').job.id, unread: 1, wait: old.get('open').wait })
-    expect(session.submit(new flows.CountWithWaits(''))).toMatchObject({ active: 0, awaitingMessage: 1, awaitingChildren: 1 })
-    expect(session.submit(new jobs.ReadSettingsWithTurns()).fairGroups).toBe(true)
+    expect(session.submit(new retired.CountWithWaits(''))).toMatchObject({ active: 0, awaitingMessage: 1, awaitingChildren: 1 })
+    expect(session.submit(new retired.ReadSettingsWithTurns()).fairGroups).toBe(true)
     expect(send('open', 'early').isNew).toBe(false)
 
     send('open', 'go')
@@ -82,9 +83,9 @@ describe('a restored queue', () => {
   it('has cancelled the children that a cancellation had yet to reach', () => {
     const old = openFamily(Array.from({ length: 900 }, () => input({}, { delay: 9_000 })))
     old.session.submit(new jobs.Cancel(old.byKey('parent')))
-    expect(old.session.submit(new jobs.CountJobs()).delayed).toBeGreaterThan(0)
+    expect(old.session.submit(new retired.CountJobs()).delayed).toBeGreaterThan(0)
 
-    expect(restore(old).session.submit(new jobs.CountJobs())).toMatchObject({ cancelled: 902, delayed: 0 })
+    expect(restore(old).session.submit(new retired.CountJobs())).toMatchObject({ cancelled: 902, delayed: 0 })
   })
 })
 

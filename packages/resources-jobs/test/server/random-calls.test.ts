@@ -6,6 +6,7 @@ import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'
 import type { JobInput, JobRecord } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
+import * as retired from '../../src/formats/retired/operations.ts'
 import { firstSettings, noRateLimit } from '../../src/formats/settings.ts'
 import { Finish, SaveSteps, StopWorker } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
@@ -42,12 +43,12 @@ function runRandomCalls(seed: number): void {
   const processes = [tester.register(), tester.register()]
 
   const list = (state: JobState): JobRecord[] =>
-    session.submit(new jobs.ListJobs({ ...page(state), limit: 1_000 })).jobs.map(({ job }) => job)
+    session.submit(new retired.ListJobs({ ...page(state), limit: 1_000 })).jobs.map(({ job }) => job)
   const anyJob = (state: JobState): Pick<JobRecord, 'id' | 'token'> => random.pick([...list(state), { id: 0, token: 0 }])
   const anyId = (): number => anyJob(random.pick(['waiting', 'delayed', 'retrying', 'active', 'failed'])).id
   const orderedGroups = random.chance(0.5)
 
-  session.submit(new jobs.Configure({ orderedGroups }))
+  session.submit(new retired.Configure({ orderedGroups }))
 
   const pickJob = (): JobInput => {
     const key = random.pick(['', 'k', 'l'])
@@ -66,7 +67,7 @@ function runRandomCalls(seed: number): void {
       new flows.AwaitMessage({ ...step, names: ['m'], timeout: 200 }),
       new flows.AddChildren({ ...step, value: '', inputs: [pickJob(), pickJob()], following: 0 }),
       new flows.AwaitChildren(step),
-      new jobs.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.5) }),
+      new retired.ConfigureWithTurns({ change: {}, fairGroups: random.chance(0.5) }),
     ])
 
     try {
@@ -102,7 +103,7 @@ function runRandomCalls(seed: number): void {
 
   const configure = (): void => {
     const settings = { groupConcurrency: 1 + random.integer(2), rateLimit: limit(), groupRateLimit: limit() }
-    session.submit(new jobs.Configure(settings))
+    session.submit(new retired.Configure(settings))
   }
 
   const loseWorker = (): unknown => {
@@ -144,7 +145,7 @@ function runRandomCalls(seed: number): void {
   }
 
   // One last worker completes all jobs, and the queue keeps none.
-  session.submit(new jobs.Configure({ ...firstSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
+  session.submit(new retired.Configure({ ...firstSettings, orderedGroups, completedCount: 0, failedCount: 0 }))
   for (const process of processes) tester.expire(process)
   session.submit(startWorker(9, 9))
 

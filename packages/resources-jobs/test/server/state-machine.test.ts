@@ -1,7 +1,8 @@
 import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import * as jobs from '../../src/formats/operations.ts'
-import { ListSchedules, SetSchedule } from '../../src/formats/schedule-operations.ts'
+import * as retired from '../../src/formats/retired/operations.ts'
+import { SetSchedule } from '../../src/formats/schedule-operations.ts'
 import { Finish, SaveSteps } from '../../src/formats/worker-operations.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, schedule, startWorker } from '../samples.ts'
@@ -13,10 +14,10 @@ describe('the state machine of a job queue', () => {
     session.submit(new jobs.Add(Array.from({ length: 700 }, () => input({}, { delay: 10 }))))
 
     tester.advance(10)
-    expect(session.submit(new jobs.CountJobs())).toMatchObject({ waiting: 500 })
+    expect(session.submit(new retired.CountJobs())).toMatchObject({ waiting: 500 })
 
     tester.advance(1)
-    expect(session.submit(new jobs.CountJobs())).toMatchObject({ waiting: 700 })
+    expect(session.submit(new retired.CountJobs())).toMatchObject({ waiting: 700 })
     expect(tester.scheduled).toEqual([])
   })
 
@@ -50,10 +51,10 @@ describe('the state machine of a job queue', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
     const session = tester.register()
 
-    session.submit(new jobs.Configure({ isPaused: true }))
+    session.submit(new retired.Configure({ isPaused: true }))
     expect(tester.machine.summarize().counts).toMatchObject({ paused: 1 })
 
-    session.submit(new jobs.Configure({ isPaused: false }))
+    session.submit(new retired.Configure({ isPaused: false }))
     expect(tester.machine.summarize().counts).toMatchObject({ paused: 0 })
   })
 
@@ -76,7 +77,7 @@ describe('the state machine of a job queue', () => {
       const old = new StateMachineTester(new JobQueueStateMachine())
       const session = old.register()
       const names = ['create', 'update', 'delete']
-      session.submit(new jobs.Configure({ orderedGroups: true }))
+      session.submit(new retired.Configure({ orderedGroups: true }))
       session.submit(startWorker(1))
       const [first] = session.submit(new jobs.Add(names.map((data) => input({ data, group: 'user' }))))
       session.submit(new Finish(report({ id: first!.id, token: first!.id, outcome, delay: 500 })))
@@ -84,7 +85,7 @@ describe('the state machine of a job queue', () => {
       const restored = new StateMachineTester(new JobQueueStateMachine()).register()
       for (const command of old.machine.recreate(old.time, 1)) restored.submit(command)
 
-      const waiting = restored.submit(new jobs.ListJobs(page('waiting'))).jobs
+      const waiting = restored.submit(new retired.ListJobs(page('waiting'))).jobs
       expect(waiting.map(({ job }) => job.spec.data)).toEqual(names)
     },
   )
@@ -95,7 +96,7 @@ describe('the state machine of a job queue', () => {
       const old = new StateMachineTester(new JobQueueStateMachine())
       const session = old.register()
 
-      session.submit(new jobs.Configure({ groupConcurrency: 3 }))
+      session.submit(new retired.Configure({ groupConcurrency: 3 }))
       session.submit(new SetSchedule(schedule('report')))
       session.submit(startWorker(1))
 
@@ -106,7 +107,7 @@ describe('the state machine of a job queue', () => {
 
       session.submit(new SaveSteps({ id, token: id, steps: [{ name: 'charge', value: 'v', next: '' }] }))
       session.submit(new jobs.Cancel(byId(cancelled!.id)))
-      const { due } = session.submit(new jobs.GetJob(byId(delayed!.id)))!.job
+      const { due } = session.submit(new retired.GetJob(byId(delayed!.id)))!.job
 
       const tester = new StateMachineTester(new JobQueueStateMachine())
       const other = tester.register()
@@ -114,12 +115,12 @@ describe('the state machine of a job queue', () => {
 
       for (const command of old.machine.recreate(old.time, revision)) other.submit(command)
       const restored = (['waiting', 'delayed'] as const)
-        .flatMap((state) => other.submit(new jobs.ListJobs(page(state))).jobs)
+        .flatMap((state) => other.submit(new retired.ListJobs(page(state))).jobs)
         .map(({ job, steps }) => `${job.spec.data} ${job.due} ${steps.length}`)
 
       expect(restored).toEqual(['active 0 1', 'waiting 0 0', `delayed ${due} 0`])
-      expect(other.submit(new jobs.ReadSettings()).groupConcurrency).toBe(3)
-      expect(other.submit(new ListSchedules(''))).toMatchObject([{ spec: schedule('report') }])
+      expect(other.submit(new retired.ReadSettings()).groupConcurrency).toBe(3)
+      expect(other.submit(new retired.ListSchedules(''))).toMatchObject([{ spec: schedule('report') }])
     },
   )
 })

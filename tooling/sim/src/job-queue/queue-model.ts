@@ -135,7 +135,13 @@ export class QueueModel {
       case 'configureWithTurns':
         state.hasFairGroups = operation.input.fairGroups
         return this.configure(operation.input.change)
-      case 'configureGroup': {
+      case 'changeSettings': {
+        const { fairGroups = state.hasFairGroups, ...change } = operation.input
+        state.hasFairGroups = fairGroups
+        return this.configure(change)
+      }
+      case 'configureGroup':
+      case 'changeGroup': {
         this.rules.forgetTurns()
         const { group, ...change } = operation.input
         if (change.rateLimit !== undefined) this.rules.limitChanged(group)

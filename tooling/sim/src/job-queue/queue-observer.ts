@@ -83,7 +83,7 @@ export type QueueOperation =
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
   | Applied<'cancel' | 'requeue' | 'retry' | 'remove', Selector, boolean>
   | Applied<'cancelJobs' | 'promoteJobs' | 'retryJobs' | 'removeJobs', readonly Selector[], readonly boolean[]>
-  | Applied<'configureGroup', Partial<GroupSettings> & { group: string }>
+  | Applied<'configureGroup' | 'changeGroup', Partial<GroupSettings> & { group: string }>
   | Applied<'finish' | 'finishWithResult' | 'finishWithLargeResult', AttemptId & { outcome: Outcome; delay: number }>
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
@@ -92,6 +92,7 @@ export type QueueOperation =
   | Applied<'connection', boolean>
   | Applied<'downtime', number>
   | Applied<'configure', Partial<Settings>>
+  | Applied<'changeSettings', Partial<Settings> & { fairGroups?: boolean }>
   | Applied<'schedule' | 'unschedule' | 'sessionEnd' | 'timer', unknown>
 
 /** A job as the queue has it. */
@@ -275,7 +276,7 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
     const request = { state, limit: Infinity, reverse: false, isBrief: false, name: '', group: '', enteredBy: 0, text: '' }
     let after = 0
     do {
-      const page = ask('findLinked', { ...request, after }) as ObservedPage
+      const page = ask('viewJobs', { ...request, after }) as ObservedPage
       for (const { job, failures, wait, unread, children } of page.jobs)
         jobs.set(job.id, { ...job, failures, wait, unread, children })
       after = page.next
@@ -283,6 +284,6 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
   }
 
   const owners = new Map(sharedKeys.map((key) => [key, ask('findKey', key) as number]))
-  const { groups } = ask('groups', { after: '', limit: Infinity }) as { groups: ObservedGroup[] }
+  const { groups } = ask('viewGroups', { after: '', limit: Infinity }) as { groups: ObservedGroup[] }
   return { jobs, groups, ownerOf: (key) => owners.get(key)! }
 }

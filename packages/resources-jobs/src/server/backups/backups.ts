@@ -1,12 +1,12 @@
 import type { Command } from '@copycat/protocol'
 import { ConfigurationError } from '@copycat/utils'
 import { limits } from '../../formats/fields.ts'
-import { ConfigureGroup } from '../../formats/group-operations.ts'
 import { isPostponed, type JobRecord, jobStates } from '../../formats/job-records.ts'
-import { Add, Configure, ConfigureWithTurns } from '../../formats/operations.ts'
+import { Add } from '../../formats/operations.ts'
 import { EndRestore, RestoreJob, RestoreKey, RestoreLinkedJob } from '../../formats/restore-operations.ts'
-import { convertSettings } from '../../formats/settings.ts'
-import { hasQueueRule } from '../../revisions.ts'
+import { groupCommandOf, settingsCommandOf } from '../../formats/retired/fallbacks.ts'
+import { settingsChangeInput, withoutEarlyDefaults } from '../../formats/settings.ts'
+import { hasQueueRule, revisionOf } from '../../revisions.ts'
 import { doomedJobs, LinkBackup } from './linked-restores.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { Schedules } from '../schedules.ts'
@@ -18,7 +18,7 @@ import type { Schedules } from '../schedules.ts'
  * @throws {ConfigurationError} at once, if that revision can't take all that matters.
  */
 export function recreate(state: QueueState, schedules: Schedules, time: number, revision: number): Iterable<Command<unknown>> {
-  const { jobs, keys, groupLimits, ready, settings, executor } = state
+  const { jobs, keys, groupLimits } = state
   const isFull = hasQueueRule(revision, 'fullRestores')
   const needsFull = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
   if (needsFull && !isFull) throw tooEarly('failed jobs, reserved keys or settings of groups', 2)
@@ -27,12 +27,14 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   const all = jobStates.values().flatMap((name) => jobs.inState(name))
   const links = new LinkBackup(state, all, hasWorkflows)
   if (!links.isEmpty && !hasWorkflows) throw tooEarly('jobs with messages, waits or children', 3)
-  if (ready.isFair && !hasQueueRule(revision, 'fairGroups')) throw tooEarly('the setting fairGroups', 3)
+
+  const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
+  const [early] = settingsChangeInput.earlyFields(settings, revision)
+  if (early !== undefined) throw tooEarly(`the setting ${early.name}`, revisionOf(early.rule))
 
   function* commands(): Generator<Command<unknown>, void, undefined> {
-    const change = convertSettings(settings, executor.revision, Infinity)
-    yield ready.isFair ? new ConfigureWithTurns({ change, fairGroups: true }) : new Configure(change)
-    for (const [group, own] of groupLimits.entries()) yield new ConfigureGroup({ group, ...own })
+    yield settingsCommandOf(settings, revision)
+    for (const [group, own] of groupLimits.entries()) yield groupCommandOf({ group, ...own }, revision)
     yield* schedules.recreate()
     yield* isFull ? restorationsOf(state, links, time) : additionsOf(state)
   }

@@ -2,7 +2,8 @@ import { opaqueBytes } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import type { DetailedJob, Failure } from '../../formats/failures.ts'
 import { meets } from '../../formats/job-filter.ts'
-import { type JobRecord, noSteps, type StoredJob, wakeUpStep } from '../../formats/job-records.ts'
+import { type JobRecord, noSteps, wakeUpStep } from '../../formats/job-records.ts'
+import type { JobSelector } from '../../formats/operations.ts'
 import type { FoundJobs, SearchRequest } from '../../formats/selection-operations.ts'
 import { decodeError } from '../../formats/stored-error.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
@@ -22,9 +23,9 @@ const maxDecodedBytes = 64 * 1024
 const serializer = /* @__PURE__ */ new Serializer()
 
 /** Returns a page of the jobs that meet the conditions. */
-export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
+export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs<LinkedJob> {
   const { state, after, limit, reverse, isBrief, group, enteredBy, text } = request
-  const jobs: DetailedJob[] = []
+  const jobs: LinkedJob[] = []
   let bytes = 0
   let last = 0
 
@@ -47,7 +48,7 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
     }
 
     const found = isBrief ? briefOf(job) : detailsOf(queue, job)
-    jobs.push(found)
+    jobs.push(withLinks(queue, found))
     bytes += bytesOf(found)
   }
 
@@ -55,16 +56,18 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs {
   return { jobs, next: isByAge && jobs.length === limit ? last : 0 }
 }
 
-export function storedJobOf({ jobs, workers }: QueueState, job: JobRecord): StoredJob {
+export function selectJob(queue: QueueState, selector: JobSelector): LinkedJob | undefined {
+  const job = queue.select(selector)
+  return job && withLinks(queue, detailsOf(queue, job))
+}
+
+function detailsOf({ jobs, workers }: QueueState, job: JobRecord): DetailedJob {
   const steps = jobs.stepsOf(job).filter(({ name }) => name !== wakeUpStep.name)
-  return { job, steps, session: job.state === 'active' ? workers.get(job.worker)!.session : 0 }
+  const session = job.state === 'active' ? workers.get(job.worker)!.session : 0
+  return { job, steps, session, failures: jobs.failures.of(job.id) }
 }
 
-export function detailsOf(queue: QueueState, job: JobRecord): DetailedJob {
-  return { ...storedJobOf(queue, job), failures: queue.jobs.failures.of(job.id) }
-}
-
-export function withLinks({ mailboxes, families, waits }: QueueState, detailed: DetailedJob): LinkedJob {
+function withLinks({ mailboxes, families, waits }: QueueState, detailed: DetailedJob): LinkedJob {
   const { id } = detailed.job
   return {
     ...detailed,

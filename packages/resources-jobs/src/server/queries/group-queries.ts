@@ -1,28 +1,28 @@
-import { CountGroup, FindGroups, ListGroups, type StoredGroup, type StoredGroups } from '../../formats/group-operations.ts'
+import type { StoredGroup, StoredGroups } from '../../formats/group-operations.ts'
 import { jobStates } from '../../formats/job-records.ts'
-import type { PlainCounts } from '../../formats/operations.ts'
-import { CountWithWaits } from '../../formats/workflow-operations.ts'
+import type { PlainCounts, QueueCounts } from '../../formats/operations.ts'
+import type { GroupRequest } from '../../formats/views.ts'
 import type { JobState } from '../../job-types.ts'
 import { countsOf, waitCountsOf } from './queue-queries.ts'
 import type { QueueState } from '../queue-state.ts'
 
 const unfinishedStates = ['waiting', 'delayed', 'retrying', 'active'] as const
 
-/** Registers the queries about groups. */
-export function registerGroupQueries(state: QueueState): void {
-  state.executor.register(CountGroup, ({ operation, timeOfDay }) => groupCountsOf(state, operation.input, timeOfDay))
-  state.executor.register(CountWithWaits, ({ operation: { input: group }, timeOfDay }) => ({
+/** The counts of a group, or for `''` of the queue. */
+export function countsIn(state: QueueState, group: string, timeOfDay: number): QueueCounts {
+  return {
     ...(group === '' ? countsOf(state, timeOfDay) : groupCountsOf(state, group, timeOfDay)),
     ...waitCountsOf(state, group),
     oldestAwaitingAge: Math.max(0, timeOfDay - (state.waits.oldestSince(group) ?? timeOfDay)),
-  }))
-  state.executor.register(ListGroups, ({ operation: { input }, timeOfDay }) => pageOf(state, input.after, input.limit, timeOfDay))
-  state.executor.register(FindGroups, ({ operation: { input }, timeOfDay }) => {
-    const { kind, after, limit } = input
-    const found = kind === 'paused' ? state.groupLimits.pausedAfter(after) : state.jobs.groupRanks[kind]()
-    const names = found.take(limit + 1).toArray()
-    return { groups: names.slice(0, limit).map((name) => groupOf(state, name, timeOfDay)), hasMore: names.length > limit }
-  })
+  }
+}
+
+export function findGroups(state: QueueState, { only, after, limit }: GroupRequest, timeOfDay: number): StoredGroups {
+  if (only === undefined) return pageOf(state, after, limit, timeOfDay)
+
+  const found = only === 'paused' ? state.groupLimits.pausedAfter(after) : state.jobs.groupRanks[only]()
+  const names = found.take(limit + 1).toArray()
+  return { groups: names.slice(0, limit).map((name) => groupOf(state, name, timeOfDay)), hasMore: names.length > limit }
 }
 
 function groupCountsOf(state: QueueState, group: string, timeOfDay: number): PlainCounts {

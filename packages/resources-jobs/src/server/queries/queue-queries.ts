@@ -2,56 +2,17 @@ import { usersOf } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import { cannotFail } from '@copycat/state-machine'
 import { jobStates } from '../../formats/job-records.ts'
-import {
-  CountJobs,
-  FindKey,
-  GetJob,
-  ListJobs,
-  type PlainCounts,
-  ReadResult,
-  ReadSettings,
-  ReadSettingsWithTurns,
-} from '../../formats/operations.ts'
-import { FindJobs, ReadJob } from '../../formats/selection-operations.ts'
-import { convertSettings, type Settings } from '../../formats/settings.ts'
+import { FindKey, type PlainCounts, ReadResult } from '../../formats/operations.ts'
 import { IsActive, ReadAssignment, ReadAttempts } from '../../formats/worker-operations.ts'
-import { FindLinkedJobs, ReadLinkedJob } from '../../formats/workflow-operations.ts'
 import type { JobState } from '../../job-types.ts'
 import type { Attempts } from '../life-cycle/attempts.ts'
 import { longestWaiting } from './backlog.ts'
-import { detailsOf, findJobs, storedJobOf, withLinks } from './find-jobs.ts'
 import type { QueueState } from '../queue-state.ts'
 
-/** Registers the queries about jobs and workers. */
+/** Registers the queries of workers, and of callers that wait for a result. */
 export function registerQueries(state: QueueState, attempts: Attempts): void {
   const { executor, jobs, keys, workers } = state
-  executor.register(GetJob, ({ operation }) => {
-    const job = state.select(operation.input)
-    return job && storedJobOf(state, job)
-  })
-  executor.register(ReadJob, ({ operation }) => {
-    const job = state.select(operation.input)
-    return job && detailsOf(state, job)
-  })
-  executor.register(ReadLinkedJob, ({ operation }) => {
-    const job = state.select(operation.input)
-    return job && withLinks(state, detailsOf(state, job))
-  })
   executor.register(FindKey, ({ operation }) => keys.ownerOf(operation.input))
-  executor.register(ListJobs, ({ operation, timeOfDay }) => {
-    const page = findJobs(state, { ...operation.input, name: '', group: '', enteredBy: 0, text: '' })
-    return { jobs: page.jobs, hasMore: page.next !== 0, timeOfDay }
-  })
-  executor.register(FindJobs, ({ operation }) => findJobs(state, operation.input))
-  executor.register(FindLinkedJobs, ({ operation }) => {
-    const page = findJobs(state, operation.input)
-    return { ...page, jobs: page.jobs.map((job) => withLinks(state, job)) }
-  })
-  executor.register(CountJobs, ({ timeOfDay }) => countsOf(state, timeOfDay))
-
-  const activeSettings = (): Settings => convertSettings(state.settings, executor.revision, executor.active.revision)
-  executor.register(ReadSettings, activeSettings)
-  executor.register(ReadSettingsWithTurns, () => ({ settings: activeSettings(), fairGroups: state.ready.isFair }))
   executor.register(ReadResult, ({ operation: { input: id } }) => {
     const job = jobs.get(id)
     return state.heldResults.get(id) ?? (job?.state === 'completed' && job.error === '' ? job.output : undefined)

@@ -1,0 +1,121 @@
+import {
+  choiceField,
+  countField,
+  defineQuery,
+  type FieldCodec,
+  flagField,
+  listField,
+  optionalField,
+  type QueryType,
+  rangeField,
+  recordField,
+} from '@copycat/kit'
+import { failureField } from './failures.ts'
+import { limits, nameField, unlimited } from './fields.ts'
+import { groupKinds, groupSettingsView, type StoredGroup, type StoredGroups } from './group-operations.ts'
+import { jobField, stepField } from './job-records.ts'
+import { type OpenInput, openInput, openResult } from './open-records.ts'
+import { type JobSelector, plainCountFields, type QueueCounts, selectorField, stateCountFields } from './operations.ts'
+import { scheduleSpecField, scheduleStateField, type StoredSchedule } from './schedule-operations.ts'
+import { type FoundJobs, searchFields, type SearchRequest } from './selection-operations.ts'
+import { type AllSettings, settingsView } from './settings.ts'
+import { childCountsField, type LinkedJob, waitField } from './workflow-records.ts'
+
+// The queries that show a queue to applications and operators. Their requests and results are open records, so a new filter or
+// detail is a field in the second argument of `openInput` or `openResult`, and never a new query.
+
+/** A query whose request can gain fields. */
+export type View<Request, Result> = QueryType<Request, Result> & { readonly request: OpenInput<Request> }
+
+function defineView<Request, Result>(
+  name: string,
+  request: OpenInput<Request>,
+  result: FieldCodec<Result>,
+): View<Request, Result> {
+  return Object.assign(defineQuery(name, request, result, { since: 4 }), { request })
+}
+
+// The lists have no limit of their own here, so that a revision can raise the queue's.
+const jobView = openResult(
+  recordField<LinkedJob>({
+    job: jobField,
+    steps: listField(openResult(stepField), unlimited),
+    session: countField,
+    failures: listField(openResult(failureField), unlimited),
+    wait: optionalField(openResult(waitField)),
+    parent: countField,
+    children: optionalField(openResult(childCountsField)),
+    unread: countField,
+  }),
+)
+
+export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
+  'viewJob',
+  openInput(selectorField),
+  optionalField(jobView),
+)
+
+/** A page of jobs, and the cluster's time of day. */
+export interface JobsView extends FoundJobs<LinkedJob> {
+  readonly timeOfDay: number
+}
+
+export const ViewJobs: View<SearchRequest, JobsView> = defineView(
+  'viewJobs',
+  openInput(recordField(searchFields)),
+  openResult(recordField<JobsView>({ jobs: listField(jobView, limits.jobs), next: countField, timeOfDay: countField })),
+)
+
+/** The counts of a group, or for `''` of the queue. */
+export const ViewCounts: View<{ group: string }, QueueCounts> = defineView(
+  'viewCounts',
+  openInput(recordField<{ group: string }>({ group: nameField })),
+  openResult(
+    recordField<QueueCounts>({
+      ...plainCountFields,
+      awaitingMessage: countField,
+      awaitingChildren: countField,
+      oldestAwaitingAge: countField,
+    }),
+  ),
+)
+
+/** Selects a page of groups. `after` applies only to all groups and to the paused ones, which are ordered by name. */
+export interface GroupRequest {
+  readonly only: (typeof groupKinds)[number] | undefined
+  readonly after: string
+  readonly limit: number
+}
+
+const groupView = openResult(
+  recordField<StoredGroup>({
+    name: nameField,
+    ...stateCountFields,
+    oldestAge: countField,
+    oldestWaitingAge: countField,
+    settings: groupSettingsView,
+  }),
+)
+
+export const ViewGroups: View<GroupRequest, StoredGroups> = defineView(
+  'viewGroups',
+  openInput(
+    recordField<GroupRequest>({
+      only: optionalField(choiceField(groupKinds)),
+      after: nameField,
+      limit: rangeField(1, limits.jobs),
+    }),
+  ),
+  openResult(recordField<StoredGroups>({ groups: listField(groupView, limits.jobs), hasMore: flagField })),
+)
+
+export const ViewSettings: View<object, AllSettings> = defineView('viewSettings', openInput(recordField({})), settingsView)
+
+const scheduleView = openResult(recordField<StoredSchedule>({ spec: scheduleSpecField, state: scheduleStateField }))
+
+/** Returns a page of the schedules whose names sort after the given name. An empty page means that there are no more. */
+export const ViewSchedules: View<{ after: string }, readonly StoredSchedule[]> = defineView(
+  'viewSchedules',
+  openInput(recordField<{ after: string }>({ after: nameField })),
+  listField(scheduleView, limits.jobs),
+)

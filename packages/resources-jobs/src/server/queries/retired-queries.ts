@@ -1,0 +1,53 @@
+import {
+  CountGroup,
+  CountJobs,
+  CountWithWaits,
+  FindGroups,
+  FindJobs,
+  FindLinkedJobs,
+  GetJob,
+  ListGroups,
+  ListJobs,
+  ListSchedules,
+  ReadJob,
+  ReadLinkedJob,
+  ReadSettings,
+  ReadSettingsWithTurns,
+} from '../../formats/retired/operations.ts'
+import type { QueueState } from '../queue-state.ts'
+import type { Schedules } from '../schedules.ts'
+import { findJobs, selectJob } from './find-jobs.ts'
+import { countsIn, findGroups } from './group-queries.ts'
+
+/** Registers the queries of revisions 1 to 3. They answer as the views do, and their codecs leave out what they lack. */
+export function registerRetiredQueries(state: QueueState, schedules: Schedules): void {
+  const { executor } = state
+
+  for (const type of [GetJob, ReadJob, ReadLinkedJob])
+    executor.register(type, ({ operation }) => selectJob(state, operation.input))
+
+  executor.register(ListJobs, ({ operation, timeOfDay }) => {
+    const page = findJobs(state, { ...operation.input, name: '', group: '', enteredBy: 0, text: '' })
+    return { jobs: page.jobs, hasMore: page.next !== 0, timeOfDay }
+  })
+  executor.register(FindJobs, ({ operation }) => findJobs(state, operation.input))
+  executor.register(FindLinkedJobs, ({ operation }) => findJobs(state, operation.input))
+
+  executor.register(CountJobs, ({ timeOfDay }) => countsIn(state, '', timeOfDay))
+  executor.register(CountGroup, ({ operation, timeOfDay }) => countsIn(state, operation.input, timeOfDay))
+  executor.register(CountWithWaits, ({ operation, timeOfDay }) => countsIn(state, operation.input, timeOfDay))
+
+  executor.register(ListGroups, ({ operation: { input }, timeOfDay }) =>
+    findGroups(state, { ...input, only: undefined }, timeOfDay),
+  )
+  executor.register(FindGroups, ({ operation: { input }, timeOfDay }) =>
+    findGroups(state, { ...input, only: input.kind }, timeOfDay),
+  )
+
+  executor.register(ReadSettings, () => state.settingsAt(executor.active.revision))
+  executor.register(ReadSettingsWithTurns, () => ({
+    settings: state.settingsAt(executor.active.revision),
+    fairGroups: state.ready.isFair,
+  }))
+  executor.register(ListSchedules, ({ operation }) => schedules.page(operation.input))
+}
