@@ -1,6 +1,6 @@
 import type { CloseReason, Parts } from '@copycat/transport'
 import type { ByteStream } from '@copycat/transport-stream'
-import { joinBytes, withoutAsyncContext } from '@copycat/utils'
+import { freeBytes, joinBytes, withoutAsyncContext } from '@copycat/utils'
 
 /** One end of a `MessageChannel`. (The name `MessagePort` is a type only with the types of browsers.) */
 export type ThreadPort = InstanceType<typeof MessagePort>
@@ -15,8 +15,7 @@ const windowBytes = 262_144
 type PortMessage = Uint8Array | number | 'end' | 'refused'
 
 /**
- * A MessagePort as a byte stream. Bytes are joined once and then transferred without another copy. The receiver confirms what it
- * has read, because nothing else limits its queue.
+ * A MessagePort as a byte stream. The receiver confirms what it has read, because nothing else limits its queue.
  */
 export class PortByteStream implements ByteStream {
   readonly remoteAddress: string
@@ -61,7 +60,10 @@ export class PortByteStream implements ByteStream {
 
     const bytes = joinBytes(parts)
     this.unacknowledged += bytes.length
+
+    // Transferring the buffer would detach it, with the price that `freeBytes` only pays under load.
     this.post(bytes)
+    freeBytes(bytes)
 
     this.isFull = this.unacknowledged >= windowBytes
     return !this.isFull
@@ -103,8 +105,7 @@ export class PortByteStream implements ByteStream {
   }
 
   private post(message: PortMessage): void {
-    if (message instanceof Uint8Array) this.port.postMessage(message, [message.buffer as ArrayBuffer])
-    else this.port.postMessage(message)
+    this.port.postMessage(message)
   }
 
   private receive(message: PortMessage): void {
