@@ -10,12 +10,15 @@ import { realClocks } from './real-timers.ts'
 /** Smaller buffers are left to the garbage collector, which is cheaper for them. */
 const minFreedBytes = 4096
 
-/** Freeing begins when this many bytes have arrived beyond a harmless rate, which is in bytes per millisecond. */
-const maxBurstBytes = 64 * 1024 * 1024
-const harmlessRate = (2 * 1024 * 1024) / 1_000
+/** Freeing begins when 64 MiB have arrived beyond a harmless rate of 2 MiB a second, which takes 32 seconds to carry them off. */
+const harmlessBytesPerMilli = 2_100
+const maxBacklogMillis = 32_000
 
-/** A leaky bucket of the bytes that were left to the garbage collector. It belongs to the thread, as the optimization does. */
-const unfreed = { bytes: 0, time: 0 }
+/**
+ * When a leaky bucket of the bytes that were left to the garbage collector will be empty. It belongs to the thread, as the
+ * optimization does, and is `Infinity` once it has overflowed, because the optimization doesn't come back.
+ */
+let emptyAt = 0
 
 const disposable = new WeakSet<Uint8Array>()
 
@@ -24,11 +27,8 @@ const disposable = new WeakSet<Uint8Array>()
  * from it any more, including a socket or a file. Until large buffers arrive at a high rate, it leaves them to the collector.
  * @experimental
  */
-export function freeBytes(bytes: Uint8Array): void {
-  if (!isWorthFreeing(bytes)) return
-
-  const buffer = bytes.buffer as ArrayBuffer
-  if (freesEverything() || overflowsWith(buffer.byteLength)) buffer.transfer(0)
+export function freeBytes({ buffer }: Uint8Array): void {
+  if (freesEverything(buffer) || overflowsWith(buffer)) (buffer as ArrayBuffer).transfer(0)
 }
 
 /**
@@ -49,22 +49,20 @@ export function isDisposable(bytes: Uint8Array): boolean {
 }
 
 function isWorthFreeing({ buffer }: Uint8Array): boolean {
-  return buffer.byteLength >= minFreedBytes || (freesEverything() && buffer.byteLength > 0)
+  return buffer.byteLength >= minFreedBytes || freesEverything(buffer)
 }
 
 /** The simulator does, to find late readers. */
-function freesEverything(): boolean {
-  return buggify('free-bytes.of-any-size')
+function freesEverything({ byteLength }: ArrayBufferLike): boolean {
+  return byteLength > 0 && buggify('free-bytes.of-any-size')
 }
 
-/** Once the bucket has overflowed, it stays full, because the optimization doesn't come back. */
-function overflowsWith(byteLength: number): boolean {
-  if (unfreed.bytes > maxBurstBytes) return true
+function overflowsWith({ byteLength }: ArrayBufferLike): boolean {
+  if (byteLength < minFreedBytes) return false
 
   // The collector works in real time, whatever the context's clock shows, and no result depends on whether a buffer is freed.
   const now = realClocks().monotonic()
-  const leaked = Math.max(0, now - unfreed.time) * harmlessRate
-  unfreed.bytes = Math.max(0, unfreed.bytes - leaked) + byteLength
-  unfreed.time = now
-  return unfreed.bytes > maxBurstBytes
+  emptyAt = Math.max(emptyAt, now) + byteLength / harmlessBytesPerMilli
+  if (emptyAt > now + maxBacklogMillis) emptyAt = Infinity
+  return emptyAt === Infinity
 }
