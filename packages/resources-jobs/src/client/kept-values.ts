@@ -1,6 +1,8 @@
 // Of the fields that a step's stored error drops, it keeps the values that handlers log or test: inherited primitives, and nested
 // numbers and booleans. The fields are still listed as dropped, so a worker that ignores these values refuses to read them.
 
+import { readInherited, statusNames } from './inherited-fields.ts'
+
 type Primitive = string | number | boolean | null | undefined
 
 /** JSON has no `undefined`, which is stored as `[]`, and no `NaN` or infinity, which are stored as `['NaN']` and so on. */
@@ -26,9 +28,6 @@ const maxDepth = 4
 const maxObjectFields = 64
 const maxArrayItems = 8
 const maxFields = 512
-
-/** These come first, and are the only nested getters that are called, because others may load data or print warnings. */
-const statusNames = ['status', 'statusCode', 'ok']
 
 /** Leaves out private fields, and keys that are data, such as addresses. */
 const publicName = /^[a-z\d$][\w$-]{0,39}$/i
@@ -97,7 +96,7 @@ function topFieldOf(error: object, name: string): Field[] {
   const isHiddenGetter = own?.get !== undefined && !own.enumerable && !('~isNotStored' in own.get)
   if (isHiddenGetter && !statusNames.includes(name)) return []
 
-  const value: unknown = Reflect.get(error, name)
+  const value: unknown = own === undefined && !statusNames.includes(name) ? readInherited(error, name) : Reflect.get(error, name)
   // Nobody else has the promise of a getter, so its rejection would end the process.
   if (own === undefined && value instanceof Promise) value.catch(() => {})
 

@@ -16,8 +16,11 @@ const loggedFields = new Set(['name', 'message', 'code', 'stack'])
 /** A message often has the whole output of a tool, so more of it is kept, but only a few times, or it would fill the job. */
 const longMessages = { length: 8_000, count: 4 }
 
-/** Characters for an error's inherited and nested values. After `count` errors there are fewer, or they would fill the job. */
-const keptLengths = { first: 1_000, count: 16, later: 160 }
+/** Characters for an error's inherited and nested values. Later errors of a job get fewer, or they would fill it. */
+const keptLengths = [
+  { errors: 16, length: 1_000 },
+  { errors: 128, length: 160 },
+]
 
 /** The most errors that are kept of an `AggregateError`, and of all that one error contains. */
 const maxListedErrors = 8
@@ -48,7 +51,7 @@ interface PlainError extends StoredClass {
  */
 export function encodeStepError(thrown: unknown, serializer: Serializer, earlierErrors: number = 0): string {
   const messageLength = earlierErrors < longMessages.count ? longMessages.length : maxFieldLength
-  const keptLength = earlierErrors < keptLengths.count ? keptLengths.first : keptLengths.later
+  const keptLength = keptLengths.find(({ errors }) => earlierErrors < errors)?.length ?? 0
   try {
     return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors, messageLength, keptLength }, serializer))
   } catch {

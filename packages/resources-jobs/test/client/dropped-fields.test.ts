@@ -212,6 +212,33 @@ describe('a value in a dropped field', () => {
     expect(load).not.toHaveBeenCalled()
   })
 
+  it('comes from a getter only if that needs nothing but public data', async () => {
+    class Declined extends Error {
+      readonly #token = 'hunter2'
+      readonly response = new Response('{"reason":"declined"}', { status: 503 })
+      readonly request = { authorization: 'hunter2' }
+      get isRetryable(): boolean {
+        return this.response.status >= 500 && this.request.authorization !== ''
+      }
+      get body(): Promise<unknown> {
+        return this.response.json()
+      }
+      get token(): string {
+        return this.#token
+      }
+      get authorization(): string {
+        return this.request.authorization
+      }
+    }
+    const error = new Declined()
+
+    const stored = JSON.parse(encodeStepError(error, new Serializer())) as { '~kept': object }
+
+    expect(stored['~kept']).toMatchObject({ isRetryable: true })
+    expect(JSON.stringify(stored)).not.toContain('hunter2')
+    expect(await error.body).toEqual({ reason: 'declined' })
+  })
+
   it('is kept in a replayed error that causes another one, whose getter reads what was dropped', async () => {
     class Wrapped extends Error {
       get headers(): object {
@@ -242,7 +269,8 @@ describe('a value in a dropped field', () => {
     const stored = Array.from({ length: 999 }, (_, earlier) => encodeStepError(thrown, new Serializer(), earlier))
 
     expect(stored.join('').length).toBeLessThan(300_000)
-    expect(stored.at(-1)).toContain('"response.status":502')
+    expect(stored[127]).toContain('"response.status":502')
+    expect(stored[128]).not.toContain('~kept')
   })
 })
 
