@@ -1,5 +1,5 @@
 import type { Health } from '@copycat/protocol'
-import { type Context, Lifecycle, withoutAsyncContext } from '@copycat/utils'
+import { ClosedError, type Context, Lifecycle, withoutAsyncContext } from '@copycat/utils'
 
 /** Why a client or replica takes no work. */
 type IdlePhase = 'starting' | 'draining' | 'closed'
@@ -36,6 +36,11 @@ export class DrainingLifecycle extends Lifecycle {
     if (this.hasBegunDrain) return 'draining'
     if (this.state === 'closing') return 'closed'
     return this.isOpen ? 'open' : 'starting'
+  }
+
+  override async open(start: () => Promise<void>): Promise<void> {
+    if (this.phase === 'draining') throw new ClosedError(`${this.subject} is draining`, { outcome: 'not-applied' })
+    await super.open(start)
   }
 
   /** Enters the phase `draining`, unless closing has begun. */

@@ -27,7 +27,9 @@ it('a client is live from its construction to the end of its drain, and ready wh
   expect(await client.health()).toMatchObject({ isLive: true, isReady: true })
 
   const drained = client.drain()
+  const reopening = client.open().catch((error: unknown) => error)
   expect(await client.health()).toMatchObject({ isLive: true, isReady: false })
+  expect(await reopening).toMatchObject({ code: 'COPYCAT_CLOSED' })
 
   await drained
   expect(await client.health()).toMatchObject({ isLive: false, isReady: false })
