@@ -112,6 +112,19 @@ it("a drain fires a leader's signal at once, and waits until it resigns", async 
   expect(next).toHaveBeenCalled()
 })
 
+it('the holder of a handle can take a second one at the end of a drain, but a late holder lets nobody in', async () => {
+  const { cluster, client, held: first } = await contend(lock)
+  const resource = await lockOf(client)
+  void client.drain()
+  await cluster.advance(9_000)
+
+  await using _second = await resource.forKey('second').lock()
+  await expect(resource.forKey('new').withLock(vi.fn())).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+  await first.release()
+
+  await expect(resource.forKey('new').lock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+})
+
 it('a leader task can still take a lock at the end of a drain', async () => {
   const { cluster, client, held: resource } = await contend(lockOf)
   const election = await client.create('/election', DistributedLeaderElection)

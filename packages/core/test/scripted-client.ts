@@ -91,6 +91,7 @@ export class ScriptedClient implements OperationClient {
   beginWork = () => (): void => {}
   beginHandler: OperationClient['beginHandler'] = () => runningHandler(() => {})
   isTooLateForWork = false
+  hasHandlers = false
   channel = (): Channel => ({ hasSubscribers: false, publish() {} })
   onEvent = (callback: (bytes: Uint8Array) => void): Listener => this.events.add(callback)
   onEventBatch = (callback: (events: readonly Uint8Array[]) => void): Listener => this.batches.add(callback)

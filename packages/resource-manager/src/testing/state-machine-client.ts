@@ -114,6 +114,10 @@ export class StateMachineClient implements OperationClient {
     return runningHandler(this.beginWork())
   }
 
+  get hasHandlers(): boolean {
+    return this.hasWork
+  }
+
   get isTooLateForWork(): boolean {
     return this.stopping.aborted && !isInsideHandler()
   }

@@ -111,6 +111,10 @@ export class CountedClient implements OperationClient {
 
   beginHandler: OperationClient['beginHandler'] = (outlivesSession) => this.client.beginHandler(outlivesSession)
 
+  get hasHandlers(): boolean {
+    return this.client.hasHandlers
+  }
+
   get isTooLateForWork(): boolean {
     return this.client.isTooLateForWork
   }
