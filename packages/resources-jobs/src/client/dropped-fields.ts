@@ -43,10 +43,19 @@ export function droppedFieldsOf(error: object, stored: object): DroppedFields | 
   return fields.size === 0 ? undefined : Object.fromEntries(fields)
 }
 
-/** Lets a copy read the dropped fields from the error that the step has thrown. */
-export function forwardFields(copy: Error, fields: DroppedFields, original: object): void {
+/**
+ * Lets a copy read the dropped fields from the error that the step has thrown.
+ * @param onInherited called with each inherited value that is read.
+ */
+export function forwardFields(
+  copy: Error,
+  fields: DroppedFields,
+  original: object,
+  onInherited: (name: string, value: unknown) => void,
+): void {
   addFields(copy, fields, (name) => () => {
     const value: unknown = Reflect.get(original, name)
+    if (fields[name] === 'inherited value' && !isCollectingValues()) onInherited(name, value)
     return typeof value === 'function' ? (value.bind(original) as unknown) : value
   })
 

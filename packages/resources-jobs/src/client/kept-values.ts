@@ -1,8 +1,6 @@
 // Of the fields that a step's stored error drops, it keeps the values that handlers log or test: inherited primitives, and nested
 // numbers and booleans. The fields are still listed as dropped, so a worker that ignores these values refuses to read them.
 
-import { readInherited, statusNames } from './inherited-fields.ts'
-
 type Primitive = string | number | boolean | null | undefined
 
 /** JSON has no `undefined`, which is stored as `[]`, and no `NaN` or infinity, which are stored as `['NaN']` and so on. */
@@ -29,6 +27,9 @@ const maxObjectFields = 64
 const maxArrayItems = 8
 const maxFields = 512
 
+/** These come first, and are the only getters that we call, because others may load data or print warnings. */
+const statusNames = ['status', 'statusCode', 'ok']
+
 /** Leaves out private fields, and keys that are data, such as addresses. */
 const publicName = /^[a-z\d$][\w$-]{0,39}$/i
 
@@ -47,10 +48,19 @@ export function isCollectingValues(): boolean {
  * @param maxLength about how many characters of JSON they may take.
  */
 export function keptValuesOf(error: object, droppedNames: readonly string[], maxLength: number): KeptValues | undefined {
+  return keep(() => droppedNames.flatMap((name) => readable(() => topFieldOf(error, name))), maxLength)
+}
+
+/** Like {@link keptValuesOf}, for what an inherited getter has returned to the handler. */
+export function keptValuesOfGetter(name: string, value: unknown, maxLength: number): KeptValues | undefined {
+  return keep(() => (publicName.test(name) ? fieldsToKeep(name, value, true) : []), maxLength)
+}
+
+function keep(topFields: () => Field[], maxLength: number): KeptValues | undefined {
   const kept: [string, StoredValue][] = []
   let length = 0
 
-  for (const { path, value } of primitivesOf(error, droppedNames).toSorted((a, b) => rankOf(a) - rankOf(b))) {
+  for (const { path, value } of primitivesOf(topFields).toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const isTooLong = typeof value === 'string' && value.length > maxLength
     if (isTooLong) continue
 
@@ -75,10 +85,10 @@ export function findKept(values: KeptValues, path: string): Kept {
 }
 
 /** Searches breadth first, so that the bounds cut off the deepest values. */
-function primitivesOf(error: object, droppedNames: readonly string[]): Field[] {
+function primitivesOf(topFields: () => Field[]): Field[] {
   isCollecting = true
   try {
-    const fields = droppedNames.flatMap((name) => readable(() => topFieldOf(error, name)))
+    const fields = topFields()
     for (const field of fields)
       if (field.depth < maxDepth && fields.length < maxFields) fields.push(...readable(() => nestedFieldsOf(field)))
 
@@ -94,13 +104,21 @@ function topFieldOf(error: object, name: string): Field[] {
   // An error hides a field of its own to keep it out of logs, or to warn about its use. A step's copy hides all that it forwards.
   const own = Object.getOwnPropertyDescriptor(error, name)
   const isHiddenGetter = own?.get !== undefined && !own.enumerable && !('~isNotStored' in own.get)
-  if (isHiddenGetter && !statusNames.includes(name)) return []
+  const isInheritedGetter = own === undefined && inheritsGetter(error, name)
+  if ((isHiddenGetter || isInheritedGetter) && !statusNames.includes(name)) return []
 
-  const value: unknown = own === undefined && !statusNames.includes(name) ? readInherited(error, name) : Reflect.get(error, name)
-  // Nobody else has the promise of a getter, so its rejection would end the process.
-  if (own === undefined && value instanceof Promise) value.catch(() => {})
+  return fieldsToKeep(name, Reflect.get(error, name), own === undefined || own.enumerable === true)
+}
 
-  const mayBeText = own === undefined || own.enumerable === true
+function inheritsGetter(object: object, name: string): boolean {
+  const parent = Object.getPrototypeOf(object) as object | null
+  if (parent === null) return false
+
+  const field = Object.getOwnPropertyDescriptor(parent, name)
+  return field === undefined ? inheritsGetter(parent, name) : field.get !== undefined
+}
+
+function fieldsToKeep(name: string, value: unknown, mayBeText: boolean): Field[] {
   const isKept = isSearched(value) || value === undefined || (typeof value === 'string' && mayBeText)
   return isKept ? [{ path: name, value, depth: 1 }] : []
 }

@@ -3,7 +3,7 @@ import { formatValue } from '@copycat/utils'
 import { maxCauses } from '../formats/stored-error.ts'
 import { type DroppedFields, droppedFieldsOf, forwardFields, guardFields, type OnDroppedRead } from './dropped-fields.ts'
 import { createError, type StoredClass, storedClassOf } from './error-classes.ts'
-import { type KeptValues, keptValuesOf } from './kept-values.ts'
+import { type KeptValues, keptValuesOf, keptValuesOfGetter } from './kept-values.ts'
 import { cut, isSuppressedError } from './thrown-value.ts'
 
 /** The most fields that are kept of an error, and the most characters of each. */
@@ -35,10 +35,17 @@ interface Budget {
   readonly keptLength: number
 }
 
+/** What the handler gets in the attempt in which a step has failed. */
+export interface ErrorCopy {
+  readonly copy: unknown
+  /** Returns the stored form, with the values of the getters that the handler has read so far. */
+  readonly encode: () => string
+}
+
 /** The stored form of an error. Its other properties are the error's fields. */
 interface PlainError extends StoredClass {
   readonly '~dropped'?: DroppedFields | undefined
-  readonly '~kept'?: KeptValues | undefined
+  '~kept'?: KeptValues | undefined
   /** The texts and lists of which only the beginning is stored. */
   readonly '~cut'?: DroppedFields | undefined
   /** The fields that are `NaN` or infinite, which JSON writes as `null`. */
@@ -74,10 +81,19 @@ export function decodeStepError(json: string, serializer: Serializer, onDroppedR
 }
 
 /** Like {@link decodeStepError}, in the attempt in which the step has thrown `original`, which has what was cut or dropped. */
-export function copyStepError(json: string, serializer: Serializer, original: unknown): unknown {
-  return fromPlain(JSON.parse(json), json === unreadable ? undefined : original, serializer, (copy, stored, source) =>
-    forwardFields(copy, stored['~dropped'] ?? {}, source),
+export function copyStepError(json: string, serializer: Serializer, original: unknown): ErrorCopy {
+  const plain: unknown = JSON.parse(json)
+
+  // A getter may consume a response or reveal a secret, so its value is kept only if the handler has asked for it.
+  const keepRead = (stored: PlainError, name: string, value: unknown): void => {
+    const room = keptLengths[0]!.length - JSON.stringify(stored['~kept'] ?? {}).length
+    const read = keptValuesOfGetter(name, value, room)
+    if (read !== undefined) stored['~kept'] = { ...read, ...stored['~kept'] }
+  }
+  const copy = fromPlain(plain, json === unreadable ? undefined : original, serializer, (each, stored, source) =>
+    forwardFields(each, stored['~dropped'] ?? {}, source, (name, value) => keepRead(stored, name, value)),
   )
+  return { copy, encode: () => JSON.stringify(plain) }
 }
 
 /** Finds the key of the error that `thrown` is, or that it merely wraps as its `cause` or in an `AggregateError`. */

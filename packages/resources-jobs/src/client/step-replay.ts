@@ -34,7 +34,7 @@ export class StepReplay {
   private readonly openErrors = new Map<string, unknown>()
   private readonly finalErrors = new Map<string, unknown>()
   /** For each error that the handler has got from a step of this attempt: its stored form, and what the step threw. */
-  private readonly sources = new Map<unknown, { readonly encoded: string; readonly original: unknown }>()
+  private readonly sources = new Map<unknown, { readonly encode: () => string; readonly original: unknown }>()
   /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
   private readonly expected = new Map<string, string>()
 
@@ -86,7 +86,7 @@ export class StepReplay {
   /** The stored form of each open error of these steps. */
   errorsToStore(names: readonly string[]): { readonly name: string; readonly encoded: string }[] {
     const open = names.filter((name) => this.openErrors.has(name))
-    return open.map((name) => ({ name, encoded: this.sources.get(this.openErrors.get(name))!.encoded }))
+    return open.map((name) => ({ name, encoded: this.sources.get(this.openErrors.get(name))!.encode() }))
   }
 
   onErrorStored(name: string): void {
@@ -104,7 +104,7 @@ export class StepReplay {
     const source = this.sources.get(thrown)
     if (source === undefined) return thrown
 
-    const unchanged = copyStepError(source.encoded, serializer, source.original)
+    const unchanged = copyStepError(source.encode(), serializer, source.original).copy
     return encodeStepError(thrown, serializer) === encodeStepError(unchanged, serializer) ? source.original : thrown
   }
 
@@ -153,10 +153,10 @@ export class StepReplay {
   /** The error with the class that a replay gives it. With the original, `instanceof` could pick another path now than then. */
   private copyOf(original: unknown): unknown {
     const encoded = encodeStepError(original, this.serializer, this.finalErrors.size + this.openErrors.size)
-    const copy = copyStepError(encoded, this.serializer, original)
+    const { copy, encode } = copyStepError(encoded, this.serializer, original)
     if (isError(copy) && isError(original)) copy.stack = original.stack ?? ''
 
-    this.sources.set(copy, { encoded, original })
+    this.sources.set(copy, { encode, original })
     return copy
   }
 }

@@ -212,31 +212,45 @@ describe('a value in a dropped field', () => {
     expect(load).not.toHaveBeenCalled()
   })
 
-  it('comes from a getter only if that needs nothing but public data', async () => {
+  describe('of an inherited getter', () => {
     class Declined extends Error {
       readonly #token = 'hunter2'
-      readonly response = new Response('{"reason":"declined"}', { status: 503 })
-      readonly request = { authorization: 'hunter2' }
+      readonly #response = new Response('{"reason":"declined"}', { status: 503 })
       get isRetryable(): boolean {
-        return this.response.status >= 500 && this.request.authorization !== ''
+        return [429, 503].includes(this.#response.status)
+      }
+      get response(): Response {
+        return this.#response
       }
       get body(): Promise<unknown> {
-        return this.response.json()
+        return this.#response.json()
       }
       get token(): string {
         return this.#token
       }
-      get authorization(): string {
-        return this.request.authorization
-      }
     }
-    const error = new Declined()
 
-    const stored = JSON.parse(encodeStepError(error, new Serializer())) as { '~kept': object }
+    it.each([
+      ['isRetryable', true],
+      ['response.status', 503],
+    ])('is the same in a replay if the handler has read it before its next step: %s', async (path, expected) => {
+      const read: Use = async (error, job) => {
+        const value = at(error, path)
+        await job.sleep('wait', 1_000)
+        return value
+      }
 
-    expect(stored['~kept']).toMatchObject({ isRetryable: true })
-    expect(JSON.stringify(stored)).not.toContain('hunter2')
-    expect(await error.body).toEqual({ reason: 'declined' })
+      expect(await runJob(read, new Declined())).toMatchObject({ state: 'completed', result: expected })
+    })
+
+    it('is neither computed nor stored unless the handler asks for it', async () => {
+      const thrown = new Declined()
+
+      const { stored } = await runJob((_, job) => job.sleep('wait', 60_000), thrown)
+
+      expect(stored.includes('hunter2')).toBe(false)
+      expect(await thrown.body).toEqual({ reason: 'declined' })
+    })
   })
 
   it('is kept in a replayed error that causes another one, whose getter reads what was dropped', async () => {
