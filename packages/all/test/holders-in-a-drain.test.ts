@@ -66,19 +66,18 @@ describe.each<[string, Take<LockHandle>, Take<LockHandle>]>([
     expect(drained).toHaveBeenCalled()
   })
 
-  it('grants no new one in its last two seconds', async () => {
+  it('grants more in its last two seconds only while an earlier one is held', async () => {
     const { cluster, client, held } = await contend(take, () => Promise.resolve())
-    const keptOpen = client.session.lease.hold()
+    const other = await client.create('/other', DistributedLock)
     void client.drain()
-    await held.release()
-    await cluster.advance(7_900)
-    await (await take(client)).release()
+    await cluster.advance(8_100)
 
-    await cluster.advance(200)
+    await using _late = await other.lock()
+    await other.forKey('second').withLock(() => undefined)
+    await held.release()
 
     await expect(take(client)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
     await takeNext(await cluster.client())
-    keptOpen.close()
   })
 
   it('leaves it alone until the deadline', async () => {
@@ -112,17 +111,24 @@ it("a drain fires a leader's signal at once, and waits until it resigns", async 
   expect(next).toHaveBeenCalled()
 })
 
-it('the holder of a handle can take a second one at the end of a drain, but a late holder lets nobody in', async () => {
-  const { cluster, client, held: first } = await contend(lock)
-  const resource = await lockOf(client)
-  void client.drain()
-  await cluster.advance(9_000)
+it('a drain cuts off no callback of loops whose locks overlap', async () => {
+  const { cluster, client, held: resource } = await contend(lockOf)
+  let running = 0
+  const work = async () => {
+    running += 1
+    await new Promise<void>((wake) => resource['~context'].after(600, wake))
+    running -= 1
+  }
+  for (const key of ['a', 'b']) {
+    void (async () => {
+      for (;;) await resource.forKey(key).withLock(work)
+    })().catch(() => undefined)
+    await cluster.advance(300)
+  }
 
-  await using _second = await resource.forKey('second').lock()
-  await expect(resource.forKey('new').withLock(vi.fn())).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-  await first.release()
+  await cluster.until(client.drain())
 
-  await expect(resource.forKey('new').lock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+  expect(running).toBe(0)
 })
 
 it('a leader task can still take a lock at the end of a drain', async () => {

@@ -149,7 +149,8 @@ export class SessionTracker implements RaftSessionSource {
   hasLostHolds = false
   /** Whether the process was paused when the session was last suspended, and woke only after the session's timeout. */
   hasOverslept = false
-  private readonly holds = new Set<Listener>()
+  /** The locks and the like that the application holds. */
+  readonly holds: Set<Listener> = new Set()
   private readonly events: SessionEventSource
   private readonly context: Context
   private readonly listeners: Listeners<SessionState>
@@ -295,11 +296,6 @@ export class SessionTracker implements RaftSessionSource {
       () => this.assess(),
       () => this.hold(),
     )
-  }
-
-  /** Whether the application holds a lock or the like. */
-  get hasHolds(): boolean {
-    return this.holds.size > 0
   }
 
   private hold(): Listener {

@@ -123,9 +123,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
     const candidacy = new Candidacy({
       campaign,
-      listener: bindAsyncContext((handler, epoch, signal) => handler.run(() => listener(epoch, signal))),
+      listener: bindAsyncContext(listener),
       logger: this.logger,
-      beginHandler: () => this['~context'].client.beginHandler(),
+      beginWork: () => this.beginWork(),
       after: (milliseconds, callback) => this.after(milliseconds, callback),
       onDelete: () => {
         close()

@@ -1,6 +1,5 @@
 import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
 import type { SessionLease } from '@copycat/client'
-import { isInsideHandler, runningHandler } from '@copycat/client/internal'
 import type { OperationClient } from '@copycat/core'
 import { ApplicationError, type EncodedResult, SessionExpiredError } from '@copycat/protocol'
 import { decodeResults, ResultsWriter } from '@copycat/protocol/wire'
@@ -110,16 +109,9 @@ export class StateMachineClient implements OperationClient {
     }
   }
 
-  beginHandler(): ReturnType<OperationClient['beginHandler']> {
-    return runningHandler(this.beginWork())
-  }
-
-  get hasHandlers(): boolean {
-    return this.hasWork
-  }
-
+  /** Whether {@link stopping} has fired, and no work is in progress. */
   get isTooLateForWork(): boolean {
-    return this.stopping.aborted && !isInsideHandler()
+    return this.stopping.aborted && !this.hasWork
   }
 
   /**

@@ -6,8 +6,6 @@ const holdsPerSlice = 500
 
 /** Something that is held only during a session lease. */
 export interface Hold {
-  /** Whether it was granted after a drain had told jobs to stop. */
-  readonly isLate: boolean
   /** Shows the loss to the application, and leaves the costly part to {@link lose}. */
   abort(reason: LockLostError): void
   /** Marks the hold as lost, and releases it in the cluster. It must then be removed from its {@link LeaseHolds}. */
@@ -36,11 +34,6 @@ export class LeaseHolds {
   /** The holds under the client's current lease. */
   static of(context: ResourceContext): LeaseHolds {
     return byLease.getOrInsertComputed(context.lease, () => new LeaseHolds(context))
-  }
-
-  /** Whether a hold is not late. The oldest one comes first. */
-  get hasEarlyHold(): boolean {
-    return this.all.values().next().value?.isLate === false
   }
 
   /** Why the holds are lost once the lease has ended. They share it, because capturing a stack for each would take seconds. */

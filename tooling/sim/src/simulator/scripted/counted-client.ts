@@ -109,12 +109,6 @@ export class CountedClient implements OperationClient {
     return this.client.beginWork(outlivesSession)
   }
 
-  beginHandler: OperationClient['beginHandler'] = (outlivesSession) => this.client.beginHandler(outlivesSession)
-
-  get hasHandlers(): boolean {
-    return this.client.hasHandlers
-  }
-
   get isTooLateForWork(): boolean {
     return this.client.isTooLateForWork
   }
