@@ -34,7 +34,7 @@ describe('the limits of a cluster', () => {
     const again = await cluster.open(1)
     const client = await cluster.client()
     await Promise.all(Array.from({ length: 30 }, () => client.submit(new Add(1))))
-    await expect(client.submit(new Add(1), { timeout: 500 })).rejects.toThrow()
+    await expect(client.submit(new Add(1), { timeout: 500 })).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED' })
     await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('its whole share of maxSessions')
 
     await again.cluster.setClientLimits('@client of host1', { maxSessions: null, maxOperationsPerSecond: null })
