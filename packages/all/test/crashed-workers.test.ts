@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Copycat, DistributedJobQueue } from '../src/index.ts'

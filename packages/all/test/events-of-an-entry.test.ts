@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { setImmediate as settled } from 'node:timers/promises'
 import { ResourceClient } from '@copycat/core'
 import { StateMachineClient } from '@copycat/resource-manager/testing'

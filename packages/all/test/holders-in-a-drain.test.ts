@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { TestCluster } from '@copycat/testing'

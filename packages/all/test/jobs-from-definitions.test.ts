@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { copycatCode } from '@copycat/state-machine/runtime'
 import { TestCluster, type TestClusterOptions } from '@copycat/testing'
 import { expect, it, onTestFinished } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { copycatCode } from '@copycat/state-machine/runtime'
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { StateMachineExecutor } from '@copycat/executor'
 import type { Position } from '@copycat/state-machine'
 import { stopsServer } from '@copycat/state-machine/runtime'

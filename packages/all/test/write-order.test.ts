@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import * as all from '../src/index.ts'

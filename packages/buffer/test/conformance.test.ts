@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, it } from 'vitest'
 import { testBuffer, testBytes } from './conformance/index.ts'

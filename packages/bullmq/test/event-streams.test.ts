@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { describe, expect, it } from 'vitest'
 import * as commands from '../src/formats/commands.ts'
 import { decodeEvents, encodeEvent } from '../src/formats/events.ts'

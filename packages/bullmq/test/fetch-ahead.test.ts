@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Job, Queue, Worker } from 'bullmq'
 import { describe, expect, it, vi } from 'vitest'
 import * as commands from '../src/formats/commands.ts'

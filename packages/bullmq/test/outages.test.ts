@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { DistributedLock } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 import type { Context } from '@copycat/utils'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 // The files in `redis-answers` hold what BullMQ answers on Redis. With `redis-server` on the PATH, this test checks them too, and
 // `vitest run reference-backend --update` records them again.
 import { spawn, spawnSync } from 'node:child_process'

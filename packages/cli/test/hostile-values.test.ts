@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { CopycatClient, DistributedJobQueue, DistributedMap, Serializer, TcpTransport } from '@copycat/all'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { CopycatClient, DistributedJobQueue, UnrecoverableError, TcpTransport } from '@copycat/all'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import {
   CopycatClient,
   DistributedLock,

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { HeapBuffer } from '@copycat/buffer'
 import { MessageType } from '@copycat/protocol/wire'
 import { freeBytes } from '@copycat/utils'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'

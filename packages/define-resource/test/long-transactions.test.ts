@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Transaction } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'

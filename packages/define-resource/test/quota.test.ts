@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { TestCluster } from '@copycat/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { defineResource, table } from '../src/index.ts'

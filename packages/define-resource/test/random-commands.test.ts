@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Transaction } from '@copycat/core'
 import { describe, expect, it } from 'vitest'
 import { defineResource } from '../src/index.ts'

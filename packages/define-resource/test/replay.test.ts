@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { describeReplay, range } from '@copycat/resource-manager/test/replay'
 import { Subscribe } from '@copycat/resource-manager/testing'
 import { defineResource, event, table } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { defineResource } from '../src/index.ts'

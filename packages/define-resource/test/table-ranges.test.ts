@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { defineResource, table } from '../src/index.ts'

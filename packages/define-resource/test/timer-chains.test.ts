@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { expect, it } from 'vitest'
 import { defineResource } from '../src/index.ts'
 import { openCluster } from './clusters.ts'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { ResourceType } from '@copycat/core'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { TestCluster } from '@copycat/testing'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Copycat } from '@copycat/core'
 import { DistributedAtomicValue } from '@copycat/resources-atomic'
 import { DistributedMap, DistributedMultiMap, DistributedSet } from '@copycat/resources-collections'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { createRequire } from 'node:module'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { DistributedJobQueue, UnrecoverableError } from '@copycat/resources-jobs'
 import { TestCluster } from '@copycat/testing'
 import { Registry } from '@prometheus-io/client'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { channel } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
 import { metricsChannel } from '@copycat/utils'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { CopycatClient, Resource, type ResourceType } from '@copycat/core'
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { CopycatClient } from '@copycat/core'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'

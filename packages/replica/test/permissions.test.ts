@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { CopycatClient } from '@copycat/core'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { once } from 'node:events'
 import { MessageChannel } from 'node:worker_threads'
 import { CopycatClient } from '@copycat/core'

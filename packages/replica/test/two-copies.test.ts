@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { silentLogger } from '@copycat/utils'
 import { shareState } from '@copycat/utils/internal'
 import { expect, it, onTestFinished, vi } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { inTransaction, Resource, type TransactionParts } from '@copycat/core'
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { defaultLimits, encodeConfiguration } from '@copycat/replicated-state'

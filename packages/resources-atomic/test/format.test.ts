@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Retention } from '@copycat/kit'
 import { EndSubscriptions, Expire, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import type { Operation } from '@copycat/protocol'

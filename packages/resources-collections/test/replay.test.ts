@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { permanent, type Retention } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'

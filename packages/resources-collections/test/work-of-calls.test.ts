@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { EventType, type Resource, type ResourceType } from '@copycat/core'
 import { CopySync } from '@copycat/kit'
 import { range } from '@copycat/resource-manager/test/replay'

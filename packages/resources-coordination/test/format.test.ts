@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { EndSubscriptions, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import type { Operation } from '@copycat/protocol'
 import { describeFormats } from '@copycat/resource-manager/test/format'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { EventType, type Resource, type ResourceType } from '@copycat/core'
 import { range } from '@copycat/resource-manager/test/replay'
 import { settled } from '@copycat/resource-manager/test/worlds'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { Operation } from '@copycat/protocol'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { describeFormats } from '@copycat/resource-manager/test/format'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { describe, expect, it } from 'vitest'

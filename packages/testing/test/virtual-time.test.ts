@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { describe, it } from 'vitest'
 import { silentLogger } from '@copycat/utils'
 import { testTransport } from '@copycat/transport/conformance'

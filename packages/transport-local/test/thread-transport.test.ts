@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { Worker } from 'node:worker_threads'
 import { describe, expect, it } from 'vitest'
 import { testTransport } from '@copycat/transport/conformance'

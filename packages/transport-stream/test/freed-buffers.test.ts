@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { freeBytes, markDisposable, silentLogger } from '@copycat/utils'
 import { VirtualContext } from '@copycat/utils/testing'
 import * as fc from 'fast-check'

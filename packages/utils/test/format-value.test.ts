@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { ConfigurationError, displayValue, formatValue } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { describe, expect, it } from 'vitest'
 import { Cluster, type Server } from '../cluster.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import 'reflect-metadata'
 import { DistributedJobQueue, type Job } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { DistributedJobQueue, DistributedMap } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import type { Context } from '@copycat/utils'

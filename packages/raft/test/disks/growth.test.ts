@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { Command, Query } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import { type Commit, type Executor, StateMachine } from '@copycat/state-machine'

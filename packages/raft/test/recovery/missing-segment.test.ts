@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Cluster, memoryDisks } from '../cluster.ts'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import type { RaftServer } from '@copycat/raft'
 import { type MemoryFileSystem, Storage } from '@copycat/storage'
 import { type LoggerTarget, silentLogger } from '@copycat/utils'

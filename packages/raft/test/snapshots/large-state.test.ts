@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { VirtualTime } from '@copycat-tooling/virtual-time'
 import { AdminClient } from '@copycat/client'
 import type { SnapshotInstallation } from '@copycat/state-machine'

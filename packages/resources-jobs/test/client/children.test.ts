@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'

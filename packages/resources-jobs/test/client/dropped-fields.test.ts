@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { inspect } from 'node:util'
 import { Serializer } from '@copycat/serializer'
 import { loggerOf } from '@copycat/utils'

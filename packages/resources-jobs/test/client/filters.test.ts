@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { NumberMap } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import { describe, expect, it, vi } from 'vitest'

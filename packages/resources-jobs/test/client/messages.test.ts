@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { IndeterminateError, QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { Serializer } from '@copycat/serializer'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
 import { dropEvents, reportGap, settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'

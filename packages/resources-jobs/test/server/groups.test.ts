@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { openShop, problemsOf } from '../shop.ts'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { ProtocolError, QuotaError } from '@copycat/protocol'
 import { ConfigurationError, type CopycatError } from '@copycat/utils'
 import { settled } from '@copycat/resource-manager/test/worlds'

@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import { testFileSystem } from '@copycat/storage/conformance'

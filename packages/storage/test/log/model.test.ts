@@ -1,3 +1,4 @@
+// @module-tag lengthy
 import { VirtualTime } from '@copycat-tooling/virtual-time'
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
