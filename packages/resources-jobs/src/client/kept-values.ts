@@ -52,8 +52,11 @@ export function keptValuesOf(error: object, droppedNames: readonly string[], max
 }
 
 /** Like {@link keptValuesOf}, for what an inherited getter has returned to the handler. */
-export function keptValuesOfGetter(name: string, value: unknown, maxLength: number): KeptValues | undefined {
-  return keep(() => (publicName.test(name) ? fieldsToKeep(name, value, true) : []), maxLength)
+export function keptValuesOfGetter(error: object, name: string, value: unknown, maxLength: number): KeptValues | undefined {
+  if (!publicName.test(name)) return undefined
+
+  const fields = (): Field[] => fieldsToKeep(name, value, typeof value === 'string' && !quotesNestedText(error, value))
+  return keep(() => readable(fields), maxLength)
 }
 
 function keep(topFields: () => Field[], maxLength: number): KeptValues | undefined {
@@ -116,6 +119,18 @@ function inheritsGetter(object: object, name: string): boolean {
 
   const field = Object.getOwnPropertyDescriptor(parent, name)
   return field === undefined ? inheritsGetter(parent, name) : field.get !== undefined
+}
+
+/** Whether a getter has only passed on text from one of the error's objects, such as a header. */
+function quotesNestedText(error: object, text: string): boolean {
+  const objects = Object.getOwnPropertyNames(error).flatMap((name) => dataOf(error, name).filter(isObject))
+
+  for (const object of objects)
+    for (const value of namesOf(object).flatMap((name) => dataOf(object, name))) {
+      if (typeof value === 'string' && value !== '' && text.includes(value)) return true
+      if (isObject(value) && !ArrayBuffer.isView(value) && objects.length < maxFields) objects.push(value)
+    }
+  return false
 }
 
 function fieldsToKeep(name: string, value: unknown, mayBeText: boolean): Field[] {

@@ -58,7 +58,7 @@ interface PlainError extends StoredClass {
  */
 export function encodeStepError(thrown: unknown, serializer: Serializer, earlierErrors: number = 0): string {
   const messageLength = earlierErrors < longMessages.count ? longMessages.length : maxFieldLength
-  const keptLength = keptLengths.find(({ errors }) => earlierErrors < errors)?.length ?? 0
+  const keptLength = keptLengthAfter(earlierErrors)
   try {
     return JSON.stringify(toPlain(thrown, 0, { errors: maxErrors, messageLength, keptLength }, serializer))
   } catch {
@@ -81,17 +81,17 @@ export function decodeStepError(json: string, serializer: Serializer, onDroppedR
 }
 
 /** Like {@link decodeStepError}, in the attempt in which the step has thrown `original`, which has what was cut or dropped. */
-export function copyStepError(json: string, serializer: Serializer, original: unknown): ErrorCopy {
+export function copyStepError(json: string, serializer: Serializer, original: unknown, earlierErrors: number = 0): ErrorCopy {
   const plain: unknown = JSON.parse(json)
 
   // A getter may consume a response or reveal a secret, so its value is kept only if the handler has asked for it.
-  const keepRead = (stored: PlainError, name: string, value: unknown): void => {
-    const room = keptLengths[0]!.length - JSON.stringify(stored['~kept'] ?? {}).length
-    const read = keptValuesOfGetter(name, value, room)
+  const keepRead = (stored: PlainError, source: object, name: string, value: unknown): void => {
+    const room = keptLengthAfter(earlierErrors) - JSON.stringify(stored['~kept'] ?? {}).length
+    const read = keptValuesOfGetter(source, name, value, room)
     if (read !== undefined) stored['~kept'] = { ...read, ...stored['~kept'] }
   }
   const copy = fromPlain(plain, json === unreadable ? undefined : original, serializer, (each, stored, source) =>
-    forwardFields(each, stored['~dropped'] ?? {}, source, (name, value) => keepRead(stored, name, value)),
+    forwardFields(each, stored['~dropped'] ?? {}, source, (name, value) => keepRead(stored, source, name, value)),
   )
   return { copy, encode: () => JSON.stringify(plain) }
 }
@@ -107,6 +107,10 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
 
   const names = wrapped.map((inner) => findError(errors, inner, depth + 1))
   return names.includes(undefined) ? undefined : names[0]
+}
+
+function keptLengthAfter(earlierErrors: number): number {
+  return keptLengths.find(({ errors }) => earlierErrors < errors)?.length ?? 0
 }
 
 function toPlain(value: unknown, depth: number, budget: Budget, serializer: Serializer): unknown {

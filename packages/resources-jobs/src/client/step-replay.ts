@@ -152,8 +152,9 @@ export class StepReplay {
 
   /** The error with the class that a replay gives it. With the original, `instanceof` could pick another path now than then. */
   private copyOf(original: unknown): unknown {
-    const encoded = encodeStepError(original, this.serializer, this.finalErrors.size + this.openErrors.size)
-    const { copy, encode } = copyStepError(encoded, this.serializer, original)
+    const earlierErrors = this.finalErrors.size + this.openErrors.size
+    const encoded = encodeStepError(original, this.serializer, earlierErrors)
+    const { copy, encode } = copyStepError(encoded, this.serializer, original, earlierErrors)
     if (isError(copy) && isError(original)) copy.stack = original.stack ?? ''
 
     this.sources.set(copy, { encode, original })

@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { Serializer } from '@copycat/serializer'
 import { loggerOf } from '@copycat/utils'
 import { describe, expect, it, vi } from 'vitest'
-import { encodeStepError } from '../../src/client/step-errors.ts'
+import { copyStepError, encodeStepError } from '../../src/client/step-errors.ts'
 import type { Job } from '../../src/index.ts'
 import { openShop } from '../shop.ts'
 
@@ -226,6 +226,13 @@ describe('a value in a dropped field', () => {
       get body(): Promise<unknown> {
         return this.#response.json()
       }
+      readonly request = { headers: { authorization: 'Bearer hunter2' } }
+      get authorization(): string {
+        return this.request.headers.authorization
+      }
+      get kind(): string {
+        return 'declined'
+      }
       get token(): string {
         return this.#token
       }
@@ -233,6 +240,7 @@ describe('a value in a dropped field', () => {
 
     it.each([
       ['isRetryable', true],
+      ['kind', 'declined'],
       ['response.status', 503],
     ])('is the same in a replay if the handler has read it before its next step: %s', async (path, expected) => {
       const read: Use = async (error, job) => {
@@ -242,6 +250,26 @@ describe('a value in a dropped field', () => {
       }
 
       expect(await runJob(read, new Declined())).toMatchObject({ state: 'completed', result: expected })
+    })
+
+    it('is not stored if it is nested text', async () => {
+      const read: Use = (error, job) => job.sleep('wait', String(at(error, 'authorization')).length * 60_000)
+
+      const { stored } = await runJob(read, new Declined())
+
+      expect(stored.includes('hunter2')).toBe(false)
+    })
+
+    it.each([
+      [127, true],
+      [128, false],
+    ])('shares the bound of other values, so after %i errors it is kept: %s', (earlier, isKept) => {
+      const [thrown, serializer] = [new Declined(), new Serializer()]
+      const { copy, encode } = copyStepError(encodeStepError(thrown, serializer, earlier), serializer, thrown, earlier)
+
+      at(copy, 'kind')
+
+      expect(encode().includes('declined')).toBe(isKept)
     })
 
     it('is neither computed nor stored unless the handler asks for it', async () => {
