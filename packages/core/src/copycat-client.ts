@@ -181,8 +181,8 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     if (this.parts === undefined) return this.close()
 
     // Invalid options must leave the client open.
-    const timeout = timeoutOfDrain(options, this.options.drainTimeout)
-    await this.lifecycle.drain(() => this.client.drain({ ...options, timeout }).then(() => this.close()))
+    if (this.lifecycle.phase === 'open') timeoutOfDrain(options, this.options.drainTimeout)
+    await this.lifecycle.drain(() => this.client.drain(options).then(() => this.close()))
   }
 
   /** Closes the client, like `RaftClient.close`. Aborts opening if it is still in progress, and cuts short a {@link drain}. */

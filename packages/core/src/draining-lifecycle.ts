@@ -5,7 +5,7 @@ import { ClosedError, type Context, Lifecycle, withoutAsyncContext } from '@copy
 type IdlePhase = 'starting' | 'draining' | 'closed'
 
 const problems: Readonly<Record<IdlePhase, { readonly code: string; readonly text: string }>> = {
-  starting: { code: 'COPYCAT_STARTING', text: 'has not found its cluster yet' },
+  starting: { code: 'COPYCAT_STARTING', text: 'is not open yet' },
   draining: { code: 'COPYCAT_CLOSED', text: 'is draining' },
   closed: { code: 'COPYCAT_CLOSED', text: 'was closed' },
 }
@@ -65,8 +65,8 @@ export class DrainingLifecycle extends Lifecycle {
     return this.closed
   }
 
-  health(phase: IdlePhase): Health {
-    const { code, text } = problems[phase]
+  health(phase: IdlePhase, text: string = problems[phase].text): Health {
+    const { code } = problems[phase]
     const problem = { code, message: `${this.subject} ${text}`, since: this.changedAt }
     return { isLive: phase !== 'closed', isReady: false, canWrite: false, problems: [problem] }
   }
