@@ -31,18 +31,24 @@ const isLeftOut = /^\/\/ @module-tag (?:heavy|lengthy)$/m
  * The projects of `npm test`. Each project loads all the sources that its tests import, which is most of the repository, so
  * test files share one if they need the same options.
  */
-export function fastProjects(root: string, packages: readonly TestedPackage[], { isFull, maxWorkers }: RunOptions): TestProjectConfiguration[] {
-  const files = packages.flatMap(({ folder, options: { include = [], pool, isolate, testTimeout, hookTimeout, maxConcurrency } }) => {
-    const patterns = include.map((pattern) => `${folder}/${pattern}`)
-    const options = { pool, isolate, testTimeout, hookTimeout, maxConcurrency, maxWorkers }
+export function fastProjects(
+  root: string,
+  packages: readonly TestedPackage[],
+  { isFull, maxWorkers }: RunOptions,
+): TestProjectConfiguration[] {
+  const files = packages.flatMap(
+    ({ folder, options: { include = [], pool, isolate, testTimeout, hookTimeout, maxConcurrency } }) => {
+      const patterns = include.map((pattern) => `${folder}/${pattern}`)
+      const options = { pool, isolate, testTimeout, hookTimeout, maxConcurrency, maxWorkers }
 
-    return globSync(patterns, { cwd: root, exclude: leftOut.fast }).flatMap((name) => {
-      const file = name.replaceAll(path.sep, '/')
-      const source = readFileSync(path.join(root, file), 'utf8')
-      if (!isFull && isLeftOut.test(source)) return []
-      return [{ file, options: { ...options, ...(!needsVite.test(source) && nativeImports) } }]
-    })
-  })
+      return globSync(patterns, { cwd: root, exclude: leftOut.fast }).flatMap((name) => {
+        const file = name.replaceAll(path.sep, '/')
+        const source = readFileSync(path.join(root, file), 'utf8')
+        if (!isFull && isLeftOut.test(source)) return []
+        return [{ file, options: { ...options, ...(!needsVite.test(source) && nativeImports) } }]
+      })
+    },
+  )
 
   const groups = Map.groupBy(files, ({ options }) => JSON.stringify(options))
   return [...groups].map(([options, group], at) => ({

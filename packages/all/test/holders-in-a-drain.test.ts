@@ -67,20 +67,6 @@ describe.each<[string, Take<LockHandle>, Take<LockHandle>]>([
     expect(drained).toHaveBeenCalled()
   })
 
-  it('grants more in its last two seconds only while an earlier one is held', async () => {
-    const { cluster, client, held } = await contend(take, () => Promise.resolve())
-    const other = await client.create('/other', DistributedLock)
-    void client.drain()
-    await cluster.advance(8_100)
-
-    await using _late = await other.lock()
-    await other.forKey('second').withLock(() => undefined)
-    await held.release()
-
-    await expect(take(client)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
-    await takeNext(await cluster.client())
-  })
-
   it('leaves it alone until the deadline', async () => {
     const { cluster, client, held, next } = await contend(take, takeNext)
     const { signal } = held
@@ -112,8 +98,20 @@ it("a drain fires a leader's signal at once, and waits until it resigns", async 
   expect(next).toHaveBeenCalled()
 })
 
-it('a drain cuts off no callback of loops whose locks overlap', async () => {
-  const { cluster, client, held: resource } = await contend(lockOf)
+it('the holder of a handle can take a second one at the end of a drain, but starts no callback', async () => {
+  const { cluster, client } = await contend(lock)
+  const resource = await lockOf(client)
+  void client.drain()
+  await cluster.advance(9_000)
+
+  await using _second = await resource.forKey('second').lock()
+
+  await expect(resource.forKey('new').withLock(vi.fn())).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+})
+
+it('a drain cuts off no callback of loops whose locks overlap, also beside a handle that is never released', async () => {
+  const { cluster, client } = await contend(lock)
+  const resource = await lockOf(client)
   let running = 0
   const work = async () => {
     running += 1

@@ -56,6 +56,10 @@ async function deployDuring(handler: Handler, { atMostOnce = false } = {}) {
 
   const drained = client.drain({ timeout: 10_000 })
   await cluster.advance(9_000)
+
+  // Only the job may still start callbacks, but it may get its handles through any code.
+  await (await lock.forKey('batch').lock()).release()
+  await expect(lock.forKey('request').withLock(ignore)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   beginLastSecond()
   await cluster.until(drained)
 

@@ -11,3 +11,6 @@ export { afterWrappers } from './operations/settlement-queue.ts'
 // `TestCluster` follows running work through this channel.
 export { workChannel } from './draining.ts'
 export type { WorkEvent } from './draining.ts'
+
+// How a client knows which calls belong to a running handler.
+export { isInsideHandler, runningHandler } from './running-handler.ts'

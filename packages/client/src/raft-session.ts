@@ -149,8 +149,7 @@ export class SessionTracker implements RaftSessionSource {
   hasLostHolds = false
   /** Whether the process was paused when the session was last suspended, and woke only after the session's timeout. */
   hasOverslept = false
-  /** The locks and the like that the application holds. */
-  readonly holds: Set<Listener> = new Set()
+  private readonly holds = new Set<Listener>()
   private readonly events: SessionEventSource
   private readonly context: Context
   private readonly listeners: Listeners<SessionState>
@@ -296,6 +295,11 @@ export class SessionTracker implements RaftSessionSource {
       () => this.assess(),
       () => this.hold(),
     )
+  }
+
+  /** Whether the application holds a lock or the like. */
+  get hasHolds(): boolean {
+    return this.holds.size > 0
   }
 
   private hold(): Listener {

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
+import { runningHandler } from '@copycat/client/internal'
 import { type EncodedResult, readOperationName } from '@copycat/protocol'
 import { opaqueBytes } from '@copycat/protocol/codecs'
 import { Serializer } from '@copycat/serializer'
@@ -88,6 +89,7 @@ export class ScriptedClient implements OperationClient {
   wall = (): number => this.clock.monotonic()
   after = (milliseconds: number, callback: () => void): Timer => this.clock.timer(this.monotonic() + milliseconds, callback)
   beginWork = () => (): void => {}
+  beginHandler: OperationClient['beginHandler'] = () => runningHandler(() => {})
   isTooLateForWork = false
   channel = (): Channel => ({ hasSubscribers: false, publish() {} })
   onEvent = (callback: (bytes: Uint8Array) => void): Listener => this.events.add(callback)

@@ -123,9 +123,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
     const candidacy = new Candidacy({
       campaign,
-      listener: bindAsyncContext(listener),
+      listener: bindAsyncContext((handler, epoch, signal) => handler.run(() => listener(epoch, signal))),
       logger: this.logger,
-      beginWork: () => this.beginWork(),
+      beginHandler: () => this['~context'].client.beginHandler(),
       after: (milliseconds, callback) => this.after(milliseconds, callback),
       onDelete: () => {
         close()

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { settled, twoClients } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
@@ -82,6 +83,17 @@ describe('withLock during a drain', () => {
     })
 
     expect(await transfer).toBe('transferred')
+  })
+
+  it('starts no callback for what an earlier one has left behind', async () => {
+    const { lock, stopping } = await openDraining()
+    const { leftBehind } = await lock.withLock(() => ({
+      leftBehind: once(stopping.signal, 'abort').then(() => lock.withLock(() => 'booked')),
+    }))
+
+    stopping.abort()
+
+    await expect(leftBehind).rejects.toMatchObject(tooLate)
   })
 })
 

@@ -14,8 +14,19 @@ interface Scope {
 
 type ScopeClass = new (type: string) => Scope
 
+/** What we use of `AsyncLocalStorage` of Node.js. */
+export interface AsyncStorage<T> {
+  run<R>(store: T, fn: () => R): R
+  getStore(): T | undefined
+}
+
+interface AsyncHooks {
+  readonly AsyncResource: ScopeClass
+  readonly AsyncLocalStorage: new <T>() => AsyncStorage<T>
+}
+
 /** Undefined in browsers, which have no async context. It is looked up at run time, so that a bundle needs nothing of Node.js. */
-const AsyncResource = /* @__PURE__ */ findAsyncResource()
+const hooks = /* @__PURE__ */ findAsyncHooks()
 
 const emptyScope = /* @__PURE__ */ makeEmptyScope()
 
@@ -29,10 +40,15 @@ export function withoutAsyncContext<R>(run: () => R): R {
 
 /** Returns a function that calls `callback` in the async context of this moment. It keeps that context alive. */
 export function bindAsyncContext<A extends unknown[], R>(callback: (...values: A) => R): (...values: A) => R {
-  if (AsyncResource === undefined) return callback
+  if (hooks === undefined) return callback
 
-  const scope = new AsyncResource('Copycat')
+  const scope = new hooks.AsyncResource('Copycat')
   return (...values) => runIn(scope, () => callback(...values))
+}
+
+/** Creates an `AsyncLocalStorage`. Undefined in browsers. */
+export function createAsyncStorage<T>(): AsyncStorage<T> | undefined {
+  return hooks && new hooks.AsyncLocalStorage<T>()
 }
 
 /** An `AbortController` whose signal fires in an empty async context, whichever request aborts it. */
@@ -47,12 +63,11 @@ export class ContextFreeAbortController extends AbortController {
  * current scope, so a shared scope would leak one call's store into the next call.
  */
 function runIn<R>(scope: Scope, run: () => R): R {
-  return scope.runInAsyncScope(() => new AsyncResource!('Copycat').runInAsyncScope(run))
+  return scope.runInAsyncScope(() => new hooks!.AsyncResource('Copycat').runInAsyncScope(run))
 }
 
-function findAsyncResource(): ScopeClass | undefined {
-  const hooks = globalThis.process?.getBuiltinModule?.('node:async_hooks') as { AsyncResource: ScopeClass } | undefined
-  return hooks?.AsyncResource
+function findAsyncHooks(): AsyncHooks | undefined {
+  return globalThis.process?.getBuiltinModule?.('node:async_hooks') as AsyncHooks | undefined
 }
 
 /**
@@ -61,9 +76,9 @@ function findAsyncResource(): ScopeClass | undefined {
  * properties are cleared, except those that hold the scope's `asyncId` and `triggerAsyncId`.
  */
 function makeEmptyScope(): Scope | undefined {
-  if (AsyncResource === undefined) return undefined
+  if (hooks === undefined) return undefined
 
-  const scope = new AsyncResource('Copycat')
+  const scope = new hooks.AsyncResource('Copycat')
   const ids: unknown[] = [scope.asyncId?.(), scope.triggerAsyncId?.()]
   for (const key of Object.getOwnPropertySymbols(scope)) {
     // With `--no-async-context-frame`, each store is in a `kResourceStore`, and a store may be a number that equals an id.

@@ -37,4 +37,6 @@ export { Heap } from './heap.ts'
 export { shareState } from './shared-state.ts'
 
 // What some browsers lack.
+export { createAsyncStorage } from './async-context.ts'
+export type { AsyncStorage } from './async-context.ts'
 export { PortableSuppressedError } from './suppressed-error.ts'

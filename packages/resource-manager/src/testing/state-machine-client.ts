@@ -1,5 +1,6 @@
 import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
 import type { SessionLease } from '@copycat/client'
+import { isInsideHandler, runningHandler } from '@copycat/client/internal'
 import type { OperationClient } from '@copycat/core'
 import { ApplicationError, type EncodedResult, SessionExpiredError } from '@copycat/protocol'
 import { decodeResults, ResultsWriter } from '@copycat/protocol/wire'
@@ -109,9 +110,12 @@ export class StateMachineClient implements OperationClient {
     }
   }
 
-  /** Whether {@link stopping} has fired, and no work is in progress. */
+  beginHandler(): ReturnType<OperationClient['beginHandler']> {
+    return runningHandler(this.beginWork())
+  }
+
   get isTooLateForWork(): boolean {
-    return this.stopping.aborted && !this.hasWork
+    return this.stopping.aborted && !isInsideHandler()
   }
 
   /**

@@ -451,7 +451,7 @@ export class Worker<T, R> implements JobWorker {
   /** Stops taking jobs, waits until all attempts are reported, and unregisters the worker. Never rejects. */
   private async drain(): Promise<void> {
     const { queue, name, lock } = this
-    const workDone = this.client.beginWork(true)
+    const work = this.client.beginHandler(true)
 
     this.stage = 'draining'
     this.onClose?.()
@@ -477,7 +477,7 @@ export class Worker<T, R> implements JobWorker {
       this.checkClosing()
     })
 
-    workDone()
+    work.end()
   }
 
   /** Called when the client's drain timeout is nearly over, or the client is closed or has lost its session for good. */

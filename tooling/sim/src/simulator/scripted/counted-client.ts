@@ -109,6 +109,8 @@ export class CountedClient implements OperationClient {
     return this.client.beginWork(outlivesSession)
   }
 
+  beginHandler: OperationClient['beginHandler'] = (outlivesSession) => this.client.beginHandler(outlivesSession)
+
   get isTooLateForWork(): boolean {
     return this.client.isTooLateForWork
   }
