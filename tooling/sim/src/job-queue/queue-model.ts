@@ -69,7 +69,7 @@ export class QueueModel {
   private lastToken = 0
   /** The time of day since which the schedule exists. */
   private scheduledSince = Infinity
-  /** After a step of the time of day, the logged time until which the next timer may be outstanding. */
+  /** After a step of the time of day or a switch, the logged time until which the next timer may be outstanding. */
   private awaitsTickUntil = -Infinity
 
   constructor(ports: ModelPorts) {
@@ -86,10 +86,12 @@ export class QueueModel {
   follow(change: QueueChange): void {
     const { state } = this
     const isTimer = change.operation.name === 'timer'
-    if (change.timeOfDay - change.time !== state.timeOfDay - state.time) this.awaitsTickUntil = change.time + tickMillis
+    const hasClockStepped = change.timeOfDay - change.time !== state.timeOfDay - state.time
+    if (hasClockStepped || change.revision !== state.revision) this.awaitsTickUntil = change.time + tickMillis
     if (isTimer) this.awaitsTickUntil = -Infinity
 
-    // All timers that were due have run before a command. After a step of the time of day, they wait for the leader's next tick.
+    // All timers that were due have run before a command. After a step of the time of day, and while a switch upgrades idle
+    // resources, they wait for the leader's next tick.
     if (!isTimer && change.time >= this.awaitsTickUntil && change.time - state.time >= tolerance)
       this.checkOnTime(change.time - tolerance, change.timeOfDay - tolerance)
     state.time = change.time
