@@ -30,6 +30,9 @@ const maxFields = 512
 /** These come first, and are the only getters that we call, because others may load data or print warnings. */
 const statusNames = ['status', 'statusCode', 'ok']
 
+/** A shorter nested text, such as `0`, is often part of a getter's text by chance. */
+const minQuotedLength = 8
+
 /** Leaves out private fields, and keys that are data, such as addresses. */
 const publicName = /^[a-z\d$][\w$-]{0,39}$/i
 
@@ -127,7 +130,7 @@ function quotesNestedText(error: object, text: string): boolean {
 
   for (const object of objects)
     for (const value of namesOf(object).flatMap((name) => dataOf(object, name))) {
-      if (typeof value === 'string' && value !== '' && text.includes(value)) return true
+      if (typeof value === 'string' && (value.length < minQuotedLength ? text === value : text.includes(value))) return true
       if (isObject(value) && !ArrayBuffer.isView(value) && objects.length < maxFields) objects.push(value)
     }
   return false

@@ -226,7 +226,7 @@ describe('a value in a dropped field', () => {
       get body(): Promise<unknown> {
         return this.#response.json()
       }
-      readonly request = { headers: { authorization: 'Bearer hunter2' } }
+      readonly request = { headers: { authorization: 'Bearer hunter2', 'x-grade': 'd' } }
       get authorization(): string {
         return this.request.headers.authorization
       }
@@ -264,7 +264,8 @@ describe('a value in a dropped field', () => {
       [127, true],
       [128, false],
     ])('shares the bound of other values, so after %i errors it is kept: %s', (earlier, isKept) => {
-      const [thrown, serializer] = [new Declined(), new Serializer()]
+      const thrown = new Declined()
+      const serializer = new Serializer()
       const { copy, encode } = copyStepError(encodeStepError(thrown, serializer, earlier), serializer, thrown, earlier)
 
       at(copy, 'kind')
