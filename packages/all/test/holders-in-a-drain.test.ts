@@ -104,7 +104,8 @@ it('the holder of a handle can take a second one at the end of a drain, but star
   void client.drain()
   await cluster.advance(9_000)
 
-  await using _second = await resource.forKey('second').lock()
+  const second = await resource.forKey('second').lock()
+  await second.release()
 
   await expect(resource.forKey('new').withLock(vi.fn())).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
 })

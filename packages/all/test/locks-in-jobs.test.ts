@@ -58,7 +58,8 @@ async function deployDuring(handler: Handler, { atMostOnce = false } = {}) {
   await cluster.advance(9_000)
 
   // Only the job may still start callbacks, but it may get its handles through any code.
-  await (await lock.forKey('batch').lock()).release()
+  const handle = await lock.forKey('batch').lock()
+  await handle.release()
   await expect(lock.forKey('request').withLock(ignore)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   beginLastSecond()
   await cluster.until(drained)

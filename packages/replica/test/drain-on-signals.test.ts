@@ -39,15 +39,17 @@ describe('the time of a stop', () => {
 
   /** Returns when the drain began, and how much time it got. */
   async function stop(options: SignalDrainOptions, drainTimeout?: number) {
-    using _monotonic = vi.spyOn(SystemContext.prototype, 'monotonic').mockImplementation(() => clock.monotonic())
-    using _timer = vi.spyOn(SystemContext.prototype, 'timer').mockImplementation((at, callback) => clock.timer(at, callback))
+    onTestFinished(() => void vi.restoreAllMocks())
+    vi.spyOn(SystemContext.prototype, 'monotonic').mockImplementation(() => clock.monotonic())
+    vi.spyOn(SystemContext.prototype, 'timer').mockImplementation((at, callback) => clock.timer(at, callback))
     const start = clock.monotonic()
     const began = Promise.withResolvers<unknown>()
     const target = {
       '~drainTimeout': drainTimeout,
       drain: async ({ timeout }: ClientDrainOptions = {}) => began.resolve({ at: clock.monotonic() - start, timeout }),
     }
-    using _listener = drainOnSignals(target, { ...options, exit: false, logger: {} })
+    const signals = drainOnSignals(target, { ...options, exit: false, logger: {} })
+    onTestFinished(() => signals.close())
 
     process.emit('SIGTERM', 'SIGTERM')
     for (let step = 0; step < 60; step += 1) {

@@ -36,18 +36,22 @@ async function millisToDrain(...all: readonly (CopycatReplica | CopycatClient)[]
 
 it('a lock for the life of a process is free once `before` has closed the worker and released it', async () => {
   const cluster = await openCluster(1, () => [DistributedJobQueue, DistributedLock])
-  const [client, standby] = [await clientOf(cluster), await clientOf(cluster)]
-  const handle = await (await client.create('/only-one', DistributedLock)).lock()
+  const client = await clientOf(cluster)
+  const standby = await clientOf(cluster)
+  const lock = await client.create('/only-one', DistributedLock)
+  const standbyLock = await standby.create('/only-one', DistributedLock)
+  const handle = await lock.lock()
   const queue = await client.create('/imports', DistributedJobQueue<string, void>)
   const events: string[] = []
   const worker = await queue.work(() => sleep(3_000).then(() => void events.push('job finished')))
   await queue.add('import')
   await sleep(100)
 
-  using _ = drainOnSignals(client, { before: () => worker.close().then(() => handle.release()), exit: false })
+  const signals = drainOnSignals(client, { before: () => worker.close().then(() => handle.release()), exit: false })
+  onTestFinished(() => signals.close())
   process.emit('SIGTERM', 'SIGTERM')
   const start = now()
-  await (await standby.create('/only-one', DistributedLock)).withLock(() => events.push('standby started'))
+  await standbyLock.withLock(() => events.push('standby started'))
 
   expect(events).toEqual(['job finished', 'standby started'])
   expect(now() - start).toBeLessThan(3_500)

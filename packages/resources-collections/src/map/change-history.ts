@@ -1,6 +1,6 @@
 import { defineScheduledCommand, noField, type ScheduledCommandType, type StoredChange } from '@copycat/kit'
 import { type Executor, hashNumber, mixHash, SnapshotList, type Snapshottable } from '@copycat/state-machine'
-import { type LogIndex } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
 import { hasCollectionRule } from '../revisions.ts'
 
 /** Maximum changes that are kept. */

@@ -22,7 +22,7 @@ import {
   SnapshotList,
   SnapshotParts,
 } from '@copycat/state-machine'
-import { type LogIndex, type SessionId } from '@copycat/utils'
+import type { LogIndex, SessionId } from '@copycat/utils'
 import {
   AwaitItem,
   ClearQueue,

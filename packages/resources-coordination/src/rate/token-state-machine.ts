@@ -12,7 +12,7 @@ import {
   SnapshotParts,
   VersionedMap,
 } from '@copycat/state-machine'
-import { type SessionId } from '@copycat/utils'
+import type { SessionId } from '@copycat/utils'
 import { type Account, AccountTable, limitId, limitOf, parseLimitId } from './account-table.ts'
 import { SharedCounters } from './shared-counters.ts'
 import { backAtOf, expiryOf, remainingOf, type Slot, slotsInUse, timeOfReturn, withTokens } from './slots.ts'
