@@ -126,6 +126,8 @@ function inheritsGetter(object: object, name: string): boolean {
 
 /** Whether a getter has only passed on text from one of the error's objects, such as a header. */
 function quotesNestedText(error: object, text: string): boolean {
+  if (text === '') return false
+
   const objects = Object.getOwnPropertyNames(error).flatMap((name) => dataOf(error, name).filter(isObject))
 
   for (const object of objects)

@@ -226,7 +226,10 @@ describe('a value in a dropped field', () => {
       get body(): Promise<unknown> {
         return this.#response.json()
       }
-      readonly request = { headers: { authorization: 'Bearer hunter2', 'x-grade': 'd' } }
+      readonly request = { headers: { authorization: 'Bearer hunter2', 'x-grade': 'd', 'x-note': '' } }
+      get note(): string {
+        return ''
+      }
       get authorization(): string {
         return this.request.headers.authorization
       }
@@ -241,6 +244,7 @@ describe('a value in a dropped field', () => {
     it.each([
       ['isRetryable', true],
       ['kind', 'declined'],
+      ['note', ''],
       ['response.status', 503],
     ])('is the same in a replay if the handler has read it before its next step: %s', async (path, expected) => {
       const read: Use = async (error, job) => {
