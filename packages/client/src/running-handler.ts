@@ -8,14 +8,19 @@ export interface RunningHandler {
   readonly end: () => void
 }
 
-const scopes = /* @__PURE__ */ createAsyncStorage<{ isRunning: boolean }>()
+/** The async context outlives its handler, for example in a timer that the handler has set. */
+interface Scope {
+  isRunning: boolean
+}
+
+/** The handlers that contain the caller. They nest, as when a job calls `withLock`, and an inner one may end first. */
+const scopes = /* @__PURE__ */ createAsyncStorage<readonly Scope[]>()
 
 /** @param endWork called when the handler has finished. */
 export function runningHandler(endWork: () => void): RunningHandler {
-  // The context outlives the handler, for example in a timer that it has set.
-  const scope = { isRunning: true }
+  const scope: Scope = { isRunning: true }
   return {
-    run: (fn) => (scopes === undefined ? fn() : scopes.run(scope, fn)),
+    run: (fn) => (scopes === undefined ? fn() : scopes.run([...runningScopes(), scope], fn)),
     end: () => {
       scope.isRunning = false
       endWork()
@@ -25,5 +30,9 @@ export function runningHandler(endWork: () => void): RunningHandler {
 
 /** Whether the caller belongs to a handler that is still running. False in browsers, which can't tell. */
 export function isInsideHandler(): boolean {
-  return scopes?.getStore()?.isRunning === true
+  return runningScopes().length > 0
+}
+
+function runningScopes(): Scope[] {
+  return scopes?.getStore()?.filter(({ isRunning }) => isRunning) ?? []
 }

@@ -85,6 +85,19 @@ describe('withLock during a drain', () => {
     expect(await transfer).toBe('transferred')
   })
 
+  it('lets a running callback finish what it has begun under an inner lock', async () => {
+    const { lock, stopping } = await openDraining()
+    const book = () => once(stopping.signal, 'abort').then(() => lock.forKey('books').withLock(() => 'booked'))
+
+    const booked = lock.withLock(async () => {
+      const { booking } = await lock.forKey('inner').withLock(() => ({ booking: book() }))
+      stopping.abort()
+      return booking
+    })
+
+    expect(await booked).toBe('booked')
+  })
+
   it('starts no callback for what an earlier one has left behind', async () => {
     const { lock, stopping } = await openDraining()
     const { leftBehind } = await lock.withLock(() => ({
