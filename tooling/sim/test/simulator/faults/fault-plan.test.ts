@@ -110,7 +110,7 @@ describe('drawOptions', () => {
   it.each(['default', 'resources', 'jobs'] as const)('has runs of %s at each revision, and some that switch', (profile) => {
     const kinds = runsOf(profile).map(({ library, faults }) => (faults.includes('libraryUpdate') ? 'switch' : library))
 
-    for (const [kind, about] of Object.entries({ 1: 1 / 8, 2: 1 / 8, 3: 3 / 8, switch: 3 / 8 }))
+    for (const [kind, about] of Object.entries({ 1: 1 / 12, 2: 1 / 12, 3: 1 / 12, 4: 3 / 8, switch: 3 / 8 }))
       expectNear(kind, kinds.filter((one) => String(one) === kind).length / kinds.length, { about, within: about / 2 })
   })
 
