@@ -129,7 +129,7 @@ export const jobAttempts: readonly Mutant[] = [
       {
         file: attempt,
         replace: 'if (this.steps !== undefined) await this.steps.saving',
-        by: "await this.steps?.saving; return queue.submit(new FinishWithResult(report)).catch(() => 'stale' as const)",
+        by: "await this.steps?.saving; return queue.submit(finishOf(report)).catch(() => 'stale' as const)",
       },
     ],
   },
