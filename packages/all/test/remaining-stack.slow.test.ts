@@ -56,18 +56,26 @@ function outcomes(type: ResourceType): string[] {
   return seen
 }
 
-/** Calls `run` when so many other calls are on the stack. */
-function below<T>(calls: number, run: () => T): T {
-  return calls > 0 ? below(calls - 1, run) : run()
-}
+/**
+ * Calls `run` when this share of the stack is in use. It descends until the stack overflows and runs on the way back, because
+ * the size of a frame changes between two descents when V8 optimizes the function, or gives that up.
+ */
+function below<T>(share: number, run: () => T): T | undefined {
+  let deepest = 0
+  let result: T | undefined
 
-function maxCalls(): number {
-  let calls = 1000
-  try {
-    for (;;) below((calls += 100), () => undefined)
-  } catch {
-    return calls
+  function descend(depth: number): void {
+    deepest = depth
+    try {
+      descend(depth + 1)
+    } catch (error) {
+      if (depth < deepest * share) throw error
+    }
+    if (depth === Math.floor(deepest * share)) result = run()
   }
+
+  descend(0)
+  return result
 }
 
 describe('the remaining stack', () => {
@@ -76,7 +84,6 @@ describe('the remaining stack', () => {
     expect(expected.filter((line) => line.includes('has decoded an operation'))).toEqual([])
     expect(new Set(expected).size).toBeGreaterThan(10)
 
-    const most = maxCalls()
-    for (const share of [0.3, 0.6, 0.8]) expect(below(Math.floor(most * share), () => outcomes(type))).toEqual(expected)
+    for (const share of [0.3, 0.6, 0.8]) expect(below(share, () => outcomes(type))).toEqual(expected)
   })
 })
