@@ -11,6 +11,7 @@ import {
 } from '@copycat/kit'
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { limits, nameField } from './fields.ts'
+import { type OpenInput, openInput, type Optional } from './open-records.ts'
 import {
   type Child,
   childField,
@@ -81,6 +82,19 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
   noResult,
   { since: 3 },
 )
+
+/** What revisions from 4 on have added to a {@link JobLink}. */
+export interface AddedLinks {}
+
+export type JobDetail = Pick<JobLink, 'number'> & Optional<AddedLinks>
+
+export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'number'>, AddedLinks>(
+  recordField({ number: countField }),
+  {},
+)
+
+/** Like {@link RestoreLink}, with a record that can gain fields. */
+export const RestoreDetail: CommandType<JobDetail> = defineCommand('restoreDetail', jobDetailInput, noResult, { since: 4 })
 
 /**
  * Like {@link RestoreJob}, under the reserved id with this number. With `hadKeyLast`, the job has failed, and no job has had its

@@ -23,10 +23,9 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   const needsFull = jobs.count('failed') > 0 || keys.lastDue > time || groupLimits.entries().next().done !== true
   if (needsFull && !isFull) throw tooEarly('failed jobs, reserved keys or settings of groups', 2)
 
-  const hasWorkflows = hasQueueRule(revision, 'workflows')
   const all = jobStates.values().flatMap((name) => jobs.inState(name))
-  const links = new LinkBackup(state, all, hasWorkflows)
-  if (!links.isEmpty && !hasWorkflows) throw tooEarly('jobs with messages, waits or children', 3)
+  const links = new LinkBackup(state, all, revision)
+  if (!links.isEmpty && !hasQueueRule(revision, 'workflows')) throw tooEarly('jobs with messages, waits or children', 3)
 
   const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
   const [early] = settingsChangeInput.earlyFields(settings, revision)

@@ -2,7 +2,18 @@ import type { CommitOf } from '@copycat/kit'
 import { ApplicationError, type Command } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
 import type { JobRecord } from '../../formats/job-records.ts'
-import { EndRestore, type JobLink, ReserveIds, RestoreLink, type RestoreLinkedJob } from '../../formats/restore-operations.ts'
+import type { Optional } from '../../formats/open-records.ts'
+import {
+  type AddedLinks,
+  EndRestore,
+  jobDetailInput,
+  type JobLink,
+  ReserveIds,
+  RestoreDetail,
+  RestoreLink,
+  type RestoreLinkedJob,
+} from '../../formats/restore-operations.ts'
+import { hasQueueRule } from '../../revisions.ts'
 import { mayGoOn } from '../links/families.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import type { QueueState } from '../queue-state.ts'
@@ -14,16 +25,21 @@ import type { HasTime } from '../tables.ts'
 /** The links between the jobs of a backup. */
 export class LinkBackup {
   private readonly state: QueueState
+  private readonly revision: number
   /** By old id. */
   private readonly numbers = new Map<number, number>()
 
-  /** @param hasFailedKeys whether the target needs them. They matter only to messages, so they stop no restore. */
-  constructor(state: QueueState, jobs: Iterable<JobRecord>, hasFailedKeys: boolean) {
+  /** @param revision of the cluster that gets the commands. */
+  constructor(state: QueueState, jobs: Iterable<JobRecord>, revision: number) {
     this.state = state
+    this.revision = revision
 
+    // The keys of failed jobs matter only to messages, so they stop no restore.
+    const hasFailedKeys = hasQueueRule(revision, 'workflows')
     const ids = new Set<number>()
     for (const job of jobs) {
       if (hasFailedKeys && state.keys.failed.isLastOwner(job)) ids.add(job.id)
+      if (this.detailsOf(job).next().done !== true) ids.add(job.id)
       for (const { parentage, child } of this.linksOf(job, (id) => id))
         for (const id of [job.id, parentage?.parent, child?.child.id]) if (id !== undefined) ids.add(id)
     }
@@ -48,8 +64,12 @@ export class LinkBackup {
       if (job === undefined) continue
 
       for (const link of this.linksOf(job, (other) => this.numbers.get(other)!)) yield new RestoreLink({ number, ...link })
+      for (const detail of this.detailsOf(job)) yield new RestoreDetail({ number, ...detail })
     }
   }
+
+  /** What a job can do without is left out if the target's revision lacks it. */
+  private *detailsOf(job: JobRecord): Generator<Optional<AddedLinks>, void, undefined> {}
 
   private *linksOf(job: JobRecord, rename: (id: number) => number): Generator<Omit<JobLink, 'number'>, void, undefined> {
     const { mailboxes, families, waits } = this.state
@@ -136,6 +156,11 @@ export class LinkedRestores {
     if (parentage !== undefined) families.restoreParentage(id, { ...parentage, parent: parent! })
     if (family !== undefined) families.restoreFamily(id, family)
     if (child !== undefined) families.store({ parent: id, index: child.index }, { ...child.child, id: childId! })
+  }
+
+  restoreDetail({ operation, session, revision }: CommitOf<typeof RestoreDetail>): void {
+    const detail = jobDetailInput.accept(operation.input, revision)
+    const id = this.freeIdOf(session.id, detail.number)
   }
 
   restoreJob(commit: CommitOf<typeof RestoreLinkedJob>): void {
