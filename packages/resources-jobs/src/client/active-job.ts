@@ -37,9 +37,9 @@ export class ActiveJob<T> implements Job<T> {
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
     this.#controls.openWaits().waitForMessage(step, names, options)) as Job<T>['waitForMessage']
   readonly addChildren = (step: string, jobs: Iterable<NewJob<unknown>>): Promise<void> =>
-    this.#controls.openWaits().addChildren(step, jobs)
+    this.#controls.openWaits().children.addChildren(step, jobs)
   readonly waitForChildren = <R>(step: string): Promise<FinishedChildren<R>> =>
-    this.#controls.openWaits().waitForChildren(step) as Promise<FinishedChildren<R>>
+    this.#controls.openWaits().children.waitForChildren(step) as Promise<FinishedChildren<R>>
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls
