@@ -69,6 +69,7 @@ export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
  */
 export function jobText(job: ListedJob): string {
   const limit = job.maxAttempts === Infinity ? '' : ` of ${job.maxAttempts}`
+  const total = job.countedAttempts === undefined ? '' : ` (${job.attemptsMade} in all)`
   const interruptions = job.interruptions === 0 ? '' : `, interrupted ${countText(job.interruptions, 'time')} in a row`
   const facts = {
     id: job.id,
@@ -81,7 +82,7 @@ export function jobText(job: ListedJob): string {
     children: childrenText(job),
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
-    attempts: `${job.attemptsMade}${limit}${job.atMostOnce === true ? ' (atMostOnce)' : ''}${interruptions}`,
+    attempts: `${job.countedAttempts ?? job.attemptsMade}${limit}${total}${job.atMostOnce === true ? ' (atMostOnce)' : ''}${interruptions}`,
     session: job.session,
     client: job.worker?.name,
     priority: job.priority,

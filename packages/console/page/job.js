@@ -120,7 +120,8 @@ function detailsOf(path, job, state) {
     Parent: job.parent && h('a', { href: linkTo('job', { path, id: String(job.parent) }) }, `#${job.parent}`),
     Children: job.children,
     // JSON has no Infinity.
-    Attempts: `${count(job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
+    Attempts: `${count(job.countedAttempts ?? job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
+    'Attempts in all': job.countedAttempts === undefined ? undefined : count(job.attemptsMade),
     'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,
     'At most once': job.atMostOnce ? 'yes' : undefined,

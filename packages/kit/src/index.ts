@@ -71,6 +71,10 @@ export { Subscribers } from './subscribers.ts'
 export { usersOf } from './resource-users.ts'
 export { IncrementalLoop } from './incremental-loop.ts'
 
+// The locks that a job's handler holds, under which it must not wait.
+export { heldLocks, noteLock, trackLocks, underLock } from './held-locks.ts'
+export type { HeldLock } from './held-locks.ts'
+
 // Sorted tables.
 export { NumberMap } from './number-map.ts'
 export { hashRecord, versionedMapOf } from './record-maps.ts'

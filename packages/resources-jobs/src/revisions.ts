@@ -41,6 +41,10 @@ const introducedBy = {
   // Revision 4 comes with 0.14.0.
   /** Settings, and the queries that show a queue, are records that can gain fields. */
   openRecords: 4,
+  /** The count of attempts restarts once the steps that have failed are stored, and a step can have attempts of its own. */
+  stepAttempts: 4,
+  /** A handler that goes on after its job was suspended can still fail that job. */
+  lateSteps: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

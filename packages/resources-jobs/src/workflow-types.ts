@@ -3,6 +3,56 @@ import type { Duration } from '@copycat/utils'
 import type { JobError } from './job-error.ts'
 
 /**
+ * The delays between the attempts of a job. Each actual delay is jittered to 50 to 100 % of the computed value.
+ * @inline
+ */
+export interface BackoffOptions {
+  /**
+   * Milliseconds after the first failed attempt.
+   * @default 1000
+   */
+  readonly delay?: Duration | undefined
+  /**
+   * Each delay is so many times as long as the one before: 1 to 1000.
+   * @default 2
+   */
+  readonly factor?: number | undefined
+  /**
+   * Milliseconds that no delay exceeds. Required with a `factor` above 1 if `delay` is an hour or more.
+   * @default an hour, or `delay` if that is longer
+   */
+  readonly maxDelay?: Duration | undefined
+}
+
+/**
+ * Options of a step that has attempts of its own.
+ * @experimental
+ */
+export interface StepOptions {
+  /**
+   * The step's error is final after this many failures, which use none of the job's attempts. `Infinity`: never.
+   * @default as many as the job has
+   */
+  readonly attempts?: number | undefined
+  /** @default the job's */
+  readonly backoff?: BackoffOptions | undefined
+  /**
+   * Milliseconds after which the function's signal fires with a `TimeoutError`. Nothing follows until the function has stopped,
+   * and if it returns after all, the step has succeeded.
+   * @default none
+   */
+  readonly timeout?: Duration | undefined
+}
+
+/**
+ * An error with which Copycat stops a handler, and the reason of its `signal`. Only a `cancel` is sure to end the job.
+ * @experimental
+ */
+export interface JobStop extends Error {
+  readonly stopReason: 'snooze' | 'cancel' | 'requeue' | 'timeout' | 'drain'
+}
+
+/**
  * The names of the messages `M`. A queue that declares none takes any name.
  * @inline
  */

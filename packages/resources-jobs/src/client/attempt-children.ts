@@ -53,7 +53,7 @@ export class AttemptChildren {
 
     const wait = async (): Promise<ChildCounts> => {
       const { status, counts } = await steps.submit(step, new AwaitChildren({ id: owner.id, token: owner.token, step }))
-      this.waits.checkDone(status, 'its children')
+      this.waits.checkDone(status)
       return counts
     }
     const counts = await owner.runAlone(step, wait, false)

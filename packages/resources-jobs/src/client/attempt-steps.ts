@@ -1,21 +1,25 @@
 import { LockLostError } from '@copycat/core'
-import type { Command, ResultOf } from '@copycat/protocol'
+import { trackLocks } from '@copycat/kit'
+import { type Command, type ResultOf, UnknownOperationError } from '@copycat/protocol'
 import { checkCallback, CopycatError } from '@copycat/utils'
-import type { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import type { Step } from '../formats/job-records.ts'
-import { type AttemptId, SaveSteps } from '../formats/worker-operations.ts'
+import type { AttemptCounts } from '../formats/step-operations.ts'
+import type { AttemptId } from '../formats/worker-operations.ts'
+import { revisionOf } from '../revisions.ts'
 import { checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import { ReplayOrder } from './replay-order.ts'
 import { decodeStepError } from './step-errors.ts'
-import { StepReplay } from './step-replay.ts'
+import type { StepPolicy } from './step-policy.ts'
+import { StepReplay, type StoredOutcome } from './step-replay.ts'
 import type { StepScopes } from './step-scopes.ts'
+import { StepStore } from './step-store.ts'
+import { StepTries } from './step-tries.ts'
 import { messageOf } from './thrown-value.ts'
+import { StillWaiting } from './unsettled.ts'
 import type { WorkerLog } from './worker-log.ts'
-
-/** Milliseconds between two tries to store a step while the queue is over quota. */
-const quotaRetryDelay = 1_000
 
 /** What the steps use of their attempt. */
 export interface StepOwner extends AttemptId {
@@ -24,36 +28,47 @@ export interface StepOwner extends AttemptId {
   readonly isReleased: boolean
   readonly isPaused: boolean
   readonly isOver: boolean
+  /** Whether the handler has read `job.attempt` outside of its steps. */
+  readonly hasReadCount: boolean
   /** Called when the cluster answers that the attempt is no longer active. */
   onLost(): void
+  /** Called when a step is stored, which may have restarted the count of attempts. */
+  onCounted(counts: AttemptCounts): void
   /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
   checkRunning(): void
-  /** Snoozes the job, and returns the error that stops the handler. */
-  pauseFor(milliseconds: number, reason: string): Error
 }
+
+/** A step that the handler has called. */
+export type StepCall<V> =
+  | {
+      readonly name: string
+      readonly fn: () => V | PromiseLike<V>
+      /** Whether `fn` stores the step itself, by a command that it passes to `AttemptSteps.submit`. */
+      readonly isStoredByFn: boolean
+    }
+  | { readonly name: string; readonly fn: (signal: AbortSignal) => V | PromiseLike<V>; readonly policy: StepPolicy }
 
 /** Runs and stores the steps of one attempt, as its {@link StepReplay} decides. */
 export class AttemptSteps {
   readonly replay: StepReplay
-  /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
-  saving: Promise<unknown> | undefined
+  readonly order: ReplayOrder = new ReplayOrder()
+  readonly store: StepStore
+  readonly tries: StepTries
   private readonly owner: StepOwner
   private readonly queue: QueueConnection
-  private readonly log: WorkerLog
   private readonly scopes: StepScopes
   /** The running steps, by name. The promises never reject. */
   private readonly running = new Map<string, Promise<unknown>>()
-  /** One resolver for each call of {@link untilInterrupted} that is waiting. */
-  private readonly waits = new Set<() => void>()
   /** Resolves when the errors that the handler has acted on are stored. No step starts before that. */
   private storingErrors: Promise<void> | undefined
 
   constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, scopes: StepScopes, stored: readonly Step[]) {
     this.owner = owner
     this.queue = queue
-    this.log = log
     this.scopes = scopes
     this.replay = new StepReplay(owner, queue.context.serializer, stored)
+    this.store = new StepStore(owner, queue, log, this.replay)
+    this.tries = new StepTries(owner, { queue, log }, this.replay, this.store)
   }
 
   /** Whether any step has started and not yet settled. */
@@ -64,15 +79,6 @@ export class AttemptSteps {
   /** Resolves when the running steps have settled. */
   async whenIdle(): Promise<void> {
     await Promise.all(this.running.values())
-  }
-
-  /** Waits for a promise that never rejects, but only until the attempt is interrupted. */
-  private untilInterrupted(done: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.owner.interruption !== undefined) return resolve()
-      this.waits.add(resolve)
-      void done.then(() => this.waits.delete(resolve)).then(() => resolve())
-    })
   }
 
   /** Runs a check of a step's arguments, and remembers its error as {@link misuse}. */
@@ -86,16 +92,14 @@ export class AttemptSteps {
     }
   }
 
-  /** Lets the calls return that are waiting for the cluster, so that an interrupted handler can finish. Storing continues. */
-  onInterrupted(): void {
-    for (const end of this.waits) end()
+  onInterrupted(interruption: Error): void {
+    this.tries.onInterrupted(interruption)
+    this.store.onInterrupted()
   }
 
-  /**
-   * Implements `Job.step`.
-   * @param isStoredByFn whether `fn` stores the step itself, by a command that it passes to {@link submit}.
-   */
-  async run<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
+  /** Implements `Job.step`. */
+  async run<V>(call: StepCall<V>): Promise<V> {
+    const { name, fn } = call
     this.checkMayStart()
     const decision = this.validate(() => {
       checkName('step(name)', name)
@@ -103,9 +107,9 @@ export class AttemptSteps {
       return this.replay.decide(name)
     })
     if (decision.kind === 'refuse') throw decision.error
-    if (decision.kind !== 'run') return this.repeat(decision.kind, decision.stored)
+    if (decision.kind !== 'run') return this.repeat(decision)
 
-    const result = this.execute(name, fn, isStoredByFn)
+    const result = this.execute(call)
     this.running.set(name, Promise.allSettled([result]))
     try {
       return await result
@@ -117,7 +121,7 @@ export class AttemptSteps {
   /** Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good. */
   async submit<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
     const answer = this.queue.submitWithRetry(command, true)
-    this.saving = Promise.allSettled([this.saving, answer])
+    this.store.delayReportUntil(answer)
     await this.whenAnswered(answer)
 
     return answer.catch((error: unknown) => {
@@ -127,7 +131,7 @@ export class AttemptSteps {
 
   /** Waits until a call has settled. @throws (rejects) the interruption, so that no handler hangs on an unreachable cluster. */
   async whenAnswered(answer: Promise<unknown>): Promise<void> {
-    await this.untilInterrupted(Promise.allSettled([answer]))
+    await this.store.untilInterrupted(Promise.allSettled([answer]))
     if (this.owner.interruption !== undefined) throw this.owner.interruption
   }
 
@@ -146,18 +150,16 @@ export class AttemptSteps {
     if (this.replay.misuse !== undefined) throw this.replay.misuse.error
   }
 
-  private async repeat<V>(kind: 'return' | 'throw', stored: Step): Promise<V> {
+  private async repeat<V>({ kind, stored, position }: StoredOutcome): Promise<V> {
     // A value that this release cannot decode must not look like a failure of the step, or its fallback would run.
     const decoded = this.validate(() => decodeValue<V>(this.queue.context, stored.value))
+    await this.order.turnOf(position)
     if (kind === 'return') return decoded
-
-    // Steps that are called together with this one do not follow its error.
-    await Promise.resolve()
 
     const { serializer } = this.queue.context
     const onDroppedRead = (field: string): void => this.onDroppedRead(stored.name, field)
     const error = this.validate(() => decodeStepError(String(decoded), serializer, onDroppedRead))
-    this.replay.onErrorReplayed(stored, error)
+    this.replay.onErrorReplayed(stored, error, String(decoded))
     throw error
   }
 
@@ -171,22 +173,45 @@ export class AttemptSteps {
     throw error
   }
 
-  private async execute<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
-    const { unsettled } = this.replay
+  private async execute<V>(call: StepCall<V>): Promise<V> {
+    const { owner, replay, order } = this
+    const { name } = call
+    if ('policy' in call) this.validate(() => this.checkHasPolicies())
+
+    // Steps that are called together with a stored one do not follow its error.
+    const { unsettled } = replay
     if (unsettled !== undefined) {
       this.storingErrors = this.settleErrors(unsettled, name, this.storingErrors)
       await this.storingErrors
       this.checkMayStart()
+    } else if (order.isBusy) {
+      await order.turnOf(Infinity)
+      this.checkMayStart()
     }
+
+    if ('policy' in call)
+      return this.storeValue(name, await this.tries.run(name, call.policy, (signal) => this.callInside(() => call.fn(signal))))
 
     let value: V
     try {
-      value = await this.scopes.run(this.owner, fn)
+      value = await this.callInside(call.fn)
     } catch (error) {
-      throw this.owner.isPaused ? error : this.replay.onThrown(name, error, this.owner.interruption)
+      throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 
-    return isStoredByFn ? value : this.storeValue(name, value)
+    return call.isStoredByFn ? value : this.storeValue(name, value)
+  }
+
+  /** A lock that the function takes is its own affair, and keeps no later wait from suspending the job. */
+  private callInside<V>(fn: () => V | PromiseLike<V>): Promise<V> {
+    return this.scopes.run(this.owner, () => trackLocks(fn))
+  }
+
+  private checkHasPolicies(): void {
+    if (this.store.countsFailures) return
+
+    const revision = revisionOf('stepAttempts')
+    throw new UnknownOperationError(`a step can have options only after the cluster has switched to revision ${revision}`)
   }
 
   /** Before the step `next` starts, checks the path after replayed errors, and stores the errors of the `failed` steps. */
@@ -204,7 +229,7 @@ export class AttemptSteps {
 
     // One command stores them all, because a replay needs every one of them to reach `next`.
     const steps = errors.map(({ name, encoded }) => ({ name, value: encodeValue(context, encoded, 'its error'), next }))
-    const isStored = await this.store(steps)
+    const isStored = await this.store.store(steps)
     if (!isStored) throw this.owner.interruption ?? new LockLostError(`this worker has lost ${this.owner.description}`)
 
     for (const { name } of errors) this.replay.onErrorStored(name)
@@ -221,55 +246,10 @@ export class AttemptSteps {
       encoded = encodeValue(context, value, 'its value', limits.stepBytes)
       decoded = decodeValue<V>(context, encoded)
     } catch (error) {
-      throw this.failAsNotStorable(name, error)
+      throw this.store.failAsNotStorable(name, error)
     }
 
-    await this.store([{ name, value: encoded, next: '' }])
+    await this.store.store([{ name, value: encoded, next: '' }])
     return decoded
-  }
-
-  /** Waits until the steps are stored or the attempt is interrupted, and returns whether they are stored. */
-  private async store(steps: readonly Step[]): Promise<boolean> {
-    let isStored = false
-    const saved = this.save(steps).then((result) => {
-      isStored = result
-    })
-    this.saving = Promise.all([this.saving, saved])
-
-    await this.untilInterrupted(saved)
-    if (this.replay.failure !== undefined) throw this.replay.failure
-    return isStored
-  }
-
-  /** Sends steps until they are stored. A quota is waited out, because giving up would run them again. Never rejects. */
-  private async save(steps: readonly Step[]): Promise<boolean> {
-    const { owner, queue, log } = this
-    const { name } = steps[0]!
-    const subject = `step '${name}' of ${owner.description}`
-
-    for (let tries = 1; ; tries++) {
-      try {
-        const isStored = await queue.submitWithRetry(new SaveSteps({ id: owner.id, token: owner.token, steps }), true)
-        if (!isStored) owner.onLost()
-        return isStored
-      } catch (error) {
-        if (owner.interruption !== undefined || owner.isReleased) {
-          log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
-          return false
-        }
-        if (!CopycatError.is(error, 'COPYCAT_QUOTA')) {
-          this.failAsNotStorable(name, error)
-          return false
-        }
-
-        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job is waiting: ${messageOf(error)}`)
-        await new Promise<void>((resolve) => queue.context.after(quotaRetryDelay, resolve))
-      }
-    }
-  }
-
-  private failAsNotStorable(name: string, cause: unknown): UnrecoverableError {
-    const problem = `ran but could not be stored (${messageOf(cause)}). Return only the plain data that the job needs`
-    return this.replay.fail(name, problem, { cause })
   }
 }

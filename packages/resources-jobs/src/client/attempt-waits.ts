@@ -8,6 +8,7 @@ import { decodeValue } from './job-values.ts'
 import { messageRequestOf } from './messages.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { Tracing } from './tracing.ts'
+import { StillWaiting } from './unsettled.ts'
 
 /** What the waits use of their attempt. */
 export interface WaitOwner extends StepOwner {
@@ -44,14 +45,14 @@ export class AttemptWaits {
       const lengthened = timeout === undefined ? undefined : owner.byBothClocks(timeout)
       const request = { id: owner.id, token: owner.token, step, names, timeout: lengthened }
       const { status, body } = await steps.submit(step, new AwaitMessage(request))
-      this.checkDone(status, `the message '${names.join("' or '")}'`)
+      this.checkDone(status)
       return steps.validate(() => decodeValue(queue.context, body))
     }
     return owner.runAlone(step, receive, true)
   }
 
-  checkDone(status: WaitStatus, awaited: string): void {
-    if (status === 'pending') throw this.owner.pauseFor(0, `is waiting for ${awaited}`)
+  checkDone(status: WaitStatus): void {
+    if (status === 'pending') throw new StillWaiting()
     if (status === 'lost') throw this.lost()
   }
 

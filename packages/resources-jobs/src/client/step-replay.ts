@@ -3,18 +3,27 @@ import { ConfigurationError, isError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { type Step, wakeUpStep } from '../formats/job-records.ts'
+import { isUnfollowed } from '../formats/step-operations.ts'
 import { copyStepError, encodeStepError, findError } from './step-errors.ts'
 import { messageOf } from './thrown-value.ts'
+
+/** A step that an earlier attempt has stored, and its position among those. */
+export interface StoredOutcome {
+  readonly kind: 'return' | 'throw'
+  readonly stored: Step
+  readonly position: number
+}
 
 /** What the call of a step does: run its function, return or throw what is stored, or fail the job. */
 export type StepDecision =
   | { readonly kind: 'run' }
-  | { readonly kind: 'return' | 'throw'; readonly stored: Step }
+  | StoredOutcome
   | { readonly kind: 'refuse'; readonly error: UnrecoverableError }
 
 /**
  * Decides what the steps of one attempt do, without promises, timers or commands. A step's error is *open* until the handler goes
- * on to another step. It is then stored and *final*, because a later attempt must not run both a step and its fallback.
+ * on to another step. It is then stored and *final*, because a later attempt must not run both a step and its fallback. A
+ * step that has used up its own attempts is *exhausted*: its error is stored at once, and is open only to `retry()`.
  * design/jobs.md explains the rules.
  */
 export class StepReplay {
@@ -26,13 +35,17 @@ export class StepReplay {
   readonly awakened: ReadonlySet<string>
   private readonly job: { readonly description: string }
   private readonly serializer: Serializer
-  private readonly stored: ReadonlyMap<string, Step>
+  private readonly stored: ReadonlyMap<string, StoredOutcome>
   private readonly names = new Set<string>()
   /** The steps that the job will have once those of this attempt are stored. */
   private count: number
+  /** The stored steps that the handler has yet to call. */
+  private unreplayed: number
   /** The errors that the handler has received, by the name of their step. The next attempt would run the open steps again. */
   private readonly openErrors = new Map<string, unknown>()
   private readonly finalErrors = new Map<string, unknown>()
+  /** The open errors of exhausted steps, each with its stored form. */
+  private readonly exhausted = new Map<string, { readonly error: unknown; readonly encode: () => string }>()
   /** For each error that the handler has got from a step of this attempt: its stored form, and what the step threw. */
   private readonly sources = new Map<unknown, { readonly encode: () => string; readonly original: unknown }>()
   /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
@@ -41,11 +54,28 @@ export class StepReplay {
   constructor(job: { readonly description: string }, serializer: Serializer, stored: readonly Step[]) {
     this.job = job
     this.serializer = serializer
-    this.stored = new Map(stored.map((step) => [step.name, step]))
+    this.stored = new Map(
+      stored.map((step, position) => [step.name, { kind: step.next === '' ? 'return' : 'throw', stored: step, position }]),
+    )
+    this.unreplayed = this.stored.size - Number(this.stored.has(wakeUpStep.name))
     this.count = stored.length
 
     const lastWakeUp = stored.findLastIndex(({ name }) => name === wakeUpStep.name)
     this.awakened = new Set(stored.slice(0, lastWakeUp + 1).map(({ name }) => name))
+  }
+
+  /** Whether the job has stored steps that the handler has not called yet. */
+  get isReplaying(): boolean {
+    return this.unreplayed > 0
+  }
+
+  /** The steps that have failed in this attempt, and that the next one would run again. */
+  get retriedSteps(): string[] {
+    return [...this.openErrors.keys()].filter((name) => !this.exhausted.has(name))
+  }
+
+  isStored(name: string): boolean {
+    return this.stored.has(name)
   }
 
   /** @throws {ConfigurationError} if this attempt has used the name before. */
@@ -55,7 +85,10 @@ export class StepReplay {
     this.expected.delete(name)
 
     const stored = this.stored.get(name)
-    if (stored !== undefined) return { kind: stored.next === '' ? 'return' : 'throw', stored }
+    if (stored !== undefined) {
+      this.unreplayed -= 1
+      return stored
+    }
 
     if (this.count >= limits.steps) {
       const problem = `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`
@@ -70,28 +103,62 @@ export class StepReplay {
     return this.openErrors.size > 0 || this.expected.size > 0 ? [...this.openErrors.keys()] : undefined
   }
 
-  onErrorReplayed({ name, next }: Step, error: unknown): void {
+  onErrorReplayed(step: Step, error: unknown, encoded: string): void {
+    const { name, next } = step
+    if (isUnfollowed(step)) {
+      this.exhausted.set(name, { error, encode: () => encoded })
+      this.openErrors.set(name, error)
+      return
+    }
+
     this.finalErrors.set(name, error)
     if (!this.names.has(next)) this.expected.set(next, name)
   }
 
   /** @returns the error for the handler. If Copycat has stopped the step, none can follow, so its own error needs no copy. */
   onThrown(name: string, error: unknown, interruption: Error | undefined): unknown {
-    const isOwn = [interruption, this.failure, this.misuse?.error].some((own) => own !== undefined && own === error)
+    const isOwn = this.isOwnError(error) || (interruption !== undefined && error === interruption)
     const copy = isOwn ? error : this.copyOf(error)
     this.openErrors.set(name, copy)
     return copy
   }
 
+  /** Whether this error says that a step was refused, and not that it has failed. */
+  isOwnError(error: unknown): boolean {
+    return error !== undefined && (error === this.failure || error === this.misuse?.error)
+  }
+
+  /** @returns the stored form of the step's last error. */
+  onExhausted(name: string, thrown: unknown): string {
+    const error = this.copyOf(thrown)
+    const { encode } = this.sources.get(error)!
+    this.exhausted.set(name, { error, encode })
+    return encode()
+  }
+
+  /** @returns the error for the handler, once it is stored. */
+  exhaustedErrorOf(name: string): unknown {
+    const { error } = this.exhausted.get(name)!
+    this.openErrors.set(name, error)
+    return error
+  }
+
+  /** Whether the handler has thrown the error of an exhausted step, which another attempt could only repeat. */
+  isExhausted(thrown: unknown): boolean {
+    return findError(new Map([...this.exhausted].map(([name, { error }]) => [name, error])), thrown) !== undefined
+  }
+
   /** The stored form of each open error of these steps. */
   errorsToStore(names: readonly string[]): { readonly name: string; readonly encoded: string }[] {
     const open = names.filter((name) => this.openErrors.has(name))
-    return open.map((name) => ({ name, encoded: this.sources.get(this.openErrors.get(name))!.encode() }))
+    const sourceOf = (name: string) => this.exhausted.get(name) ?? this.sources.get(this.openErrors.get(name))!
+    return open.map((name) => ({ name, encoded: sourceOf(name).encode() }))
   }
 
   onErrorStored(name: string): void {
     this.finalErrors.set(name, this.openErrors.get(name))
     this.openErrors.delete(name)
+    this.exhausted.delete(name)
   }
 
   isOpenError(thrown: unknown): boolean {
@@ -111,7 +178,7 @@ export class StepReplay {
   /** The job's failure if the handler has thrown a final error, and another attempt could only do the same. */
   deadEndAfter(thrown: unknown): UnrecoverableError | undefined {
     const name = findError(this.finalErrors, thrown)
-    if (name === undefined || this.openErrors.size > 0) return undefined
+    if (name === undefined || this.retriedSteps.length > 0) return undefined
 
     const problem = `failed (${messageOf(this.finalErrors.get(name))}), and is not retried because another step has followed it`
     return this.errorOf(name, `${problem}. To try again, add a new job, because retry() keeps stored errors`, { cause: thrown })
@@ -135,7 +202,7 @@ export class StepReplay {
 
   /** A handler that snoozes outside a step because of a final error would get that error and snooze for ever. */
   checkMaySnooze(): void {
-    const [name] = this.finalErrors.keys()
+    const [name] = [...this.finalErrors.keys(), ...this.exhausted.keys()]
     if (name !== undefined)
       throw this.fail(name, 'has a stored error, so the job could snooze for ever. Call snooze() inside a step, or use sleep()')
   }

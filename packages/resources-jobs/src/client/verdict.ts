@@ -15,7 +15,7 @@ export interface AttemptFacts {
   readonly hasReadSignal: boolean
   /** Whether the interruption kept a step from running or finishing. */
   readonly hasSkippedStep: boolean
-  /** Set once a snooze, a sleep or a wait has thrown, with the shortest delay that was asked for. */
+  /** Set once a snooze has thrown, or a sleep or wait has suspended the job, with the shortest delay that was asked for. */
   readonly pause: { readonly error: Error; readonly delay: number } | undefined
   /** Undefined if the handler has called no step. */
   readonly replay: Readonly<StepReplay> | undefined
@@ -67,7 +67,7 @@ function afterThrow({ interruption, hasSkippedStep, pause, replay }: AttemptFact
   const error = replay === undefined ? thrown : replay.originalOf(thrown)
 
   // A handler that wraps every error of a step must not turn a deploy into a permanent failure.
-  const isFinal = isUnrecoverable(error) && !hasSkippedStep
+  const isFinal = (isUnrecoverable(error) || replay?.isExhausted(thrown) === true) && !hasSkippedStep
   if (isFinal) return { outcome: 'unrecoverable', error }
   return interruption ?? { outcome: 'failed', error }
 }

@@ -33,6 +33,8 @@ import { Attempt, type AttemptHost } from './attempt.ts'
 import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import { StepScopes } from './step-scopes.ts'
+import { withStopReason } from './stop-reasons.ts'
+import { StuckHandlers } from './stuck-handlers.ts'
 import { Tracing } from './tracing.ts'
 import { WorkerLock } from './worker-lock.ts'
 import { WorkerLog } from './worker-log.ts'
@@ -92,12 +94,15 @@ export class Worker<T, R> implements JobWorker {
     this.settings = settings
     this.name = { origin: client.sessionId, number: context.nextRequest() }
 
+    const log = new WorkerLog(context)
     this.host = {
       queue,
-      log: new WorkerLog(context),
+      log,
+      stuck: new StuckHandlers(context, log, () => this.running.keys()),
       tracing: new Tracing(context),
       scopes: new StepScopes(),
       completed: (attempt) => this.handleCompletion(attempt),
+      failedLate: (attempt) => this.notify(attempt, 'failed'),
     }
     this.lock = new WorkerLock(context, settings.lockDuration, { suspended: () => this.sync(), lost: () => this.onLockLost() })
 
@@ -146,7 +151,7 @@ export class Worker<T, R> implements JobWorker {
     const closing = this.closing
     if (timeout === Infinity) return closing
 
-    const interrupt = (): void => this.interruptAll(new ClosedError('the worker is closing, and its timeout is about to expire'))
+    const interrupt = (): void => this.interruptForDrain('the worker is closing, and its timeout is about to expire')
     return new Promise((resolve) => {
       const timers = [context.after(timeout - Math.min(stopNotice, timeout / 2), interrupt), context.after(timeout, resolve)]
       void closing.then(() => {
@@ -454,6 +459,7 @@ export class Worker<T, R> implements JobWorker {
     const work = this.client.beginHandler(true)
 
     this.stage = 'draining'
+    this.host.stuck.close()
     this.onClose?.()
     void queue.release(new StopWorker({ ...name, stage: 'draining' }))
 
@@ -487,11 +493,11 @@ export class Worker<T, R> implements JobWorker {
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
     for (const timer of this.running.values()) timer?.cancel()
 
-    this.interruptAll(
-      new ClosedError(
-        this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire',
-      ),
-    )
+    this.interruptForDrain(this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire')
+  }
+
+  private interruptForDrain(message: string): void {
+    this.interruptAll(withStopReason(new ClosedError(message), 'drain'))
   }
 
   private interruptAll(reason: Error): void {

@@ -12,6 +12,7 @@ import {
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { limits, nameField } from './fields.ts'
 import { type OpenInput, openInput, type Optional } from './open-records.ts'
+import { type AttemptTally, type FailedStep, failedStepField, tallyField } from './step-operations.ts'
 import {
   type Child,
   childField,
@@ -84,13 +85,19 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
 )
 
 /** What revisions from 4 on have added to a {@link JobLink}. */
-export interface AddedLinks {}
+export interface AddedLinks {
+  readonly tally: AttemptTally
+  readonly failedStep: FailedStep
+}
 
 export type JobDetail = Pick<JobLink, 'number'> & Optional<AddedLinks>
 
 export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'number'>, AddedLinks>(
   recordField({ number: countField }),
-  {},
+  {
+    tally: { field: tallyField, rule: 'stepAttempts' },
+    failedStep: { field: failedStepField, rule: 'stepAttempts' },
+  },
 )
 
 /** Like {@link RestoreLink}, with a record that can gain fields. */

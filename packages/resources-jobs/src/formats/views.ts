@@ -37,7 +37,7 @@ function defineView<Request, Result>(
 
 // The lists have no limit of their own here, so that a revision can raise the queue's.
 const jobView = openResult(
-  recordField<LinkedJob>({
+  recordField<Omit<LinkedJob, 'attempts'>>({
     job: jobField,
     steps: listField(openResult(stepField), unlimited),
     session: countField,
@@ -47,6 +47,7 @@ const jobView = openResult(
     children: optionalField(openResult(childCountsField)),
     unread: countField,
   }),
+  { attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }) },
 )
 
 export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(

@@ -113,7 +113,7 @@ const outcomeField = choiceField<AttemptOutcome>([
 /** What a worker reports of an attempt. */
 export interface Report extends AttemptId {
   readonly outcome: AttemptOutcome
-  /** Milliseconds of a snooze. */
+  /** Milliseconds of a snooze. With `failed` or `stopped`: the backoff of a step that has attempts of its own, or else 0. */
   readonly delay: number
   /** The encoded error of a failed attempt. For a completed attempt: why its result is missing. */
   readonly error: string

@@ -112,4 +112,6 @@ export interface LinkedJob extends DetailedJob {
   readonly parent: number
   readonly children: ChildCounts | undefined
   readonly unread: number
+  /** Present if the failures of steps have made these differ from the count in the job's record. */
+  readonly attempts?: { readonly total: number; readonly counted: number } | undefined
 }

@@ -9,6 +9,7 @@ import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { Families } from './links/families.ts'
 import { GroupLimits } from './groups/group-limits.ts'
 import { HeldResults } from './results/held-results.ts'
+import { AttemptTallies } from './jobs/attempt-tallies.ts'
 import { JobKeys } from './jobs/job-keys.ts'
 import { JobTable } from './jobs/job-table.ts'
 import { Mailboxes } from './links/mailboxes.ts'
@@ -80,6 +81,7 @@ export class QueueState {
   readonly mailboxes: Mailboxes = new Mailboxes(this.nextNumber, this.consumeStep)
   readonly families: Families = new Families()
   readonly waits: WaitTable = new WaitTable()
+  readonly tallies: AttemptTallies = new AttemptTallies(this.consumeStep)
   /** The ids that restores have reserved, by their sessions. */
   readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
   /** The id ranges of ended restores that may still have links to clean up. Maps a range's first id to its length. */
@@ -125,6 +127,7 @@ export class QueueState {
       ['workflows', this.workflowParts],
       ['fairGroups', this.ready.turnParts],
       ['connectedWorkersStay', this.workers.disconnectionParts],
+      ['stepAttempts', this.tallies.parts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -158,6 +161,7 @@ export class QueueState {
     this.mailboxes.remove(job.id)
     this.families.remove(job.id)
     this.waits.delete(job)
+    this.tallies.remove(job.id)
     this.keys.failed.onRemoved(job)
   }
 

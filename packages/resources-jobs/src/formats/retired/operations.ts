@@ -149,7 +149,7 @@ export const ReadSettingsWithTurns: QueryType<void, { settings: FirstSettings; f
   { since: 3 },
 )
 
-const linksField = recordField<Omit<LinkedJob, keyof DetailedJob>>({
+const linksField = recordField<Pick<LinkedJob, 'wait' | 'parent' | 'children' | 'unread'>>({
   wait: optionalField(waitField),
   parent: countField,
   children: optionalField(childCountsField),

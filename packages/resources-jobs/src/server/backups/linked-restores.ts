@@ -69,7 +69,13 @@ export class LinkBackup {
   }
 
   /** What a job can do without is left out if the target's revision lacks it. */
-  private *detailsOf(job: JobRecord): Generator<Optional<AddedLinks>, void, undefined> {}
+  private *detailsOf(job: JobRecord): Generator<Optional<AddedLinks>, void, undefined> {
+    const { tallies } = this.state
+    if (tallies.has(job.id) && hasQueueRule(this.revision, 'stepAttempts')) {
+      yield { tally: tallies.of(job.id) }
+      for (const failedStep of tallies.failedStepsOf(job.id)) yield { failedStep }
+    }
+  }
 
   private *linksOf(job: JobRecord, rename: (id: number) => number): Generator<Omit<JobLink, 'number'>, void, undefined> {
     const { mailboxes, families, waits } = this.state
@@ -139,6 +145,7 @@ export class LinkedRestores {
       mailboxes.remove(id)
       families.remove(id)
       waits.discard(id)
+      this.state.tallies.remove(id)
     }
   }
 
@@ -161,6 +168,9 @@ export class LinkedRestores {
   restoreDetail({ operation, session, revision }: CommitOf<typeof RestoreDetail>): void {
     const detail = jobDetailInput.accept(operation.input, revision)
     const id = this.freeIdOf(session.id, detail.number)
+
+    if (detail.tally !== undefined) this.state.tallies.change(id, detail.tally)
+    if (detail.failedStep !== undefined) this.state.tallies.restoreFailedStep(id, detail.failedStep)
   }
 
   restoreJob(commit: CommitOf<typeof RestoreLinkedJob>): void {

@@ -1,16 +1,9 @@
 import type { DatedPosition } from '@copycat/state-machine'
 import { cover } from '@copycat/utils/instruments'
-import { encodeBorrowed } from '../../formats/fields.ts'
+import { encodeBorrowed, unlimited } from '../../formats/fields.ts'
 import { type Assignment, assignmentField, describeJob, type JobRecord } from '../../formats/job-records.ts'
 import { encodeError } from '../../formats/stored-error.ts'
-import {
-  given,
-  released,
-  type Report,
-  type ReportAnswer,
-  type SavedSteps,
-  type WorkerStop,
-} from '../../formats/worker-operations.ts'
+import { given, released, type Report, type ReportAnswer, type WorkerStop } from '../../formats/worker-operations.ts'
 import { backoffAfter, delayAfterInterruption } from './backoff.ts'
 import { briefError, briefErrorWithCauses } from '../jobs/failure-history.ts'
 import type { JobTransitions } from './job-transitions.ts'
@@ -71,6 +64,7 @@ export class Attempts {
     const { jobs } = this.state
     const active = this.state.activeJob(report)
     if (active !== undefined) this.end(active, report, logEntry)
+    else if (report.outcome === 'unrecoverable' && this.state.has('lateSteps')) this.failSuspended(report, logEntry)
 
     // A resent report, whose response the worker missed. Return the job's state again, unless another attempt has started.
     const job = jobs.get(report.id)
@@ -87,24 +81,11 @@ export class Attempts {
     if (request.stage === 'closed') for (const id of workers.jobsOf(worker)) this.end(jobs.get(id)!, returned, logEntry)
   }
 
-  /** @throws {TooLargeError} */
-  saveSteps({ id, token, steps }: SavedSteps): boolean {
-    const { jobs } = this.state
-    const job = this.state.activeJob({ id, token })
-    if (job === undefined) return false
-
-    // The command may be repeated in a new session.
-    const names = new Set(jobs.stepsOf(job).map(({ name }) => name))
-    const added = steps.filter(({ name }) => !names.has(name))
-    if (added.length === 0) return true
-
-    jobs.checkSteps(job, added)
-    jobs.set(jobs.withSteps(job, added))
-    return true
-  }
-
   assignmentOf(job: JobRecord, timeOfDay: number): Assignment {
-    return { attempt: job.attempts, timeOfDay, addedAt: job.addedAt, spec: job.spec, steps: this.state.jobs.stepsOf(job) }
+    const { jobs, tallies } = this.state
+    const { spared } = tallies.of(job.id)
+    const spec = spared === 0 ? job.spec : { ...job.spec, maxAttempts: Math.min(job.spec.maxAttempts + spared, unlimited) }
+    return { attempt: job.attempts, timeOfDay, addedAt: job.addedAt, spec, steps: jobs.stepsOf(job) }
   }
 
   /** Handles timeouts and locks that have run out. Only a timer may call it, so that no attempt ends within a transaction. */
@@ -197,7 +178,9 @@ export class Attempts {
     if (job.stop === 'timeout' && outcome !== 'returned') {
       // This text is stored, so it decides replicated state.
       const message = `the attempt took longer than its attemptTimeout of ${attemptTimeout} ms`
-      return this.fail(job, worker, encodeError({ name: 'TimeoutError', message }), false, logEntry)
+      const timeout = encodeError({ name: 'TimeoutError', message })
+      if (outcome === 'stopped' && !atMostOnce && this.isStepRetry(end)) return this.retryStep(job, worker, timeout, delay, logEntry)
+      return this.fail(job, worker, timeout, false, logEntry)
     }
 
     const isRequeued = job.stop === 'requeue' && outcome !== 'returned' && outcome !== 'stalled'
@@ -205,6 +188,7 @@ export class Attempts {
       case 'completed':
         return this.transitions.end({ ...job, error: this.transitions.storedError(error), output: result }, 'completed', logEntry)
       case 'failed':
+        if (this.isStepRetry(end)) return this.retryStep(job, worker, error, delay, logEntry)
         return this.fail(job, worker, error, false, logEntry)
       case 'snoozed':
         return this.snooze({ ...job, place: 0, attempts: job.attempts - 1, interruptions: 0 }, delay, logEntry)
@@ -247,7 +231,8 @@ export class Attempts {
     logEntry: DatedPosition,
     interruptions: number = 0,
   ): void {
-    const { id, spec, attempts } = active
+    const { id, spec } = active
+    const attempts = this.state.tallies.countedOf(active)
     const job = { ...active, interruptions, error: this.transitions.storedError(error) }
     this.remember(job, worker, logEntry)
 
@@ -255,12 +240,36 @@ export class Attempts {
     else this.runAgain(job, backoffAfter(spec, id, attempts), logEntry)
   }
 
+  private isStepRetry({ delay }: AttemptEnd): boolean {
+    return delay > 0 && this.state.has('stepAttempts')
+  }
+
+  /** A step with attempts of its own has failed, which uses none of the job's. */
+  private retryStep(active: JobRecord, worker: WorkerRecord, error: string, delay: number, logEntry: DatedPosition): void {
+    const { tallies } = this.state
+    const job = { ...active, interruptions: 0, error: this.transitions.storedError(error) }
+    this.remember(job, worker, logEntry)
+
+    tallies.change(job.id, { spared: tallies.of(job.id).spared + 1 })
+    this.runAgain(job, delay, logEntry)
+  }
+
+  /** Fails a job whose handler has gone on after it was suspended, unless another attempt has begun. */
+  private failSuspended({ id, token, error }: Report, logEntry: DatedPosition): void {
+    const { jobs, waits } = this.state
+    const job = jobs.get(id)
+    if (job?.token !== token || job.worker === 0 || (job.state !== 'delayed' && job.state !== 'waiting')) return
+
+    if (waits.isParked(id)) waits.set(job, { ...waits.get(id)!, isParked: false })
+    this.transitions.end({ ...job, attempts: job.attempts + 1, error: this.transitions.storedError(error) }, 'failed', logEntry)
+  }
+
   private remember({ id, attempts, since, error }: JobRecord, worker: WorkerRecord, { timeOfDay }: DatedPosition): void {
-    const { jobs, executor } = this.state
+    const { jobs, tallies, executor } = this.state
     if (!this.state.has('failureHistory')) return
 
     const failure = {
-      attempt: attempts,
+      attempt: tallies.of(id).earlier + attempts,
       startedAt: since,
       duration: Math.max(0, timeOfDay - since),
       session: worker.session === 0 ? worker.origin : worker.session,

@@ -1,8 +1,10 @@
 import { hashNumber, mixHash } from '@copycat/state-machine'
 import type { JobSpec } from '../../formats/job-records.ts'
 
+export type Backoff = Pick<JobSpec, 'backoffDelay' | 'backoffFactor' | 'backoffMaxDelay'>
+
 /** Milliseconds to wait before a retry: 50 to 100 % of the backoff. */
-export function backoffAfter({ backoffDelay, backoffFactor, backoffMaxDelay }: JobSpec, id: number, attempt: number): number {
+export function backoffAfter({ backoffDelay, backoffFactor, backoffMaxDelay }: Backoff, id: number, attempt: number): number {
   if (backoffDelay === 0) return 0
 
   // These numbers decide replicated state.

@@ -4,6 +4,7 @@ import { limits } from '../../formats/fields.ts'
 import { hasEnded, isPostponed, type JobInput, type JobRecord, type Step, wakeUpStep } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
 import type { RestoredJob } from '../../formats/restore-operations.ts'
+import { isUnfollowed } from '../../formats/step-operations.ts'
 import { withNameOnly } from '../../formats/stored-error.ts'
 import { stopped } from '../../formats/worker-operations.ts'
 import type { ChildEnd } from '../../formats/workflow-records.ts'
@@ -140,7 +141,8 @@ export class JobTransitions {
     const job = this.state.select(selector)
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
 
-    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, logEntry)
+    const stepBytes = this.forgetFailedSteps(job)
+    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, stepBytes, error: '', output: '' }, logEntry)
     this.rejoinParent(job)
     return true
   }
@@ -255,6 +257,7 @@ export class JobTransitions {
     if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
     const stored = move(this.state, kept, state, logEntry)
+    this.state.tallies.onEnded(id)
     waiters.onJobEnded(id, { state, error, output })
 
     // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
@@ -304,6 +307,20 @@ export class JobTransitions {
     let bytes = 0
     for (let number = 0; number < steps.length; number++) bytes += this.state.jobs.addStep(id, number, steps[number]!)
     return bytes
+  }
+
+  /**
+   * Gives steps their attempts back, unless the handler has acted on their errors with another step.
+   * @returns the size of the steps that are left.
+   */
+  private forgetFailedSteps(job: JobRecord): number {
+    const { jobs, tallies } = this.state
+    if (!tallies.has(job.id)) return job.stepBytes
+
+    const kept = jobs.stepsOf(job).filter((step) => !isUnfollowed(step))
+    tallies.remove(job.id)
+    jobs.removeSteps(job)
+    return this.addSteps(job.id, kept)
   }
 
   /** A sleep has stored its end as a step, which would send the job back to sleep. A snooze looks the same here. */

@@ -16,11 +16,11 @@ export type Phase = Exclude<JobState, 'active'> | 'blocked' | 'parked' | 'runnin
  */
 export const nextPhases: Readonly<Record<Phase | 'new', readonly Phase[]>> = {
   new: ['waiting', 'blocked', 'delayed', 'parked', 'retrying', 'completed', 'failed', 'cancelled'],
-  waiting: ['running', 'waiting', 'delayed', 'cancelled'],
+  waiting: ['running', 'waiting', 'delayed', 'failed', 'cancelled'],
   blocked: ['waiting', 'blocked', 'delayed', 'cancelled'],
-  delayed: ['waiting', 'blocked', 'delayed', 'cancelled'],
+  delayed: ['waiting', 'blocked', 'delayed', 'failed', 'cancelled'],
   retrying: ['waiting', 'blocked', 'delayed', 'cancelled'],
-  parked: ['waiting', 'blocked', 'cancelled'],
+  parked: ['waiting', 'blocked', 'failed', 'cancelled'],
   running: ['stopping', 'waiting', 'delayed', 'parked', 'retrying', 'completed', 'failed', 'cancelled'],
   stopping: ['waiting', 'retrying', 'failed', 'cancelled'],
   failed: ['waiting', 'blocked'],

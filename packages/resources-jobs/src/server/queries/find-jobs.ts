@@ -67,14 +67,16 @@ function detailsOf({ jobs, workers }: QueueState, job: JobRecord): DetailedJob {
   return { job, steps, session, failures: jobs.failures.of(job.id) }
 }
 
-function withLinks({ mailboxes, families, waits }: QueueState, detailed: DetailedJob): LinkedJob {
-  const { id } = detailed.job
+function withLinks({ mailboxes, families, waits, tallies }: QueueState, detailed: DetailedJob): LinkedJob {
+  const { id, attempts } = detailed.job
+  const { earlier, spared } = tallies.of(id)
   return {
     ...detailed,
     wait: waits.isParked(id) ? waits.get(id) : undefined,
     parent: families.parentageOf(id)?.parent ?? 0,
     children: families.has(id) ? families.of(id) : undefined,
     unread: mailboxes.unreadOf(id),
+    ...(earlier + spared > 0 && { attempts: { total: earlier + attempts, counted: attempts - spared } }),
   }
 }
 
