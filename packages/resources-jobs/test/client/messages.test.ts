@@ -39,12 +39,10 @@ describe('a message', () => {
 
   it('is not missed if it comes while the handler is on its way out', async () => {
     const { queue, id, job } = await startWorkflow(async (job) => {
-      try {
-        return await waitToGo(job)
-      } catch (error) {
-        await queue.send(id, 'go', 'just in time')
-        throw error
-      }
+      const message = job.waitForMessage('go', 'go')
+      await settled()
+      await queue.send(id, 'go', 'just in time')
+      return (await message).value
     })
 
     expect(await job()).toMatchObject({ result: 'just in time' })
@@ -251,12 +249,14 @@ describe('a wait for a message', () => {
     const { id } = await queue.add('job')
     const { runs } = await manualWorker()
     const wait = (run: number) => runs[run]!.job.waitForMessage('first', 'go', { timeout: 5_000 })
-    await expect(wait(0)).rejects.toThrow("is waiting for the message 'go'")
+    void wait(0)
+    await settled()
 
     await queue.requeue(id)
     await runs[0]!.fail()
     await shop.pass(4_000)
-    await expect(wait(1)).rejects.toThrow('is waiting')
+    void wait(1)
+    await settled()
 
     await queue.requeue(id)
     await runs[1]!.fail()

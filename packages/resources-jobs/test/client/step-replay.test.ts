@@ -13,8 +13,8 @@ function replayOf(...stored: Step[]): StepReplay {
 }
 
 it.each([
-  ['reserve', { kind: 'return', stored: reserve }],
-  ['charge', { kind: 'throw', stored: charge }],
+  ['reserve', { kind: 'return', stored: reserve, position: 0 }],
+  ['charge', { kind: 'throw', stored: charge, position: 1 }],
   ['invoice', { kind: 'run' }],
 ])('decides about the step %s by what is stored', (name, decision) => {
   expect(replayOf(reserve, charge).decide(name)).toEqual(decision)

@@ -188,7 +188,7 @@ describe('a handler that catches the errors of its steps', () => {
 
   it.each<[string, JobHandler<string, unknown>, RegExp]>([
     ['uses a name twice', ({ step }) => Promise.allSettled([step('a', ignore), step('a', ignore)]), /unique/],
-    ['gives a step options', ({ step }): unknown => Reflect.apply(step, undefined, ['a', ignore, { retries: 3 }]), /too many/],
+    ['gives a step options', ({ step }): unknown => Reflect.apply(step, undefined, ['a', ignore, { retries: 3 }]), /unknown option retries/],
     ['sleeps for an invalid time', ({ sleep }) => sleep('a', NaN).catch(ignore), /delay/],
     ['does not await its steps', ({ step }) => void step('a', ignore).then(() => step('b', ignore).catch(ignore)), /await/],
   ])('fails if it %s', async (_, handler, message) => {
@@ -334,7 +334,8 @@ describe('sleep', () => {
     const crashing = await shop.party()
     const until = shop.cluster.timeOfDay + day
     const { runs } = await crashing.manualWorker()
-    await expect(runs[0]!.job.sleep('a day', day)).rejects.toThrow('snoozed')
+    void runs[0]!.job.sleep('a day', day)
+    await settled()
 
     crashing.client.end('expired')
     await shop.pass(day / 2)

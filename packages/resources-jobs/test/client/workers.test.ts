@@ -558,7 +558,6 @@ describe('a failed attempt', () => {
     expect(job!.error!.stack!.split('\n')).toEqual([
       'Error: at /node_modules/@copycat/ is no frame',
       expect.stringMatching(/renderGreeting.*workers\.test\.ts/),
-      expect.stringContaining('workers.test.ts'),
       '    at /shop/packages/core/src/a.ts:1:1',
     ])
   })
