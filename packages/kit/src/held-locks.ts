@@ -47,7 +47,10 @@ export function noteLock(lock: HeldLock): { close(): void } {
 export async function underLock<R>(lock: HeldLock, fn: () => R | PromiseLike<R>): Promise<R> {
   const holder = holders?.getStore()
   try {
-    return await (holder === undefined ? fn() : holders!.run({ ...holder, enclosing: [...holder.enclosing, lock] }, fn))
+    if (holder === undefined) return await fn()
+
+    // What `fn` returns is awaited under the lock too.
+    return await holders!.run({ ...holder, enclosing: [...holder.enclosing, lock] }, async () => fn())
   } finally {
     ended.add(lock)
   }

@@ -10,6 +10,7 @@ import { LocateWorker, ReleaseWorker } from '../src/formats/process-operations.t
 import {
   EndRestore,
   ReserveIds,
+  RestoreDetail,
   RestoreJob,
   RestoreKey,
   RestoreLink,
@@ -18,6 +19,7 @@ import {
 import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
+import { RecordSteps } from '../src/formats/step-operations.ts'
 import * as views from '../src/formats/views.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
@@ -117,6 +119,12 @@ const operations = {
     ...{ family: { ...counts, sealed: 5, isReleased: true }, child: { index: 3, child } },
   }),
   restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2, hadKeyLast: true }),
+  recordSteps: new RecordSteps({ ...attempt, steps: [step], failed: ['fé'], dependsOnCount: true }),
+  'restoreDetail, of attempts': new RestoreDetail({
+    number: 300,
+    tally: { earlier: 1, spared: 2, floor: 3, token: 300, pending: 4, steps: 5 },
+    failedStep: { name: 'fé', failures: 2, token: 300 },
+  }),
   changeSettings: new jobs.ChangeSettings({ isPaused: true, groupRateLimit: rateLimit, completedCount: 0, fairGroups: true }),
   changeGroup: new ChangeGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
   viewJob: new views.ViewJob(byId(300)),
@@ -168,6 +176,8 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   getSchedule: [operations.getSchedule, { spec: schedule('s'), timeOfDay: 300 }],
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],
   viewJob: [operations.viewJob, linked],
+  'viewJob, with restarted attempts': [operations.viewJob, { ...linked, attempts: { total: 300, counted: 2 } }],
+  recordSteps: [operations.recordSteps, { attempt: 1, maxAttempts: 300, spared: 2, failures: [3] }],
   viewJobs: [operations.viewJobs, { jobs: [linked], next: 300, timeOfDay: 301 }],
   viewCounts: [operations.viewCounts, allCounts],
   viewGroups: [operations.viewGroups, { groups: [group], hasMore: true }],

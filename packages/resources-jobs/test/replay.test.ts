@@ -21,6 +21,7 @@ import {
 import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettingsChangeField, noRateLimit } from '../src/formats/settings.ts'
+import { RecordSteps } from '../src/formats/step-operations.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
@@ -448,6 +449,41 @@ describeReplay(url, 'slice-limits', types, async (log) => {
 
   await log.connect().delete(`/${queue}`)
 })
+
+describeReplay(
+  url,
+  'step-attempts',
+  types,
+  (log) => {
+    const { random } = log
+    const queue = log.create(DistributedJobQueue)
+    const names = ['a', 'b', 'c', 'd', 'e', 'f']
+    log.send(queue, startWorker(1, 3))
+
+    for (const round of range(150)) {
+      if (round === 20) log.activate(4)
+      if (round % 8 === 0) log.send(queue, new jobs.Add([input({ maxAttempts: 3, backoffDelay: 50, attemptTimeout: 150 })]))
+
+      for (const { id, token } of listJobs(log, queue, 'active')) {
+        const name = random.pick(names)
+        const steps = random.chance(0.6) ? [{ name, value: 'v', next: random.pick(['', '', name, 'next']) }] : []
+        const failed = names.filter(() => random.chance(0.15))
+        if (random.chance(0.2)) log.send(queue, new workers.SaveSteps({ id, token, steps }))
+        else log.trySend(queue, new RecordSteps({ id, token, steps, failed, dependsOnCount: random.chance(0.3) }))
+        if (random.chance(0.3)) continue
+
+        const outcome = random.pick(['failed', 'failed', 'failed', 'stopped', 'snoozed', 'completed'] as const)
+        log.send(queue, new workers.Finish(report({ id, token, outcome, error, delay: random.pick([0, 0, 70]) })))
+        if (random.chance(0.1)) log.send(queue, new workers.Finish(report({ id, token, outcome: 'unrecoverable', error })))
+      }
+
+      for (const { id } of listJobs(log, queue, 'failed')) if (random.chance(0.1)) log.send(queue, new jobs.Retry(byId(id)))
+      log.advance(100)
+      if (round % 30 === 0) log.takeSnapshot()
+    }
+  },
+  3,
+)
 
 describeReplay(
   url,

@@ -4,6 +4,7 @@ import type { JobInput } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
 import { ReserveIds, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
 import * as retired from '../../src/formats/retired/operations.ts'
+import { RecordSteps } from '../../src/formats/step-operations.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
@@ -87,6 +88,23 @@ describe('a restored queue', () => {
 
     expect(restore(old).session.submit(new retired.CountJobs())).toMatchObject({ cancelled: 902, delayed: 0 })
   })
+})
+
+it('a restored job keeps the failures of its steps', () => {
+  const fail = ({ session, attempt }: Queue) =>
+    session.submit(new RecordSteps({ ...attempt('job'), steps: [], failed: ['charge'], dependsOnCount: false }))
+  const old = openQueue()
+  old.session.submit(startWorker(1))
+  old.session.submit(new jobs.Add([input({ key: 'job' })]))
+  fail(old)
+  old.finish('job', { outcome: 'failed', delay: 1 })
+
+  const copy = openQueue()
+  for (const command of old.tester.machine.recreate(old.tester.time, 4)) copy.session.submit(command)
+  copy.session.submit(startWorker(1))
+  copy.tester.advance(10)
+
+  expect(fail(copy)).toMatchObject({ attempt: 2, spared: 1, failures: [2] })
 })
 
 it('a cluster at revision 2 refuses a queue with waits before the first command', () => {

@@ -56,20 +56,19 @@ assert.deepEqual(subjects, ['Welcome'])
 
 const bills = await copycat.create('/bills', DistributedJobQueue<string>)
 let declines = 0
-const chargeCard = (_customer: string): Promise<void> => Promise.reject(new Error(`decline ${++declines}`))
+const chargeCard = (_customer: string, _signal: AbortSignal): Promise<void> => Promise.reject(new Error(`decline ${++declines}`))
 
 // #region fallback
 await bills.work(async (job) => {
   try {
-    await job.step('charge', () => chargeCard(job.data))
-  } catch (error) {
-    if (job.attempt < job.maxAttempts) throw error // No step has followed, so the charge is retried.
+    await job.step('charge', (signal) => chargeCard(job.data, signal), { attempts: 3, timeout: 30_000 })
+  } catch {
     await job.step('invoice', () => sendMail(job.data, 'Your invoice'))
   }
 })
 // #endregion fallback
 
-await bills.add('ada@example.org', { attempts: 3 })
+await bills.add('ada@example.org')
 await cluster.advance(10_000)
 assert.equal(declines, 3)
 assert.equal(subjects.at(-1), 'Your invoice')
