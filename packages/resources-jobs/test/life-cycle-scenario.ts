@@ -64,6 +64,11 @@ class Subject {
     return this.finish('snoozed')
   }
 
+  failLate(): void {
+    const { id, token } = this.log.ask(this.queue, new retired.ReadJob(byId(this.id)))!.job
+    this.send(new Finish(report({ id, token, outcome: 'unrecoverable' })))
+  }
+
   /** The job as a backup has it, under another key. */
   backUp(): RestoredJob {
     const stored = this.log.ask(this.queue, new retired.ReadJob(byId(this.id)))!
@@ -128,6 +133,7 @@ const events: Record<string, Step> = {
   message: { run: (job) => job.send(new SendMessage({ job: byId(job.id), message, key: '' })), needs: 'workflows' },
   restore: { run: (job) => job.send(new RestoreJob(job.backUp())), needs: 'fullRestores' },
   'restore with a wait': { run: (job) => job.restoreWithWait(), needs: 'workflows' },
+  'late step': { run: (job) => job.failLate(), needs: 'lateSteps' },
   occurrence: {
     run: (job) => {
       job.send(new SetSchedule(schedule('s', { every: 1_000 })))

@@ -22,7 +22,9 @@ const overlapAdvice =
  * - `wait`: it awaits a sleep or a wait. `retry`: a step with attempts of its own has failed.
  * - `loop`: it keeps catching the errors that tell it to stop.
  */
-export type Departure = { readonly kind: 'wait'; readonly delay: number } | { readonly kind: 'retry' | 'loop'; readonly error: unknown }
+export type Departure =
+  | { readonly kind: 'wait'; readonly delay: number }
+  | { readonly kind: 'retry' | 'loop'; readonly error: unknown }
 
 /** What the flow uses of its attempt. */
 export interface FlowOwner extends StepOwner {

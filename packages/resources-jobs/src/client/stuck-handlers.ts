@@ -55,7 +55,9 @@ export class StuckHandlers {
   private check(): void {
     const now = this.context.client.monotonic()
     const suspects = [...this.running()].filter(({ name }) => this.leftNames.has(name))
-    const stuck = suspects.find(({ idleSince, isReplaying }) => now - idleSince >= patience[isReplaying ? 'replaying' : 'otherwise'])
+    const stuck = suspects.find(
+      ({ idleSince, isReplaying }) => now - idleSince >= patience[isReplaying ? 'replaying' : 'otherwise'],
+    )
 
     this.timer = undefined
     if (stuck === undefined) return suspects.length > 0 ? this.watch() : undefined

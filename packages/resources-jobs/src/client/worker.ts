@@ -493,7 +493,9 @@ export class Worker<T, R> implements JobWorker {
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
     for (const timer of this.running.values()) timer?.cancel()
 
-    this.interruptForDrain(this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire')
+    this.interruptForDrain(
+      this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire',
+    )
   }
 
   private interruptForDrain(message: string): void {

@@ -31,7 +31,10 @@ describe("a job's count of attempts", () => {
     const done = await (await startWorkflow(handler, { attempts: 2 })).job()
 
     expect(done).toMatchObject({ state: 'completed', attemptsMade: 4, countedAttempts: 1 })
-    expect({ seen, failures: done.failures.map(({ attempt }) => attempt) }).toEqual({ seen: [1, 2, 1, 2, 1, 2], failures: [1, 2, 3] })
+    expect({ seen, failures: done.failures.map(({ attempt }) => attempt) }).toEqual({
+      seen: [1, 2, 1, 2, 1, 2],
+      failures: [1, 2, 3],
+    })
   })
 
   it('restarts the backoff too', async () => {
@@ -147,7 +150,8 @@ describe('a step with attempts of its own', () => {
 
   it('never runs after the handler has got its final error, even if no step has followed', async () => {
     const { log, flaky } = flakiness()
-    const handler: JobHandler<string, unknown> = ({ step }) => step('charge', flaky('charge', 1), { attempts: 1 }).catch(flaky('undo', 1))
+    const handler: JobHandler<string, unknown> = ({ step }) =>
+      step('charge', flaky('charge', 1), { attempts: 1 }).catch(flaky('undo', 1))
 
     expect(await (await startWorkflow(handler)).job()).toMatchObject({ state: 'completed' })
     expect(log).toEqual(['charge', 'undo', 'undo'])
@@ -204,7 +208,9 @@ describe('a step with attempts of its own', () => {
   it("passes on a cancel, and doesn't take its function's error for a failure", async () => {
     const caught: unknown[] = []
     const hangUp = (signal: AbortSignal) => untilAborted(signal).catch(() => Promise.reject(new Error('socket closed')))
-    const { queue, id, job } = await startWorkflow(({ step }) => step('a', hangUp, {}).catch((error: unknown) => caught.push(error)))
+    const { queue, id, job } = await startWorkflow(({ step }) =>
+      step('a', hangUp, {}).catch((error: unknown) => caught.push(error)),
+    )
     await job()
 
     await queue.cancel(id)

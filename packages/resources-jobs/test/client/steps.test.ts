@@ -188,7 +188,11 @@ describe('a handler that catches the errors of its steps', () => {
 
   it.each<[string, JobHandler<string, unknown>, RegExp]>([
     ['uses a name twice', ({ step }) => Promise.allSettled([step('a', ignore), step('a', ignore)]), /unique/],
-    ['gives a step options', ({ step }): unknown => Reflect.apply(step, undefined, ['a', ignore, { retries: 3 }]), /unknown option retries/],
+    [
+      'gives a step options',
+      ({ step }): unknown => Reflect.apply(step, undefined, ['a', ignore, { retries: 3 }]),
+      /unknown option retries/,
+    ],
     ['sleeps for an invalid time', ({ sleep }) => sleep('a', NaN).catch(ignore), /delay/],
     ['does not await its steps', ({ step }) => void step('a', ignore).then(() => step('b', ignore).catch(ignore)), /await/],
   ])('fails if it %s', async (_, handler, message) => {

@@ -46,14 +46,19 @@ describe.each(waits)('%s', (_, wait) => {
     const io = Promise.withResolvers<void>()
     const log: unknown[] = []
     const { job, warnings } = await startWorkflow((job) =>
-      Promise.all([wait(job), io.promise.then(() => job.step('ask', () => log.push('asked')))]).finally(() => log.push('finally')),
+      Promise.all([wait(job), io.promise.then(() => job.step('ask', () => log.push('asked')))]).finally(() =>
+        log.push('finally'),
+      ),
     )
     expect(await job()).toMatchObject({ state: 'delayed' })
 
     io.resolve()
 
     const failed = await job()
-    expect(failed).toMatchObject({ state: 'failed', error: { message: expect.stringMatching(/'ask' .* after 'wait' had suspended/) } })
+    expect(failed).toMatchObject({
+      state: 'failed',
+      error: { message: expect.stringMatching(/'ask' .* after 'wait' had suspended/) },
+    })
     expect(failed.waitsFor).toBeUndefined()
     expect({ log, warnings }).toEqual({ log: ['finally'], warnings: [expect.stringContaining('failed for good')] })
   })
@@ -118,7 +123,9 @@ describe('a limiter around a handler', () => {
 
   it('goes on if it races job.suspended', async () => {
     const limit = limiter()
-    const { shop, job, warnings } = await startWorkflow((job) => limit(() => Promise.race([job.sleep('nap', 1_000), job.suspended])))
+    const { shop, job, warnings } = await startWorkflow((job) =>
+      limit(() => Promise.race([job.sleep('nap', 1_000), job.suspended])),
+    )
     await job()
 
     await shop.pass(day)

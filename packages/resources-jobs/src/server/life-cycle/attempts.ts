@@ -179,7 +179,8 @@ export class Attempts {
       // This text is stored, so it decides replicated state.
       const message = `the attempt took longer than its attemptTimeout of ${attemptTimeout} ms`
       const timeout = encodeError({ name: 'TimeoutError', message })
-      if (outcome === 'stopped' && !atMostOnce && this.isStepRetry(end)) return this.retryStep(job, worker, timeout, delay, logEntry)
+      if (outcome === 'stopped' && !atMostOnce && this.isStepRetry(end))
+        return this.retryStep(job, worker, timeout, delay, logEntry)
       return this.fail(job, worker, timeout, false, logEntry)
     }
 
