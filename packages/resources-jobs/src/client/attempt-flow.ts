@@ -55,8 +55,7 @@ export class AttemptFlow {
   readonly steps: AttemptSteps
   /** Whether the interruption kept a step from running or finishing. */
   hasSkippedStep = false
-  /** By the monotonic clock, when a call last settled. */
-  lastActive: number
+  settledCalls = 0
   private readonly owner: FlowOwner
   private readonly host: FlowHost
   private readonly assignment: Assignment
@@ -74,7 +73,6 @@ export class AttemptFlow {
     this.host = host
     this.assignment = assignment
     this.steps = new AttemptSteps(owner, host.queue, host.log, host.scopes, assignment.steps)
-    this.lastActive = host.queue.client.monotonic()
   }
 
   /** Whether some code of the handler will never go on. */
@@ -193,7 +191,7 @@ export class AttemptFlow {
       owner.leave({ kind: 'loop', error })
       return this.strand()
     } finally {
-      this.lastActive = host.queue.client.monotonic()
+      this.settledCalls += 1
       if (this.retried !== undefined) void this.leaveWhenIdle(this.retried.error)
     }
   }

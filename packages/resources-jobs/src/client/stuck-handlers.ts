@@ -2,8 +2,10 @@ import type { ResourceContext } from '@copycat/core'
 import { type Timer, withoutAsyncContext } from '@copycat/utils'
 import type { WorkerLog } from './worker-log.ts'
 
-/** Milliseconds that a handler may spend outside of steps. A replay has nothing slow to do, but other handlers may have. */
-const patience = { replaying: 60_000, otherwise: 600_000 }
+const minute = 60_000
+
+/** Minutes that a handler may spend outside of steps. A replay has nothing slow to do, but other handlers may have. */
+const patience = { replaying: 1, otherwise: 10 }
 
 /** Every job may have a name of its own. */
 const maxNames = 1_000
@@ -12,8 +14,8 @@ const maxNames = 1_000
 export interface WatchedAttempt {
   readonly description: string
   readonly name: string
-  /** By the monotonic clock, since when the handler has been outside of steps. `Infinity`: it is in one, or isn't running. */
-  readonly idleSince: number
+  /** How many of the handler's steps have settled. Undefined: it is in a step, or isn't running. */
+  readonly settledCalls: number | undefined
   readonly isReplaying: boolean
 }
 
@@ -26,6 +28,8 @@ export class StuckHandlers {
   private readonly log: WorkerLog
   private readonly running: () => Iterable<WatchedAttempt>
   private readonly leftNames = new Set<string>()
+  /** What the last check saw of each attempt, and for how many minutes that had not changed. */
+  private readonly seen = new WeakMap<WatchedAttempt, { settledCalls: number | undefined; minutes: number }>()
   private timer: Timer | undefined
   private isClosed = false
 
@@ -44,7 +48,7 @@ export class StuckHandlers {
   /** Called when a handler begins. */
   watch(): void {
     if (this.leftNames.size === 0 || this.timer !== undefined || this.isClosed) return
-    this.timer = withoutAsyncContext(() => this.context.after(patience.replaying, () => this.check()))
+    this.timer = withoutAsyncContext(() => this.context.after(minute, () => this.check()))
   }
 
   close(): void {
@@ -53,20 +57,27 @@ export class StuckHandlers {
   }
 
   private check(): void {
-    const now = this.context.client.monotonic()
-    const suspects = [...this.running()].filter(({ name }) => this.leftNames.has(name))
-    const stuck = suspects.find(
-      ({ idleSince, isReplaying }) => now - idleSince >= patience[isReplaying ? 'replaying' : 'otherwise'],
-    )
-
     this.timer = undefined
-    if (stuck === undefined) return suspects.length > 0 ? this.watch() : undefined
 
+    for (const attempt of this.running()) {
+      if (!this.leftNames.has(attempt.name)) continue
+
+      const { settledCalls, isReplaying } = attempt
+      const before = this.seen.get(attempt)
+      const minutes = settledCalls !== undefined && before?.settledCalls === settledCalls ? before.minutes + 1 : 0
+      if (minutes >= (isReplaying ? patience.replaying : patience.otherwise)) return this.warn(attempt, minutes)
+
+      this.seen.set(attempt, { settledCalls, minutes })
+      this.watch()
+    }
+  }
+
+  private warn({ description }: WatchedAttempt, minutes: number): void {
     this.close()
     this.log.warn(
-      `${stuck.description} has reached no step for ${Math.round((now - stuck.idleSince) / 1_000)} s. If it waits for a pool or a `
-        + 'limiter, an earlier handler may still hold its place, because a sleep or wait runs no finally block. '
-        + 'Take such things inside a step, or race the handler with job.suspended',
+      `${description} has reached no step for ${minutes} min. If it waits for a pool or a limiter, an earlier handler may still `
+        + 'hold its place, because a sleep or wait runs no finally block. Take such things inside a step, or race the handler '
+        + 'with job.suspended',
     )
   }
 }

@@ -140,7 +140,7 @@ describe('a limiter around a handler', () => {
 
     for (let minutes = 0; minutes < 4; minutes++) await shop.pass(60_000)
 
-    expect(warnings).toEqual([expect.stringMatching(/has reached no step for \d+ s.*job\.suspended/)])
+    expect(warnings).toEqual([expect.stringMatching(/has reached no step for 1 min.*job\.suspended/)])
   })
 
   it("isn't suspected of holding up a slow step, or a slow job of another name", async () => {
