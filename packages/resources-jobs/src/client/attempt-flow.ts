@@ -32,6 +32,7 @@ export interface FlowOwner extends StepOwner {
   readonly departure: Departure | undefined
   /** Goes on without the handler, unless that has ended. */
   leave(departure: Departure): void
+  onCallSettled(): void
   /** Fails a job that is already suspended, and returns whether that was still possible. */
   failLate(error: UnrecoverableError): Promise<boolean>
 }
@@ -55,7 +56,6 @@ export class AttemptFlow {
   readonly steps: AttemptSteps
   /** Whether the interruption kept a step from running or finishing. */
   hasSkippedStep = false
-  settledCalls = 0
   private readonly owner: FlowOwner
   private readonly host: FlowHost
   private readonly assignment: Assignment
@@ -191,7 +191,7 @@ export class AttemptFlow {
       owner.leave({ kind: 'loop', error })
       return this.strand()
     } finally {
-      this.settledCalls += 1
+      owner.onCallSettled()
       if (this.retried !== undefined) void this.leaveWhenIdle(this.retried.error)
     }
   }

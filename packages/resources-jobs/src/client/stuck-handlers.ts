@@ -1,8 +1,6 @@
 import type { ResourceContext } from '@copycat/core'
-import { type Timer, withoutAsyncContext } from '@copycat/utils'
+import type { Timer } from '@copycat/utils'
 import type { WorkerLog } from './worker-log.ts'
-
-const minute = 60_000
 
 /** Minutes that a handler may spend outside of steps. A replay has nothing slow to do, but other handlers may have. */
 const patience = { replaying: 1, otherwise: 10 }
@@ -14,8 +12,8 @@ const maxNames = 1_000
 export interface WatchedAttempt {
   readonly description: string
   readonly name: string
-  /** How many of the handler's steps have settled. Undefined: it is in a step, or isn't running. */
-  readonly settledCalls: number | undefined
+  /** Whether its handler is running, and none of its steps. */
+  readonly isBetweenSteps: boolean
   readonly isReplaying: boolean
 }
 
@@ -28,9 +26,7 @@ export class StuckHandlers {
   private readonly log: WorkerLog
   private readonly running: () => Iterable<WatchedAttempt>
   private readonly leftNames = new Set<string>()
-  /** What the last check saw of each attempt, and for how many minutes that had not changed. */
-  private readonly seen = new WeakMap<WatchedAttempt, { settledCalls: number | undefined; minutes: number }>()
-  private timer: Timer | undefined
+  private readonly timers = new Map<WatchedAttempt, Timer>()
   private isClosed = false
 
   constructor(context: ResourceContext, log: WorkerLog, running: () => Iterable<WatchedAttempt>) {
@@ -41,43 +37,43 @@ export class StuckHandlers {
 
   /** Called for a handler that was left, and has not used `job.suspended`. */
   onLeft(name: string): void {
-    if (this.leftNames.size < maxNames) this.leftNames.add(name)
-    this.watch()
+    if (this.leftNames.has(name) || this.leftNames.size === maxNames) return
+
+    this.leftNames.add(name)
+    for (const attempt of this.running()) if (attempt.name === name) this.watch(attempt)
   }
 
-  /** Called when a handler begins. */
-  watch(): void {
-    if (this.leftNames.size === 0 || this.timer !== undefined || this.isClosed) return
-    this.timer = withoutAsyncContext(() => this.context.after(minute, () => this.check()))
+  /** Called when a handler begins, and when one of its steps has settled. */
+  watch(attempt: WatchedAttempt): void {
+    if (this.isClosed || !this.leftNames.has(attempt.name) || !attempt.isBetweenSteps) return
+    if (attempt.isReplaying && this.timers.has(attempt)) return
+
+    const minutes = attempt.isReplaying ? patience.replaying : patience.otherwise
+    const timer = this.context.after(minutes * 60_000, () => this.check(attempt, minutes))
+    this.unwatch(attempt)
+    this.timers.set(attempt, timer)
   }
 
+  unwatch(attempt: WatchedAttempt): void {
+    this.timers.get(attempt)?.cancel()
+    this.timers.delete(attempt)
+  }
+
+  /** The timers would keep the process alive. */
   close(): void {
     this.isClosed = true
-    this.timer?.cancel()
+    for (const attempt of this.timers.keys()) this.unwatch(attempt)
   }
 
-  private check(): void {
-    this.timer = undefined
+  private check(attempt: WatchedAttempt, minutes: number): void {
+    this.timers.delete(attempt)
+    if (!attempt.isBetweenSteps) return
 
-    for (const attempt of this.running()) {
-      if (!this.leftNames.has(attempt.name)) continue
-
-      const { settledCalls, isReplaying } = attempt
-      const before = this.seen.get(attempt)
-      const minutes = settledCalls !== undefined && before?.settledCalls === settledCalls ? before.minutes + 1 : 0
-      if (minutes >= (isReplaying ? patience.replaying : patience.otherwise)) return this.warn(attempt, minutes)
-
-      this.seen.set(attempt, { settledCalls, minutes })
-      this.watch()
-    }
-  }
-
-  private warn({ description }: WatchedAttempt, minutes: number): void {
     this.close()
     this.log.warn(
-      `${description} has reached no step for ${minutes} min. If it waits for a pool or a limiter, an earlier handler may still `
-        + 'hold its place, because a sleep or wait runs no finally block. Take such things inside a step, or race the handler '
-        + 'with job.suspended',
+      `${attempt.description} has reached no step for ${minutes} min. If it waits for a pool or a limiter, an earlier handler may `
+        + 'still hold its place, because a sleep or wait runs no finally block. Take such things inside a step, or race the '
+        + 'handler with job.suspended',
     )
   }
 }

@@ -4,7 +4,6 @@ class WatchedPromise<V> extends Promise<V> {
 
   onAwaited: (() => void) | undefined
 
-  // oxlint-disable-next-line unicorn/no-thenable
   override then<A = V, B = never>(
     onValue?: ((value: V) => A | PromiseLike<A>) | null,
     onError?: ((reason: unknown) => B | PromiseLike<B>) | null,

@@ -372,11 +372,10 @@ it.each([
     (job: Job<string>) => job.addChildren('add', [{ data: 'child', delay: day }]).then(() => job.waitForChildren('end')),
   ],
 ])('a wait for %s that has paused its job wins against an interruption in the same turn', async (kind, wait) => {
-  const pauseFor = Reflect.get(Attempt.prototype, 'pauseFor')
-  const spy = vi.spyOn(Attempt.prototype, 'pauseFor').mockImplementationOnce(function (this: Attempt, ...args) {
-    const error = pauseFor.apply(this, args)
+  const leave = Reflect.get(Attempt.prototype, 'leave')
+  const spy = vi.spyOn(Attempt.prototype, 'leave').mockImplementationOnce(function (this: Attempt, ...args) {
+    leave.apply(this, args)
     this.interrupt(new Error('the worker is closing'), 'stopped')
-    return error
   })
   onTestFinished(() => spy.mockRestore())
 

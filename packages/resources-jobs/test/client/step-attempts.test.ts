@@ -1,6 +1,6 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { type JobHandler, UnrecoverableError } from '../../src/index.ts'
+import { type JobHandler, type JobOptions, UnrecoverableError } from '../../src/index.ts'
 import { openShop } from '../shop.ts'
 import { day, startWorkflow } from '../workflow.ts'
 
@@ -16,6 +16,11 @@ function flakiness() {
   return { log, flaky }
 }
 
+async function endOf(handler: JobHandler<string, unknown>, options?: JobOptions) {
+  const { job } = await startWorkflow(handler, options)
+  return job()
+}
+
 function untilAborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => signal.addEventListener('abort', () => reject(new DOMException('stopped', 'AbortError'))))
 }
@@ -28,7 +33,7 @@ describe("a job's count of attempts", () => {
       for (const name of ['a', 'b', 'c']) await job.step(name, () => seen.push(job.attempt) > 0 && flaky(name, 1)())
     }
 
-    const done = await (await startWorkflow(handler, { attempts: 2 })).job()
+    const done = await endOf(handler, { attempts: 2 })
 
     expect(done).toMatchObject({ state: 'completed', attemptsMade: 4, countedAttempts: 1 })
     expect({ seen, failures: done.failures.map(({ attempt }) => attempt) }).toEqual({
@@ -54,7 +59,7 @@ describe("a job's count of attempts", () => {
     const handler: JobHandler<string, unknown> = ({ step, token }) =>
       Promise.all([step(`audit ${token}`, ignore), step('a', flaky('a', 1)), step('b', flaky('b', 2)), step('c', flaky('c', 9))])
 
-    expect(await (await startWorkflow(handler, { attempts: 3 })).job()).toMatchObject({ state: 'failed', attemptsMade: 3 })
+    expect(await endOf(handler, { attempts: 3 })).toMatchObject({ state: 'failed', attemptsMade: 3 })
     expect(log.filter((name) => name === 'c')).toHaveLength(3)
   })
 
@@ -66,7 +71,7 @@ describe("a job's count of attempts", () => {
       await step('b', flaky('b', 2))
     }
 
-    expect(await (await startWorkflow(handler, { attempts: 3 })).job()).toMatchObject({ state: 'completed' })
+    expect(await endOf(handler, { attempts: 3 })).toMatchObject({ state: 'completed' })
   })
 
   it('restarts for a fallback that the error has chosen', async () => {
@@ -78,7 +83,7 @@ describe("a job's count of attempts", () => {
       })
     }
 
-    expect(await (await startWorkflow(handler, { attempts: 3 })).job()).toMatchObject({ state: 'completed' })
+    expect(await endOf(handler, { attempts: 3 })).toMatchObject({ state: 'completed' })
   })
 
   it('stays for a fallback that the count has chosen, so that a replay takes it again', async () => {
@@ -135,7 +140,7 @@ describe('a step with attempts of its own', () => {
   it('rejects with its last error, and its fallback has all the attempts of the job', async () => {
     const { log, handler } = saga(9)
 
-    expect(await (await startWorkflow(handler, { attempts: 2 })).job()).toMatchObject({ state: 'completed' })
+    expect(await endOf(handler, { attempts: 2 })).toMatchObject({ state: 'completed' })
     expect(log).toEqual(['charge', 'charge', 'charge', 'catch', 'invoice', 'catch', 'invoice'])
   })
 
@@ -153,7 +158,7 @@ describe('a step with attempts of its own', () => {
     const handler: JobHandler<string, unknown> = ({ step }) =>
       step('charge', flaky('charge', 1), { attempts: 1 }).catch(flaky('undo', 1))
 
-    expect(await (await startWorkflow(handler)).job()).toMatchObject({ state: 'completed' })
+    expect(await endOf(handler)).toMatchObject({ state: 'completed' })
     expect(log).toEqual(['charge', 'undo', 'undo'])
   })
 
@@ -193,7 +198,7 @@ describe('a step with attempts of its own', () => {
     const handler: JobHandler<string, unknown> = ({ step }) =>
       Promise.all([step('own', flaky('own', 99), { attempts: 50 }), step('plain', () => settled().then(flaky('plain', 99)))])
 
-    expect(await (await startWorkflow(handler, { attempts: 2 })).job()).toMatchObject({ state: 'failed', attemptsMade: 2 })
+    expect(await endOf(handler, { attempts: 2 })).toMatchObject({ state: 'failed', attemptsMade: 2 })
   })
 
   it('lets the steps of another branch go on before its backoff', async () => {
