@@ -22,7 +22,7 @@ const bytesPerWrite = 24
 /** Tracing gets no events from handlers, because they don't run in the async context of their caller. */
 const silentChannel: Channel = { hasSubscribers: false, publish() {} }
 
-type Origin = Pick<DraftOrigin, 'now' | 'revision' | 'session' | 'resources'>
+type Origin = Pick<DraftOrigin, 'now' | 'revision' | 'session' | 'resources' | 'dueAt'>
 
 /** Collects what the handlers of one draft write to other resources, through the views that those offer to transactions. */
 export class UsedResources {
@@ -97,6 +97,10 @@ class HandlerParts implements TransactionParts {
 
     const resource = new used.type(contextOf(used, origin)) as Transactional<HandlerParts['view']>
     this.view = resource[inTransaction](this)
+  }
+
+  get dueAt(): number | undefined {
+    return this.origin.dueAt
   }
 
   write(command: Command<unknown>, key: string | number = this.written.size): void {

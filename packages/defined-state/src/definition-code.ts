@@ -36,6 +36,8 @@ export interface DraftOrigin {
   readonly state: StateView
   /** The time of day. */
   readonly now: number
+  /** For a timer, the time of day at which it was due, if that is known. */
+  readonly dueAt?: number | undefined
   readonly session: SessionId
   readonly isOverQuota: boolean
   /** The most bytes of changes and result that fit into a log entry. */

@@ -88,6 +88,12 @@ export class TimerTable implements MemoryUser {
     return this.byKey.get(key)?.operation as FireTimer | undefined
   }
 
+  /** The time of day at which a timer that has fired was due, if {@link markDue} has kept it. */
+  dueDateOf(key: string): number | undefined {
+    const marker = this.byKey.get(key)
+    return marker !== undefined && marker.due > maxTimerMillis ? marker.due - maxTimerMillis : undefined
+  }
+
   /** Sets a timer in place of the one with its key. */
   set(executor: Executor, key: string, setting: TimerSetting): void {
     const { isByDate, millis } = setting
@@ -99,10 +105,17 @@ export class TimerTable implements MemoryUser {
   /**
    * Keeps a timer that has fired until an outcome cancels it or sets it again. It stays among the executor's timers, with a date
    * that never comes, so that snapshots keep it and the resource is not passivated.
+   * @param firedAt the time of day. If it is given, the date at which the timer was due is kept, added to the one that never comes.
    */
-  markDue(executor: Executor, { key, attempts, failedSince }: FireTimer): void {
+  markDue(executor: Executor, { key, attempts, failedSince }: FireTimer, firedAt?: number): void {
+    // If the time of day has jumped over a timer's date, it fires at the time of the jump.
+    const fired = this.byKey.get(key)
+    const date = firedAt !== undefined && fired?.isByDate === true ? fired.due : (firedAt ?? 0)
+
     this.cancel(key)
-    this.add(executor.scheduleAt(maxTimerMillis, new FireTimer(key, { owner: 0, attempts, failedSince }, true)))
+    this.add(
+      executor.scheduleAt(maxTimerMillis + Math.max(0, date), new FireTimer(key, { owner: 0, attempts, failedSince }, true)),
+    )
   }
 
   cancel(key: string): void {

@@ -92,4 +92,10 @@ export interface TransactionParts extends Pick<Transaction, 'require'> {
   readonly written: ReadonlyMap<string | number, Command<unknown>>
   /** Calls `callback` if the cluster confirms this run, before the transaction resolves. It must not throw. */
   onCommit(callback: () => void): void
+  /**
+   * If a definition's timer makes the writes, the time of day at which it was due, which is long ago if the cluster was off.
+   * Undefined before revision 4.
+   * @experimental
+   */
+  readonly dueAt?: number | undefined
 }
