@@ -1,7 +1,14 @@
 // @module-tag lengthy
+import { ResourceClient } from '@copycat/core'
+import { ResourceManager } from '@copycat/resource-manager'
+import { settled } from '@copycat/resource-manager/test/worlds'
+import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
+import { Serializer } from '@copycat/serializer'
 import { TestCluster } from '@copycat/testing'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { defineResource, DistributedJobQueue, UnrecoverableError } from '../src/index.ts'
+
+const hour = 3_600_000
 
 const Releases = DistributedJobQueue<string, string, { decided: { by: string } }>
 
@@ -141,4 +148,82 @@ it("a transaction's message goes to the job that it adds, and not to a failed on
   await cluster.advance(1_000)
 
   expect(decided).toEqual(['v1 by ada'])
+})
+
+const Deadlines = defineResource({
+  name: 'deadlines',
+  state: {},
+  uses: { releases: { path: '/releases', type: Releases } },
+  timers: {
+    decide: (c, key) => c.uses.releases.send({ key }, 'decided', { by: 'the timer' }, { step: 'decision' }),
+  },
+  commands: {
+    begin(c, { key, isByDate, delay }: { key: string; isByDate: boolean; delay: number }) {
+      c.uses.releases.add(key, { key })
+      c.timers.decide.set(key, isByDate ? { at: c.now + delay } : { after: delay })
+    },
+  },
+})
+
+it('after time off, a timer beats a timeout only if it was due first', async () => {
+  const cluster = await TestCluster.open({ size: 1, resources: [Deadlines, DistributedJobQueue], logger: { warn() {} } })
+  onTestFinished(() => cluster.close())
+  const start = async () => {
+    const releases = await cluster.replica(1).create('/releases', Releases)
+    await releases.work(
+      async (job) => (await job.waitForMessage('decision', 'decided', { timeout: 4 * hour }))?.value.by ?? 'the timeout',
+    )
+    return releases
+  }
+
+  await start()
+  const deadlines = await cluster.replica(1).create('/deadlines', Deadlines)
+  for (const isByDate of [false, true])
+    for (const hours of [2, 6]) await deadlines.begin({ key: `${isByDate} ${hours}`, isByDate, delay: hours * hour })
+  await cluster.advance(1_000)
+
+  await cluster.kill(1)
+  await cluster.advance(10 * hour)
+  await cluster.restart(1)
+  const releases = await cluster.until(start())
+  await cluster.advance(5_000)
+
+  const { jobs } = await releases.list('completed')
+  expect(Object.fromEntries(jobs.map(({ key, result }) => [key, result]))).toEqual({
+    'false 2': 'the timer',
+    'true 2': 'the timer',
+    'false 6': 'the timeout',
+    'true 6': 'the timeout',
+  })
+})
+
+it.each([
+  [5, 'the timer'],
+  [65, 'the timeout'],
+])('after time off, a wait gives a leader that needs %d s for its timers a minute, and ends by %s', async (seconds, winner) => {
+  const createManager = () => new ResourceManager([Deadlines, DistributedJobQueue])
+  const cluster = new StateMachineCluster(createManager())
+  const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
+  const releases = await copycat.create('/releases', Releases)
+  const deadlines = await copycat.create('/deadlines', Deadlines)
+  await releases.work(
+    async (job) => (await job.waitForMessage('decision', 'decided', { timeout: 4 * hour }))?.value.by ?? 'the timeout',
+  )
+  await deadlines.begin({ key: 'v1', isByDate: true, delay: 2 * hour })
+  await settled()
+
+  vi.spyOn(cluster.runtime.preparer!, 'dueTimers').mockReturnValue([])
+  cluster.switchOffFor(10 * hour)
+  for (let second = 0; second < seconds; second++) {
+    await settled()
+    cluster.advance(1_000)
+  }
+
+  // The next leader knows from its snapshot when the timer was due.
+  await settled()
+  cluster.restart(createManager())
+  cluster.advance(1_000)
+  await settled()
+
+  expect((await releases.list('completed')).jobs).toMatchObject([{ result: winner }])
 })

@@ -27,7 +27,7 @@ import {
 } from './client/job-options.ts'
 import { defaultPageLength, JobReader } from './client/job-reader.ts'
 import { decodeValue, encodeValue } from './client/job-values.ts'
-import { deliveryOf, messageRules } from './client/messages.ts'
+import { messageRules, sendCommandOf } from './client/messages.ts'
 import { withSlot } from './client/schedule-slots.ts'
 import { scheduleInfoOf, setSchedule } from './client/set-schedule.ts'
 import { startWorker } from './client/start-worker.ts'
@@ -54,7 +54,6 @@ import { ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operat
 import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from './formats/selection-operations.ts'
 import { settingsChangeInput, withoutEarlyDefaults } from './formats/settings.ts'
 import { decodeError } from './formats/stored-error.ts'
-import { SendMessage } from './formats/workflow-operations.ts'
 import type {
   AddedJob,
   JobBulkChange,
@@ -161,7 +160,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
    * If the call fails with the outcome `unknown`, repeat it with the same `key` option, and `isNew` tells whether it had arrived.
    * Name the job by its id for that, because a finished job's key may pass to the next one.
    * @throws (rejects) {JobNotFoundError} when the job doesn't exist, or no job has the key; `COPYCAT_JOB_FINISHED` when it has
-   * completed, failed or was cancelled; {QuotaError} when it has 1,000 unread messages; {TooLargeError} above 64 KiB.
+   * completed, failed or was cancelled; `COPYCAT_WAIT_OVER` when the wait named by `step` is over or has its answer;
+   * {QuotaError} when the job has 1,000 unread messages; {TooLargeError} above 64 KiB.
    * @experimental
    */
   async send<Name extends MessageName<M>>(
@@ -171,8 +171,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   ): Promise<AddedJob> {
     checkOptions(options, { ...messageRules, ...callRules }, 'send(options)')
 
-    const delivery = deliveryOf(this['~context'], job, { name, value }, options)
-    return this.submit(new SendMessage(delivery), callOptionsOf(options)).catch((error: unknown) => {
+    const command = sendCommandOf(this['~context'], job, { name, value }, options)
+    return this.submit(command, callOptionsOf(options)).catch((error: unknown) => {
       throw CopycatError.is(error, 'COPYCAT_JOB_NOT_FOUND') ? new JobNotFoundError(this.path, job) : error
     })
   }
@@ -469,7 +469,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
       },
       send: (job, name, ...[value, options = {}]) => {
         checkOptions(options, messageRules, 'send(options)')
-        parts.write(new SendMessage(deliveryOf(this['~context'], job, { name, value }, options)))
+        parts.write(sendCommandOf(this['~context'], job, { name, value }, options, parts.dueAt))
       },
       cancel: (job) => {
         const selector = selectorOf('cancel', job)

@@ -45,6 +45,10 @@ const introducedBy = {
   stepAttempts: 4,
   /** A handler that goes on after its job was suspended can still fail that job. */
   lateSteps: 4,
+  /** A message or a timeout only wakes its job, whose handler then stores the step. A message may address one wait. */
+  handlersEndWaits: 4,
+  /** The unread messages of an add-and-send go to the next job with the key, and dropped messages are counted. */
+  messagesHandedOn: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

@@ -82,6 +82,12 @@ export interface MessageOptions {
    * @default none
    */
   readonly key?: string | undefined
+  /**
+   * The name of the only wait that may take the message, which need not have begun yet. If that wait is over or already has its
+   * answer, the call rejects with `COPYCAT_WAIT_OVER`. It needs revision 4.
+   * @default any wait
+   */
+  readonly step?: string | undefined
 }
 
 /**

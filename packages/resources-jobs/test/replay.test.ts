@@ -281,6 +281,52 @@ describeReplay(url, 'transactions', types, async (log) => {
   })
 })
 
+describeReplay(
+  url,
+  'unread-messages',
+  types,
+  async (log) => {
+    const copycat = log.connect()
+    const id = log.create(DistributedJobQueue)
+    const queue = await copycat.create(`/${id}`, DistributedJobQueue<string>)
+    const put = (item: string) =>
+      copycat.transaction((t) => {
+        t.on(queue).add(item, { key: 'cart' })
+        for (const key of [item, `${item} again`]) t.on(queue).send({ key: 'cart' }, 'item', item, { key })
+      })
+    const wait = (step: string, name: string): void => {
+      const [job] = listJobs(log, id, 'active')
+      log.send(id, new flows.AwaitMessage({ id: job!.id, token: job!.token, step, names: [name], timeout: 500 }))
+    }
+    const answer = (step: string): void => {
+      const delivery = { job: { ...byId(0), key: 'cart' }, message: { name: 'go', body: 'b' }, key: '', step, dueAt: 0 }
+      log.trySend(id, new flows.DeliverMessage(delivery))
+    }
+
+    log.send(id, startWorker(1))
+    for (const item of ['tea', 'milk']) await put(item)
+    wait('before the switch', 'go')
+    finishActiveJobs(log, id, 'snoozed')
+    log.activate(4)
+
+    for (const step of ['before the switch', 'before the switch', 'never']) answer(step)
+    wait('before the switch', 'go')
+    wait('in vain', 'go')
+    finishActiveJobs(log, id, 'snoozed')
+    log.advance(600)
+    answer('in vain')
+    log.takeSnapshot()
+    wait('in vain', 'go')
+
+    for (const item of ['jam', 'salt']) await put(item)
+    finishActiveJobs(log, id, 'completed')
+    log.takeSnapshot()
+    wait('one', 'item')
+    for (let run = 0; run < 2; run++) finishActiveJobs(log, id, 'completed')
+  },
+  3,
+)
+
 describeReplay(url, 'skipped-occurrences', types, (log) => {
   const queue = log.create(DistributedJobQueue)
   const job = input({ maxAttempts: 5, backoffDelay: hour, backoffMaxDelay: hour }).spec

@@ -1,29 +1,34 @@
 import type { ResourceContext } from '@copycat/core'
+import type { Command } from '@copycat/protocol'
 import { checkOptions, ConfigurationError, type OptionRules, toMilliseconds } from '@copycat/utils'
-import type { Delivery, MessageRequest } from '../formats/workflow-operations.ts'
+import { DeliverMessage, type MessageRequest, SendMessage } from '../formats/workflow-operations.ts'
 import { workflowLimits } from '../formats/workflow-records.ts'
-import type { JobReference } from '../job-types.ts'
+import type { AddedJob, JobReference } from '../job-types.ts'
 import type { MessageOptions, MessageWaitOptions } from '../workflow-types.ts'
 import { checkDelay, checkName, selectorOf } from './job-options.ts'
 import { encodeValue } from './job-values.ts'
 
-export const messageRules: OptionRules<MessageOptions> = { key: checkName }
+export const messageRules: OptionRules<MessageOptions> = { key: checkName, step: checkName }
 
 /**
+ * The command that sends a message. Before revision 4, the cluster refuses one that addresses a wait.
  * @param options checked by {@link messageRules}.
+ * @param dueAt of the definition's timer that sends it, which has one only from that revision on.
  * @throws {ConfigurationError} {TooLargeError} {SerializationError}
  */
-export function deliveryOf(
+export function sendCommandOf(
   context: ResourceContext,
   job: JobReference,
   { name, value }: { name: string; value: unknown },
-  { key = '' }: MessageOptions,
-): Delivery {
+  { key = '', step = '' }: MessageOptions,
+  dueAt: number = 0,
+): Command<AddedJob> {
   const selector = selectorOf('send', job)
   checkName('send(name)', name)
 
   const body = encodeValue(context, { name, value }, 'the message', workflowLimits.messageBytes)
-  return { job: selector, message: { name, body }, key }
+  const delivery = { job: selector, message: { name, body }, key }
+  return step === '' && dueAt === 0 ? new SendMessage(delivery) : new DeliverMessage({ ...delivery, step, dueAt })
 }
 
 /** @throws {ConfigurationError} */

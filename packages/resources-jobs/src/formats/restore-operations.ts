@@ -11,6 +11,7 @@ import {
 } from '@copycat/kit'
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { limits, nameField } from './fields.ts'
+import { inputField, type JobInput } from './job-records.ts'
 import { type OpenInput, openInput, type Optional } from './open-records.ts'
 import { type AttemptTally, type FailedStep, failedStepField, tallyField } from './step-operations.ts'
 import {
@@ -22,6 +23,8 @@ import {
   messageField,
   type Parentage,
   parentageField,
+  type StoredMessage,
+  storedMessageField,
   type Wait,
   waitField,
 } from './workflow-records.ts'
@@ -88,6 +91,9 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
 export interface AddedLinks {
   readonly tally: AttemptTally
   readonly failedStep: FailedStep
+  readonly message: StoredMessage
+  /** The ignored add of that message, unless it shares the last one with an earlier message. */
+  readonly messageAdd: JobInput
 }
 
 export type JobDetail = Pick<JobLink, 'number'> & Optional<AddedLinks>
@@ -97,6 +103,8 @@ export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'num
   {
     tally: { field: tallyField, rule: 'stepAttempts' },
     failedStep: { field: failedStepField, rule: 'stepAttempts' },
+    message: { field: storedMessageField, rule: 'handlersEndWaits' },
+    messageAdd: { field: inputField, rule: 'messagesHandedOn' },
   },
 )
 

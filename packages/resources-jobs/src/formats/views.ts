@@ -10,6 +10,7 @@ import {
   rangeField,
   recordField,
 } from '@copycat/kit'
+import type { JobCounts } from '../job-types.ts'
 import { failureField } from './failures.ts'
 import { limits, nameField, unlimited } from './fields.ts'
 import { groupKinds, groupSettingsView, type StoredGroup, type StoredGroups } from './group-operations.ts'
@@ -68,7 +69,7 @@ export const ViewJobs: View<SearchRequest, JobsView> = defineView(
 )
 
 /** The counts of a group, or for `''` of the queue. */
-export const ViewCounts: View<{ group: string }, QueueCounts> = defineView(
+export const ViewCounts: View<{ group: string }, JobCounts> = defineView(
   'viewCounts',
   openInput(recordField<{ group: string }>({ group: nameField })),
   openResult(
@@ -78,6 +79,7 @@ export const ViewCounts: View<{ group: string }, QueueCounts> = defineView(
       awaitingChildren: countField,
       oldestAwaitingAge: countField,
     }),
+    { droppedMessages: countField },
   ),
 )
 

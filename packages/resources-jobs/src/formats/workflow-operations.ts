@@ -15,6 +15,7 @@ import {
 import type { AddedJob } from '../job-types.ts'
 import { limits, nameField } from './fields.ts'
 import { inputField, type JobInput } from './job-records.ts'
+import { type OpenInput, openInput } from './open-records.ts'
 import { addedField, type JobSelector, selectorField } from './operations.ts'
 import { type AttemptId, attemptFields } from './worker-operations.ts'
 import {
@@ -45,6 +46,29 @@ export const SendMessage: CommandType<Delivery, AddedJob> = defineCommand(
   makesProgress,
 )
 
+export interface FullDelivery extends Delivery {
+  /** The only wait that may take the message. `''`: any. */
+  readonly step?: string
+  /** The time of day at which the definition's timer that sends the message was due. 0: none. */
+  readonly dueAt?: number
+}
+
+export const deliveryInput: OpenInput<Required<FullDelivery>> = openInput(
+  recordField<Required<FullDelivery>>({
+    job: selectorField,
+    message: messageField,
+    key: nameField,
+    step: nameField,
+    dueAt: countField,
+  }),
+)
+
+/** Like {@link SendMessage}, with a record that can gain fields. */
+export const DeliverMessage: CommandType<Required<FullDelivery>, AddedJob> = defineCommand('deliver', deliveryInput, addedField, {
+  ...makesProgress,
+  since: 4,
+})
+
 /** A step of an attempt. */
 export interface StepId extends AttemptId {
   readonly step: string
@@ -62,7 +86,7 @@ export interface MessageRequest extends StepId {
   readonly timeout: number | undefined
 }
 
-/** Stores the first message with one of the names as the step, now or when it arrives. After the timeout, the step is empty. */
+/** Stores the first message with one of the names as the step, or begins a wait for it. After the timeout, the step is empty. */
 export const AwaitMessage: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
   'awaitMessage',
   { ...stepFields, names: namesField, timeout: optionalField(rangeField(0, limits.duration)) },

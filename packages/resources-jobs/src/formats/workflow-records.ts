@@ -1,6 +1,7 @@
 import { choiceField, countField, type FieldCodec, flagField, listField, opaqueField, recordField } from '@copycat/kit'
 import type { DetailedJob } from './failures.ts'
 import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
+import { openResult, type Optional } from './open-records.ts'
 
 // Decides replicated state.
 export const workflowLimits = {
@@ -23,6 +24,29 @@ export const messageField: FieldCodec<Message> = recordField<Message>({
   name: nameField,
   body: shortOpaque(workflowLimits.messageBytes),
 })
+
+/** What a mailbox knows of a message from revision 4 on. */
+export interface MessageDetails {
+  /** The only wait that may take it. */
+  readonly step: string
+  /** The time of day that decides whether it is in time for a wait. */
+  readonly sentAt: number
+  /** The number of the ignored add that came with it. */
+  readonly add: number
+  /** Its deduplication key, if it has an `add`. */
+  readonly key: string
+}
+
+export type StoredMessage = Message & Optional<MessageDetails>
+
+const detailFields = { step: nameField, sentAt: countField, add: countField, key: nameField }
+
+export const messageDetailsField: FieldCodec<Optional<MessageDetails>> = openResult<object, MessageDetails>(
+  recordField({}),
+  detailFields,
+)
+
+export const storedMessageField: FieldCodec<StoredMessage> = openResult<Message, MessageDetails>(messageField, detailFields)
 
 export type WaitKind = 'message' | 'children'
 

@@ -12,6 +12,7 @@ import { HeldResults } from './results/held-results.ts'
 import { AttemptTallies } from './jobs/attempt-tallies.ts'
 import { JobKeys } from './jobs/job-keys.ts'
 import { JobTable } from './jobs/job-table.ts'
+import { dropUnread } from './life-cycle/unread-messages.ts'
 import { Mailboxes } from './links/mailboxes.ts'
 import { RateWindows } from './groups/rate-windows.ts'
 import { ReadyQueue } from './groups/ready-queue.ts'
@@ -128,6 +129,7 @@ export class QueueState {
       ['fairGroups', this.ready.turnParts],
       ['connectedWorkersStay', this.workers.disconnectionParts],
       ['stepAttempts', this.tallies.parts],
+      ['messagesHandedOn', this.mailboxes.addedParts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -158,6 +160,7 @@ export class QueueState {
 
   /** Drops the messages, the wait and the relatives of a job that the queue no longer has. */
   forgetLinks(job: JobRecord): void {
+    dropUnread(this, job)
     this.mailboxes.remove(job.id)
     this.families.remove(job.id)
     this.waits.delete(job)

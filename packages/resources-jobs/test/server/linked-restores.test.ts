@@ -2,7 +2,7 @@ import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import type { JobInput } from '../../src/formats/job-records.ts'
 import * as jobs from '../../src/formats/operations.ts'
-import { ReserveIds, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
+import { ReserveIds, RestoreDetail, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
 import * as retired from '../../src/formats/retired/operations.ts'
 import { RecordSteps } from '../../src/formats/step-operations.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
@@ -219,5 +219,51 @@ describe('a restore that is interrupted', () => {
     tester.expire(restorer)
 
     expect(get('parent')).toMatchObject({ job: { state: 'waiting' }, children: { completed: 2, cancelled: 1 } })
+  })
+})
+
+describe('the messages of a restored queue', () => {
+  it('still address their waits, so an earlier revision refuses them', () => {
+    const old = openQueue()
+    old.session.submit(new jobs.Add([input({ key: 'k' })]))
+    const message = { name: 'go', body: 'early' }
+    old.session.submit(new flows.DeliverMessage({ job: old.byKey('k'), message, key: '', step: 'second', dueAt: 0 }))
+    expect(() => restore(old)).toThrow('messages that address one wait')
+
+    const { session, get, attempt } = openQueue()
+    for (const command of old.tester.machine.recreate(old.tester.time, 4)) session.submit(command)
+    session.submit(startWorker(1))
+    const read = (step: string) => session.submit(new flows.AwaitMessage({ ...attempt('k'), step, names: ['go'], timeout: 0 }))
+
+    expect([get('k').unread, read('first').body, read('second').body]).toEqual([1, '', 'early'])
+  })
+
+  it('are still handed on, each with its own add', () => {
+    const old = openQueue()
+    old.session.submit(new jobs.Add([input({ key: 'k' })]))
+    const { session, get, attempt, finish } = openQueue()
+    const copy = openQueue()
+    const stored = { job: old.get('k').job, steps: [], session: 0, failures: [] }
+    const detail = (body: string, data?: string) =>
+      new RestoreDetail({
+        number: 0,
+        message: { name: 'go', body, add: 1 },
+        messageAdd: data === undefined ? undefined : input({ key: 'k', data }),
+      })
+    const job = new RestoreLinkedJob({ stored, keyTtl: 0, number: 0, hadKeyLast: false })
+    for (const command of [new ReserveIds(1), detail('a', 'one'), detail('b'), detail('c', 'two'), job])
+      copy.session.submit(command)
+
+    for (const command of copy.tester.machine.recreate(copy.tester.time, 4)) session.submit(command)
+    session.submit(startWorker(1))
+    finish('k', {})
+
+    const runs = Array.from({ length: 3 }, () => {
+      const { data } = get('k').job.spec
+      const { body } = session.submit(new flows.AwaitMessage({ ...attempt('k'), step: 'go', names: ['go'], timeout: 0 }))
+      finish('k', {})
+      return `${data} ${body}`
+    })
+    expect(runs).toEqual(['one a', 'one b', 'two c'])
   })
 })

@@ -26,6 +26,8 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   const all = jobStates.values().flatMap((name) => jobs.inState(name))
   const links = new LinkBackup(state, all, revision)
   if (!links.isEmpty && !hasQueueRule(revision, 'workflows')) throw tooEarly('jobs with messages, waits or children', 3)
+  if (!hasQueueRule(revision, 'handlersEndWaits') && state.mailboxes.hasAddressed)
+    throw tooEarly('messages that address one wait', revisionOf('handlersEndWaits'))
 
   const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
   const [early] = settingsChangeInput.earlyFields(settings, revision)

@@ -75,15 +75,32 @@ export class LinkBackup {
       yield { tally: tallies.of(job.id) }
       for (const failedStep of tallies.failedStepsOf(job.id)) yield { failedStep }
     }
+    yield* this.detailedMessagesOf(job)
+  }
+
+  private *detailedMessagesOf({ id }: JobRecord): Generator<Optional<AddedLinks>, void, undefined> {
+    const { mailboxes } = this.state
+    if (!this.hasDetailedMessages(id)) return
+
+    let lastAdd: number | undefined
+    for (const { number: _number, ...message } of mailboxes.messagesOf(id)) {
+      yield { message, messageAdd: message.add === lastAdd ? undefined : mailboxes.addOf(message) }
+      lastAdd = message.add ?? lastAdd
+    }
+  }
+
+  private hasDetailedMessages(id: number): boolean {
+    return hasQueueRule(this.revision, 'messagesHandedOn') && this.state.mailboxes.hasMessages(id)
   }
 
   private *linksOf(job: JobRecord, rename: (id: number) => number): Generator<Omit<JobLink, 'number'>, void, undefined> {
     const { mailboxes, families, waits } = this.state
     const { id } = job
 
-    for (const { name, body } of mailboxes.messagesOf(id)) yield { message: { name, body } }
+    const isDetailed = this.hasDetailedMessages(id)
+    if (!isDetailed) for (const { name, body } of mailboxes.messagesOf(id)) yield { message: { name, body } }
     for (const messageKey of mailboxes.keysOf(id)) yield { messageKey }
-    if (mailboxes.unreadOf(id) > 0) yield { unread: mailboxes.unreadOf(id) }
+    if (!isDetailed && mailboxes.unreadOf(id) > 0) yield { unread: mailboxes.unreadOf(id) }
     if (waits.get(id) !== undefined) yield { wait: waits.get(id) }
 
     const parentage = families.parentageOf(id)
@@ -171,6 +188,7 @@ export class LinkedRestores {
 
     if (detail.tally !== undefined) this.state.tallies.change(id, detail.tally)
     if (detail.failedStep !== undefined) this.state.tallies.restoreFailedStep(id, detail.failedStep)
+    if (detail.message !== undefined) this.state.mailboxes.restore(id, detail.message, detail.messageAdd)
   }
 
   restoreJob(commit: CommitOf<typeof RestoreLinkedJob>): void {

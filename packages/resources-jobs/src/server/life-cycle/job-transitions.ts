@@ -14,7 +14,12 @@ import { move } from './move.ts'
 import { phaseOf } from './phases.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
-import { endWait, findWaitEnd } from './wait-ends.ts'
+import { closeMailbox, isBeingReplaced } from './unread-messages.ts'
+import { awaitsMissedTimers, findWaitEnd, leaveWait } from './wait-ends.ts'
+
+/** Milliseconds after which a job asks again, if its wait can't time out until the cluster has caught up on its timers. */
+// Decides replicated state.
+const catchUpDelay = 1_000
 
 /** The error stored in place of the result, when a job completes while its queue is over quota. */
 // Decides replicated state.
@@ -206,8 +211,10 @@ export class JobTransitions {
     const blocksChildren = wait.kind === 'children' && job.keepsGroup && dependentsOf(this.state, job).isCyclic
 
     waits.set(job, { ...wait, isParked: true })
-    move(this.state, blocksChildren ? { ...job, keepsGroup: false } : job, 'delayed', logEntry, wait.deadline)
-    this.resume(job.id, logEntry)
+    const isHeld = awaitsMissedTimers(this.state, job.id, wait)
+    const due = isHeld ? Math.max(wait.deadline, logEntry.timeOfDay + catchUpDelay) : wait.deadline
+    move(this.state, blocksChildren ? { ...job, keepsGroup: false } : job, 'delayed', logEntry, due)
+    if (!isHeld) this.resume(job.id, logEntry)
   }
 
   /** Ends the wait of a job, if it has one and that is over. A job that isn't parked learns of it when it asks again. */
@@ -218,7 +225,7 @@ export class JobTransitions {
     const end = wait && findWaitEnd(this.state, id, wait, logEntry.timeOfDay)
     if (wait === undefined || job === undefined || end === undefined) return
 
-    const resumed = endWait(this.state, job, end)
+    const resumed = leaveWait(this.state, job, wait, end)
     if (wait.isParked) this.moveToWaiting(resumed, logEntry, end.message === undefined ? wait.deadline : 0)
     else jobs.set(resumed)
   }
@@ -256,12 +263,13 @@ export class JobTransitions {
     // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
     if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
+    const isReplaced = state === 'cancelled' && isBeingReplaced(this.state, job)
     const stored = move(this.state, kept, state, logEntry)
     this.state.tallies.onEnded(id)
     waiters.onJobEnded(id, { state, error, output })
 
     // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
-    this.endLinks(stored, state, logEntry)
+    this.endLinks(stored, state, logEntry, isReplaced)
   }
 
   /** Over quota, keeps only the error's name. Reports bypass the quota, so many long errors could multiply the queue's size. */
@@ -276,13 +284,13 @@ export class JobTransitions {
   }
 
   /** A failed job keeps its messages, its wait and its children for a retry. */
-  private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition): void {
-    const { mailboxes, families, waits } = this.state
+  private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition, isReplaced: boolean = false): void {
+    const { families, waits } = this.state
     this.tellParent(job, end, logEntry)
     if (end === 'failed') return
 
     waits.delete(job)
-    mailboxes.dropMessages(job.id)
+    closeMailbox(this.state, job, isReplaced)
     families.release(job.id, end === 'cancelled')
   }
 

@@ -1,5 +1,5 @@
 import type { JobRecord, Step } from '../../formats/job-records.ts'
-import { unfinishedOf, type Wait } from '../../formats/workflow-records.ts'
+import { type StoredMessage, unfinishedOf, type Wait } from '../../formats/workflow-records.ts'
 import type { NumberedMessage } from '../links/mailboxes.ts'
 import type { QueueState } from '../queue-state.ts'
 
@@ -10,16 +10,45 @@ export interface WaitEnd {
 }
 
 /** How the wait of a job would end now. Undefined: it goes on. */
-export function findWaitEnd({ families, mailboxes }: QueueState, id: number, wait: Wait, timeOfDay: number): WaitEnd | undefined {
+export function findWaitEnd(state: QueueState, id: number, wait: Wait, timeOfDay: number): WaitEnd | undefined {
+  const { families } = state
   if (wait.kind === 'children') return unfinishedOf(families.of(id)) > 0 && !isOverdue(wait, timeOfDay) ? undefined : {}
 
-  const message = mailboxes.messagesOf(id).find(({ name }) => wait.names.includes(name))
+  const message = findAnswer(state, id, wait)
   if (message !== undefined) return { step: { name: wait.step, value: message.body, next: '' }, message }
   return isOverdue(wait, timeOfDay) ? { step: { name: wait.step, value: '', next: '' } } : undefined
 }
 
+/** The unread message that a wait would take. */
+export function findAnswer({ mailboxes }: QueueState, id: number, wait: Wait): NumberedMessage | undefined {
+  return mailboxes.messagesOf(id).find((message) => answers(message, wait))
+}
+
+/** A message without a time was stored while timeouts still ended their waits at once, so it is never late. */
+export function answers({ name, step, sentAt = 0 }: Omit<StoredMessage, 'body'>, wait: Wait): boolean {
+  return wait.names.includes(name) && (step === undefined || step === wait.step) && !isOverdue(wait, sentAt)
+}
+
+/** Whether a wait that timed out while the cluster was off may still get its answer, from a timer that was due before that. */
+export function awaitsMissedTimers(state: QueueState, id: number, wait: Wait): boolean {
+  if (wait.kind !== 'message' || wait.deadline === 0 || !state.has('handlersEndWaits')) return false
+  return state.executor.isCatchingUpOn(wait.deadline) && findAnswer(state, id, wait) === undefined
+}
+
 export function isOverdue({ deadline }: Wait, timeOfDay: number): boolean {
   return deadline !== 0 && deadline <= timeOfDay
+}
+
+/**
+ * Lets a job go on whose wait is over. A wait for a message stays until the handler asks again, because a deploy may have renamed
+ * it, and its deadline still decides which messages are in time.
+ * @returns the changed job, which the caller must store.
+ */
+export function leaveWait(state: QueueState, job: JobRecord, wait: Wait, end: WaitEnd): JobRecord {
+  if (wait.kind !== 'message' || !state.has('handlersEndWaits')) return endWait(state, job, end)
+
+  state.waits.set(job, { ...wait, isParked: false })
+  return job
 }
 
 /**

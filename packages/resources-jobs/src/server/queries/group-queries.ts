@@ -1,15 +1,15 @@
 import type { StoredGroup, StoredGroups } from '../../formats/group-operations.ts'
 import { jobStates } from '../../formats/job-records.ts'
-import type { PlainCounts, QueueCounts } from '../../formats/operations.ts'
+import type { PlainCounts } from '../../formats/operations.ts'
 import type { GroupRequest } from '../../formats/views.ts'
-import type { JobState } from '../../job-types.ts'
+import type { JobCounts, JobState } from '../../job-types.ts'
 import { countsOf, waitCountsOf } from './queue-queries.ts'
 import type { QueueState } from '../queue-state.ts'
 
 const unfinishedStates = ['waiting', 'delayed', 'retrying', 'active'] as const
 
 /** The counts of a group, or for `''` of the queue. */
-export function countsIn(state: QueueState, group: string, timeOfDay: number): QueueCounts {
+export function countsIn(state: QueueState, group: string, timeOfDay: number): JobCounts {
   return {
     ...(group === '' ? countsOf(state, timeOfDay) : groupCountsOf(state, group, timeOfDay)),
     ...waitCountsOf(state, group),

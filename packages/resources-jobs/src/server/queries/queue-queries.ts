@@ -68,8 +68,12 @@ export function countsOf(state: QueueState, timeOfDay: number): PlainCounts {
 }
 
 /** @param group `''` for the whole queue. */
-export function waitCountsOf({ waits }: QueueState, group: string): { awaitingMessage: number; awaitingChildren: number } {
-  return { awaitingMessage: waits.count(group, 'message'), awaitingChildren: waits.count(group, 'children') }
+export function waitCountsOf(
+  { waits, mailboxes }: QueueState,
+  group: string,
+): { awaitingMessage: number; awaitingChildren: number; droppedMessages?: number } {
+  const counts = { awaitingMessage: waits.count(group, 'message'), awaitingChildren: waits.count(group, 'children') }
+  return mailboxes.dropped === 0 ? counts : { ...counts, droppedMessages: mailboxes.dropped }
 }
 
 function countsByState({ jobs }: QueueState): Record<JobState, number> {

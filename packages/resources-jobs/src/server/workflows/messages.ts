@@ -1,14 +1,20 @@
 import { QuotaError } from '@copycat/protocol'
-import type { DatedPosition } from '@copycat/state-machine'
-import { CopycatError, type SessionId } from '@copycat/utils'
-import { hasEnded, type JobRecord } from '../../formats/job-records.ts'
+import type { Commit, DatedPosition } from '@copycat/state-machine'
+import { CopycatError } from '@copycat/utils'
+import { describeJob, hasEnded, type JobRecord } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
-import type { Delivery, MessageRequest, WaitStatus } from '../../formats/workflow-operations.ts'
-import { type Wait, workflowLimits } from '../../formats/workflow-records.ts'
+import type { FullDelivery, MessageRequest, WaitStatus } from '../../formats/workflow-operations.ts'
+import { type StoredMessage, type Wait, workflowLimits } from '../../formats/workflow-records.ts'
 import type { AddedJob } from '../../job-types.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
+import { answers, awaitsMissedTimers, endWait, findAnswer, findWaitEnd, isOverdue } from '../life-cycle/wait-ends.ts'
+import type { IgnoredAdd } from '../links/mailboxes.ts'
 import type { QueueState } from '../queue-state.ts'
-import { endWait, findWaitEnd, isOverdue } from '../life-cycle/wait-ends.ts'
+
+/** A message without its value. */
+type Envelope = Omit<StoredMessage, 'body'>
+
+type Sending = Pick<Commit<unknown>, 'session' | keyof DatedPosition>
 
 /** What the earlier parts of a transaction will have done, which its checks can't see in the state. */
 export interface EarlierParts {
@@ -16,8 +22,8 @@ export interface EarlierParts {
   readonly keys: Set<string>
   /** The jobs that they complete or cancel, and whether that frees the job's key. */
   readonly ended: Map<number, boolean>
-  /** How many messages they send to each job, by its id or, if they add it, by its key. */
-  readonly messages: Map<number | string, number>
+  /** The messages that they send to each job, by its id or, if they add it, by its key. */
+  readonly messages: Map<number | string, Envelope[]>
 }
 
 /** How messages are sent to jobs, and received by their handlers. */
@@ -31,57 +37,80 @@ export class Messages {
   }
 
   /** Throws unless the job can take the message, or has it already. */
-  check({ job: selector, message, key }: Delivery, sender: SessionId, earlier?: EarlierParts): void {
-    const { mailboxes, waits, executor } = this.state
+  check(delivery: FullDelivery, commit: Sending, earlier?: EarlierParts): void {
+    const { mailboxes, executor } = this.state
+    const { job: selector, key } = delivery
     const isBeingAdded = selector.id === 0 && earlier?.keys.has(selector.key) === true
     const job = isBeingAdded ? this.state.select(selector) : this.recipientOf(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return
 
     // A definition's timer or hook has no caller to tell, so a failed job keeps its message for a retry.
-    const hasGone = sender === 0 ? isGone : hasEnded
-    const isOpen = job !== undefined && !hasGone(job) && earlier?.ended.has(job.id) !== true
-    if (!isOpen && !isBeingAdded) {
+    const hasCaller = commit.session.id !== 0
+    const hasGone = hasCaller ? hasEnded : isGone
+    const recipient = job !== undefined && !hasGone(job) && earlier?.ended.has(job.id) !== true ? job : undefined
+    if (recipient === undefined && !isBeingAdded) {
       // A timer would be retried for ever, or until another job takes the key.
-      if (sender === 0) return
+      if (!hasCaller) return
       throw undeliverable(selector, job)
     }
 
-    const target = isOpen ? job.id : selector.key
-    const sent = earlier?.messages.get(target) ?? 0
-    earlier?.messages.set(target, sent + 1)
+    const envelope = envelopeOf(delivery, commit)
+    const sent = earlier?.messages.getOrInsert(recipient?.id ?? selector.key, []) ?? []
+    if (envelope.step !== undefined && key !== '' && sent.some((other) => other.key === key)) return
+
+    const refusal = this.whyWaitRefuses(recipient, envelope, sent)
+    if (refusal !== undefined) {
+      if (!hasCaller) return
+      throw new CopycatError('COPYCAT_WAIT_OVER', `the message was not sent, because ${refusal}`, { outcome: 'not-applied' })
+    }
+
+    const ahead = sent.push(envelope) - 1
+    const isFull = ahead + (recipient === undefined ? 0 : mailboxes.unreadOf(recipient.id)) >= workflowLimits.unreadMessages
+    if (!isFull && !executor.isOverQuota) return
 
     // A message that the job is waiting for takes no place, so others can't crowd it out.
-    const isAwaited = isOpen && sent === 0 && waits.get(job.id)?.names.includes(message.name) === true
-    if (isAwaited) return
+    if (recipient !== undefined && ahead === 0 && this.isAwaited(recipient, envelope)) return
 
     if (executor.isOverQuota)
       throw new QuotaError(
         'the queue is over quota, so a job takes only a message that it is waiting for: remove jobs or add memory',
       )
-    if (sent + (isOpen ? mailboxes.unreadOf(job.id) : 0) >= workflowLimits.unreadMessages) {
-      const advice =
-        isOpen && job.state === 'failed' ? 'it has failed, so retry or remove it' : 'send again once it has read some'
-      throw new QuotaError(`${describe(selector)} has ${workflowLimits.unreadMessages} unread messages: ${advice}`)
-    }
+    const advice = recipient?.state === 'failed' ? 'it has failed, so retry or remove it' : 'send again once it has read some'
+    throw new QuotaError(`${describe(selector)} has ${workflowLimits.unreadMessages} unread messages: ${advice}`)
   }
 
-  /** Call {@link check} first. A job that is gone gets nothing. */
-  send({ job: selector, message, key }: Delivery, logEntry: DatedPosition): AddedJob {
+  /**
+   * Call {@link check} first. A job that is gone gets nothing, and neither does a wait that is over.
+   * @param add of the same log entry, if that has found the job's key in use.
+   */
+  send(delivery: FullDelivery, commit: Sending, add: IgnoredAdd | undefined): AddedJob {
     const { mailboxes, waits, executor } = this.state
+    const { job: selector, message, key } = delivery
     const job = this.recipientOf(selector)
     if (job !== undefined && mailboxes.hasKey(job.id, key)) return { id: job.id, isNew: false }
-    if (job === undefined || isGone(job)) {
-      executor.warn(`the message '${message.name}' was dropped, because ${describe(selector)} ${whyUnreachable(job)}`)
+
+    const envelope = envelopeOf(delivery, commit)
+    const isReachable = job !== undefined && !isGone(job)
+    const refusal = isReachable ? this.whyWaitRefuses(job, envelope, []) : `${describe(selector)} ${whyUnreachable(job)}`
+    if (!isReachable || refusal !== undefined) {
+      if (this.state.has('messagesHandedOn')) mailboxes.dropped += 1
+      executor.warn(`the message '${message.name}' was dropped, because ${refusal}`)
       return { id: job?.id ?? 0, isNew: false }
     }
 
-    // The timeout has won even if its timer is late, or the job is between two attempts.
     const wait = waits.get(job.id)
-    if (wait !== undefined && isOverdue(wait, logEntry.timeOfDay)) this.transitions.resume(job.id, logEntry)
-
     mailboxes.addKey(job.id, key)
-    mailboxes.add(job.id, message)
-    if (wait?.names.includes(message.name) === true) this.transitions.resume(job.id, logEntry)
+    if (this.state.has('handlersEndWaits')) {
+      // Only a message that may be handed on needs to know its key.
+      mailboxes.add(job.id, { ...message, ...envelope, key: add && envelope.key }, add)
+      if (wait !== undefined && answers(envelope, wait)) this.transitions.resume(job.id, commit)
+    } else {
+      // The timeout has won even if its timer is late, or the job is between two attempts.
+      if (wait !== undefined && isOverdue(wait, commit.timeOfDay)) this.transitions.resume(job.id, commit)
+
+      mailboxes.add(job.id, message)
+      if (wait?.names.includes(message.name) === true) this.transitions.resume(job.id, commit)
+    }
     return { id: job.id, isNew: true }
   }
 
@@ -97,12 +126,18 @@ export class Messages {
     if (stored !== undefined) return { status: 'done', body: stored.value }
 
     const earlier = waits.get(job.id)
+    const isResumed = earlier?.step === step
     const deadline = timeout === undefined ? 0 : Math.max(1, timeOfDay + timeout)
-    const times = earlier?.step === step ? earlier : { since: timeOfDay, deadline }
+    const times = isResumed ? earlier : { since: timeOfDay, deadline }
     const wait: Wait = { kind: 'message', step, names, since: times.since, deadline: times.deadline, token, isParked: false }
 
-    const end = findWaitEnd(this.state, job.id, wait, timeOfDay)
+    // No message can be too late for a wait that only now begins, whatever the clock has done since it was sent.
+    const present = isResumed ? undefined : findWaitEnd(this.state, job.id, { ...wait, deadline: 0 }, timeOfDay)
+    const isHeld = awaitsMissedTimers(this.state, job.id, wait)
+    const end = present ?? (isHeld ? undefined : findWaitEnd(this.state, job.id, wait, timeOfDay))
     jobs.checkSteps(job, [end?.step ?? { name: step, value: '', next: '' }])
+    if (earlier !== undefined && !isResumed) this.warnOfStrandedAnswer(job, earlier, step)
+
     if (end === undefined) {
       waits.set(job, wait)
       return { status: 'pending', body: '' }
@@ -116,6 +151,54 @@ export class Messages {
     const { jobs, keys } = this.state
     return this.state.select(selector) ?? (selector.id === 0 ? jobs.get(keys.failed.idOf(selector.key)) : undefined)
   }
+
+  /** Only the first answer counts, because a job may wait long for the worker that will take it. */
+  private isAwaited({ id }: JobRecord, envelope: Envelope): boolean {
+    const wait = this.state.waits.get(id)
+    if (wait === undefined) return false
+    if (!this.state.has('handlersEndWaits')) return wait.names.includes(envelope.name)
+
+    return answers(envelope, wait) && findAnswer(this.state, id, wait) === undefined
+  }
+
+  /**
+   * Why the wait that a message addresses can't take it. Undefined: it can, or the message is for any wait.
+   * @param job undefined if the transaction has yet to add it.
+   * @param sent by earlier parts of the transaction.
+   */
+  private whyWaitRefuses(job: JobRecord | undefined, envelope: Envelope, sent: readonly Envelope[]): string | undefined {
+    const { jobs, mailboxes, waits } = this.state
+    const { step, sentAt = 0 } = envelope
+    if (step === undefined) return undefined
+
+    const subject = `the wait '${step}' of ${job === undefined ? 'the new job' : describeJob(job)}`
+    const latest = job && waits.get(job.id)
+    const wait = latest?.step === step ? latest : undefined
+    const isStored = job !== undefined && jobs.stepsOf(job).some(({ name }) => name === step)
+    if (isStored || (wait !== undefined && isOverdue(wait, sentAt))) return `${subject} is over`
+
+    // Until a wait has begun, nobody knows which names it takes.
+    const isAnswer = (other: Envelope): boolean => (wait === undefined ? other.step === step : answers(other, wait))
+    const hasAnswer = sent.some(isAnswer) || (job !== undefined && mailboxes.messagesOf(job.id).some(isAnswer))
+    return hasAnswer ? `${subject} already has its answer` : undefined
+  }
+
+  /** The drop would be reported only when the job ends, which may be months after the deploy that has renamed its wait. */
+  private warnOfStrandedAnswer(job: JobRecord, abandoned: Wait, step: string): void {
+    const answer = findAnswer(this.state, job.id, abandoned)
+    if (answer?.step === undefined) return
+
+    this.state.executor.warn(
+      `${describeJob(job)} has not read the message '${answer.name}' for its wait '${answer.step}', and now waits in '${step}'. `
+        + 'If that wait was renamed, send the message again for the new name',
+    )
+  }
+}
+
+/** A timer's message counts as sent when the timer was due, because the cluster may have been off since. */
+function envelopeOf({ message, key, step = '', dueAt = 0 }: FullDelivery, { session, timeOfDay }: Sending): Envelope {
+  const sentAt = session.id === 0 && dueAt !== 0 ? Math.min(dueAt, timeOfDay) : timeOfDay
+  return { name: message.name, step: step === '' ? undefined : step, key: key === '' ? undefined : key, sentAt }
 }
 
 function isGone(job: JobRecord): boolean {
