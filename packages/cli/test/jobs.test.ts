@@ -60,6 +60,7 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain('nothing was sent')
     expect(await run('jobs', 'show', '/refunds', child)).toMatch(/^unread +1 message$/m)
 
+    await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"grace"}', '--step', 'another decision')
     expect(await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"ada"}')).toBe(`Sent the message to job ${child}.\n`)
     expect(await queue.result(parent.id)).toEqual({ by: 'ada' })
   })

@@ -5,6 +5,11 @@ import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { noteObstacles, useQueue } from './job-groups.ts'
 
+interface Flags {
+  readonly key?: string
+  readonly step?: string
+}
+
 /** Adds `copycat jobs send`. */
 export function addJobMessages(jobs: Command, cli: Cli): void {
   jobs
@@ -14,9 +19,10 @@ export function addJobMessages(jobs: Command, cli: Cli): void {
     .argument('<name>', 'the name of the message')
     .argument('[value]', 'its value, as JSON', parseValue)
     .option('--key <key>', 'a job takes only one message with this key, so the command is safe to repeat')
-    .action(async (path: string, id: number, name: string, parsed: { value: unknown } | undefined, { key }: { key?: string }) => {
+    .option('--step <name>', 'only this wait takes the message, which is refused if the wait is over or has its answer')
+    .action(async (path: string, id: number, name: string, parsed: { value: unknown } | undefined, { key, step }: Flags) => {
       await useQueue(cli, path, async (queue) => {
-        const sent = await cli.change('the queue', queue.send(id, name, parsed?.value, { key }))
+        const sent = await cli.change('the queue', queue.send(id, name, parsed?.value, { key, step }))
 
         // The message is stored, and must not be reported as failed.
         const job = await queue.get(id).catch(() => undefined)

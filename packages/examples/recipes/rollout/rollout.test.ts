@@ -2,7 +2,7 @@
 import { DistributedJobQueue } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'
 import { expect, it, onTestFinished } from 'vitest'
-import { openRollouts } from './rollout.ts'
+import { approve, openRollouts } from './rollout.ts'
 
 const day = 86_400_000
 
@@ -43,7 +43,7 @@ it('reaches each of 10,000 devices and counts it once, although the leader and a
     isBroken: (device) => device === 'device 4711',
   })
   holdAt(1_500)
-  for (const by of ['ada', 'grace']) await rollouts.send(id, 'approve', { by })
+  for (const share of [0.1, 1]) await approve(rollouts, id, share, 'ada')
   await cluster.advance(1_000)
 
   await cluster.kill(await cluster.leader())
@@ -73,10 +73,22 @@ it('rolls back if nobody approves within 30 days', async () => {
   expect(countAt('2')).toBe(0)
 })
 
+it("refuses a second approval of a stage, which doesn't approve the next one", async () => {
+  const { cluster, rollouts, id, countAt } = await startRollout(200)
+  await approve(rollouts, id, 0.1, 'ada')
+  await expect(approve(rollouts, id, 0.1, 'grace')).rejects.toMatchObject({ code: 'COPYCAT_WAIT_OVER' })
+
+  await cluster.advance(1_000)
+  await expect(approve(rollouts, id, 0.1, 'grace')).rejects.toMatchObject({ code: 'COPYCAT_WAIT_OVER' })
+  await cluster.advance(1_000)
+
+  expect(countAt('2')).toBe(20)
+})
+
 it('rolls back after the running stage if it is cancelled', async () => {
   const { cluster, rollouts, id, countAt, holdAt, report } = await startRollout(3_000)
   holdAt(40)
-  for (const by of ['ada', 'grace']) await rollouts.send(id, 'approve', { by })
+  for (const share of [0.1, 1]) await approve(rollouts, id, share, 'ada')
   await cluster.advance(1_000)
 
   await rollouts.send(id, 'cancel')

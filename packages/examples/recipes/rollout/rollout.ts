@@ -23,7 +23,7 @@ const stages = [0.01, 0.1, 1]
 const maxFailureRate = 0.05
 const approvalTimeout = 30 * 86_400_000
 
-/** Start a rollout with `add(rollout)`, and steer it with `send(id, 'approve', { by })` or `send(id, 'cancel')`. */
+/** Start a rollout with `add(rollout)`, and steer it with {@link approve} or `send(id, 'cancel')`. */
 export async function openRollouts(
   copycat: Copycat,
   install: (device: string, version: string, signal: AbortSignal) => Promise<void>,
@@ -34,6 +34,14 @@ export async function openRollouts(
     { concurrency: 100 },
   )
   return rollouts
+}
+
+/**
+ * Approves the stage that reaches this share of the fleet. The message addresses that stage's wait, so a late or second approval
+ * rejects with `COPYCAT_WAIT_OVER` instead of approving the next stage.
+ */
+export async function approve(rollouts: Rollouts, id: number, share: number, by: string): Promise<void> {
+  await rollouts.send(id, 'approve', { by }, { step: `approval of ${share}` })
 }
 
 async function rollOut(job: RolloutJob, { devices, version, previous }: Rollout): Promise<Report> {
