@@ -105,7 +105,7 @@ export class TimerTable implements MemoryUser {
   /**
    * Keeps a timer that has fired until an outcome cancels it or sets it again. It stays among the executor's timers, with a date
    * that never comes, so that snapshots keep it and the resource is not passivated.
-   * @param firedAt the time of day. If it is given, the date at which the timer was due is kept, added to the one that never comes.
+   * @param firedAt the time of day. If it is given, the date at which the timer was due is added to the one that never comes.
    */
   markDue(executor: Executor, { key, attempts, failedSince }: FireTimer, firedAt?: number): void {
     // If the time of day has jumped over a timer's date, it fires at the time of the jump.

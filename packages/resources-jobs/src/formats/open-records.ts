@@ -55,8 +55,8 @@ export function openResult<First extends object, Added = object>(
 }
 
 /**
- * A value that is decoded on its own, so neither part of another record nor a value of a `NumberMap`. Without added fields, it keeps
- * the bytes that it had before.
+ * A value that is decoded on its own, so neither part of another record nor a value of a `NumberMap`. Without added fields, it
+ * keeps the bytes that it had before.
  */
 export function openValue<First extends object, Added>(
   first: FieldCodec<First>,

@@ -145,7 +145,7 @@ export class Mailboxes {
     if (message.add !== undefined) this.untouched.delete(id)
   }
 
-  /** Moves messages to another job, unless it has their keys. They keep their numbers, and so the order in which they were sent. */
+  /** Moves messages to another job, unless it has their keys. They keep their numbers, and so their order. */
   handOn(from: number, to: number, messages: readonly NumberedMessage[]): void {
     this.removeEach(messages, (numbered) => {
       const { number, name, body, key = '' } = numbered
