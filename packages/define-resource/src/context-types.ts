@@ -158,3 +158,23 @@ export interface CommandContext<
     ...value: undefined extends Events[Name] ? [value?: Frozen<Events[Name]>] : [value: Frozen<Events[Name]>]
   ): void
 }
+
+/**
+ * The context of a definition's commands, for a function that several handlers share.
+ * @typeParam Parts the type of an object with the definition's `state`, and any of its `events`, `uses` and `errors`.
+ * @typeParam Timer the names of the timers that the function uses.
+ * @example
+ * ```ts
+ * const parts = { state: { left: 10 }, errors: ['SOLD_OUT'] as const }
+ * const take = (c: CommandContextOf<typeof parts>, count: number) =>
+ *   count > c.state.left ? c.fail('SOLD_OUT') : (c.state.left -= count)
+ * const Seats = defineResource({ name: 'seats', ...parts, commands: { one: (c) => take(c, 1), pair: (c) => take(c, 2) } })
+ * ```
+ */
+export type CommandContextOf<Parts extends { readonly state: object }, Timer extends string = never> = CommandContext<
+  Parts['state'],
+  Parts extends { readonly errors: readonly (infer Code extends string)[] } ? Code : never,
+  Parts extends { readonly events: infer Events } ? Events : object,
+  Timer,
+  Parts extends { readonly uses: infer Uses } ? Uses : object
+>

@@ -12,7 +12,7 @@
  *
  * @packageDocumentation
  */
-export type { CommandContext, Frozen, QueryContext, ReadonlyTable, Table } from './context-types.ts'
+export type { CommandContext, CommandContextOf, Frozen, QueryContext, ReadonlyTable, Table } from './context-types.ts'
 export { defineResource } from './define-resource.ts'
 export { event, table } from './definition.ts'
 export type { DefinedResource, DefinedResourceType, ResourceDefinition } from './definition.ts'

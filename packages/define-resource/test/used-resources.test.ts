@@ -3,7 +3,7 @@ import type { ResourceType } from '@copycat/core'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { type CommandContext, defineResource } from '../src/index.ts'
+import { type CommandContext, type CommandContextOf, defineResource, event, table } from '../src/index.ts'
 import { lead, openCluster, problemsOf } from './clusters.ts'
 import { Orders, Outbox } from './outbox.ts'
 
@@ -38,6 +38,33 @@ describe('a command that writes to another resource', () => {
 
     expect(results).toMatchObject([{ value: 1 }, { reason: { code: 'CANCELLED' } }, { value: 2 }])
     expect(await outbox.list()).toEqual(['place a', 'place b'])
+  })
+
+  it('can be a function that several handlers share, with the type of their context', async () => {
+    const parts = { state: { seats: table<string>() }, events: { taken: event<string>() }, errors: ['TAKEN'] as const, uses }
+    const take = (c: CommandContextOf<typeof parts, 'release'>, seat: string): void => {
+      // @ts-expect-error The definition has no such code.
+      void (() => c.fail('OTHER'))
+      if (c.state.seats.has(seat)) return c.fail('TAKEN')
+
+      c.state.seats.set(seat, 'held')
+      c.timers.release.cancel(seat)
+      c.emit('taken', seat)
+      c.uses.outbox.post(seat)
+    }
+    const Hall = defineResource({
+      name: 'hall',
+      ...parts,
+      timers: { release: (c, seat) => take(c, seat), other: () => undefined },
+      commands: { take: (c, seat: string) => take(c, seat), takeFirst: (c) => take(c, 'A1') },
+    })
+    const { client, outbox } = await openWithOutbox(Hall)
+    const hall = await client.create('/hall', Hall)
+
+    await hall.takeFirst()
+
+    await expect(hall.take('A1')).rejects.toMatchObject({ code: 'TAKEN' })
+    expect(await outbox.list()).toEqual(['A1'])
   })
 
   it('changes nothing if the write is refused, and the commands behind it still run once', async () => {

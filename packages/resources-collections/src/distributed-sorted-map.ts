@@ -14,6 +14,9 @@ import {
   type RangeOptions,
   rangeRules,
   readRange,
+  watchedKeyRules,
+  watchedKeys,
+  type WatchedKeys,
 } from './sorted-map/key-range.ts'
 import { LocalMap } from './map/local-collections.ts'
 import { oneKey } from './map/map-selection.ts'
@@ -73,13 +76,15 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
    * Iterates over the later changes of all keys, of one `key`, or of the keys with a `prefix`, like `DistributedMap.watch`. Any
    * prefix works. Servers filter by the part up to the last `/`, so a prefix that ends with `/` is cheapest.
    */
-  watch(options: WatchOptions<string> & KeyPrefix = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
+  watch(options: WatchOptions<string> & WatchedKeys = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
     checkWatchArguments(options, arguments.length)
-    checkOptions(options, { ...watchRules, ...prefixRules }, 'watch(options)')
+    checkOptions(options, { ...watchRules, ...watchedKeyRules }, 'watch(options)')
 
-    const { key, prefix } = options
+    const { key, prefix, afterKey } = options
     if (key !== undefined && prefix !== undefined) throw new ConfigurationError('prefix', prefix, 'cannot be combined with key')
-    return this.changesOf(key === undefined ? keysWithPrefix(prefix) : oneKey(this.encodeKey(key)), options)
+    if (key !== undefined && afterKey !== undefined)
+      throw new ConfigurationError('afterKey', afterKey, 'cannot be combined with key')
+    return this.changesOf(key === undefined ? watchedKeys(options) : oneKey(this.encodeKey(key)), options)
   }
 
   /**

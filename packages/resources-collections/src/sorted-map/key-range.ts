@@ -42,6 +42,19 @@ export interface KeyRange extends KeyPrefix {
   readonly to?: string | undefined
 }
 
+/**
+ * The keys of a sorted map that a watch is about.
+ * @inline
+ */
+export interface WatchedKeys extends KeyPrefix {
+  /**
+   * Only keys that are higher than this one, also among the `initial` entries. If keys only grow, as in a log, pass the last one
+   * that a reader has seen.
+   * @default from the lowest key
+   */
+  readonly afterKey?: string | undefined
+}
+
 /** Options for iterating over a sorted map. */
 export interface RangeOptions extends KeyRange, IterationOptions {
   /**
@@ -57,6 +70,8 @@ export interface RangeOptions extends KeyRange, IterationOptions {
 }
 
 export const prefixRules: OptionRules<KeyPrefix> = Object.freeze({ prefix: checkText })
+
+export const watchedKeyRules: OptionRules<WatchedKeys> = Object.freeze({ ...prefixRules, afterKey: checkText })
 
 export const keyRangeRules: OptionRules<KeyRange> = Object.freeze({ ...prefixRules, from: checkText, to: checkText })
 
@@ -129,5 +144,18 @@ export function keysWithPrefix(prefix: string = ''): Selection {
     rankOf: (key) => key,
     includes: ([, , key]) => bytes.every((byte, index) => key[index] === byte),
     state: (send, options) => changesOfPages(readRange(send, 'versions', { ...options, prefix })),
+  }
+}
+
+/** The keys with a prefix that are higher than `afterKey`. Servers filter the state, and the client the changes. */
+export function watchedKeys({ prefix, afterKey }: WatchedKeys): Selection {
+  const withPrefix = keysWithPrefix(prefix)
+  if (afterKey === undefined) return withPrefix
+
+  const bound = opaqueText(checkKeyLength(encodeUtf8(afterKey)))
+  return {
+    ...withPrefix,
+    includes: (change) => withPrefix.includes(change) && opaqueText(change[2]) > bound,
+    state: (send, options) => changesOfPages(readRange(send, 'versions', { ...options, prefix, from: `${afterKey}\0` })),
   }
 }
