@@ -33,6 +33,7 @@ export type { ResultOf } from '@copycat/protocol'
 export { defineResource, event, table } from '@copycat/define-resource'
 export type {
   CommandContext,
+  CommandContextOf,
   DefinedResource,
   DefinedResourceType,
   Frozen,
@@ -164,7 +165,7 @@ export type {
   RateLimitOptions,
   RateLimitResult,
 } from '@copycat/resources-coordination'
-export { DistributedJobQueue, UnrecoverableError, JobFailedError, JobNotFoundError } from '@copycat/resources-jobs'
+export { DistributedJobQueue, NamedJobQueue, UnrecoverableError, JobFailedError, JobNotFoundError } from '@copycat/resources-jobs'
 export type {
   AddedJob,
   FinishedChild,
@@ -183,6 +184,7 @@ export type {
   JobQueueSettings,
   JobState,
   JobWorker,
+  NamedJob,
   NewJob,
   Schedule,
   ScheduleInfo,

@@ -24,7 +24,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_JOBS_BACKLOG:
     '`copycat jobs active` shows whether any jobs are stuck. If none are, add workers or raise the concurrency.',
   COPYCAT_JOBS_INTERRUPTED: '`copycat jobs show` shows its data and steps, and `copycat jobs cancel` stops it for good.',
-  COPYCAT_JOBS_NO_WORKER: 'Start a worker and check that it uses this path.',
+  COPYCAT_JOBS_NO_WORKER: 'Start a worker and check that it uses this path and takes jobs with these names.',
   COPYCAT_JOBS_RETRYING:
     "`copycat jobs retrying` lists these jobs, and `copycat jobs show` prints a job's stack trace. "
     + 'If all jobs fail, `copycat jobs pause` stops the queue until you have fixed the cause.',

@@ -64,7 +64,6 @@ import type {
   JobGroupListOptions,
   JobGroupPage,
   JobGroupSettingsChange,
-  JobHandler,
   JobInfo,
   JobListOptions,
   JobOptions,
@@ -82,6 +81,7 @@ import type {
   Schedule,
   ScheduleInfo,
   ScheduleListOptions,
+  WorkHandlers,
   WorkOptions,
 } from './job-types.ts'
 import { hasQueueRule } from './revisions.ts'
@@ -180,11 +180,18 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   /**
    * Starts a worker, which calls `handler` for each of its jobs. Resolves when the cluster has registered the worker, or at once
    * if the queue is not created yet: then the worker starts when it is. `handler` and the callbacks begin in an empty async
-   * context. A second worker from this client on this queue logs a warning.
+   * context. A second worker from this client for the same jobs logs a warning.
+   *
+   * Given a plain object or a module with a handler for each of up to 1,000 job names, the worker gets only those jobs. Before
+   * the cluster has switched to revision 4, such a worker logs a warning and waits. `NamedJobQueue` types each name's jobs.
+   * @typeParam Form leave it out.
    * @throws (rejects) {QuotaError} when this client has 64 workers on the queue.
    */
-  async work(handler: JobHandler<T, R, M>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
-    return startWorker(this, handler as JobHandler<T, R>, options, (command) => this.submit(command, callOptionsOf(options)))
+  async work<Form extends 'function' = never>(
+    handler: WorkHandlers<T, R, M, Form>,
+    options: WorkOptions<T, R> = {},
+  ): Promise<JobWorker> {
+    return startWorker(this, handler, options, (command) => this.submit(command, callOptionsOf(options)))
   }
 
   /**

@@ -9,6 +9,7 @@
  * @packageDocumentation
  */
 export { DistributedJobQueue } from './distributed-job-queue.ts'
+export { type NamedJob, NamedJobQueue } from './named-job-queue.ts'
 export { UnrecoverableError, JobFailedError, JobNotFoundError } from './errors.ts'
 export type {
   AddedJob,

@@ -49,6 +49,8 @@ const introducedBy = {
   handlersEndWaits: 4,
   /** The unread messages of an add-and-send go to the next job with the key, and dropped messages are counted. */
   messagesHandedOn: 4,
+  /** A worker can take only the jobs with certain names. */
+  namedWorkers: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

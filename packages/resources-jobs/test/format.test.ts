@@ -59,6 +59,7 @@ const linked = { ...detailed, wait, parent: 300, children: counts, unread: 2 }
 const operations = {
   add: new jobs.Add([input(), input({ priority: 300 }), full]),
   work: startWorker(1, 300),
+  workByName: new workers.StartNamedWorker({ ...startWorker(1, 300).input, names: ['a', 'é'] }),
   stopWorker: new workers.StopWorker({ ...workerName, stage: 'closed' }),
   finish: new workers.Finish(report({ ...attempt, outcome: 'unrecoverable', delay: 5, error: 'é' })),
   finishWithResult: new workers.FinishWithResult(report({ ...attempt, result: 'r\xff' })),

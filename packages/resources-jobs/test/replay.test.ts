@@ -496,6 +496,35 @@ describeReplay(url, 'slice-limits', types, async (log) => {
   await log.connect().delete(`/${queue}`)
 })
 
+// The backlog takes more than one slice to get into the lines of its names.
+describeReplay(url, 'named-workers', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const { random } = log
+  const pickNamed = (): JobInput => {
+    const job = pickJob(log)
+    return { ...job, spec: { ...job.spec, name: random.pick(['', 'x', 'y', 'z']) } }
+  }
+
+  for (const name of ['x', 'untaken']) log.send(queue, new jobs.Add(range(600).map(() => input({ name, priority: 2 }))))
+  const sessions = [['x'], ['y', 'z'], ['u', 'v', 'w', 'x', 'y']].map((names, number) => {
+    const session = log.register()
+    log.send(queue, new workers.StartNamedWorker({ ...startWorker(number + 1, 2).input, names }), session)
+    return session
+  })
+  log.takeSnapshot()
+
+  for (const round of range(60)) {
+    log.send(queue, new jobs.Add(range(4).map(pickNamed)))
+    log.send(queue, round % 10 === 0 ? new jobs.ChangeSettings({ fairGroups: round % 20 === 0 }) : pickSettings(log))
+    finishActiveJobs(log, queue, random.pick(outcomes))
+    log.tick(50)
+
+    if (round === 30) log.endSession(sessions[1]!)
+    if (round === 45) log.send(queue, startWorker(4))
+    if (round % 20 === 15) log.takeSnapshot()
+  }
+})
+
 describeReplay(
   url,
   'step-attempts',

@@ -1,7 +1,9 @@
 import type { OperationClient, Resource } from '@copycat/core'
 import type { Command } from '@copycat/protocol'
-import { checkCallback, checkOptions, ClosedError, ConfigurationError, toMilliseconds, withoutAsyncContext } from '@copycat/utils'
-import type { JobHandler, JobWorker, WorkOptions } from '../job-types.ts'
+import { checkOptions, ClosedError, ConfigurationError, toMilliseconds, withoutAsyncContext } from '@copycat/utils'
+import type { JobWorker, WorkOptions } from '../job-types.ts'
+import { revisionOf } from '../revisions.ts'
+import { resolveHandlers } from './handlers-by-name.ts'
 import { workRules } from './job-options.ts'
 import { QueueConnection } from './queue-connection.ts'
 import { Worker } from './worker.ts'
@@ -14,7 +16,8 @@ const defaultLockDuration = 30_000
  */
 const workersKey = Symbol.for('copycat.job-workers')
 
-type ClientWithWorkers = OperationClient & { [workersKey]?: Map<string, Set<JobWorker>> }
+type NotedWorker = JobWorker & { readonly names?: readonly string[] | undefined }
+type ClientWithWorkers = OperationClient & { [workersKey]?: Map<string, Set<NotedWorker>> }
 
 /**
  * Implements `DistributedJobQueue.work`.
@@ -22,11 +25,11 @@ type ClientWithWorkers = OperationClient & { [workersKey]?: Map<string, Set<JobW
  */
 export async function startWorker<T, R>(
   resource: Resource,
-  handler: JobHandler<T, R>,
+  handlers: unknown,
   options: WorkOptions<T, R>,
   submit: (command: Command) => Promise<void>,
 ): Promise<JobWorker> {
-  checkCallback('work(handler)', handler)
+  const { handler, names } = resolveHandlers<T, R>(handlers)
   checkOptions(options, workRules, 'work(options)')
 
   const queue = new QueueConnection(resource)
@@ -40,9 +43,10 @@ export async function startWorker<T, R>(
   if (lockDuration < sessionTimeout)
     throw new ConfigurationError('lockDuration', lockDuration, `must be at least the session timeout, ${sessionTimeout} ms`)
 
-  const worker = withoutAsyncContext(() => new Worker(queue, handler, { concurrency, lockDuration, onCompleted, onFailed }))
+  const settings = { concurrency, lockDuration, onCompleted, onFailed, names }
+  const worker = withoutAsyncContext(() => new Worker(queue, handler, settings))
   try {
-    if (!context.isCreationPending) {
+    if (worker.canRegister) {
       await submit(worker.registration())
       worker.onRegistered()
     }
@@ -58,12 +62,18 @@ export async function startWorker<T, R>(
         + 'still runs the old code, so close it first. To run more jobs at once, use the concurrency option',
     )
 
+  if (worker.isOpen && worker.awaitsSwitch)
+    context.logger.warn(
+      `a worker with a handler for each name gets no jobs of '${context.path}' until the cluster switches to revision `
+        + `${revisionOf('namedWorkers')}. Finish the upgrade, or pass work() a single function`,
+    )
+
   return worker
 }
 
 /**
  * Tracks a new worker on its client until it closes.
- * @returns whether the client has another open worker for this queue.
+ * @returns whether the client has another open worker for this queue that takes some of the same jobs.
  */
 function noteWorker<T, R>({ client, context: { path } }: QueueConnection, worker: Worker<T, R>): boolean {
   const owner = client as ClientWithWorkers
@@ -78,5 +88,10 @@ function noteWorker<T, R>({ client, context: { path } }: QueueConnection, worker
     if (workers.size === 0) byPath.delete(path)
   }
 
-  return workers.size > 1
+  return workers.values().some((other) => other !== worker && overlap(other.names, worker.names))
+}
+
+/** Undefined stands for all names. */
+function overlap(names: readonly string[] | undefined, others: readonly string[] | undefined): boolean {
+  return names === undefined || others === undefined || !new Set(names).isDisjointFrom(new Set(others))
 }

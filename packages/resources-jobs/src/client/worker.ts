@@ -22,6 +22,7 @@ import {
   released,
   type Report,
   type ReportAnswer,
+  StartNamedWorker,
   StartWorker,
   stopped,
   type StopStage,
@@ -29,6 +30,7 @@ import {
   type WorkerName,
 } from '../formats/worker-operations.ts'
 import type { Job, JobHandler, JobWorker, WorkerCloseOptions, WorkOptions } from '../job-types.ts'
+import { hasQueueRule } from '../revisions.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
@@ -45,10 +47,15 @@ const maxAbandoned = 100
 /** The handlers' signals fire this many milliseconds before the `timeout` of `close`, so that handlers can still save work. */
 const stopNotice = 2_000
 
+/** Milliseconds after which a worker with names looks again whether its client has learned of the cluster's switch. */
+const switchCheckInterval = 1_000
+
 /** The options of a worker, with their defaults applied. */
 export interface WorkerSettings<T, R> extends Omit<WorkOptions<T, R>, keyof CallOptions> {
   readonly concurrency: number
   readonly lockDuration: number
+  /** The names of the jobs that the worker takes. Undefined: it takes every job. */
+  readonly names: readonly string[] | undefined
 }
 
 /** Receives jobs as session events, runs their handlers, and reports the outcomes. Keeps its jobs when the session changes. */
@@ -78,6 +85,7 @@ export class Worker<T, R> implements JobWorker {
   private abandoned = 0
   /** The value of `abandoned` that was last registered with the cluster. */
   private registeredAbandoned = 0
+  private switchCheck: Timer | undefined
   private isSyncing = false
   private needsSync = false
   /** How far closing has progressed. Undefined while the worker is open. */
@@ -114,17 +122,33 @@ export class Worker<T, R> implements JobWorker {
     ]
 
     // `startWorker` is about to register the worker in this session. Confirm now, because jobs may arrive before the response.
-    if (!context.isCreationPending) this.lock.confirm()
+    if (this.canRegister) this.lock.confirm()
+    else if (this.awaitsSwitch) this.syncAfterSwitch()
   }
 
   get isOpen(): boolean {
     return this.stage === undefined && this.client.isOpen
   }
 
+  get names(): readonly string[] | undefined {
+    return this.settings.names
+  }
+
+  /** Whether the worker has names, and the cluster can't pick jobs by name yet. */
+  get awaitsSwitch(): boolean {
+    return this.settings.names !== undefined && !hasQueueRule(this.client.revision, 'namedWorkers')
+  }
+
+  /** While this is false, the worker stays idle. It then registers by itself. */
+  get canRegister(): boolean {
+    return !this.queue.context.isCreationPending && !this.awaitsSwitch
+  }
+
   /** The command that registers the worker with its current capacity and number of abandoned handlers. */
   registration(): InstanceType<typeof StartWorker> {
-    const { name, abandoned, settings } = this
-    return new StartWorker({ ...name, capacity: this.isOpen ? this.places : 0, lockDuration: settings.lockDuration, abandoned })
+    const { names, lockDuration } = this.settings
+    const input = { ...this.name, capacity: this.isOpen ? this.places : 0, lockDuration, abandoned: this.abandoned }
+    return names === undefined ? new StartWorker(input) : new StartNamedWorker({ ...input, names })
   }
 
   /** Called after the cluster has registered the worker, which it may have forgotten in between. */
@@ -168,6 +192,11 @@ export class Worker<T, R> implements JobWorker {
   /** How many handlers may run at a time, not counting abandoned handlers. */
   private get places(): number {
     return Math.max(0, this.settings.concurrency - Math.max(0, this.abandoned - maxAbandoned))
+  }
+
+  private syncAfterSwitch(): void {
+    if (this.awaitsSwitch) this.switchCheck = this.queue.context.after(switchCheckInterval, () => this.syncAfterSwitch())
+    else this.sync()
   }
 
   private handleEvent(event: unknown): void {
@@ -378,6 +407,8 @@ export class Worker<T, R> implements JobWorker {
 
   /** Reconciles the worker's attempts with the cluster: after lost events, in a new session, or after abandoning a handler. */
   private sync(): void {
+    if (!this.canRegister) return
+
     this.needsSync = true
     if (!this.isSyncing) void withoutAsyncContext(() => this.syncUntilDone())
   }
@@ -460,6 +491,7 @@ export class Worker<T, R> implements JobWorker {
 
     this.stage = 'draining'
     this.host.stuck.close()
+    this.switchCheck?.cancel()
     this.onClose?.()
     void queue.release(new StopWorker({ ...name, stage: 'draining' }))
 

@@ -26,6 +26,8 @@ export const limits = {
   /** Maximum workers, and maximum pending `result` calls, of one session in one queue. */
   workers: 64,
   waiters: 20_000,
+  /** Job names that one worker takes. */
+  names: 1000,
 } as const
 
 /** How a limit of `Infinity` is stored. */

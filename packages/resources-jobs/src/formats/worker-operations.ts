@@ -17,8 +17,9 @@ import {
 } from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
-import { limits, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
+import { limits, nameField, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
+import { type OpenInput, openInput } from './open-records.ts'
 
 /** Identifies an attempt. */
 export interface AttemptId {
@@ -57,21 +58,35 @@ export interface WorkerRegistration extends WorkerName {
   readonly abandoned: number
 }
 
+const registrationFields: Fields<WorkerRegistration> = {
+  ...nameFields,
+  capacity: rangeField(0, limits.concurrency),
+  lockDuration: rangeField(1, limits.duration),
+  abandoned: rangeField(0, 2 * limits.concurrency),
+}
+
 /**
  * Registers a worker or updates its registration, and binds it to the session that sends this command. Allowed over quota
  * although it adds a few bytes. Otherwise no new worker could start and empty the queue.
  */
-export const StartWorker: CommandType<WorkerRegistration> = defineCommand(
-  'work',
-  {
-    ...nameFields,
-    capacity: rangeField(0, limits.concurrency),
-    lockDuration: rangeField(1, limits.duration),
-    abandoned: rangeField(0, 2 * limits.concurrency),
-  },
-  noResult,
-  { allowedOverQuota: 'reserve' },
+export const StartWorker: CommandType<WorkerRegistration> = defineCommand('work', registrationFields, noResult, {
+  allowedOverQuota: 'reserve',
+})
+
+export interface NamedRegistration extends WorkerRegistration {
+  /** The worker gets only jobs with these names. */
+  readonly names: readonly string[]
+}
+
+export const namedRegistrationInput: OpenInput<NamedRegistration> = openInput(
+  recordField<NamedRegistration>({ ...registrationFields, names: listField(nameField, limits.names) }),
 )
+
+/** Like {@link StartWorker}, for a worker with a handler for each name. */
+export const StartNamedWorker: CommandType<NamedRegistration> = defineCommand('workByName', namedRegistrationInput, noResult, {
+  allowedOverQuota: 'reserve',
+  since: 4,
+})
 
 /**
  * The stages of closing a worker, in their order.

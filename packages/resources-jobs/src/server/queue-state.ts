@@ -14,6 +14,7 @@ import { JobKeys } from './jobs/job-keys.ts'
 import { JobTable } from './jobs/job-table.ts'
 import { dropUnread } from './life-cycle/unread-messages.ts'
 import { Mailboxes } from './links/mailboxes.ts'
+import { type NameMatcher, NameSnapshot } from './names/name-matcher.ts'
 import { RateWindows } from './groups/rate-windows.ts'
 import { ReadyQueue } from './groups/ready-queue.ts'
 import { ResultWaiters } from './results/result-waiters.ts'
@@ -87,6 +88,8 @@ export class QueueState {
   readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
   /** The id ranges of ended restores that may still have links to clean up. Maps a range's first id to its length. */
   readonly unsweptIds: NumberMap<number> = idMap()
+  /** Undefined until the queue gets its first worker with names. */
+  names: NameMatcher | undefined
 
   get settings(): Settings {
     return this.currentSettings ?? defaultsAt(this.executor.revision)
@@ -130,6 +133,7 @@ export class QueueState {
       ['connectedWorkersStay', this.workers.disconnectionParts],
       ['stepAttempts', this.tallies.parts],
       ['messagesHandedOn', this.mailboxes.addedParts],
+      ['namedWorkers', new NameSnapshot(this).parts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -146,6 +150,12 @@ export class QueueState {
       () => [{ shift: keys.shift }, ...windows.map(({ shift, duration }) => ({ shift, duration }))],
       (stored) => [keys, ...windows].forEach((table, index) => Object.assign(table, stored[index])),
     )
+  }
+
+  setNames(names: NameMatcher | undefined): void {
+    this.names = names
+    this.ready.nameLines = names?.lines
+    this.workers.named = names?.workers
   }
 
   /** Whether a rule holds at this queue's revision. */

@@ -46,6 +46,10 @@ export class GroupLimits {
     return Math.min(this.sharedWindows.lastExpiry, this.ownWindows.lastExpiry)
   }
 
+  get isOrdered(): boolean {
+    return this.settings().orderedGroups
+  }
+
   of(group: string): GroupSettings {
     return (this.overrides.size === 0 ? undefined : this.overrides.get(group)) ?? noGroupSettings
   }

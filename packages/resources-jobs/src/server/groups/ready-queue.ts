@@ -1,16 +1,10 @@
-import { countField, flagField, numberKey, recordField, signedField, versionedMapOf } from '@copycat/kit'
+import { countField, flagField, recordField, versionedMapOf } from '@copycat/kit'
 import { SnapshotList, type Snapshottable } from '@copycat/state-machine'
-import { type JobRecord, priorityBound } from '../../formats/job-records.ts'
+import type { JobRecord } from '../../formats/job-records.ts'
 import type { GroupLimits } from './group-limits.ts'
+import type { NameLines } from '../names/name-lines.ts'
+import { positionField, type QueuePosition, rankInGroup } from './queue-positions.ts'
 import { type HasTime, idMap, prefixOf } from '../tables.ts'
-
-/** The sort key that a waiting job of a group has among the ready jobs, once it is ready. */
-interface QueuePosition {
-  readonly id: number
-  readonly priority: number
-  /** Sequence number that orders the job among the ready jobs of the same priority. */
-  readonly turn: number
-}
 
 interface Group {
   /** Number of the group's active jobs, plus jobs that block an ordered group between two attempts. */
@@ -20,11 +14,6 @@ interface Group {
   readonly offered: number
 }
 
-const positionField = recordField<QueuePosition>({
-  id: countField,
-  priority: signedField,
-  turn: countField,
-})
 const groupField = recordField<Group>({ active: countField, waiting: countField, offered: countField })
 const emptyGroup: Group = { active: 0, waiting: 0, offered: 0 }
 
@@ -55,6 +44,8 @@ export class ReadyQueue {
   private refilling: string | null = null
   /** Whether only one job of each group is ready at a time, so that the groups take turns. */
   isFair = false
+  /** Learns of every change, once the queue has had a worker with names. */
+  nameLines: NameLines | undefined
   private readonly limits: GroupLimits
   private readonly nextNumber: () => number
 
@@ -108,12 +99,14 @@ export class ReadyQueue {
     const { group, priority } = job.spec
     if (group === '') {
       this.ready.set(priority, id, place)
+      this.nameLines?.addToLine({ id, priority, turn: place })
       return
     }
 
     const position = { id, priority, turn: place }
     const key = memberKey(job)
     this.count(group, { waiting: 1 })
+    this.nameLines?.addMember(job)
 
     const bestHeld = this.held.first(prefixOf(group))
     if (bestHeld !== undefined && bestHeld[0] < key) {
@@ -138,12 +131,38 @@ export class ReadyQueue {
     const { group, priority } = job.spec
     if (group === '') {
       this.ready.delete(priority, job.place)
+      this.nameLines?.removeFromLine({ id: job.id, priority, turn: job.place })
       return
     }
 
     if (!this.held.delete(memberKey(job))) this.withdraw(group, memberKey(job))
     this.count(group, { waiting: -1 })
+    this.nameLines?.removeMember(job)
     this.adjust(group)
+  }
+
+  /** Tells {@link nameLines} of a waiting job that may have been added before they existed. */
+  addToNameLines(job: JobRecord): void {
+    const { id, place, spec } = job
+    const lines = this.nameLines!
+    if (spec.group === '') {
+      if (this.ready.get(spec.priority, place) === id) lines.addToLine({ id, priority: spec.priority, turn: place })
+      return
+    }
+
+    const position = this.offered.get(memberKey(job))
+    if (position !== undefined) lines.addToLine(position)
+    if (position !== undefined || this.held.has(memberKey(job))) lines.addMember(job)
+  }
+
+  /** Whether a job of a group is ready. */
+  isOffered(job: JobRecord): boolean {
+    return this.offered.has(memberKey(job))
+  }
+
+  /** Whether a job of the group may start now, ahead of jobs that no free worker takes. */
+  allowsOvertaking(group: string): boolean {
+    return !this.limits.isOrdered && !this.isBusy(group) && this.limits.allowedStarts(group) > 0
   }
 
   /**
@@ -163,21 +182,27 @@ export class ReadyQueue {
       if (otherKey === key || searched > maxSearchedJobs) break
       if (other.priority !== own.priority) continue
 
-      this.setPosition(otherKey, { ...other, turn: own.turn })
-      this.setPosition(key, { ...own, turn: other.turn })
+      this.swap(key, otherKey)
       return true
     }
 
     return false
   }
 
-  /** Removes a ready job, and counts it for the limits of its group. */
+  /** Swaps the turns of two ready jobs that have the same group and priority. */
+  swapTurns(job: JobRecord, other: JobRecord): void {
+    this.swap(memberKey(job), memberKey(other))
+  }
+
+  /** Removes a job, and counts it for the limits of its group. It is ready, unless it overtakes jobs of other names. */
   start(job: JobRecord, time: number, isOverQuota: boolean): void {
     const { group } = job.spec
     if (group === '') return this.remove(job)
 
-    this.withdraw(group, memberKey(job))
+    const key = memberKey(job)
+    if (this.nameLines === undefined || !this.held.delete(key)) this.withdraw(group, key)
     this.count(group, { active: 1, waiting: -1 })
+    this.nameLines?.removeMember(job)
     this.limits.countStart(group, time, isOverQuota)
     if (this.isFair) this.adjust(group)
   }
@@ -205,6 +230,7 @@ export class ReadyQueue {
    */
   adjust(group: string): boolean {
     if (group === '') return false
+    if (this.nameLines !== undefined && this.allowsOvertaking(group)) this.nameLines.reopen(group)
 
     const room = this.room(group)
     const last = room < 0 ? this.lastOffered(group) : undefined
@@ -266,15 +292,25 @@ export class ReadyQueue {
     this.count(group, { offered: 1 })
   }
 
+  private swap(key: string, otherKey: string): void {
+    const own = this.offered.get(key)!
+    const other = this.offered.get(otherKey)!
+    this.setPosition(otherKey, { ...other, turn: own.turn })
+    this.setPosition(key, { ...own, turn: other.turn })
+  }
+
   private setPosition(key: string, position: QueuePosition): void {
-    this.offered.set(key, position)
+    const before = this.offered.set(key, position)
     this.ready.set(position.priority, position.id, position.turn)
+    this.nameLines?.addToLine(position)
+    if (before !== undefined) this.nameLines?.removeFromLine(before)
   }
 
   private withdraw(group: string, key: string): QueuePosition {
     const position = this.offered.get(key)!
     this.offered.delete(key)
     this.ready.delete(position.priority, position.turn)
+    this.nameLines?.removeFromLine(position)
     this.count(group, { offered: -1 })
     return position
   }
@@ -287,7 +323,6 @@ export class ReadyQueue {
   }
 }
 
-/** Sort key of a waiting job within its group: a job that blocks the ordered group comes first, then by priority and place. */
-function memberKey({ spec: { group, priority }, place, keepsGroup }: JobRecord): string {
-  return prefixOf(group) + numberKey(keepsGroup ? 0 : 1 + priority + priorityBound).slice(-5) + numberKey(place)
+function memberKey(job: JobRecord): string {
+  return prefixOf(job.spec.group) + rankInGroup(job)
 }

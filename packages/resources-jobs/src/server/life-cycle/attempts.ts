@@ -46,10 +46,20 @@ export class Attempts {
 
   /** Assigns ready jobs to workers with free capacity, within the queue's concurrency and rate limits. */
   dispatch(logEntry: DatedPosition, hasTime: HasTime): void {
-    const { jobs, ready, workers, window, settings } = this.state
+    const { jobs, ready, workers, window, settings, names } = this.state
+    names?.settle(hasTime)
     if (settings.isPaused) return
 
     while (workers.hasRoom && jobs.count('active') < settings.globalConcurrency && window.remaining('', settings.rateLimit) > 0) {
+      if (names !== undefined) {
+        const match = names.next(hasTime)
+        if (match === undefined) return
+
+        this.start(match.job, match.worker, logEntry)
+        names.onStarted(match)
+        continue
+      }
+
       const id = ready.first
       const worker = workers.next()
       if (id === undefined || worker === undefined || !hasTime()) return

@@ -1,4 +1,5 @@
 import type { JobRecord } from '../../formats/job-records.ts'
+import type { NameMatcher } from '../names/name-matcher.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** How many of the oldest jobs in a state are asked whether they hold others up. A job that hangs is soon among them. */
@@ -6,6 +7,10 @@ const maxBlockers = 500
 
 /** How many priorities are searched for a job that more urgent ones keep waiting. */
 const maxPriorities = 500
+
+/** How many job names are searched, and how many jobs of each. Every job may have a name of its own. */
+const maxNames = 1_000
+const maxJobsPerName = 20
 
 /**
  * The waiting jobs that may show a backlog, oldest first, without those of paused groups. That is only the first waiting job,
@@ -18,7 +23,20 @@ export function longestWaiting(state: QueueState): JobRecord[] {
   if (first.spec.group === '' || groupLimits.allowedStarts(first.spec.group) > 0) return [first]
 
   const next = ready.firstOfEachPriority().take(maxPriorities)
-  return [first, ...next.map((id) => jobs.get(id)), ...blockedJobs(state)]
+  return oldestFirst(state, [first, ...next.map((id) => jobs.get(id)), ...blockedJobs(state)])
+}
+
+/** Like {@link longestWaiting}, for a queue whose workers have names. There, one name's old jobs say nothing about the others. */
+export function longestWaitingByName(state: QueueState, { lines }: NameMatcher, taken: Iterable<string>): JobRecord[] {
+  const isPaused = ({ spec }: JobRecord): boolean => state.groupLimits.of(spec.group).isPaused
+  const names = new Set([...Iterator.from(taken).take(maxNames), ...lines.names().take(maxNames)])
+
+  const next = names.values().flatMap((name) => lines.firstOfEachPriority(name, isPaused).take(maxJobsPerName))
+  return oldestFirst(state, [...longestWaiting(state), ...next, ...blockedJobs(state)])
+}
+
+function oldestFirst({ groupLimits }: QueueState, jobs: readonly (JobRecord | undefined)[]): JobRecord[] {
+  return jobs
     .filter((job): job is JobRecord => job?.state === 'waiting' && !groupLimits.of(job.spec.group).isPaused)
     .sort((a, b) => a.since - b.since)
 }

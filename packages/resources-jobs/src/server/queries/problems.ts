@@ -2,8 +2,9 @@ import type { HealthProblem } from '@copycat/protocol'
 import { describeJob, type JobRecord } from '../../formats/job-records.ts'
 import { decodeError } from '../../formats/stored-error.ts'
 import { titleOf } from '../../job-search.ts'
-import { longestWaiting } from './backlog.ts'
+import { longestWaiting, longestWaitingByName } from './backlog.ts'
 import { failuresOf } from '../jobs/job-table.ts'
+import type { NameMatcher } from '../names/name-matcher.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Milliseconds for which jobs may wait with no worker, or with no free concurrency slot, before `health()` reports it. */
@@ -12,6 +13,9 @@ const maxWithoutPlace = 600_000
 
 /** Characters of a job's last error that a problem quotes. */
 const maxErrorLength = 200
+
+/** Job names that a problem lists. */
+const maxListedNames = 5
 
 /** The problems of a queue for `health()`. A problem whose `since` is in the future is reported only from that time on. */
 export function problemsOf(state: QueueState): HealthProblem[] {
@@ -75,8 +79,9 @@ function interruptionProblemsOf({ jobs }: QueueState): HealthProblem[] {
 
 /** Problems about jobs that wait too long. Waiting because of `pause` or a rate limit is intended, and not reported. */
 function waitingProblemsOf(state: QueueState): HealthProblem[] {
-  const { jobs, workers, counters, settings } = state
-  const candidates = longestWaiting(state)
+  const { jobs, workers, counters, settings, names } = state
+  const taken = names && workers.takenNames()
+  const candidates = names === undefined ? longestWaiting(state) : longestWaitingByName(state, names, taken ?? [])
   const [first] = candidates
   if (first === undefined || settings.isPaused) return []
 
@@ -86,11 +91,37 @@ function waitingProblemsOf(state: QueueState): HealthProblem[] {
     return [{ code: 'COPYCAT_JOBS_NO_WORKER', message: `${waiting}, and the queue has no worker`, since }]
   }
 
-  const stuck = candidates.find((job) => reasonToWait(job, state) !== undefined)
-  if (stuck === undefined) return []
+  const isTaken = ({ spec }: JobRecord): boolean => taken?.has(spec.name) ?? true
+  const problems =
+    names === undefined
+      ? []
+      : untakenProblemsOf(
+          candidates.filter((job) => !isTaken(job)),
+          names,
+        )
+
+  const stuck = candidates.find((job) => isTaken(job) && reasonToWait(job, state) !== undefined)
+  if (stuck === undefined) return problems
 
   const message = `${waiting}, job ${stuck.id} for more than ten minutes: ${reasonToWait(stuck, state)}`
-  return [{ code: 'COPYCAT_JOBS_BACKLOG', message, since: stuck.since + maxWithoutPlace }]
+  return [...problems, { code: 'COPYCAT_JOBS_BACKLOG', message, since: stuck.since + maxWithoutPlace }]
+}
+
+/** Names the jobs that none of the running workers takes, those that have lacked a worker longest first. */
+function untakenProblemsOf(untaken: readonly JobRecord[], matcher: NameMatcher): HealthProblem[] {
+  const sinceOf = ({ since, spec }: JobRecord): number => Math.max(since, matcher.untakenSince(spec.name))
+  const sorted = untaken.toSorted((a, b) => sinceOf(a) - sinceOf(b))
+  const [first] = sorted
+  if (first === undefined) return []
+
+  const kinds = [...new Set(sorted.map(({ spec }) => describeJobs(spec.name)))]
+  const listed = kinds.slice(0, maxListedNames).join(', ') + (kinds.length > maxListedNames ? ' and others' : '')
+  const message = `no worker takes ${listed}; job ${first.id} is waiting for one`
+  return [{ code: 'COPYCAT_JOBS_NO_WORKER', message, since: sinceOf(first) + maxWithoutWorker }]
+}
+
+function describeJobs(name: string): string {
+  return name === '' ? 'jobs without a name' : `jobs named '${name}'`
 }
 
 /** Why a waiting job does not start. Undefined: a rate limit holds it back. */
@@ -98,6 +129,7 @@ function reasonToWait({ spec }: JobRecord, state: QueueState): string | undefine
   const { jobs, keys, workers, ready, settings, groupLimits } = state
   if (spec.group !== '' && groupLimits.allowedStarts(spec.group) <= 0) return undefined
   if (!workers.hasRoom) return 'all workers are busy'
+  if (workers.nextFor(spec.name) === undefined) return `all workers for ${describeJobs(spec.name)} are busy`
   if (jobs.count('active') >= settings.globalConcurrency) return 'the queue is at its globalConcurrency'
   if (ready.isBusy(spec.group)) return 'its group is at its concurrency limit'
   if (keys.isBlocked(spec.key)) return 'an earlier job with the same key is still active'
