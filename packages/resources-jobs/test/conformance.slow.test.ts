@@ -28,7 +28,7 @@ testStateMachine({
     const key = random.pick(['k', 'l'])
     const options = { group: random.pick(['', 'a']), priority: random.integer(3) - 1, attemptTimeout: random.pick([0, 100]) }
     const delay = random.pick([0, 0, 0, 100])
-    const job = input({ ...options, atMostOnce: random.chance(0.1) }, { delay })
+    const job = input({ ...options, name: key, atMostOnce: random.chance(0.1) }, { delay })
     const limit = random.pick([noRateLimit, { max: 2, duration: 150 }])
 
     const additions = [
@@ -36,8 +36,9 @@ testStateMachine({
       new jobs.Add([job, job]),
       new jobs.Add([input({ ...options, key, keyTtl: random.pick([0, 200]) }, { delay, replaces: random.chance(0.5) })]),
     ]
+    const start = startWorker(name.number, random.integer(20))
     const workerOperations = [
-      startWorker(name.number, random.integer(20)),
+      random.pick([start, start, new workers.StartNamedWorker({ ...start.input, names: [key] })]),
       new workers.StopWorker({ ...name, stage: random.pick(['draining', 'interrupted', 'closed']) }),
       new workers.Finish(report({ ...attempt, outcome: random.pick(outcomes), delay, error: `Error\n${'e'.repeat(500)}` })),
       new workers.FinishWithResult(report({ ...attempt, result: 'r' })),
