@@ -1,3 +1,4 @@
+import { type Listener, listenerOf } from '@copycat/utils'
 import { createAsyncStorage } from '@copycat/utils/internal'
 
 // A job's handler that is left at a wait runs no `finally`, so it would keep its locks for ever. Through these functions, locks
@@ -38,9 +39,9 @@ export function heldLocks(): HeldLock[] {
  * Records that the caller has taken a handle.
  * @returns what to close when the lock is released or lost.
  */
-export function noteLock(lock: HeldLock): { close(): void } {
+export function noteLock(lock: HeldLock): Listener {
   const handles = holders?.getStore()?.handles.add(lock)
-  return { close: () => void handles?.delete(lock) }
+  return listenerOf(() => void handles?.delete(lock))
 }
 
 /** Calls `fn` under a lock that only `fn` uses, so that code which runs beside it doesn't count as its holder. */
