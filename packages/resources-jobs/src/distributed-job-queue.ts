@@ -3,7 +3,7 @@ import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
-import { BulkChange } from './client/bulk-change.ts'
+import { BulkChange, type Skipped } from './client/bulk-change.ts'
 import { groupChangeOf, pausingOf, publicGroupOf } from './client/groups.ts'
 import {
   addRules,
@@ -302,7 +302,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
    * already finished or does not exist.
    *
    * The job's key is released immediately, regardless of `keyTtl`, even if the job had already finished. A new job with that key
-   * waits until the old attempt has finished. Once the job is cancelled, so are its unfinished descendants.
+   * waits until the old attempt has finished. Once the job is cancelled, so are its unfinished and failed descendants.
    */
   async cancel(job: JobReference, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'cancel(options)')
@@ -335,7 +335,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
 
   /**
    * Retries the failed jobs that match, and returns how many. It makes multiple calls, and skips jobs that fail in the meantime.
-   * If it rejects, some jobs may already have been retried.
+   * It also skips a child whose parent has acted on its failure, which only {@link retry} runs again. If it rejects, some jobs
+   * may already have been retried.
    * @param options apply to each of its calls.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
@@ -513,9 +514,15 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     checkOptions(options, callRules, `${method}(options)`)
 
     const { state } = filter
-    if (method === 'retryAll') return this.bulkChange(['failed'], filter, { bulk: RetryJobs, single: Retry }, options)
+    if (method === 'retryAll')
+      return this.bulkChange(['failed'], filter, { bulk: RetryJobs, single: Retry, skips: 'writtenOff' }, options)
     if (method === 'promoteAll')
-      return this.bulkChange(state === undefined ? ['retrying', 'delayed'] : [state], filter, { bulk: PromoteJobs }, options)
+      return this.bulkChange(
+        state === undefined ? ['retrying', 'delayed'] : [state],
+        filter,
+        { bulk: PromoteJobs, skips: 'waits' },
+        options,
+      )
 
     checkState('state', state)
     const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
@@ -569,7 +576,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   private bulkChange(
     states: readonly JobState[],
     filter: JobFilter,
-    { bulk, single }: { bulk: BulkCommand; single?: typeof Cancel },
+    { bulk, single, skips }: { bulk: BulkCommand; single?: typeof Cancel; skips?: Skipped },
     options: CallOptions | undefined,
   ): BulkChange {
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
@@ -580,7 +587,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
         return this.submit(new bulk(selectors), options)
       return Promise.all(selectors.map((selector) => this.submit(new single(selector), options)))
     }
-    return new BulkChange(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, change, bulk === PromoteJobs)
+    return new BulkChange(this.reader({ ...options, consistency: 'LINEARIZABLE' }), states, filter, change, skips)
   }
 }
 

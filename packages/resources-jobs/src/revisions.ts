@@ -51,6 +51,20 @@ const introducedBy = {
   messagesHandedOn: 4,
   /** A worker can take only the jobs with certain names. */
   namedWorkers: 4,
+  /** A parent gets a small result of its child even over quota. */
+  smallResultsStay: 4,
+  /** Canceling a job also cancels its failed descendants. */
+  failedChildrenCancel: 4,
+  /** A parent repeats a wait that it hasn't acted on if a child is retried, and a bulk retry skips the other children. */
+  mendedChildren: 4,
+  /** Children can have their parent's group and priority. */
+  inheritingChildren: 4,
+  /** A job that is woken from a wait keeps its place in the line. */
+  wokenJobsKeepPlace: 4,
+  /** A wait for children can time out. */
+  childTimeouts: 4,
+  /** The search for deadlocks counts toward the work budget. */
+  chargedSearches: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

@@ -141,6 +141,7 @@ export interface FinishedChild<R> {
   readonly id: number
   readonly key: string | undefined
   readonly state: keyof ChildOutcomes
+  /** Reading it throws a `JobNotFoundError` if the child has completed, but its result was not kept. */
   readonly result: R | undefined
   /** The error of its last failed attempt. For a completed child: why its result was not kept. */
   readonly error: JobError | undefined
@@ -153,6 +154,32 @@ export interface FinishedChild<R> {
 export interface FinishedChildren<R> extends ChildOutcomes, AsyncIterable<FinishedChild<R>> {
   readonly total: number
 }
+
+/**
+ * Options for `waitForChildren`.
+ * @inline
+ */
+export interface ChildWaitOptions {
+  /**
+   * Milliseconds after which the wait ends although children are unfinished, from when the job first reached it.
+   * @default Infinity
+   */
+  readonly timeout?: Duration | undefined
+}
+
+/**
+ * A child that had not finished when a wait timed out.
+ * @inline
+ */
+export interface UnfinishedChild extends Omit<FinishedChild<undefined>, 'state'> {
+  readonly state: 'unfinished'
+}
+
+/**
+ * What `waitForChildren` returns with a timeout: the children as they were when the wait ended, also in a replay.
+ * @inline
+ */
+export interface ChildrenSoFar<R> extends ChildProgress, AsyncIterable<FinishedChild<R> | UnfinishedChild> {}
 
 /**
  * What a delayed job waits for.

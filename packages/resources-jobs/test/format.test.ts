@@ -2,6 +2,7 @@
 import type { Operation } from '@copycat/protocol'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { describeFormats } from '@copycat/resource-manager/test/format'
+import * as children from '../src/formats/child-operations.ts'
 import { ChangeGroup } from '../src/formats/group-operations.ts'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
@@ -54,6 +55,15 @@ const message = { name: 'né', body: 'b\xff' }
 const wait = { kind: 'children', step: 'sé', names: ['n'], since: 1, deadline: 2, token: 3, isParked: true } as const
 const child = { id: 300, key: 'ké', group: 'g', state: 'duplicate', error: 'é', output: 'o\xff' } as const
 const counts = { total: 300, completed: 1, failed: 2, cancelled: 3, duplicate: 4 }
+const lastWait = {
+  step: 'sé',
+  position: 1,
+  before: { sealed: 2, timeout: 3 },
+  deadline: 4,
+  token: 300,
+  isParentRetried: true,
+  isStale: false,
+}
 const linked = { ...detailed, wait, parent: 300, children: counts, unread: 2 }
 
 const operations = {
@@ -140,6 +150,22 @@ const operations = {
   viewGroups: new views.ViewGroups({ only: 'behind', after: 'g', limit: 300 }),
   viewSettings: new views.ViewSettings({}),
   viewSchedules: new views.ViewSchedules({ after: 's' }),
+  finishWithSmallResult: new workers.FinishWithSmallResult(report({ ...attempt, result: 'r\xff' })),
+  addInheritingChildren: new children.AddInheritingChildren({
+    ...stepId,
+    value: 'v\xff',
+    inputs: [full],
+    following: 300,
+    inherits: [{ group: true, priority: false }],
+  }),
+  awaitChildrenUntil: new children.AwaitChildrenUntil({ ...stepId, timeout: 300 }),
+  childrenAt: new children.ReadChildrenAt({ ...attempt, from: 1, to: 300, timeoutNumber: 2 }),
+  'restoreDetail, of a family': new RestoreDetail({
+    number: 300,
+    family: { timeouts: 2, toldTimeout: 1, lastWait },
+    parentage: { inheritsGroup: true, isWrittenOff: false },
+    childEnd: { index: 3, timeouts: 1 },
+  }),
 }
 
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
@@ -190,6 +216,12 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   viewCounts: [operations.viewCounts, allCounts],
   viewGroups: [operations.viewGroups, { groups: [group], hasMore: true }],
   viewSettings: [operations.viewSettings, { ...firstSettings, rateLimit, fairGroups: true }],
+  awaitChildrenUntil: [operations.awaitChildrenUntil, { status: 'done', counts, timeoutNumber: 2 }],
+  childrenAt: [operations.childrenAt, [child]],
+  'viewJobs, with a child': [
+    operations.viewJobs,
+    { jobs: [{ ...linked, isWrittenOff: true }], next: 300, timeOfDay: 301, hasChildren: true },
+  ],
   viewSchedules: [operations.viewSchedules, [{ spec: schedule('s'), state }]],
 }
 

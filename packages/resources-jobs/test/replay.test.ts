@@ -3,6 +3,7 @@ import { countField, defineCommand, noResult } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { describeReleasedOperations, describeReplay, range, type Recorder } from '@copycat/resource-manager/test/replay'
 import type { Calendar } from '../src/calendar/calendar.ts'
+import { AddInheritingChildren, AwaitChildrenUntil } from '../src/formats/child-operations.ts'
 import { endOfDelay } from '../src/formats/clock-skew.ts'
 import { ChangeGroup } from '../src/formats/group-operations.ts'
 import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
@@ -775,6 +776,62 @@ describeReplay(url, 'workflows', types, async (log) => {
   for (let round = 0; round < 4; round++)
     await log.sendRandomly(DistributedJobQueue, 400, (queue) => [...queueCommands(log, queue), ...workflowCommands(log, queue)])
 })
+
+describeReplay(
+  url,
+  'children',
+  types,
+  (log) => {
+    const queue = log.create(DistributedJobQueue)
+    const attemptOf = (name: string): workers.AttemptId => {
+      const { id, token } = listJobs(log, queue, 'active').find(({ spec }) => spec.name === name)!
+      return { id, token }
+    }
+    const finish = (name: string, outcome: workers.AttemptOutcome): unknown =>
+      log.send(queue, new workers.Finish(report({ ...attemptOf(name), outcome })))
+    const wait = (step: string, timeout?: number): unknown =>
+      log.send(queue, new AwaitChildrenUntil({ ...attemptOf('parent'), step, timeout }))
+    const store = (name: string): unknown =>
+      log.send(queue, new workers.SaveSteps({ ...attemptOf('parent'), steps: [{ name, value: 'v', next: '' }] }))
+    const retryAll = (): unknown =>
+      log.send(queue, new selections.RetryJobs(listJobs(log, queue, 'failed').map(({ id }) => byId(id))))
+
+    log.send(queue, startWorker(1, 9))
+    log.send(queue, new jobs.Add([input({ name: 'parent', group: 'g', priority: 3 })]))
+    log.takeSnapshot()
+    log.activate(4)
+
+    const inputs = [input({ name: 'a' }), input({ name: 'b' }), input({ name: 'c' })]
+    const inherits = inputs.map((_, index) => ({ group: index > 0, priority: index < 2 }))
+    log.send(queue, new AddInheritingChildren({ ...attemptOf('parent'), step: 'add', value: '', inputs, following: 0, inherits }))
+    finish('a', 'unrecoverable')
+    wait('first', 50)
+    finish('parent', 'snoozed')
+    log.takeSnapshot()
+    log.advance(50)
+
+    wait('first', 50)
+    store('first')
+    finish('parent', 'unrecoverable')
+    retryAll()
+    log.takeSnapshot()
+
+    log.setOverQuota(true)
+    log.send(queue, new workers.FinishWithSmallResult(report({ ...attemptOf('b'), result: 'r'.repeat(256) })))
+    log.setOverQuota(false)
+    finish('a', 'unrecoverable')
+    wait('first', 0)
+    for (const step of ['first', 'acted']) store(step)
+    finish('c', 'unrecoverable')
+    retryAll()
+    log.takeSnapshot()
+
+    log.send(queue, new jobs.Cancel(byId(attemptOf('parent').id)))
+    finish('parent', 'stopped')
+    log.advance(5)
+  },
+  3,
+)
 
 describeReplay(
   url,

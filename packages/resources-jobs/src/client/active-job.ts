@@ -1,8 +1,8 @@
 import type { Precondition } from '@copycat/core'
 import type { Duration } from '@copycat/utils'
 import type { Assignment } from '../formats/job-records.ts'
-import type { Job, NewJob } from '../job-types.ts'
-import type { FinishedChildren, MessageWaitOptions } from '../workflow-types.ts'
+import type { ChildJob, Job } from '../job-types.ts'
+import type { ChildWaitOptions, MessageWaitOptions } from '../workflow-types.ts'
 import type { AttemptFlow } from './attempt-flow.ts'
 import type { AttemptWaits } from './attempt-waits.ts'
 import { publicLimit } from './job-options.ts'
@@ -39,10 +39,10 @@ export class ActiveJob<T> implements Job<T> {
   readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this.#controls.sleep(name, delay))
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
     this.#wait(step, () => this.#controls.openWaits().waitForMessage(step, names, options))) as Job<T>['waitForMessage']
-  readonly addChildren = (step: string, jobs: Iterable<NewJob<unknown>>): Promise<void> =>
+  readonly addChildren = (step: string, jobs: Iterable<ChildJob<unknown>>): Promise<void> =>
     this.#controls.openWaits().children.addChildren(step, jobs)
-  readonly waitForChildren = <R>(step: string): Promise<FinishedChildren<R>> =>
-    this.#wait(step, () => this.#controls.openWaits().children.waitForChildren(step)) as Promise<FinishedChildren<R>>
+  readonly waitForChildren = ((step: string, options?: ChildWaitOptions) =>
+    this.#wait(step, () => this.#controls.openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls

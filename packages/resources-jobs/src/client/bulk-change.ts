@@ -1,5 +1,6 @@
 import { toMilliseconds } from '@copycat/utils'
 import type { JobSelector } from '../formats/operations.ts'
+import type { LinkedJob } from '../formats/workflow-records.ts'
 import type { JobBulkChange, JobExtent, JobFilter, JobState } from '../job-types.ts'
 import type { JobReader } from './job-reader.ts'
 
@@ -8,6 +9,9 @@ const pageLength = 250
 
 /** Changes some or all of the jobs, beginning with the first, and says for each of those whether it did. */
 type Change = (selectors: readonly JobSelector[]) => Promise<readonly boolean[]>
+
+/** The delayed jobs that wait for a message or for children, or the failed children that their parents have gone on without. */
+export type Skipped = 'waits' | 'writtenOff'
 
 /**
  * Changes the jobs in some states that match a filter, page by page. It stops at the jobs that were last at the start, so it also
@@ -18,11 +22,10 @@ export class BulkChange implements JobBulkChange {
   private readonly states: readonly JobState[]
   private readonly filter: JobFilter
   private readonly change: Change
-  private readonly skipsWaits: boolean
+  private readonly skips: Skipped | undefined
 
-  /** @param skipsWaits leaves out the delayed jobs that wait for a message or for children. */
-  constructor(reader: JobReader, states: readonly JobState[], filter: JobFilter, change: Change, skipsWaits: boolean) {
-    this.skipsWaits = skipsWaits
+  constructor(reader: JobReader, states: readonly JobState[], filter: JobFilter, change: Change, skips?: Skipped) {
+    this.skips = skips
     this.reader = reader
     this.states = states
     this.filter = { ...filter }
@@ -32,16 +35,22 @@ export class BulkChange implements JobBulkChange {
   async preview(): Promise<{ count: number; extents: JobExtent[] }> {
     const { name = '', group = '' } = this.filter
     const extents = await this.currentExtents()
-    if (name !== '' || extents[0]!.enteredBy !== 0 || !this.reader.canCount(group))
+    const isFiltered = name !== '' || extents[0]!.enteredBy !== 0 || !this.reader.canCount(group)
+    if (isFiltered || (this.skips === 'writtenOff' && (await this.reader.mayHaveWrittenOff())))
       return { count: await this.forEachPage(extents, (selectors) => Promise.resolve(selectors.map(() => true))), extents }
 
     const counts = await this.reader.counts(group)
-    const skipped = this.skipsWaits && this.states.includes('delayed') ? counts.awaitingMessage + counts.awaitingChildren : 0
+    const skipped =
+      this.skips === 'waits' && this.states.includes('delayed') ? counts.awaitingMessage + counts.awaitingChildren : 0
     return { count: this.states.reduce((sum, state) => sum + counts[state], 0) - skipped, extents }
   }
 
   async run(extents?: readonly JobExtent[]): Promise<number> {
     return this.forEachPage(extents ?? (await this.currentExtents()), this.change)
+  }
+
+  private isSkipped({ wait, isWrittenOff = false }: LinkedJob): boolean {
+    return this.skips === 'waits' ? wait !== undefined : this.skips === 'writtenOff' && isWrittenOff
   }
 
   private currentExtents(): Promise<JobExtent[]> {
@@ -62,7 +71,7 @@ export class BulkChange implements JobBulkChange {
 
       for (let after = 0; after < last;) {
         const { jobs, next } = await this.reader.find({ ...request, after })
-        const wanted = jobs.filter(({ wait }) => wait === undefined || !this.skipsWaits)
+        const wanted = jobs.filter((job) => !this.isSkipped(job))
         let selectors = wanted.flatMap(({ job: { id, position } }) => (position <= last ? [{ id, key: '', position }] : []))
 
         while (selectors.length > 0) {

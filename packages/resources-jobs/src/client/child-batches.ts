@@ -49,7 +49,8 @@ export class ChildBatches<Job> {
     return this.progress.hash === hash
   }
 
-  next(): { inputs: JobInput[]; progress: BatchProgress } {
+  next(): { jobs: Job[]; inputs: JobInput[]; progress: BatchProgress } {
+    const first = this.progress.added
     const inputs: JobInput[] = []
     let bytes = 0
     while (this.progress.added < this.jobs.length && inputs.length < limits.jobs) {
@@ -60,7 +61,7 @@ export class ChildBatches<Job> {
 
       inputs.push(this.take(input))
     }
-    return { inputs, progress: this.progress }
+    return { jobs: this.jobs.slice(first, this.progress.added), inputs, progress: this.progress }
   }
 
   /** A key identifies a child, whose data may then differ between attempts, for example by a timestamp. */

@@ -24,6 +24,8 @@ import { infoOf } from './job-values.ts'
 
 export const defaultPageLength = 100
 
+const lastJob = { after: 0, limit: 1, reverse: true, isBrief: true, name: '', group: '', enteredBy: 0, text: '' }
+
 type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'search'>
 
 /** Reads the jobs, groups, settings and schedules of a queue. */
@@ -43,9 +45,16 @@ export class JobReader {
 
   /** The position of the last job in a state, or 0, and the cluster's time of day. */
   async endOf(state: JobState): Promise<{ last: number; timeOfDay: number }> {
-    const request = { state, after: 0, limit: 1, reverse: true, isBrief: true, name: '', group: '', enteredBy: 0, text: '' }
+    const request = { ...lastJob, state }
     const { jobs, timeOfDay } = await this.read(ViewJobs, request, (retired) => retired.datedJobs(request))
     return { last: jobs[0]?.job.position ?? 0, timeOfDay }
+  }
+
+  /** Whether a bulk retry may skip some failed jobs. */
+  async mayHaveWrittenOff(): Promise<boolean> {
+    const request = { ...lastJob, state: 'failed' as const }
+    const view = await this.read(ViewJobs, request, () => Promise.resolve(undefined))
+    return view?.hasChildren === true
   }
 
   /** Whether the members can count the jobs of a group, or for `''` of the queue. */

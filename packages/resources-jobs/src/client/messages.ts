@@ -1,6 +1,6 @@
 import type { ResourceContext } from '@copycat/core'
 import type { Command } from '@copycat/protocol'
-import { checkOptions, ConfigurationError, type OptionRules, toMilliseconds } from '@copycat/utils'
+import { checkOptions, ConfigurationError, type Duration, type OptionRules, toMilliseconds } from '@copycat/utils'
 import { DeliverMessage, type MessageRequest, SendMessage } from '../formats/workflow-operations.ts'
 import { workflowLimits } from '../formats/workflow-records.ts'
 import type { AddedJob, JobReference } from '../job-types.ts'
@@ -43,7 +43,11 @@ export function messageRequestOf(names: unknown, options: MessageWaitOptions): P
   for (const name of list) checkName('waitForMessage(names)', name)
 
   checkOptions(options, { timeout: true }, 'waitForMessage(options)')
-  const hasTimeout = toMilliseconds('timeout', options.timeout ?? Infinity) !== Infinity
-  const timeout = hasTimeout ? Math.max(0, Math.ceil(checkDelay('timeout', options.timeout))) : undefined
-  return { names: list as string[], timeout }
+  return { names: list as string[], timeout: waitTimeoutOf(options.timeout) }
+}
+
+/** Whole milliseconds, or undefined for a wait without end. @throws {ConfigurationError} */
+export function waitTimeoutOf(timeout: Duration | undefined): number | undefined {
+  const hasTimeout = toMilliseconds('timeout', timeout ?? Infinity) !== Infinity
+  return hasTimeout ? Math.max(0, Math.ceil(checkDelay('timeout', timeout))) : undefined
 }

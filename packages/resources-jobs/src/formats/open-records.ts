@@ -1,5 +1,14 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { bytesField, decodeField, encodeField, type FieldCodec, type Fields, listField, recordField } from '@copycat/kit'
+import {
+  bytesField,
+  decodeField,
+  encodeField,
+  type FieldCodec,
+  type Fields,
+  flagField,
+  listField,
+  recordField,
+} from '@copycat/kit'
 import { UnknownOperationError } from '@copycat/protocol'
 import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { nameField } from './fields.ts'
@@ -35,6 +44,8 @@ type Codecs = ReadonlyMap<string, FieldCodec<unknown>>
 
 // Decides replicated state.
 const maxAddedFields = 100
+
+const entryMarker = Number.MAX_SAFE_INTEGER
 
 const encodedFields = listField(recordField<EncodedField>({ name: nameField, bytes: bytesField }), maxAddedFields)
 
@@ -73,6 +84,40 @@ export function openValue<First extends object, Added>(
     read(input) {
       const record = first.read(input)
       return withKnown(record, codecs, input.isAtEnd ? [] : encodedFields.read(input)) as First & Optional<Added>
+    },
+  }
+}
+
+/**
+ * Like {@link openValue}, for a `NumberMap`, whose values follow each other without lengths. A record with added fields begins
+ * with a marker, in place of its first field.
+ * @param first the first of these must be a count or a flag.
+ */
+export function openEntry<First extends object, Added>(
+  first: Fields<First>,
+  added: Fields<Added>,
+): FieldCodec<First & Optional<Added>> {
+  const codecs: Codecs = new Map(Object.entries<FieldCodec<unknown>>(added))
+  const fields = Object.entries<FieldCodec<unknown>>(first)
+  const [headName, headField] = fields[0]!
+  const all = recordField(first)
+  const tail = recordField<Record<string, unknown>>(Object.fromEntries(fields.slice(1)))
+
+  return {
+    write(out, record) {
+      const encoded = encodeAdded(codecs, record)
+      if (encoded.length === 0 && Reflect.get(record, headName) !== entryMarker) return all.write(out, record)
+
+      out.writeVarint(entryMarker)
+      writeRecord(out, all, record, encoded)
+    },
+    read(input) {
+      const head = input.varint()
+      const record =
+        head === entryMarker
+          ? withKnown(all.read(input), codecs, encodedFields.read(input))
+          : { [headName]: headField === flagField ? head === 1 : head, ...tail.read(input) }
+      return record as First & Optional<Added>
     },
   }
 }

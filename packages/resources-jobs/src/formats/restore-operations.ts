@@ -10,9 +10,10 @@ import {
   recordField,
 } from '@copycat/kit'
 import { type DetailedJob, detailedJobField } from './failures.ts'
+import { familyAdditions, type FamilyAdditions, parentageAdditions, type ParentageAdditions } from './family-records.ts'
 import { limits, nameField } from './fields.ts'
 import { inputField, type JobInput } from './job-records.ts'
-import { type OpenInput, openInput, type Optional } from './open-records.ts'
+import { type OpenInput, openInput, openResult, type Optional } from './open-records.ts'
 import { type AttemptTally, type FailedStep, failedStepField, tallyField } from './step-operations.ts'
 import {
   type Child,
@@ -94,6 +95,10 @@ export interface AddedLinks {
   readonly message: StoredMessage
   /** The ignored add of that message, unless it shares the last one with an earlier message. */
   readonly messageAdd: JobInput
+  /** These three add to the links that were restored before them. */
+  readonly family: Optional<FamilyAdditions>
+  readonly parentage: Optional<ParentageAdditions>
+  readonly childEnd: { readonly index: number; readonly timeouts: number }
 }
 
 export type JobDetail = Pick<JobLink, 'number'> & Optional<AddedLinks>
@@ -105,6 +110,9 @@ export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'num
     failedStep: { field: failedStepField, rule: 'stepAttempts' },
     message: { field: storedMessageField, rule: 'handlersEndWaits' },
     messageAdd: { field: inputField, rule: 'messagesHandedOn' },
+    family: { field: openResult(recordField<object>({}), familyAdditions), rule: 'mendedChildren' },
+    parentage: { field: openResult(recordField<object>({}), parentageAdditions), rule: 'mendedChildren' },
+    childEnd: { field: recordField({ index: countField, timeouts: countField }), rule: 'childTimeouts' },
   },
 )
 

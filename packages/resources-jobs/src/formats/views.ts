@@ -38,7 +38,7 @@ function defineView<Request, Result>(
 
 // The lists have no limit of their own here, so that a revision can raise the queue's.
 const jobView = openResult(
-  recordField<Omit<LinkedJob, 'attempts'>>({
+  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff'>>({
     job: jobField,
     steps: listField(openResult(stepField), unlimited),
     session: countField,
@@ -48,7 +48,10 @@ const jobView = openResult(
     children: optionalField(openResult(childCountsField)),
     unread: countField,
   }),
-  { attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }) },
+  {
+    attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }),
+    isWrittenOff: flagField,
+  },
 )
 
 export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
@@ -60,12 +63,21 @@ export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
 /** A page of jobs, and the cluster's time of day. */
 export interface JobsView extends FoundJobs<LinkedJob> {
   readonly timeOfDay: number
+  /** True if any job of the queue is a child. */
+  readonly hasChildren?: boolean | undefined
 }
 
 export const ViewJobs: View<SearchRequest, JobsView> = defineView(
   'viewJobs',
   openInput(recordField(searchFields)),
-  openResult(recordField<JobsView>({ jobs: listField(jobView, limits.jobs), next: countField, timeOfDay: countField })),
+  openResult(
+    recordField<Omit<JobsView, 'hasChildren'>>({
+      jobs: listField(jobView, limits.jobs),
+      next: countField,
+      timeOfDay: countField,
+    }),
+    { hasChildren: flagField },
+  ),
 )
 
 /** The counts of a group, or for `''` of the queue. */

@@ -17,6 +17,7 @@ import {
 } from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
+import { smallResultBytes } from './family-records.ts'
 import { limits, nameField, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
 import { type OpenInput, openInput } from './open-records.ts'
@@ -179,6 +180,14 @@ export const FinishWithLargeResult: CommandType<Report, ReportAnswer> = defineCo
   reportField(unlimited),
   answerField,
   { allowedOverQuota: 'reserve', since: 2 },
+)
+
+/** Like {@link FinishWithResult}, for a result that a parent has room for. No quota refuses it. */
+export const FinishWithSmallResult: CommandType<Report, ReportAnswer> = defineCommand(
+  'finishWithSmallResult',
+  reportField(smallResultBytes),
+  answerField,
+  { allowedOverQuota: true, since: 4 },
 )
 
 /** The command that carries a report. */

@@ -5,6 +5,8 @@ import {
   countField,
   defineCommand,
   defineQuery,
+  type FieldCodec,
+  type Fields,
   listField,
   opaqueField,
   optionalField,
@@ -74,12 +76,12 @@ export interface StepId extends AttemptId {
   readonly step: string
 }
 
-const stepFields = { ...attemptFields, step: nameField }
+export const stepFields: Fields<StepId> = { ...attemptFields, step: nameField }
 
 /** `pending`: the handler must snooze, which parks its job. `lost`: the attempt has ended. */
 export type WaitStatus = 'done' | 'pending' | 'lost'
 
-const statusField = choiceField<WaitStatus>(['done', 'pending', 'lost'])
+export const statusField: FieldCodec<WaitStatus> = choiceField<WaitStatus>(['done', 'pending', 'lost'])
 
 export interface MessageRequest extends StepId {
   readonly names: readonly string[]
@@ -109,15 +111,17 @@ export interface ChildBatch extends StepId {
   readonly following: number
 }
 
+export const batchFields: Fields<ChildBatch> = {
+  ...stepFields,
+  value: opaqueField,
+  inputs: listField(inputField, limits.jobs),
+  following: countField,
+}
+
 /** Adds children and stores the step, unless the job has that step. Returns false if the attempt has ended. */
 export const AddChildren: CommandType<ChildBatch, boolean> = defineCommand(
   'addChildren',
-  recordField<ChildBatch>({
-    ...stepFields,
-    value: opaqueField,
-    inputs: listField(inputField, limits.jobs),
-    following: countField,
-  }),
+  recordField(batchFields),
   booleanResult,
   { since: 3 },
 )

@@ -1,4 +1,13 @@
-import { choiceField, countField, type FieldCodec, flagField, listField, opaqueField, recordField } from '@copycat/kit'
+import {
+  choiceField,
+  countField,
+  type FieldCodec,
+  type Fields,
+  flagField,
+  listField,
+  opaqueField,
+  recordField,
+} from '@copycat/kit'
 import type { DetailedJob } from './failures.ts'
 import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
 import { openResult, type Optional } from './open-records.ts'
@@ -90,14 +99,16 @@ export interface Child {
   readonly output: string
 }
 
-export const childField: FieldCodec<Child> = recordField<Child>({
+export const childFields: Fields<Child> = {
   id: countField,
   key: nameField,
   group: nameField,
   state: choiceField<Child['state']>(['unfinished', ...childEnds]),
   error: shortText(unlimited),
   output: opaqueField,
-})
+}
+
+export const childField: FieldCodec<Child> = recordField(childFields)
 
 /** How many children a job has added, and how many of them have ended in each way. */
 export type ChildCounts = Readonly<Record<ChildEnd | 'total', number>>
@@ -118,7 +129,8 @@ export interface Family extends ChildCounts {
   readonly isReleased: boolean
 }
 
-export const familyField: FieldCodec<Family> = recordField<Family>({ ...countFields, sealed: countField, isReleased: flagField })
+export const familyFields: Fields<Family> = { ...countFields, sealed: countField, isReleased: flagField }
+export const familyField: FieldCodec<Family> = recordField(familyFields)
 
 /** Where a job is among the children of its parent. */
 export interface Parentage {
@@ -126,7 +138,8 @@ export interface Parentage {
   readonly index: number
 }
 
-export const parentageField: FieldCodec<Parentage> = recordField<Parentage>({ parent: countField, index: countField })
+export const parentageFields: Fields<Parentage> = { parent: countField, index: countField }
+export const parentageField: FieldCodec<Parentage> = recordField(parentageFields)
 
 /** A job with its links to other jobs. */
 export interface LinkedJob extends DetailedJob {
@@ -138,4 +151,6 @@ export interface LinkedJob extends DetailedJob {
   readonly unread: number
   /** Present if the failures of steps have made these differ from the count in the job's record. */
   readonly attempts?: { readonly total: number; readonly counted: number } | undefined
+  /** True for a failed job that a bulk retry skips. */
+  readonly isWrittenOff?: boolean | undefined
 }

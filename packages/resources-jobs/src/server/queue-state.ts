@@ -14,6 +14,7 @@ import { JobKeys } from './jobs/job-keys.ts'
 import { JobTable } from './jobs/job-table.ts'
 import { dropUnread } from './life-cycle/unread-messages.ts'
 import { Mailboxes } from './links/mailboxes.ts'
+import { writtenOffBy } from './links/open-waits.ts'
 import { type NameMatcher, NameSnapshot } from './names/name-matcher.ts'
 import { RateWindows } from './groups/rate-windows.ts'
 import { ReadyQueue } from './groups/ready-queue.ts'
@@ -81,7 +82,7 @@ export class QueueState {
   readonly waiters: ResultWaiters = new ResultWaiters(this.nextNumber, this.heldResults)
   readonly scheduledJobs: ScheduledJobs = new ScheduledJobs()
   readonly mailboxes: Mailboxes = new Mailboxes(this.nextNumber, this.consumeStep)
-  readonly families: Families = new Families()
+  readonly families: Families = new Families((rule) => this.has(rule))
   readonly waits: WaitTable = new WaitTable()
   readonly tallies: AttemptTallies = new AttemptTallies(this.consumeStep)
   /** The ids that restores have reserved, by their sessions. */
@@ -172,7 +173,7 @@ export class QueueState {
   forgetLinks(job: JobRecord): void {
     dropUnread(this, job)
     this.mailboxes.remove(job.id)
-    this.families.remove(job.id)
+    this.families.remove(job.id, writtenOffBy(this, job))
     this.waits.delete(job)
     this.tallies.remove(job.id)
     this.keys.failed.onRemoved(job)

@@ -226,12 +226,12 @@ describe('a failed child that is retried', () => {
     expect((await job()).result).toEqual(['completed A', 'completed B'])
   })
 
-  it('stays failed for a parent whose wait has ended', async () => {
+  it('stays failed for a parent that has gone on', async () => {
     const root = async (job: Job<string>) => ({ children: await fanOut(job, childrenOf('a')), go: await waitToGo(job) })
     const { queue, id, job } = await startWorkflow(root, {}, failOnce())
     await job()
 
-    await queue.retryAll()
+    await queue.retry((await queue.list('failed')).jobs[0]!.id)
     await queue.send({ key: 'a' }, 'go', 'A')
     await job()
     await queue.send(id, 'go')
@@ -261,7 +261,7 @@ describe('the children of a parent', () => {
     expect((await queue.counts()).cancelled).toBeLessThanOrEqual(501)
 
     await shop.pass(10)
-    expect(await queue.counts()).toMatchObject({ cancelled: 1_202, failed: 1, delayed: 0, awaitingChildren: 0 })
+    expect(await queue.counts()).toMatchObject({ cancelled: 1_203, failed: 0, delayed: 0, awaitingChildren: 0 })
   })
 
   it('keep running if it completes', async () => {
@@ -346,21 +346,6 @@ describe('a child that could never start', () => {
 
     expect((await job()).result).toEqual(['completed done'])
   })
-})
-
-it("a parent keeps no child's result while the queue is over quota, so it has room to finish", async () => {
-  let outcomes: string[] = []
-  const { shop, queue, job } = await startWorkflow(async (job) => void (outcomes = await fanOut(job, childrenOf('ab'))))
-  await job()
-  await queue.send({ key: 'a' }, 'go', 'first')
-  await job()
-  await queue.pause()
-  await queue.send({ key: 'b' }, 'go', 'second')
-
-  shop.cluster.isOverQuota = true
-  await job()
-
-  expect(outcomes).toEqual(['completed first', expect.stringMatching(/^completed .*quota/i)])
 })
 
 it('a backlog of over 10,000 parents in an ordered group is no cycle', { tags: 'heavy' }, async () => {

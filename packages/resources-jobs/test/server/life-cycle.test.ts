@@ -1,12 +1,15 @@
 // @module-tag heavy
 import { Recorder } from '@copycat/resource-manager/test/replay'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { Add } from '../../src/formats/operations.ts'
+import { Add, Cancel } from '../../src/formats/operations.ts'
+import { ListJobs } from '../../src/formats/retired/operations.ts'
+import { Finish } from '../../src/formats/worker-operations.ts'
+import { AddChildren } from '../../src/formats/workflow-operations.ts'
 import { DistributedJobQueue } from '../../src/index.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
 import { nextPhases } from '../../src/server/life-cycle/phases.ts'
 import { everyTransition, transitionsBehindPredecessor } from '../life-cycle-scenario.ts'
-import { input, startWorker } from '../samples.ts'
+import { byId, input, page, report, startWorker } from '../samples.ts'
 import { watchTransitions } from '../transitions.ts'
 
 function timeOutAttempt(log: Recorder): void {
@@ -15,6 +18,19 @@ function timeOutAttempt(log: Recorder): void {
   log.send(queue, new Add([input({ attemptTimeout: 100 })]))
   log.advance(100)
   log.advance(200)
+}
+
+function cancelFailedChild(log: Recorder): void {
+  const queue = log.create(DistributedJobQueue)
+  const attempts = () => log.ask(queue, new ListJobs(page('active'))).jobs.map(({ job: { id, token } }) => ({ id, token }))
+  log.send(queue, startWorker(1, 2))
+  log.send(queue, new Add([input()]))
+
+  const parent = attempts()[0]!
+  log.send(queue, new AddChildren({ ...parent, step: 'add', value: '', inputs: [input()], following: 0 }))
+  log.send(queue, new Finish(report({ ...attempts()[1]!, outcome: 'unrecoverable' })))
+  log.send(queue, new Cancel(byId(parent.id)))
+  log.send(queue, new Finish(report({ ...parent, outcome: 'stopped' })))
 }
 
 it('jobs make each transition of the table, and no other', async () => {
@@ -30,6 +46,7 @@ it('jobs make each transition of the table, and no other', async () => {
   await everyTransition(log, Infinity)
   transitionsBehindPredecessor(log)
   timeOutAttempt(log)
+  cancelFailedChild(log)
 
   const table = Object.entries(nextPhases).flatMap(([from, next]) => next.map((to) => `${from} to ${to}`))
   expect([...seen].sort()).toEqual(table.sort())

@@ -16,7 +16,7 @@ async function withRunningJob() {
 
 describe('Full disks and memory', () => {
   it.each([
-    ['a quota refuses its result', 'small', new QuotaError('the disks are full')],
+    ['a quota refuses its result', 'x'.repeat(257), new QuotaError('the disks are full')],
     ['its result is too large for an entry', largeResult, new TooLargeError('the command is too large')],
     ['its result is large, and the cluster is at revision 1', largeResult, new UnknownOperationError('needs revision 2')],
   ])('a job is done without its result if %s', async (_, result, refusal) => {

@@ -29,6 +29,9 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   if (!hasQueueRule(revision, 'handlersEndWaits') && state.mailboxes.hasAddressed)
     throw tooEarly('messages that address one wait', revisionOf('handlersEndWaits'))
 
+  if (!hasQueueRule(revision, 'childTimeouts') && state.families.hasTimeouts())
+    throw tooEarly('jobs whose waits for children have timeouts', revisionOf('childTimeouts'))
+
   const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
   const [early] = settingsChangeInput.earlyFields(settings, revision)
   if (early !== undefined) throw tooEarly(`the setting ${early.name}`, revisionOf(early.rule))
@@ -51,8 +54,9 @@ function tooEarly(contents: string, revision: number): ConfigurationError {
 
 /** The unfinished jobs in the order of the line, beginning with those that block their groups. */
 function unfinishedJobs({ jobs }: QueueState): JobRecord[] {
-  const started = [...jobs.inState('active'), ...jobs.inState('waiting'), ...jobs.inState('retrying')]
-  const all = [...started.sort((a, b) => a.place - b.place), ...jobs.inState('delayed')]
+  const unfinished = (['active', 'waiting', 'retrying', 'delayed'] as const).flatMap((name) => [...jobs.inState(name)])
+  const placed = unfinished.filter(({ place }) => place !== 0).sort((a, b) => a.place - b.place)
+  const all = [...placed, ...unfinished.filter(({ place }) => place === 0)]
   const isBlocking = (job: JobRecord): boolean => job.keepsGroup || job.state === 'active'
   return [...all.filter(isBlocking), ...all.filter((job) => !isBlocking(job))]
 }
@@ -76,15 +80,19 @@ function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Ge
   for (const { key, id, until } of keys.reserved())
     if (jobs.get(id) === undefined && until > time) yield new RestoreKey({ key, keyTtl: remaining(until) })
 
-  yield* links.commands()
-  for (const name of ['completed', 'failed', 'cancelled'] as const) for (const job of jobs.inState(name)) yield restoration(job)
-
   const unfinished = unfinishedJobs(state)
   const cancelled = unfinished.filter((job) => willBeCancelled(state, job))
   const doomed = doomedJobs(
     state,
     cancelled.map(({ id }) => id),
   )
+
+  yield* links.commands()
+  for (const name of ['completed', 'failed', 'cancelled'] as const)
+    for (const job of jobs.inState(name)) {
+      const isDoomed = name === 'failed' && doomed.has(job.id) && state.has('failedChildrenCancel')
+      yield restoration(isDoomed ? { ...job, state: 'cancelled' } : job)
+    }
   for (const job of unfinished) yield restoration(doomed.has(job.id) ? { ...job, state: 'cancelled' } : job)
   if (!links.isEmpty) yield new EndRestore()
 }

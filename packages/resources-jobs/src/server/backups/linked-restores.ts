@@ -14,6 +14,7 @@ import {
   type RestoreLinkedJob,
 } from '../../formats/restore-operations.ts'
 import { hasQueueRule } from '../../revisions.ts'
+import { familyDetailsOf, restoreFamilyDetail } from './family-details.ts'
 import { mayGoOn } from '../links/families.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import type { QueueState } from '../queue-state.ts'
@@ -75,6 +76,7 @@ export class LinkBackup {
       yield { tally: tallies.of(job.id) }
       for (const failedStep of tallies.failedStepsOf(job.id)) yield { failedStep }
     }
+    if (hasQueueRule(this.revision, 'mendedChildren')) yield* familyDetailsOf(this.state, job)
     yield* this.detailedMessagesOf(job)
   }
 
@@ -189,6 +191,7 @@ export class LinkedRestores {
     if (detail.tally !== undefined) this.state.tallies.change(id, detail.tally)
     if (detail.failedStep !== undefined) this.state.tallies.restoreFailedStep(id, detail.failedStep)
     if (detail.message !== undefined) this.state.mailboxes.restore(id, detail.message, detail.messageAdd)
+    restoreFamilyDetail(this.state, id, detail)
   }
 
   restoreJob(commit: CommitOf<typeof RestoreLinkedJob>): void {

@@ -193,9 +193,10 @@ export class JobTable {
     this.ages[job.state].delete(job)
     this.groups.delete(job)
     this.groupRanks.onChange(job, undefined)
+    // This may still read the job's steps.
+    this.onRemoved(job)
     this.removeSteps(job)
     this.failures.remove(job.id)
-    this.onRemoved(job)
   }
 
   stepsOf({ id, stepBytes }: JobRecord): readonly Step[] {
@@ -240,7 +241,26 @@ export class JobTable {
     for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
   }
 
-  private stepCountOf({ id, stepBytes }: JobRecord): number {
+  /** @param number counts from 0. */
+  stepAt({ id }: JobRecord, number: number): Step | undefined {
+    return this.steps.get(id, number)
+  }
+
+  lastStepOf(job: JobRecord): Step | undefined {
+    return job.stepBytes === 0 ? undefined : this.stepAt(job, this.stepCountOf(job) - 1)
+  }
+
+  /** Removes the step with this number and all later ones, and returns the changed job, which the caller must set. */
+  withoutStepsFrom(job: JobRecord, first: number): JobRecord {
+    let { stepBytes } = job
+    for (let number = this.stepCountOf(job) - 1; number >= first; number--) {
+      stepBytes -= sizeOfStep(this.steps.delete(job.id, number)!)
+      if (number % stepsPerUnit === 0) this.consumeStep()
+    }
+    return { ...job, stepBytes }
+  }
+
+  stepCountOf({ id, stepBytes }: JobRecord): number {
     return stepBytes === 0 ? 0 : this.steps.lower(id, Infinity)!.subkey + 1
   }
 

@@ -172,6 +172,7 @@ export class Attempts {
       executor.warn(`${describeJob(job)} stalled: its worker crashed, or was disconnected or blocked for its lockDuration`)
 
     this.decide(job, end, worker, logEntry)
+    this.transitions.childRetries.refresh(job.id)
     // The slot is given away last, because the job itself, its key's successor or its parent may be next in the group.
     ready.adjust(job.spec.group)
   }
@@ -202,7 +203,7 @@ export class Attempts {
         if (this.isStepRetry(end)) return this.retryStep(job, worker, error, delay, logEntry)
         return this.fail(job, worker, error, false, logEntry)
       case 'snoozed':
-        return this.snooze({ ...job, place: 0, attempts: job.attempts - 1, interruptions: 0 }, delay, logEntry)
+        return this.snooze({ ...job, attempts: job.attempts - 1, interruptions: 0 }, delay, logEntry)
       case 'stalled':
         if (atMostOnce) return this.fail(job, worker, encodeError(stalledOnce), true, logEntry)
         if (job.stop !== 'requeue') return this.interrupt(job, worker, !isSpared, logEntry)
@@ -292,10 +293,11 @@ export class Attempts {
   /** Parks the job if this attempt has begun a wait that is still going on. */
   private snooze(job: JobRecord, delay: number, logEntry: DatedPosition): void {
     const { keys, waits } = this.state
+    const place = this.state.has('wokenJobsKeepPlace') ? job.place : 0
     if (waits.get(job.id)?.token === job.token && !keys.isSuperseded(job))
-      return this.transitions.park(this.betweenAttempts(job), logEntry)
+      return this.transitions.park(this.betweenAttempts({ ...job, place }), logEntry)
 
-    this.runAgain(job, delay, logEntry)
+    this.runAgain({ ...job, place: 0 }, delay, logEntry)
   }
 
   private runAgain(job: JobRecord, delay: number, logEntry: DatedPosition): void {

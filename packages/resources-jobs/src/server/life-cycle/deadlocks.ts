@@ -17,7 +17,9 @@ export interface Dependents {
  * Follows the jobs that wait for this one: its parent, and if it holds an ordered group, the parents of the children that are
  * behind it there. A parent holds its own group while it waits, so two parents could otherwise wait for each other's groups.
  */
-export function dependentsOf({ jobs, families, settings }: QueueState, start: JobRecord): Dependents {
+export function dependentsOf(state: QueueState, start: JobRecord): Dependents {
+  const { jobs, families, settings, executor } = state
+  const isCharged = state.has('chargedSearches')
   const groups = new Set<string>()
   const found = new Set([start.id])
   let isCyclic = false
@@ -25,6 +27,9 @@ export function dependentsOf({ jobs, families, settings }: QueueState, start: Jo
 
   // Iterating over a set also visits what is added meanwhile.
   for (const id of found) {
+    // Half a search has no answer, so it goes on beyond the budget. The rest of the command's work is then left for later.
+    if (isCharged) executor.consumeStep()
+
     const job = id === start.id ? start : jobs.get(id)
     if (job === undefined || hasEnded(job)) continue
 

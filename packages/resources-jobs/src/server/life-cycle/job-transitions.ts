@@ -1,5 +1,6 @@
 import type { DatedPosition } from '@copycat/state-machine'
 import { byBothClocks } from '../../formats/clock-skew.ts'
+import { smallResultBytes } from '../../formats/family-records.ts'
 import { limits } from '../../formats/fields.ts'
 import { hasEnded, isPostponed, type JobInput, type JobRecord, type Step, wakeUpStep } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
@@ -9,6 +10,8 @@ import { withNameOnly } from '../../formats/stored-error.ts'
 import { stopped } from '../../formats/worker-operations.ts'
 import type { ChildEnd } from '../../formats/workflow-records.ts'
 import type { AddedJob } from '../../job-types.ts'
+import { isWrittenOff } from '../links/open-waits.ts'
+import { ChildRetries } from './child-retries.ts'
 import { dependentsOf } from './deadlocks.ts'
 import { move } from './move.ts'
 import { phaseOf } from './phases.ts'
@@ -31,10 +34,12 @@ const maxKeptDataBytes = 512
 
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
 export class JobTransitions {
+  readonly childRetries: ChildRetries
   private readonly state: QueueState
 
   constructor(state: QueueState) {
     this.state = state
+    this.childRetries = new ChildRetries(state)
   }
 
   add(input: JobInput, logEntry: DatedPosition): AddedJob {
@@ -148,8 +153,14 @@ export class JobTransitions {
 
     const stepBytes = this.forgetFailedSteps(job)
     this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, stepBytes, error: '', output: '' }, logEntry)
-    this.rejoinParent(job)
+    this.childRetries.onRetried(job)
     return true
+  }
+
+  /** Like {@link retry}, but skips a child that its workflow has gone on without. */
+  retryInBulk(selector: JobSelector, logEntry: DatedPosition): boolean {
+    const job = this.state.select(selector)
+    return job !== undefined && !isWrittenOff(this.state, job.id) && this.retry(selector, logEntry)
   }
 
   /** Removes a job that has ended. Its deduplication key stays reserved until its `keyTtl` is over. */
@@ -204,11 +215,14 @@ export class JobTransitions {
 
   /** Makes a job `delayed` until its wait ends. */
   park(job: JobRecord, logEntry: DatedPosition): void {
-    const { waits } = this.state
+    const { families, waits } = this.state
     const wait = waits.get(job.id)!
 
     // Such children are refused, unless `orderedGroups` was off when they were added. The order then yields to progress.
-    const blocksChildren = wait.kind === 'children' && job.keepsGroup && dependentsOf(this.state, job).isCyclic
+    // A message may have to come from a child that has inherited the group.
+    const mayNeedChildren =
+      wait.kind === 'children' || (this.state.has('inheritingChildren') && families.hasChildIn(job.spec.group, job.id))
+    const blocksChildren = mayNeedChildren && job.keepsGroup && dependentsOf(this.state, job).isCyclic
 
     waits.set(job, { ...wait, isParked: true })
     const isHeld = awaitsMissedTimers(this.state, job.id, wait)
@@ -230,15 +244,16 @@ export class JobTransitions {
     else jobs.set(resumed)
   }
 
-  /** Continues to cancel the descendants of cancelled jobs, and to forget the children that nobody will read. */
+  /** Continues to cancel the descendants of cancelled jobs, to forget children that nobody will read, and to mend others. */
   sweepChildren(logEntry: DatedPosition, hasTime: HasTime): void {
-    const { jobs, families } = this.state
+    const { families } = this.state
     if (!families.isSweeping) return
 
-    families.sweep((id) => {
-      const job = jobs.get(id)
-      if (job !== undefined && !hasEnded(job)) this.cancel({ id, key: '', position: 0 }, logEntry)
-    }, hasTime)
+    const onMended = (id: number): void => {
+      if (this.childRetries.awaitsMending(id)) this.retry({ id, key: '', position: 0 }, logEntry)
+    }
+    const cancel = (id: number): void => this.cancelChild(id, logEntry)
+    families.sweep({ cancel, catchUp: (id) => this.childRetries.catchUp(id), onMended }, hasTime)
   }
 
   /** Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future. 0 means at once. */
@@ -268,8 +283,9 @@ export class JobTransitions {
     this.state.tallies.onEnded(id)
     waiters.onJobEnded(id, { state, error, output })
 
-    // A parent's copies would use up the reserve that it needs to finish, and only its end frees them.
-    this.endLinks(stored, state, logEntry, isReplaced)
+    // Copies of larger results would use up the reserve that the parent needs to finish, and only its end frees them.
+    const hasRoom = stored.output !== output && output.length <= smallResultBytes && this.state.has('smallResultsStay')
+    this.endLinks(hasRoom ? { ...stored, error, output } : stored, state, logEntry, isReplaced)
   }
 
   /** Over quota, keeps only the error's name. Reports bypass the quota, so many long errors could multiply the queue's size. */
@@ -294,13 +310,18 @@ export class JobTransitions {
     families.release(job.id, end === 'cancelled')
   }
 
-  /** Lets the parent of a retried job wait for it again, unless the two would then wait for each other. */
-  private rejoinParent(failed: JobRecord): void {
-    const { jobs, families } = this.state
-    families.reopen(failed)
+  private cancelChild(id: number, logEntry: DatedPosition): void {
+    const { jobs, keys } = this.state
+    const job = jobs.get(id)
+    const isRetriable = job?.state === 'failed' && this.state.has('failedChildrenCancel')
+    if (job === undefined || (hasEnded(job) && !isRetriable)) return
 
-    const parent = jobs.get(families.expectantParentOf(failed.id))
-    if (parent !== undefined && dependentsOf(this.state, parent).isCyclic) families.onEnded(failed.id, 'failed', failed.error, '')
+    // Of a failed job, this only frees the key.
+    this.cancel({ id, key: '', position: 0 }, logEntry)
+    if (!isRetriable) return
+
+    keys.failed.onRemoved(job)
+    this.end(job, 'cancelled', logEntry)
   }
 
   /** Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it. */

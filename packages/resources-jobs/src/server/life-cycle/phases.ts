@@ -23,7 +23,7 @@ export const nextPhases: Readonly<Record<Phase | 'new', readonly Phase[]>> = {
   parked: ['waiting', 'blocked', 'failed', 'cancelled'],
   running: ['stopping', 'waiting', 'delayed', 'parked', 'retrying', 'completed', 'failed', 'cancelled'],
   stopping: ['waiting', 'retrying', 'failed', 'cancelled'],
-  failed: ['waiting', 'blocked'],
+  failed: ['waiting', 'blocked', 'cancelled'],
   completed: [],
   cancelled: [],
 }

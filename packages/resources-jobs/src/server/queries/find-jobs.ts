@@ -8,6 +8,7 @@ import type { FoundJobs, SearchRequest } from '../../formats/selection-operation
 import { decodeError } from '../../formats/stored-error.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
 import { containsText } from '../../job-search.ts'
+import { isWrittenOff } from '../links/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Bytes of jobs after which a page ends, so that a turn of the event loop stays short. It has at least one job. */
@@ -67,8 +68,9 @@ function detailsOf({ jobs, workers }: QueueState, job: JobRecord): DetailedJob {
   return { job, steps, session, failures: jobs.failures.of(job.id) }
 }
 
-function withLinks({ mailboxes, families, waits, tallies }: QueueState, detailed: DetailedJob): LinkedJob {
-  const { id, attempts } = detailed.job
+function withLinks(queue: QueueState, detailed: DetailedJob): LinkedJob {
+  const { mailboxes, families, waits, tallies } = queue
+  const { id, state, attempts } = detailed.job
   const { earlier, spared } = tallies.of(id)
   return {
     ...detailed,
@@ -77,6 +79,7 @@ function withLinks({ mailboxes, families, waits, tallies }: QueueState, detailed
     children: families.has(id) ? families.of(id) : undefined,
     unread: mailboxes.unreadOf(id),
     ...(earlier + spared > 0 && { attempts: { total: earlier + attempts, counted: attempts - spared } }),
+    ...(state === 'failed' && isWrittenOff(queue, id) && { isWrittenOff: true }),
   }
 }
 

@@ -16,7 +16,11 @@ export function registerViews(state: QueueState, schedules: Schedules): void {
   }
 
   register(ViewJob, (selector) => selectJob(state, selector))
-  register(ViewJobs, (request, timeOfDay) => ({ ...findJobs(state, request), timeOfDay }))
+  register(ViewJobs, (request, timeOfDay) => ({
+    ...findJobs(state, request),
+    timeOfDay,
+    hasChildren: state.families.hasChildren,
+  }))
   register(ViewCounts, ({ group }, timeOfDay) => countsIn(state, group, timeOfDay))
   register(ViewGroups, (request, timeOfDay) => findGroups(state, request, timeOfDay))
   register(ViewSettings, () => state.settingsAt(executor.active.revision))
