@@ -36,7 +36,8 @@ const error: Column = ['ERROR', (job) => (job.error === undefined ? '' : shorten
 const data: Column = ['DATA', (job) => (mayHaveDroppedData(job) ? '(not kept)' : valueCell(job.data))]
 const result: Column = ['RESULT', (job) => valueCell(job.result)]
 
-const columnsByState: Readonly<Record<JobState, readonly Column[]>> = {
+const columnsByState: Readonly<Record<JobState | 'all', readonly Column[]>> = {
+  all: [['STATE', (job) => job.state], since, attempts, error, data, result],
   failed: [since, attempts, error, data],
   active: [since, attempts, session, worker, data],
   waiting: [since, attempts, data],
@@ -46,8 +47,8 @@ const columnsByState: Readonly<Record<JobState, readonly Column[]>> = {
   cancelled: [since, attempts, data],
 }
 
-/** A table of jobs that all have this state, and their number. */
-export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
+/** A table of the jobs in one state or in all, and their number. */
+export function jobsText(state: JobState | 'all', jobs: readonly ListedJob[]): string {
   const labels: Column[] = [
     ['NAME', (job) => shortened(job.name ?? '')],
     ['GROUP', (job) => shortened(job.group ?? '')],
@@ -61,7 +62,7 @@ export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
   const columns: Column[] = [['ID', (job) => job.id], ...usedLabels, ...columnsByState[state]]
   const heads = columns.map(([head]) => head)
   const rows = jobs.map((job) => columns.map(([, cell]) => cell(job)))
-  return `${table(heads, rows)}${countText(jobs.length, `${state} job`)}\n`
+  return `${table(heads, rows)}${countText(jobs.length, state === 'all' ? 'job' : `${state} job`)}\n`
 }
 
 /**

@@ -63,6 +63,12 @@ describe('the commands for jobs', () => {
     await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"grace"}', '--step', 'another decision')
     expect(await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"ada"}')).toBe(`Sent the message to job ${child}.\n`)
     expect(await queue.result(parent.id)).toEqual({ by: 'ada' })
+
+    expect(await run('jobs', 'list', '/refunds')).toMatch(/ completed .*\n.* completed .*\n2 jobs\n$/)
+    for (const list of ['list', 'completed'])
+      expect(JSON.parse(await run('jobs', list, '/refunds', '--parent', String(parent.id), '--json'))).toMatchObject({
+        jobs: [{ id: Number(child) }],
+      })
   })
 
   it('refuse to send a number that would be rounded', async () => {

@@ -89,6 +89,7 @@ import { JobQueueStateMachine } from './server/job-queue-state-machine.ts'
 import type { MessageArguments, MessageName, MessageValue, SendOptions } from './workflow-types.ts'
 
 const checkState = /* @__PURE__ */ oneOf(jobStates)
+const checkListedState = /* @__PURE__ */ oneOf([...jobStates, 'all'])
 
 /**
  * A replicated queue of jobs with data of the type `T` and results of the type `R`. Workers in any process run them, with
@@ -255,25 +256,30 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     return this.reader(options).get(selectorOf('get', job))
   }
 
-  /** Returns a page of the jobs in one state, in the order in which they entered it. A retried job keeps its waiting position. */
-  async list(state: JobState, options: JobListOptions = {}): Promise<JobPage<T, R>> {
-    checkState('list(state)', state)
+  /**
+   * Returns a page of the jobs in one state, in the order in which they entered it. A retried job keeps its waiting position.
+   *
+   * With `'all'` or a `parent`, jobs come in the order of their ids, so none is skipped or repeated when its state changes. Both
+   * are rejected until the cluster has switched to revision 4.
+   */
+  async list(state: JobState | 'all', options: JobListOptions = {}): Promise<JobPage<T, R>> {
+    checkListedState('list(state)', state)
     checkOptions(options, listRules, 'list(options)')
 
-    const { after, limit, reverse, group, search, ...readOptions } = options
-    return this.reader(readOptions).page(state, { after, limit, reverse, group, search })
+    const { after, limit, reverse, group, parent, search, ...readOptions } = options
+    return this.reader(readOptions).page(state, { after, limit, reverse, group, parent, search })
   }
 
   /**
-   * Iterates over the jobs in one state, fetching one page at a time like {@link list}. It sees changes that happen in the
+   * Iterates over the jobs that {@link list} returns, fetching one page at a time. It sees changes that happen in the
    * meantime, but stops at the position that was last at the start, so it also ends if retried jobs fail again.
    */
-  async *jobs(state: JobState, options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
-    checkState('jobs(state)', state)
+  async *jobs(state: JobState | 'all', options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
+    checkListedState('jobs(state)', state)
     checkOptions(options, iterationRules, 'jobs(options)')
 
-    const { after, limit, reverse, group, search, ...readOptions } = options
-    yield* this.reader(readOptions).iterate<T, R>(state, { after, limit, reverse, group, search })
+    const { after, limit, reverse, group, parent, search, ...readOptions } = options
+    yield* this.reader(readOptions).iterate<T, R>(state, { after, limit, reverse, group, parent, search })
   }
 
   /** Returns the number of jobs in each state, and the age of the first waiting one, for the queue or for one group. */

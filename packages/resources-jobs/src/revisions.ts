@@ -65,6 +65,8 @@ const introducedBy = {
   childTimeouts: 4,
   /** The search for deadlocks counts toward the work budget. */
   chargedSearches: 4,
+  /** Jobs can be listed across states, and by their parent. */
+  listsById: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

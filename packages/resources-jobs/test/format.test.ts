@@ -146,6 +146,7 @@ const operations = {
   changeGroup: new ChangeGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
   viewJob: new views.ViewJob(byId(300)),
   viewJobs: new views.ViewJobs({ ...page('failed'), ...conditions }),
+  'viewJobs, by id': new views.ViewJobs({ ...page('waiting'), ...conditions, hasAnyState: true, parent: 300 }),
   viewCounts: new views.ViewCounts({ group: 'g' }),
   viewGroups: new views.ViewGroups({ only: 'behind', after: 'g', limit: 300 }),
   viewSettings: new views.ViewSettings({}),

@@ -14,6 +14,7 @@ import { addJobMessages } from './job-messages.ts'
 const examples = `
 Examples:
   copycat jobs failed /mails --search ada@example.org
+  copycat jobs list /albums --parent 4710
   copycat jobs show /mails 4711
   copycat jobs retry /mails 4711 4712
   copycat jobs retry /mails --all --name receipt
@@ -45,6 +46,7 @@ const lists: Readonly<Record<JobState, string>> = {
 interface ListOptions {
   readonly search?: string
   readonly group?: string
+  readonly parent?: number
   readonly oldestFirst?: boolean
   readonly after?: number
   readonly limit: number
@@ -57,6 +59,7 @@ export function addJobs(program: Command, cli: Cli): void {
     .description('Shows the jobs, groups and schedules of a job queue, changes jobs, and pauses the queue or a group.')
   jobs.addHelpText('after', examples)
 
+  addList(jobs, cli, 'all')
   for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
 
   jobs
@@ -84,12 +87,14 @@ export function addJobs(program: Command, cli: Cli): void {
   addJobGroups(jobs, cli)
 }
 
-function addList(jobs: Command, cli: Cli, state: JobState): void {
+function addList(jobs: Command, cli: Cli, state: JobState | 'all'): void {
+  const [name, description] = state === 'all' ? ['list', 'Lists the jobs in all states.'] : [state, lists[state]]
   jobs
-    .command(`${state} <path>`)
-    .description(`${lists[state]} Newest first.`)
+    .command(`${name} <path>`)
+    .description(`${description} Newest first.`)
     .option('--search <text>', 'only jobs whose id, name, key, group, errors, data or result contains the text')
     .option('--group <group>', 'only jobs in this group')
+    .option('--parent <id>', 'only the children of this job', parseId)
     .option('--oldest-first', 'reverse the order')
     .option('--after <position>', 'continue where an earlier list stopped', parseId)
     .option('--limit <count>', 'maximum number to list, up to 1000', parseId, 100)
@@ -111,12 +116,23 @@ function addList(jobs: Command, cli: Cli, state: JobState): void {
 }
 
 /** Reads one page of jobs. With `--search`, reads further pages until `limit` jobs match. */
-async function find(queue: DistributedJobQueue, state: JobState, options: ListOptions): Promise<JobPage<unknown, unknown>> {
-  const { search, group, oldestFirst = false, limit } = options
+async function find(
+  queue: DistributedJobQueue,
+  state: JobState | 'all',
+  options: ListOptions,
+): Promise<JobPage<unknown, unknown>> {
+  const { search, group, parent, oldestFirst = false, limit } = options
   const jobs: ListedJob[] = []
   let next = options.after
   do {
-    const page = await queue.list(state, { after: next, limit: limit - jobs.length, reverse: !oldestFirst, group, search })
+    const page = await queue.list(state, {
+      after: next,
+      limit: limit - jobs.length,
+      reverse: !oldestFirst,
+      group,
+      parent,
+      search,
+    })
     jobs.push(...page.jobs)
     next = page.next
   } while (search !== undefined && next !== undefined && jobs.length < limit)

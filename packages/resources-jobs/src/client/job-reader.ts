@@ -4,7 +4,7 @@ import type { StoredGroups } from '../formats/group-operations.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import { needsRetired, RetiredReads, type SubmitQuery } from '../formats/retired/fallbacks.ts'
 import type { StoredSchedule } from '../formats/schedule-operations.ts'
-import type { FoundJobs, SearchRequest } from '../formats/selection-operations.ts'
+import { cursorOf, type FoundJobs, type ListRequest } from '../formats/selection-operations.ts'
 import type { AllSettings } from '../formats/settings.ts'
 import {
   type GroupRequest,
@@ -26,7 +26,12 @@ export const defaultPageLength = 100
 
 const lastJob = { after: 0, limit: 1, reverse: true, isBrief: true, name: '', group: '', enteredBy: 0, text: '' }
 
-type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'search'>
+type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'parent' | 'search'>
+
+/** The fields of a request that say which list it reads. */
+function listOf(state: JobState | 'all', parent: number | undefined): Pick<ListRequest, 'state' | 'hasAnyState' | 'parent'> {
+  return state === 'all' ? { state: 'waiting', hasAnyState: true, parent } : { state, parent }
+}
 
 /** Reads the jobs, groups, settings and schedules of a queue. */
 export class JobReader {
@@ -43,11 +48,16 @@ export class JobReader {
     return stored && infoOf(this.context, stored)
   }
 
-  /** The position of the last job in a state, or 0, and the cluster's time of day. */
-  async endOf(state: JobState): Promise<{ last: number; timeOfDay: number }> {
-    const request = { ...lastJob, state }
-    const { jobs, timeOfDay } = await this.read(ViewJobs, request, (retired) => retired.datedJobs(request))
-    return { last: jobs[0]?.job.position ?? 0, timeOfDay }
+  /** The cursor of the last job in a list, or 0, and the cluster's time of day. */
+  async endOf(state: JobState | 'all', parent?: number): Promise<{ last: number; timeOfDay: number }> {
+    // A page of the children in one state can be empty although there are some, so this asks for the last child in any state.
+    const list = listOf(parent === undefined ? state : 'all', parent)
+    const request = { ...lastJob, ...list }
+    const { jobs, next, timeOfDay } = await this.read(ViewJobs, request, async (retired) => ({
+      ...(await retired.datedJobs(request)),
+      next: 0,
+    }))
+    return { last: jobs[0] === undefined ? next : cursorOf(jobs[0].job, list), timeOfDay }
   }
 
   /** Whether a bulk retry may skip some failed jobs. */
@@ -67,7 +77,7 @@ export class JobReader {
     return this.read(ViewCounts, { group }, (retired) => retired.counts(group))
   }
 
-  find(request: SearchRequest): Promise<FoundJobs<LinkedJob>> {
+  find(request: ListRequest): Promise<FoundJobs<LinkedJob>> {
     return this.read(ViewJobs, request, (retired) => retired.jobs(request))
   }
 
@@ -86,16 +96,16 @@ export class JobReader {
 
   /**
    * A page that is empty only if it is the last one.
-   * @param last jobs behind this position are left out.
+   * @param last jobs behind this cursor are left out.
    */
-  async page<T, R>(state: JobState, selection: Selection, last: number = Infinity): Promise<JobPage<T, R>> {
-    const { limit = defaultPageLength, reverse = false, group = '', search: text = '' } = selection
-    const request = { state, limit, reverse, isBrief: false, name: '', group, enteredBy: 0, text }
+  async page<T, R>(state: JobState | 'all', selection: Selection, last: number = Infinity): Promise<JobPage<T, R>> {
+    const { limit = defaultPageLength, reverse = false, group = '', parent, search: text = '' } = selection
+    const request = { ...listOf(state, parent), limit, reverse, isBrief: false, name: '', group, enteredBy: 0, text }
 
     for (let { after = 0 } = selection; ;) {
       const found = await this.find({ ...request, after })
       const jobs = found.jobs
-        .filter(({ job }) => job.position <= last)
+        .filter(({ job }) => cursorOf(job, request) <= last)
         .map((stored) => infoOf<T, R>(this.context, stored))
         .filter((job) => text === '' || containsText(job, text))
 
@@ -106,8 +116,8 @@ export class JobReader {
   }
 
   /** Implements `DistributedJobQueue.jobs`. */
-  async *iterate<T, R>(state: JobState, selection: Selection): AsyncGenerator<JobInfo<T, R>, void, undefined> {
-    const { last } = await this.endOf(state)
+  async *iterate<T, R>(state: JobState | 'all', selection: Selection): AsyncGenerator<JobInfo<T, R>, void, undefined> {
+    const { last } = await this.endOf(state, selection.parent)
     let { after, limit: left = Infinity } = selection
 
     while (left > 0) {

@@ -3,7 +3,8 @@ import type { JobState } from '../job-types.ts'
 import type { DetailedJob } from './failures.ts'
 import { limits, nameField, unlimited } from './fields.ts'
 import type { JobConditions } from './job-filter.ts'
-import { stateField } from './job-records.ts'
+import { type JobRecord, stateField } from './job-records.ts'
+import type { Optional } from './open-records.ts'
 import { type JobSelector, selectorField } from './operations.ts'
 
 /** Selects a page of the jobs in one state. */
@@ -21,6 +22,28 @@ export interface PageRequest {
 export interface SearchRequest extends PageRequest, JobConditions {
   /** What the jobs must contain. The answer also has those whose values the member can't decode. `''`: anything. */
   readonly text: string
+}
+
+/** The filters that a list has gained. */
+export interface ListFilters {
+  /** If true, the request's `state` is ignored. */
+  readonly hasAnyState: boolean
+  readonly parent: number
+}
+
+export type ListRequest = SearchRequest & Optional<ListFilters>
+
+/**
+ * Whether a list is ordered by id, and has ids as its cursors. A job gets a new position with each state, so a list by position
+ * would skip or repeat the jobs that move while it is read.
+ */
+export function isById({ hasAnyState, parent }: Optional<ListFilters>): boolean {
+  return hasAnyState === true || parent !== undefined
+}
+
+/** Where a job is in a list. */
+export function cursorOf(job: JobRecord, filters: Optional<ListFilters>): number {
+  return isById(filters) ? job.id : job.position
 }
 
 /** A page may be empty although there are more jobs, because a member examines only so many at a time. */

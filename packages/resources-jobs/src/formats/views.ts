@@ -18,7 +18,7 @@ import { jobField, stepField } from './job-records.ts'
 import { type OpenInput, openInput, openResult } from './open-records.ts'
 import { type JobSelector, plainCountFields, type QueueCounts, selectorField, stateCountFields } from './operations.ts'
 import { scheduleSpecField, scheduleStateField, type StoredSchedule } from './schedule-operations.ts'
-import { type FoundJobs, searchFields, type SearchRequest } from './selection-operations.ts'
+import { type FoundJobs, type ListFilters, type ListRequest, searchFields, type SearchRequest } from './selection-operations.ts'
 import { type AllSettings, settingsView } from './settings.ts'
 import { childCountsField, type LinkedJob, waitField } from './workflow-records.ts'
 
@@ -67,9 +67,12 @@ export interface JobsView extends FoundJobs<LinkedJob> {
   readonly hasChildren?: boolean | undefined
 }
 
-export const ViewJobs: View<SearchRequest, JobsView> = defineView(
+export const ViewJobs: View<ListRequest, JobsView> = defineView(
   'viewJobs',
-  openInput(recordField(searchFields)),
+  openInput<SearchRequest, ListFilters>(recordField(searchFields), {
+    hasAnyState: { field: flagField, rule: 'listsById' },
+    parent: { field: countField, rule: 'listsById' },
+  }),
   openResult(
     recordField<Omit<JobsView, 'hasChildren'>>({
       jobs: listField(jobView, limits.jobs),

@@ -5,6 +5,7 @@ import * as jobs from '../../src/formats/operations.ts'
 import { ReserveIds, RestoreDetail, RestoreLink, RestoreLinkedJob } from '../../src/formats/restore-operations.ts'
 import * as retired from '../../src/formats/retired/operations.ts'
 import { RecordSteps } from '../../src/formats/step-operations.ts'
+import { ViewJobs } from '../../src/formats/views.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
@@ -51,6 +52,20 @@ function restore({ tester }: Queue, copy: Queue = openQueue()): Queue {
 }
 
 describe('a restored queue', () => {
+  it("lists a parent's children under its new id", () => {
+    const { tester } = openFamily()
+    const { session, get } = openQueue()
+    const first = { state: 'waiting', after: 0, limit: 9, reverse: false, isBrief: true, hasAnyState: true } as const
+    const request = { ...first, name: '', group: '', enteredBy: 0, text: '' }
+    const commands = [...tester.machine.recreate(tester.time, 4)]
+    const childrenOf = (parent: number): string[] =>
+      session.submit(new ViewJobs({ ...request, parent })).jobs.map(({ job }) => job.spec.key)
+
+    for (const command of commands) session.submit(command)
+
+    expect(childrenOf(get('parent').job.id)).toEqual(['open'])
+  })
+
   it('has its waits, messages and children under new ids', () => {
     const old = openFamily()
     old.session.submit(new retired.ConfigureWithTurns({ change: {}, fairGroups: true }))

@@ -136,6 +136,12 @@ export class JobTable {
       yield this.jobs.get(value)!
   }
 
+  /** The ids of all jobs that come after the id `after`. 0: all of them. */
+  ids(after: number, reverse: boolean): Iterable<number> {
+    const entries = reverse ? this.jobs.entriesBefore(after === 0 ? Infinity : after) : this.jobs.entries(after + 1)
+    return entries.map(({ key }) => key)
+  }
+
   /** Like {@link inState}, but leaves out most jobs that entered the state after the time of day `enteredBy`. */
   *oldInState(state: JobState, after: number, group: string, enteredBy: number): Generator<JobRecord, void, undefined> {
     const ages = this.ages[state]

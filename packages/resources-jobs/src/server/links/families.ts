@@ -1,5 +1,5 @@
 import { countField, flagField, numberKey, NumberMap, recordField, versionedMapOf } from '@copycat/kit'
-import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
+import { hashNumber, hashText, mixHash, type SnapshotInstallation, type Snapshottable } from '@copycat/state-machine'
 import {
   type Horizon,
   horizonField,
@@ -20,6 +20,7 @@ import { openEntry, type Optional } from '../../formats/open-records.ts'
 import type { Child, ChildEnd, Family, Parentage } from '../../formats/workflow-records.ts'
 import type { QueueRule } from '../../revisions.ts'
 import { type HasTime, prefixOf, recordMap } from '../tables.ts'
+import { ChildIndex } from './child-index.ts'
 
 /** Work on all children of one parent, which is done in slices. No job starts while there is any. */
 interface FirstSweep {
@@ -85,6 +86,7 @@ export class Families {
   private readonly memberships = versionedMapOf(membershipField)
   /** By the id of the parent. */
   private readonly sweeps: NumberMap<Sweep> = recordMap(sweepField)
+  readonly childIndex: ChildIndex = new ChildIndex()
   private readonly hasRule: (rule: QueueRule) => boolean
 
   constructor(hasRule: (rule: QueueRule) => boolean) {
@@ -93,6 +95,11 @@ export class Families {
 
   get parts(): Snapshottable[] {
     return [this.families, this.children, this.parentages, this.memberships, this.sweeps]
+  }
+
+  /** Derives what snapshots don't have. */
+  rebuild(): SnapshotInstallation {
+    return this.childIndex.rebuild(this.parentages)
   }
 
   get isSweeping(): boolean {
@@ -188,7 +195,7 @@ export class Families {
 
     this.change({ parent, index }, child)
     if (child.state === 'unfinished')
-      this.parentages.set(child.id, inheritsGroup ? { parent, index, inheritsGroup } : { parent, index })
+      this.setParentage(child.id, inheritsGroup ? { parent, index, inheritsGroup } : { parent, index })
   }
 
   /** @returns the parent that has thereby learnt how the job has ended, or 0. */
@@ -236,7 +243,7 @@ export class Families {
 
   /** Called when a job is removed. */
   remove(id: number, writesOff?: Horizon): void {
-    this.parentages.delete(id)
+    this.childIndex.onChange(id, this.parentages.delete(id), undefined)
     if (this.families.delete(id)?.isReleased === false) this.startSweep(id, { cancels: false, forgets: true }, writesOff)
   }
 
@@ -271,7 +278,7 @@ export class Families {
   }
 
   restoreParentage(id: number, parentage: Parentage): void {
-    this.parentages.set(id, parentage)
+    this.setParentage(id, parentage)
   }
 
   /** Does nothing if the job is no child. */
@@ -292,6 +299,10 @@ export class Families {
     this.countMember(parent, before?.group, -1)
     this.countMember(parent, child?.group, 1)
     return before
+  }
+
+  private setParentage(id: number, parentage: StoredParentage): void {
+    this.childIndex.onChange(id, this.parentages.set(id, parentage), parentage)
   }
 
   private childAt({ parent, index }: Parentage, id: number): StoredChild | undefined {

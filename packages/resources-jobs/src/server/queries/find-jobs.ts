@@ -4,12 +4,13 @@ import type { DetailedJob, Failure } from '../../formats/failures.ts'
 import { meets } from '../../formats/job-filter.ts'
 import { type JobRecord, noSteps, wakeUpStep } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
-import type { FoundJobs, SearchRequest } from '../../formats/selection-operations.ts'
+import { cursorOf, type FoundJobs, isById, type ListRequest } from '../../formats/selection-operations.ts'
 import { decodeError } from '../../formats/stored-error.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
 import { containsText } from '../../job-search.ts'
 import { isWrittenOff } from '../links/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
+import { idsInOrder } from './ids-in-order.ts'
 
 /** Bytes of jobs after which a page ends, so that a turn of the event loop stays short. It has at least one job. */
 const maxPageBytes = 256 * 1024
@@ -24,23 +25,26 @@ const maxDecodedBytes = 64 * 1024
 const serializer = /* @__PURE__ */ new Serializer()
 
 /** Returns a page of the jobs that meet the conditions. */
-export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs<LinkedJob> {
-  const { state, after, limit, reverse, isBrief, group, enteredBy, text } = request
+export function findJobs(queue: QueueState, request: ListRequest): FoundJobs<LinkedJob> {
+  const { limit, reverse, isBrief, enteredBy, text } = request
   const jobs: LinkedJob[] = []
   let bytes = 0
   let last = 0
 
   const searchesFailures = text !== '' && queue.has('failureCauses')
   const isByAge = enteredBy !== 0 && !reverse
-  const candidates = isByAge
-    ? queue.jobs.oldInState(state, after, group, enteredBy)
-    : queue.jobs.inState(state, after, reverse, group)
 
-  for (const job of candidates) {
+  for (const job of candidatesOf(queue, request, isByAge)) {
     if (jobs.length === limit || bytes >= maxPageBytes) return { jobs, next: last }
 
-    last = job.position
-    const isCandidate = meets(job, request)
+    if (typeof job === 'number') {
+      last = job
+      bytes += examineBytes
+      continue
+    }
+
+    last = cursorOf(job, request)
+    const isCandidate = meets(job, request) && passesFilters(queue, job, request)
     const failures = isCandidate && searchesFailures ? queue.jobs.failures.of(job.id) : []
     if (!isCandidate || (text !== '' && !mayContain(job, failures, text))) {
       const searched = job.spec.data.length + job.output.length + job.error.length + bytesOfFailures(failures)
@@ -55,6 +59,22 @@ export function findJobs(queue: QueueState, request: SearchRequest): FoundJobs<L
 
   // Members skip different jobs by age. A full page says that there may be more, so that they all give the same answer.
   return { jobs, next: isByAge && jobs.length === limit ? last : 0 }
+}
+
+/** A child that a restore has announced, but not added yet, is only an id. */
+function candidatesOf(queue: QueueState, request: ListRequest, isByAge: boolean): Iterable<JobRecord | number> {
+  const { jobs } = queue
+  const { state, after, reverse, group, enteredBy } = request
+  if (!isById(request))
+    return isByAge ? jobs.oldInState(state, after, group, enteredBy) : jobs.inState(state, after, reverse, group)
+
+  return Iterator.from(idsInOrder(queue, request)).map((id) => jobs.get(id) ?? id)
+}
+
+function passesFilters({ families }: QueueState, job: JobRecord, { state, hasAnyState, parent }: ListRequest): boolean {
+  return (
+    (hasAnyState === true || job.state === state) && (parent === undefined || families.parentageOf(job.id)?.parent === parent)
+  )
 }
 
 export function selectJob(queue: QueueState, selector: JobSelector): LinkedJob | undefined {
