@@ -44,6 +44,11 @@ export class StateMemory {
     return this.runtime.memoryAccount?.(id)
   }
 
+  /** See `RuntimeAccounting.trimCommand`. */
+  trimCommand(id: number, maxBytes: number): Uint8Array | undefined {
+    return this.runtime.trimCommand?.(id, maxBytes)
+  }
+
   /** The resources that an encoded command may grow. See `RuntimeAccounting.growthOf`. */
   growthOf(bytes: Uint8Array, start: number, end: number): readonly QuotaTarget[] {
     return this.runtime.growthOf(bytes, start, end)

@@ -23,5 +23,8 @@ export interface MemoryAccount {
   markBytes: number
 }
 
-/** Receives the measured size of one resource. */
-export type AccountVisitor = (account: MemoryAccount, bytes: number) => void
+/**
+ * Receives the measured size of one resource.
+ * @param spareBytes the part of `bytes` that the resource gives up when it is asked to. See `RuntimeAccounting.trimCommand`.
+ */
+export type AccountVisitor = (account: MemoryAccount, bytes: number, spareBytes?: number) => void

@@ -18,4 +18,6 @@ export interface RuntimeAccounting {
   countMemory?(isShort: boolean, visit?: AccountVisitor): MemoryCount
   /** The memory usage record of a resource, or undefined if there is no resource with this id. */
   memoryAccount?(id: number): MemoryAccount | undefined
+  /** An encoded command that makes a resource reduce its spare memory to `maxBytes`. Undefined if it has none. */
+  trimCommand?(id: number, maxBytes: number): Uint8Array | undefined
 }

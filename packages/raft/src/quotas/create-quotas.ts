@@ -8,6 +8,7 @@ import { DiskWatch } from './disk-watch.ts'
 import { LimitsWarning } from './limits-warning.ts'
 import { LoggedAlarms } from './logged-alarms.ts'
 import { MemoryQuota } from './memory-quota.ts'
+import { SpareMemory } from './spare-memory.ts'
 
 /** Keeps the replicated state within the disks and the memory of the members. */
 export interface QuotasFeature extends Feature {
@@ -37,6 +38,7 @@ export function createQuotas(
     smallest: () => peers.hellos.smallestMemory,
     isLeader: () => alarms.isDeciding,
     onCounted() {
+      if (alarms.isDeciding && memory.spareBytes > 0) spare.trim(disk.roomBytes)
       alarms.update()
       onCounted()
     },
@@ -45,6 +47,7 @@ export function createQuotas(
   const disk = new DiskWatch({ storage, log, core, peers, snapshotter, memory, transferTo }, options)
   const { spaceQuota, reports } = disk
   const alarms: LoggedAlarms = new LoggedAlarms(state, driver.openBlock, memory, spaceQuota)
+  const spare = new SpareMemory(state, driver.openBlock, memory)
 
   return {
     disk,

@@ -62,6 +62,12 @@ export class DiskWatch {
     this.spaceQuota = new SpaceQuota(this.reports)
   }
 
+  /** On a leader, how many more bytes its disk can take before growth is refused. 0 if it already is, for any member's disk. */
+  get roomBytes(): number {
+    const { freeBytes, neededBytes } = this.parts.storage.disk
+    return this.spaceQuota.isShort ? 0 : Math.max(0, freeBytes - neededBytes)
+  }
+
   /** Describes the member's disk if it is known to be low on space. Otherwise returns undefined. */
   shortageOf(id: MemberId): string | undefined {
     const { storage, core } = this.parts
@@ -97,7 +103,7 @@ export class DiskWatch {
   /** Expedites a snapshot if the state's memory has shrunk. Deleted data frees disk space only with the next snapshot. */
   private checkDeletions(): void {
     const { memory, snapshotter } = this.parts
-    const bytes = memory.usedBytes
+    const bytes = memory.totalBytes
     const hasShrunk = bytes < (1 - deletedPart) * this.memoryPeak
 
     if (hasShrunk) snapshotter.expedite()

@@ -21,6 +21,8 @@ interface RunningCount {
   readonly steps: MemoryCount
   /** The meter's `changedBytes` when this measurement began. Later changes may be missing from its result. */
   readonly through: number
+  readonly spareSizes: Map<number, number>
+  readonly maxOverlookedBytes: number
   millis: number
 }
 
@@ -29,6 +31,11 @@ interface RunningCount {
  * which include garbage and the application's own data.
  */
 export class MemoryMeter {
+  /** By id, the spare bytes of the resources that had any at the last measurement. */
+  spareSizes: ReadonlyMap<number, number> = new Map()
+  spareBytes = 0
+  /** The part of {@link spareBytes} that {@link usedBytes} leaves out. */
+  overlookedBytes = 0
   private readonly state: ReplicatedState
   private readonly snapshotter: Snapshotter
   private readonly options: MemoryMeterOptions
@@ -50,9 +57,9 @@ export class MemoryMeter {
   }
 
   /**
-   * Bytes of memory that the state used at the last measurement. Deleted data stays in memory while a snapshot that contains it
-   * is being written. Half of that data is included, so that clients can write again at once, but cannot fill the whole quota a
-   * second time.
+   * Bytes of memory that the state used at the last measurement, without spare memory. Deleted data stays in memory while a
+   * snapshot that contains it is being written. Half of that data is included, so that clients can write again at once, but
+   * cannot fill the whole quota a second time.
    */
   get usedBytes(): number {
     const { most = 0, deleted = 0 } = this.captured ?? {}
@@ -79,9 +86,16 @@ export class MemoryMeter {
   /**
    * Starts a memory measurement. No other may be running.
    * @param isShort whether memory is low, so that the state should drop its caches.
+   * @param visit gets the size of each resource without its spare memory.
    */
-  count(isShort: boolean, visit: AccountVisitor): void {
-    this.running = { steps: this.state.memory.count(isShort, visit), through: this.changedBytes, millis: 0 }
+  count(isShort: boolean, visit: AccountVisitor, maxOverlookedBytes: number): void {
+    const spareSizes = new Map<number, number>()
+    const steps = this.state.memory.count(isShort, (account, bytes, spareBytes = 0) => {
+      if (spareBytes > 0) spareSizes.set(account.id, spareBytes)
+      visit(account, bytes - spareBytes)
+    })
+
+    this.running = { steps, through: this.changedBytes, spareSizes, maxOverlookedBytes, millis: 0 }
     this.continueLater(this.running)
   }
 
@@ -140,7 +154,12 @@ export class MemoryMeter {
     }
   }
 
-  private finish({ through, millis }: RunningCount, bytes: number): void {
+  private finish({ through, spareSizes, maxOverlookedBytes, millis }: RunningCount, totalBytes: number): void {
+    this.spareSizes = spareSizes
+    this.spareBytes = spareSizes.values().reduce((sum, each) => sum + each, 0)
+    this.overlookedBytes = Math.min(this.spareBytes, maxOverlookedBytes, totalBytes)
+    const bytes = totalBytes - this.overlookedBytes
+
     const { most = 0, deleted = 0 } = this.captured ?? {}
     this.captured = this.snapshotter.isWriting
       ? { most: Math.max(most, this.stateBytes), deleted: deleted + Math.max(0, this.stateBytes - bytes) }
@@ -151,7 +170,7 @@ export class MemoryMeter {
     this.cooldownUntil = this.options.context.monotonic() + cooldownFactor * millis
     this.running = undefined
 
-    this.snapshotter.handleMemoryCounted(bytes)
+    this.snapshotter.handleMemoryCounted(totalBytes)
     this.onCounted()
   }
 }

@@ -19,6 +19,12 @@ export const thresholds = {
   evictingShare: 0.1,
   /** Beyond this total, every evicting resource gets an alarm, however small it is. */
   maxEvictingShare: 0.15,
+  /** What the spare memory of all resources may take together. It also makes snapshots larger and restarts slower. */
+  spareShare: 0.25,
+  /** Spare memory is given up as far as it brings the whole state above this. */
+  spareLimit: 0.7,
+  /** How much spare memory the alarms overlook while it is being given up. More would endanger the process. */
+  maxOverlooked: 0.5,
 } as const
 
 /** An evicting resource keeps its alarm down to this fraction of the thresholds, so that the alarm doesn't flap. */

@@ -1,16 +1,14 @@
 import type { Alarm } from '@copycat/client-service'
 import { countField, decodeField, encodeField, listField } from '@copycat/protocol/codecs'
-import { recordHeaderBytes, withPayload } from '@copycat/protocol/wire'
+import { withPayload } from '@copycat/protocol/wire'
 import type { Incarnation } from '@copycat/raft-types'
 import { maxTurnMillis } from '@copycat/replicated-state'
 import type { Feature } from '../base/feature.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'
+import { leaderHeader } from '../replication/leader-header.ts'
 import { ServerMessageType } from '../wire/server-message-type.ts'
 
 const idList = /* @__PURE__ */ listField(countField, Infinity)
-
-/** The header of a record with the session 0. */
-const leaderHeader = new Uint8Array(recordHeaderBytes)
 
 /** Unreadable resources are tried again after a second, and then after twice as long each time, up to this many seconds. */
 const maxRetrySeconds = 64
