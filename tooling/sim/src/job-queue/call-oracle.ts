@@ -86,7 +86,7 @@ export class CallOracle {
         if (filter.skipsWaits === true && job.wait?.isParked === true) return false
 
         // Another job may have had the key.
-        if (isRetry) return isUntouched && job.options.key === undefined
+        if (isRetry) return isUntouched && job.options.key === undefined && !job.wasSkipped
         return isUntouched && !(job.state === 'active' && job.attempt!.stop?.reason === 'cancel')
       })
       if (left !== undefined) this.fail('job-calls', `${JSON.stringify(filter)} has left out ${describe(left)}`)
@@ -146,5 +146,6 @@ export class CallOracle {
 
 /** The value of an ordinary step is the token of the attempt that has stored it. */
 function hasStep({ steps }: ModelJob, { name, value }: { name: string; value: unknown }): boolean {
-  return name.startsWith('flow: ') ? steps.has(name) : steps.get(name) === value
+  const step = steps.get(name)
+  return step !== undefined && (name.startsWith('flow: ') || step.outcome !== 'value' || step.token === value)
 }

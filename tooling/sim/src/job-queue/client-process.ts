@@ -15,6 +15,8 @@ export interface Chore {
    * A `parent` adds children, and a `receiver` waits for messages.
    */
   readonly kind: 'plain' | 'poison' | 'draining' | 'hanging' | 'scheduled' | 'parent' | 'receiver'
+  /** The revision at which it was planned. Its handler uses no later feature, so that all attempts have the same steps. */
+  readonly revision: number
 }
 
 /** One client with the resources that it has opened. The result of a job is the token of the attempt that completes it. */
@@ -34,6 +36,8 @@ export interface WorkerRecord {
   readonly client: JobClient
   readonly concurrency: number
   readonly lockDuration: number
+  /** Undefined: it takes every job. */
+  readonly names: readonly string[] | undefined
   /** Undefined until `work` has resolved. */
   handle?: JobWorker
   /** When `close` or `drain` fires the signals of its handlers, by the client's clock. */

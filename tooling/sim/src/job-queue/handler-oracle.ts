@@ -7,6 +7,12 @@ import type { Outcome } from './queue-observer.ts'
 /** So many abandoned handlers of a worker take no place. */
 const maxAbandoned = 100
 
+/** The step that has attempts of its own. */
+export const retriedStep = { name: 'charge', attempts: 3 } as const
+
+/** `suspended`: a wait, or a step that will be retried, has never settled. */
+export type HandlerEnd = 'completed' | 'failed' | 'unrecoverable' | 'snoozed' | 'suspended'
+
 /** One call of a handler. */
 export interface HandlerRun {
   readonly attempt: ModelAttempt
@@ -26,6 +32,10 @@ export interface HandlerRun {
   /** What its worker may report. Undefined while it runs. */
   outcomes?: readonly Outcome[]
   isNotified?: boolean
+  /** Whether the step with attempts of its own has rejected with its error. */
+  hasFinalError?: boolean
+  /** That error, if the handler throws it. */
+  passedOn?: unknown
 }
 
 /** Judges what handlers see and do, by what the log says at that moment. */
@@ -52,7 +62,8 @@ export class HandlerOracle {
     if (attempt.end !== undefined) this.fail('no-overlapping-attempts', `${what} begins after it has ended`)
     if (job.id !== attempt.job.id || job.data.tag !== options.traceContext || job.name !== options.name)
       this.fail('job-calls', `${what} gets the data of ${job.data.tag}`)
-    if (job.attempt !== attempt.number)
+    // A handler that has read its count keeps that from restarting at 1.
+    if (worker.client.random.chance(1, 2) && job.attempt !== attempt.number)
       this.fail('attempt-accounting', `${what} has the number ${job.attempt}, not ${attempt.number}`)
 
     const early = attempt.notBefore - raft.wall()
@@ -87,9 +98,12 @@ export class HandlerOracle {
     return run
   }
 
-  ended(run: HandlerRun, how: 'completed' | 'failed' | 'unrecoverable' | 'snoozed'): void {
+  ended(run: HandlerRun, how: HandlerEnd): void {
     this.running.delete(run)
-    if (how === 'snoozed' || how === 'unrecoverable') run.outcomes = [how]
+    if (how === 'suspended') {
+      const isRetried = run.steps.get(retriedStep.name) === 'failed' && !run.hasFinalError
+      run.outcomes = isRetried ? ['failed', 'stopped', 'stalled'] : ['snoozed']
+    } else if (how === 'snoozed' || how === 'unrecoverable') run.outcomes = [how]
     else if (run.signal === undefined) run.outcomes = how === 'completed' ? [how] : [how, 'stopped', 'stalled']
     else if (run.signal.aborted) run.outcomes = [CopycatError.is(run.signal.reason, 'COPYCAT_LOCK_LOST') ? 'stalled' : 'stopped']
     else run.outcomes = [how]
@@ -112,13 +126,20 @@ export class HandlerOracle {
   }
 
   /** The log has a report, which must be the truth. */
-  reported({ token, job }: ModelAttempt, outcome: Outcome): void {
+  reported({ token, job }: ModelAttempt, outcome: Outcome, delay: number): void {
     const run = this.runs.get(token)
     if (run?.isCompleting === true && outcome === 'completed') return
 
     for (const [name, state] of run?.steps ?? []) {
       if (state === 'running' || (state === 'succeeded' && !job.steps.has(name)))
         this.fail('job-steps', `${describe(job)} is reported as ${outcome}, but its step ${name} is ${state} and not stored`)
+    }
+
+    const { name, attempts } = retriedStep
+    if (outcome === 'failed' && run?.steps.get(name) === 'failed' && !job.steps.has(name)) {
+      const failures = job.tally?.failed.get(name)
+      if (failures?.has(token) !== true || failures.size >= attempts || delay === 0)
+        this.fail('job-steps', `the step ${name} of ${describe(job)} is retried after ${failures?.size} failures and ${delay} ms`)
     }
 
     const outcomes = run === undefined ? ['returned'] : run.outcomes
@@ -167,9 +188,23 @@ export class HandlerOracle {
   /** @param value the token of the attempt that has run the function. */
   stepReturned({ attempt, signal }: HandlerRun, name: string, value: number): void {
     const { job, token, steps, end } = attempt
-    if (value !== (steps.get(name) ?? token)) this.fail('job-steps', `the step ${name} of ${describe(job)} returns a wrong value`)
+    if (value !== (steps.get(name)?.token ?? token))
+      this.fail('job-steps', `the step ${name} of ${describe(job)} returns a wrong value`)
     if (signal?.aborted === false && end === undefined && !job.steps.has(name))
       this.fail('job-steps', `the step ${name} of ${describe(job)} returns before it is stored`)
+  }
+
+  /** The step with attempts of its own has rejected with its error. That must be stored, so that the step never runs again. */
+  gotFinalError(run: HandlerRun): void {
+    const { job, end } = run.attempt
+    const { name, attempts } = retriedStep
+    run.hasFinalError = true
+    if (end !== undefined) return
+
+    if ((job.steps.get(name)?.outcome ?? 'value') === 'value')
+      this.fail('job-steps', `the step ${name} of ${describe(job)} rejects with an error that is not stored`)
+    if (run.steps.has(name) && (job.tally?.failed.get(name)?.size ?? 0) < attempts)
+      this.fail('job-steps', `the step ${name} of ${describe(job)} rejects before it has used its attempts`)
   }
 
   /** A signal needs a reason, and must not come early. */

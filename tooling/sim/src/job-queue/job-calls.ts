@@ -18,7 +18,7 @@ import { rateWindows } from './start-rules.ts'
 
 export const limits: { readonly timeout: number } = { timeout: deadline }
 
-const names = ['mail', 'report']
+export const jobNames: readonly string[] = ['mail', 'report']
 const groups = ['a', 'b']
 const shortRetention = 1_500
 
@@ -57,11 +57,11 @@ export class JobCalls {
     return client.random.pick([...actions, ...later, ...latest, readByKey, readRetention, schedule]).call(this, client)
   }
 
-  plan(random: SeededRandom, kind: Chore['kind'] = 'plain'): PlannedJob {
+  plan(random: SeededRandom, kind: Chore['kind'] = 'plain', fixed: Partial<TaggedOptions> = {}): PlannedJob {
     const atMostOnce = random.chance(1, 5)
     const delay = random.between(-200, 2_000)
     return this.planned(kind, {
-      name: random.pick(names),
+      name: random.pick(jobNames),
       priority: random.pick([-(2 ** 31), -1, 0, 0, 0, 0, 40, 2 ** 31 - 1]),
       group: random.pick([...groups, 'a', undefined, undefined]),
       attempts: atMostOnce ? 1 : random.between(2, 3),
@@ -75,6 +75,7 @@ export class JobCalls {
         keyTtl: random.pick([0, 1_500]),
         onDuplicate: random.pick(['ignore', 'replace', 'replace'] as const),
       }),
+      ...fixed,
     })
   }
 
@@ -140,12 +141,18 @@ export class JobCalls {
   /**
    * Runs a transaction that also adds a job, by which the oracle sees whether it has taken effect, and how often.
    * @param completed the job that it completes. Such a transaction survives its session, and may fail without a fault.
+   * @param added that job, unless it may be any.
    * @returns whether it has resolved.
    */
-  async transaction(client: JobClient, write: (t: Transaction) => void, completed?: ModelJob): Promise<boolean> {
+  async transaction(
+    client: JobClient,
+    write: (t: Transaction) => void,
+    completed?: ModelJob,
+    added?: PlannedJob,
+  ): Promise<boolean> {
     const { queue, receipts, resources, random, raft } = client
     const completesJob = completed !== undefined
-    const { data, options } = this.planSuccessor(completed) ?? this.plan(random)
+    const { data, options } = added ?? this.planSuccessor(completed) ?? this.plan(random)
     const finish = (t: Transaction): true => {
       t.on(queue).add(data, options)
       write(t)
@@ -191,7 +198,7 @@ export class JobCalls {
     const options = { ...untagged, traceContext: tag }
     this.oracle.adding(options)
     this.kinds.set(tag, kind)
-    return { data: { tag, kind }, options }
+    return { data: { tag, kind, revision: this.calls.ports.revision() }, options }
   }
 
   private add(client: JobClient): Promise<void> {
@@ -223,7 +230,7 @@ export class JobCalls {
     if (added !== undefined && client.random.chance(1, 2)) void this.awaitResult(client, added[0]!.id)
   }
 
-  private async awaitResult({ queue }: JobClient, job: JobReference): Promise<void> {
+  async awaitResult({ queue }: JobClient, job: JobReference): Promise<void> {
     const { oracle, model } = this
     try {
       const token = Number(await queue.result(job))
@@ -287,7 +294,7 @@ export class JobCalls {
     const { queue, random } = client
     const isRetry = random.chance(1, 3)
     const selection = {
-      ...random.pick([{ name: random.pick(names) }, { group: random.pick(groups) }]),
+      ...random.pick([{ name: random.pick(jobNames) }, { group: random.pick(groups) }]),
       age: random.pick([0, 500]),
     }
 
@@ -359,7 +366,7 @@ export class JobCalls {
   private async schedule(client: JobClient): Promise<void> {
     // The backoff is longer than the period, so that occurrences are skipped.
     const options = { name: 'schedule', attempts: 2, backoff: { delay: 3 * schedulePeriod } }
-    const data: Chore = { tag: 'schedule', kind: 'scheduled' }
+    const data: Chore = { tag: 'schedule', kind: 'scheduled', revision: 1 }
     const timing = { every: schedulePeriod }
     this.oracle.adding({ ...options, traceContext: data.tag })
     await this.calls.attempt('schedule', client, () => client.queue.schedule(data.tag, timing, data, { ...options, ...limits }))

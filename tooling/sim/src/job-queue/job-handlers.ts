@@ -1,15 +1,17 @@
 import type { Transaction } from '@copycat/core'
-import { type Job, UnrecoverableError } from '@copycat/resources-jobs'
+import { type Job, type StepOptions, UnrecoverableError } from '@copycat/resources-jobs'
 import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Calls } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'
 import type { Chore, JobClient, Result, WorkerRecord } from './client-process.ts'
-import type { HandlerOracle, HandlerRun } from './handler-oracle.ts'
+import { type HandlerEnd, type HandlerOracle, type HandlerRun, retriedStep } from './handler-oracle.ts'
 import type { JobCalls } from './job-calls.ts'
 import { JobWorkflows } from './job-workflows.ts'
 
 class StepError extends Error {}
+
+const stepFailure = 'the step went wrong'
 
 /** Handlers that are quick or slow, block their process, hang, fail, snooze, take steps, and complete jobs by transactions. */
 export class JobHandlers {
@@ -39,9 +41,9 @@ export class JobHandlers {
 
   async handle(job: Job<Chore>, worker: WorkerRecord): Promise<Result> {
     const run = this.oracle.began(job, worker, worker.client.random.chance(5, 6))
-    let end: Parameters<HandlerOracle['ended']>[1] = 'failed'
+    let end: HandlerEnd = 'failed'
     try {
-      end = await this.work(job, run)
+      end = await Promise.race([this.work(job, run), job.suspended.then(() => 'suspended' as const)])
       if (end === 'snoozed') job.snooze(worker.client.random.pick([0, 50, 900]))
       if (end === 'unrecoverable') throw new UnrecoverableError('there is no such address')
       if (end === 'failed') throw job.token % 2 === 0 ? new Error('it went wrong') : new TimeoutError('a call has timed out')
@@ -49,9 +51,8 @@ export class JobHandlers {
       const isLarge = job.token % 16 === 0 && hasQueueRule(this.calls.ports.revision(), 'largeResults')
       return isLarge ? String(job.token).padEnd(70_000) : job.token
     } catch (error) {
-      // A wait pauses the job, and a child that could never start fails it.
-      if (error instanceof Error && error.message.includes('let this error propagate')) end = 'snoozed'
-      if (error instanceof UnrecoverableError) end = 'unrecoverable'
+      // A child that could never start fails the job, and so does the final error of a step.
+      if (error instanceof UnrecoverableError || error === run.passedOn) end = 'unrecoverable'
 
       // The log stores the stack, which differs between machines and between a search and its replay.
       for (let each = error; each instanceof Error; each = each.cause) each.stack = each.name
@@ -61,7 +62,7 @@ export class JobHandlers {
     }
   }
 
-  private async work(job: Job<Chore>, run: HandlerRun): Promise<Parameters<HandlerOracle['ended']>[1]> {
+  private async work(job: Job<Chore>, run: HandlerRun): Promise<HandlerEnd> {
     const { client, lockDuration } = run.worker
     const { random, world } = client
     const { kind } = job.data
@@ -76,6 +77,7 @@ export class JobHandlers {
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')
     if (job.id % 3 === 0 && kind === 'plain') await this.runParallelSteps(job, run)
+    if (job.id % 4 < 2 && kind === 'plain' && hasQueueRule(job.data.revision, 'stepAttempts')) await this.charge(job, run)
     if (kind === 'draining' && client.raft.isOpen) this.drain(client)
 
     const { sessionTimeout } = this.calls.options
@@ -125,25 +127,43 @@ export class JobHandlers {
     await Promise.all([this.step(job, run, 'slow', 600), this.step(job, run, 'unreliable', 50, fails)])
   }
 
+  /** A step with attempts of its own. After its final error, the handler compensates, or lets the job fail. */
+  private async charge(job: Job<Chore>, run: HandlerRun): Promise<void> {
+    const { name, attempts } = retriedStep
+    try {
+      await this.step(job, run, name, 100, run.worker.client.random.chance(2, 3), { attempts, backoff: { delay: 40 } })
+    } catch (error) {
+      // The `attemptTimeout` may have been its last failure, which a later attempt gets.
+      const isReplayed = error instanceof TimeoutError && run.attempt.steps.has(name) && run.attempt.stop === undefined
+      if (!isReplayed && (error as Error).message !== stepFailure) throw error
+
+      this.oracle.gotFinalError(run)
+      if (job.id % 8 < 4) return this.step(job, run, 'refund')
+      run.passedOn = error
+      throw error
+    }
+  }
+
   private async step(
     job: Job<Chore>,
     run: HandlerRun,
     name: string,
     maxMillis: number = 50,
     fails: boolean = false,
+    options?: StepOptions,
   ): Promise<void> {
     const { world, random } = run.worker.client
-    const stepped = job.step(name, async () => {
+    const fn = async (): Promise<number> => {
       this.oracle.stepRuns(run, name)
       await world.sleep(random.integer(maxMillis))
       run.steps.set(name, fails ? 'failed' : 'succeeded')
       // The log stores the stack, which differs between machines.
-      if (fails) throw Object.assign(new StepError('the step went wrong'), { stack: 'Error' })
+      if (fails) throw Object.assign(new StepError(stepFailure), { stack: 'Error' })
 
       return job.token
-    })
+    }
 
-    const value = await stepped.catch((error: unknown) => {
+    const value = await (options === undefined ? job.step(name, fn) : job.step(name, fn, options)).catch((error: unknown) => {
       if (error instanceof StepError) this.calls.ports.fail('job-steps', `the step ${name} throws a class that a replay lacks`)
       throw error
     })

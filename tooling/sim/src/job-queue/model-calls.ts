@@ -1,7 +1,8 @@
 import type { AddedJob } from '@copycat/resources-jobs'
-import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
+import { forgetStaleWait, onRetried } from './model-children.ts'
 import { isOpen, maxSkew, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
-import { onRetried, park } from './model-workflows.ts'
+import { countedOf, forgetFailures, tallyOf } from './model-steps.ts'
+import { park } from './model-waits.ts'
 import type { Outcome } from './queue-observer.ts'
 
 // What each call does to the model, as the manual says. Each function returns the answer that the queue must give.
@@ -27,7 +28,8 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
-    ...{ failures: [], unread: [], messageKeys: new Set(), received: new Map(), children: [], sealed: 0 },
+    ...{ failures: [], unread: [], messageKeys: new Set(), received: new Map(), children: [] },
+    ...{ isWrittenOff: false, wasSkipped: false },
   }
   state.jobs.set(id, job)
   state.takeKey(job)
@@ -45,6 +47,12 @@ export function cancel(state: ModelState, job: ModelJob): boolean {
   return true
 }
 
+/** Only a cancelled ancestor does this. */
+export function cancelFailed(state: ModelState, job: ModelJob): void {
+  cancel(state, job)
+  state.end(job, 'cancelled')
+}
+
 export function requeue(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'active' || job.attempt!.stop?.reason === 'cancel') return false
   stop(state, job.attempt!, 'requeue')
@@ -55,6 +63,7 @@ export function retry(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'failed' || ![0, job.id].includes(state.ownerOf(job.options.key))) return false
 
   Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, round: job.round + 1 })
+  forgetFailures(job)
   state.takeKey(job)
   state.enqueue(job)
   onRetried(state, job)
@@ -65,12 +74,15 @@ export function promote(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'delayed' && job.state !== 'retrying') return false
   if (job.wait?.isParked === true) return false
 
+  const { childWait } = job
+  if (job.state === 'delayed' && childWait !== undefined && job.steps.has(childWait.step)) childWait.isPromoted = true
   state.enqueue(job)
   return true
 }
 
 export function remove(state: ModelState, job: ModelJob): boolean {
-  return !isOpen(job) && state.jobs.delete(job.id)
+  if (!isOpen(job)) state.remove(job)
+  return !isOpen(job)
 }
 
 /** The handler has `lockDuration` from the first request to stop. */
@@ -78,7 +90,7 @@ export function stop({ time }: ModelState, attempt: ModelAttempt, reason: 'timeo
   attempt.stop = { reason, since: attempt.stop?.since ?? time }
 }
 
-/** Ends an attempt. @param delay milliseconds of a snooze. */
+/** Ends an attempt. @param delay milliseconds of a snooze, or of the backoff of a step with attempts of its own. */
 export function finish(state: ModelState, attempt: ModelAttempt, reported: Outcome, delay: number = 0): void {
   const { job } = attempt
   const { atMostOnce = false, attempts, backoff, maxInterruptions = 10 } = job.options
@@ -86,19 +98,24 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   const runAgain = (least: number = 0, most: number = least): void => {
     if (job.isSuperseded) return state.end(job, 'cancelled')
     job.keepsGroup = state.settings.orderedGroups && job.options.group !== undefined
-    if (outcome === 'snoozed' && job.wait?.token === attempt.token) return park(state, job)
+    if (parks) return park(state, job)
     state.enqueue(job, least, most, reported === 'snoozed' && attempt.stop === undefined ? 'delayed' : 'retrying')
   }
 
   const failAttempt = (isFinal: boolean): void => {
-    if (hasQueueRule(state.revision, 'failureHistory')) job.failures.push(attempt)
+    if (state.has('failureHistory')) job.failures.push((job.tally?.earlier ?? 0) + job.attempts)
 
-    const pause = backoff.delay * 2 ** (job.attempts - 1)
-    if (isFinal || job.attempts >= attempts) state.end(job, 'failed')
+    const pause = backoff.delay * 2 ** (countedOf(job) - 1)
+    if (isStepRetry(state, attempt, reported, delay)) {
+      tallyOf(job).spared += 1
+      job.round += 1
+      runAgain(delay)
+    } else if (isFinal || countedOf(job) >= attempts) state.end(job, 'failed')
     else runAgain(pause / 2, pause)
   }
 
   const outcome = outcomeOf(attempt, reported)
+  const parks = outcome === 'snoozed' && job.wait?.token === attempt.token
   const isInterrupted = (outcome === 'stalled' || outcome === 'stopped') && attempt.stop?.reason !== 'requeue'
   if (isInterrupted) job.interruptions += 1
   else if (outcome === 'failed' || outcome === 'unrecoverable' || outcome === 'snoozed') job.interruptions = 0
@@ -110,12 +127,33 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   else if (isInterrupted && outcome === 'stalled' && job.interruptions >= maxInterruptions && !attempt.isSpared) failAttempt(true)
   else {
     job.attempts -= 1
-    if (outcome === 'snoozed') Object.assign(job, { place: undefined, round: job.round + 1 })
+    if (outcome === 'snoozed') job.round += 1
+    if (outcome === 'snoozed' && !(parks && state.has('wokenJobsKeepPlace'))) job.place = undefined
     if (isInterrupted && job.interruptions > 1) runAgain(0, Math.min(3_600_000, 30_000 * 2 ** (job.interruptions - 2)))
     else runAgain(outcome === 'snoozed' ? delay : 0)
   }
 
   attempt.end = job.state
+  attempt.hasSuspended = outcome === 'snoozed'
+  forgetStaleWait(state, job)
+}
+
+/** A handler has called a step after its attempt had suspended the job. */
+export function failLate(state: ModelState, attempt: ModelAttempt): void {
+  const { job } = attempt
+  const isAsleep = job.attempt === attempt && attempt.hasSuspended === true && isOpen(job)
+  if (!isAsleep || !state.has('lateSteps')) return
+
+  if (job.wait !== undefined) job.wait.isParked = false
+  job.attempts += 1
+  state.end(job, 'failed')
+  Object.assign(attempt, { end: 'failed', hasSuspended: false })
+}
+
+/** Whether a step with attempts of its own has failed, or was hit by the `attemptTimeout`, and pays in place of the job. */
+function isStepRetry(state: ModelState, { job, stop }: ModelAttempt, reported: Outcome, delay: number): boolean {
+  if (delay === 0 || !state.has('stepAttempts')) return false
+  return stop === undefined ? reported === 'failed' : reported === 'stopped' && job.options.atMostOnce !== true
 }
 
 /** A request to stop decides, because the handler may have returned early for it. */

@@ -1,4 +1,5 @@
 import type { JobOptions, JobState } from '@copycat/resources-jobs'
+import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import type { WithoutTemporal } from '@copycat/utils'
 import type { Invariant } from '../simulator/index.ts'
 import type { GroupSettings, Settings } from './queue-observer.ts'
@@ -22,6 +23,8 @@ export interface ModelWorker {
   session: number
   isConnected: boolean
   capacity: number
+  /** Undefined: it takes every job. */
+  names?: readonly string[]
   lockDuration: number
   stage: 'running' | 'draining' | 'interrupted'
   /** Logged time at which its session has ended, or at which it has interrupted its handlers. */
@@ -41,7 +44,7 @@ export interface ModelAttempt {
   readonly timeOfDay: number
   readonly notBefore: number
   /** The steps that were stored before it. */
-  readonly steps: ReadonlyMap<string, number>
+  readonly steps: ReadonlyMap<string, ModelStep>
   /** Whether a previously interrupted job has started after it on the same worker. */
   isSpared?: boolean
   /** {@link ModelJob.round} at its start. */
@@ -49,6 +52,44 @@ export interface ModelAttempt {
   stop?: { reason: 'timeout' | 'cancel' | 'requeue'; readonly since: number }
   /** The state that its end has given to the job. */
   end?: JobState
+  /** Whether it has put its job to sleep, which a late step can then still fail. */
+  hasSuspended?: boolean
+}
+
+export interface ModelStep {
+  /** Of the attempt that has stored it. */
+  readonly token: number
+  /** `unfollowed`: the final error of a step with attempts of its own, after which no other step has begun. */
+  readonly outcome: 'value' | 'error' | 'unfollowed'
+}
+
+/** What failed steps have done to the attempts of a job. */
+export interface StepTally {
+  /** The attempts that restarts have taken off the count. */
+  earlier: number
+  /** The attempts in the count that only a step with attempts of its own has failed. */
+  spared: number
+  /** The count restarts at this number. */
+  floor: number
+  /** The token of the latest attempt in which a step has failed. */
+  latest: number
+  /** For each step that is not stored, the tokens of the attempts in which it has failed. */
+  readonly failed: Map<string, Set<number>>
+}
+
+export interface ModelMessage {
+  /** Messages are read in the order of their numbers. */
+  readonly number: number
+  readonly name: string
+  readonly body: string
+  readonly key: string
+  /** The only wait that may take it. */
+  readonly step: string | undefined
+  readonly sentAt: number
+  /** The add of its transaction, if that was ignored as a duplicate. */
+  readonly add: TaggedOptions | undefined
+  /** Whether it was handed on to its job, which has read no message with an add since. */
+  isSpent: boolean
 }
 
 /** A wait for one of the named messages, or without names, for the children. */
@@ -60,12 +101,31 @@ export interface ModelWait {
   isParked: boolean
 }
 
+/** A wait for children, which outlasts the attempts in which its job asks. */
+export interface ChildWait {
+  readonly step: string
+  /** Of the attempt that has asked last. */
+  token: number
+  deadline?: number | undefined
+  /** The children as they were when it was last answered. */
+  outcomes: readonly ModelChild[]
+  /** Whether it is from before revision 4, and no retry has touched it since. */
+  isOld: boolean
+  /** Whether children may have been retried since it was answered. */
+  isStale: boolean
+  isParentRetried: boolean
+  /** `promote` leaves a mark among the steps, which closes the wait as a later step would. */
+  isPromoted: boolean
+}
+
 /** A child as its parent must see it. */
 export interface ModelChild {
   readonly id: number
   state: 'unfinished' | 'completed' | 'failed' | 'cancelled' | 'duplicate'
   /** Of the attempt that has completed it. */
   token?: number
+  /** The first wait that has told the parent this outcome. */
+  toldBy?: ChildWait | undefined
 }
 
 export interface ModelJob {
@@ -86,26 +146,32 @@ export interface ModelJob {
   isRepeated: boolean
   attempts: number
   interruptions: number
-  /** Counts snoozes and calls of `retry`. Each allows one more run of a job that is `atMostOnce`. */
+  /** Counts snoozes, retries of steps and calls of `retry`. Each allows one more run of a job that is `atMostOnce`. */
   round: number
   /** The latest one. */
   attempt: ModelAttempt | undefined
   keepsGroup: boolean
   /** Whether `replace` has given its key to another job while it was active. */
   isSuperseded: boolean
-  /** The token of the attempt that has stored each step. */
-  readonly steps: Map<string, number>
-  /** All attempts that have failed at revision 2. */
-  readonly failures: ModelAttempt[]
-  readonly unread: { readonly name: string; readonly body: string }[]
+  /** In the order in which they were stored. */
+  readonly steps: Map<string, ModelStep>
+  tally?: StepTally | undefined
+  /** The numbers of all attempts that have failed from revision 2 on. */
+  readonly failures: number[]
+  unread: readonly ModelMessage[]
   readonly messageKeys: Set<string>
   /** The body of the message that each wait has taken, or `''` after its timeout. */
   readonly received: Map<string, string>
   wait?: ModelWait | undefined
   parent?: ModelJob
   readonly children: ModelChild[]
-  /** So many children have an outcome that the job has been told. */
-  sealed: number
+  /** The latest one. */
+  childWait?: ChildWait
+  inheritsGroup?: boolean
+  /** Whether its parent has ended or was removed, after going on without it. */
+  isWrittenOff: boolean
+  /** Whether a bulk retry would ever have skipped it. */
+  wasSkipped: boolean
 }
 
 export function isOpen({ state }: ModelJob): boolean {
@@ -147,6 +213,11 @@ export class ModelState {
   time = 0
   timeOfDay = 0
   revision = 1
+  /** The time of day to which the clock has last jumped ahead. */
+  clockJumpedTo: number = -Infinity
+  /** All that jobs have ever taken. */
+  readonly messages: ModelMessage[] = []
+  droppedMessages = 0
   /** The time of day at which a job of the schedule has last changed its state. */
   scheduledJobChangedAt = 0
   hasFairGroups = false
@@ -154,9 +225,16 @@ export class ModelState {
   readonly changesByGroup: Map<string | undefined, number> = new Map()
   /** The cancelled jobs whose descendants may not all be cancelled yet. */
   readonly cancelledParents: Set<ModelJob> = new Set()
-  onEnded: (job: ModelJob) => void = () => {}
+  /** The jobs whose wait for children the present entry has taken back. */
+  readonly mendedParents: Set<ModelJob> = new Set()
+  onEnded: (job: ModelJob, isReplaced: boolean) => void = () => {}
+  onRemoved: (job: ModelJob) => void = () => {}
   private readonly keys = new Map<string, { readonly id: number; readonly until: number }>()
   private lastPlace = 0
+
+  has(rule: Parameters<typeof hasQueueRule>[1]): boolean {
+    return hasQueueRule(this.revision, rule)
+  }
 
   inState(...states: JobState[]): ModelJob[] {
     return [...this.jobs.values()].filter((job) => states.includes(job.state))
@@ -164,6 +242,13 @@ export class ModelState {
 
   settingsOf(group: string | undefined): GroupSettings {
     return this.groups.get(group ?? '') ?? noGroupSettings
+  }
+
+  concurrencyOf(group: string | undefined): number {
+    const { orderedGroups, groupConcurrency } = this.settings
+    const own = this.settingsOf(group).concurrency
+    if (orderedGroups) return 1
+    return own === 0 ? groupConcurrency : own
   }
 
   configureGroup(group: string, change: Partial<GroupSettings>): void {
@@ -211,11 +296,22 @@ export class ModelState {
 
   end(job: ModelJob, state: 'completed' | 'failed' | 'cancelled'): void {
     const { id, options } = job
+    // `cancel` has freed the key beforehand.
+    const hasSuccessor = job.isSuperseded ? job.attempt!.stop?.reason !== 'cancel' : this.ownerOf(options.key) === id
     this.setState(job, state)
     job.keepsGroup = job.isSuperseded = false
-    if (state !== 'failed') job.steps.clear()
+    if (state !== 'failed') {
+      job.steps.clear()
+      job.wait = undefined
+    }
+
     this.ends.set(id, [...(this.ends.get(id) ?? []), state === 'completed' ? job.attempt!.token : state])
     if (this.ownerOf(options.key) === id) this.keys.set(options.key!, { id, until: this.time + (options.keyTtl ?? 0) })
-    this.onEnded(job)
+    this.onEnded(job, state === 'cancelled' && hasSuccessor)
+  }
+
+  remove(job: ModelJob): void {
+    this.onRemoved(job)
+    this.jobs.delete(job.id)
   }
 }

@@ -2,6 +2,7 @@ import type { AddedJob } from '@copycat/resources-jobs'
 import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { definedOptions } from '@copycat/utils'
 import * as calls from './model-calls.ts'
+import { isWrittenOff, orphans } from './model-relatives.ts'
 import {
   describe,
   type Fail,
@@ -12,13 +13,15 @@ import {
   type ModelWorker,
   type TaggedOptions,
 } from './model-state.ts'
-import { orphans, resume } from './model-workflows.ts'
+import { countFailure, restartCount, saveSteps } from './model-steps.ts'
+import { resume } from './model-waits.ts'
 import {
   type GroupSettings,
   jobStates,
   type ObservedJob,
   type Outcome,
   type QueueChange,
+  type RecordedSteps,
   type Selector,
   type Settings,
   sharedKeys,
@@ -50,7 +53,7 @@ export interface ModelPorts {
   /** `clean` or `retryAll` is about to change a job. */
   changedInBulk(job: ModelJob): void
   /** An attempt is about to end by what its worker says. */
-  reported(attempt: ModelAttempt, outcome: Outcome): void
+  reported(attempt: ModelAttempt, outcome: Outcome, delay: number): void
   /** An attempt is about to end because its worker has had `lockDuration`. */
   released(attempt: ModelAttempt): void
 }
@@ -76,7 +79,11 @@ export class QueueModel {
     this.ports = ports
     this.fail = ports.fail
     this.rules = new StartRules(this.state, ports.fail)
-    this.workflows = new WorkflowFollower(this.state, ports.fail, (tag, answer) => this.add(tag, answer))
+    this.workflows = new WorkflowFollower(this.state, {
+      fail: ports.fail,
+      optionsOf: (tag) => ports.optionsOf(tag),
+      add: (options, answer, isCall) => this.add(options, answer, isCall ? 'call' : 'queue'),
+    })
   }
 
   get hasSchedule(): boolean {
@@ -89,6 +96,8 @@ export class QueueModel {
     const hasClockStepped = change.timeOfDay - change.time !== state.timeOfDay - state.time
     if (hasClockStepped || change.revision !== state.revision) this.awaitsTickUntil = change.time + tickMillis
     if (isTimer) this.awaitsTickUntil = -Infinity
+    if (hasClockStepped || change.operation.name === 'downtime')
+      state.clockJumpedTo = Math.max(state.clockJumpedTo, change.timeOfDay)
 
     // All timers that were due have run before a command. After a step of the time of day, and while a switch upgrades idle
     // resources, they wait for the leader's next tick.
@@ -98,24 +107,29 @@ export class QueueModel {
 
     state.timeOfDay = change.timeOfDay
     state.revision = change.revision
-    this.workflows.beginChange(change.index)
     this.apply(change)
     for (const job of state.inState('active')) this.followAttempt(job.attempt!, change.jobs.get(job.id), isTimer)
-    for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id)) this.followSchedule(seen)
-    this.workflows.followCancellations(change)
+    for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id) && seen.spec.schedule !== '') this.followSchedule(seen)
     this.followDelays(change)
+    if (!change.hasNextPart) this.workflows.followEndOfEntry(change)
+    for (const id of change.jobs.keys()) if (!state.jobs.has(id)) this.fail('job-calls', `job ${id} comes from nowhere`)
 
     const started = [...change.jobs.values()].filter(({ id, token }) => token !== (state.jobs.get(id)?.attempt?.token ?? 0))
     for (const seen of started.sort((a, b) => a.token - b.token)) this.followStart(seen, change)
     this.compare(change)
     this.compareGroups(change)
+    this.workflows.compareDrops(change)
   }
 
   private apply({ operation, session }: QueueChange): void {
     const { state } = this
     switch (operation.name) {
       case 'add':
-        for (const [at, { spec }] of operation.input.entries()) this.add(spec.traceContext, operation.result[at]!)
+        for (const [at, { spec }] of operation.input.entries()) {
+          const options = this.ports.optionsOf(spec.traceContext)
+          this.add(options, operation.result[at]!, 'call')
+          this.workflows.onAdded(options, operation.result[at]!)
+        }
         return
       case 'cancel':
       case 'requeue':
@@ -133,7 +147,12 @@ export class QueueModel {
       case 'awaitMessage':
       case 'awaitChildren':
       case 'addChildren':
+      case 'deliver':
+      case 'awaitChildrenUntil':
+      case 'addInheritingChildren':
         return this.workflows.apply(operation)
+      case 'awaitEnd':
+        return this.workflows.followAwaitedResult(state.jobs.get(operation.input.id), session)
       case 'configureWithTurns':
         state.hasFairGroups = operation.input.fairGroups
         return this.configure(operation.input.change)
@@ -151,22 +170,20 @@ export class QueueModel {
       }
       case 'finish':
       case 'finishWithResult':
+      case 'finishWithSmallResult':
       case 'finishWithLargeResult': {
         const { token, outcome, delay } = operation.input
         return this.report(state.attempts.get(token)!, outcome, delay)
       }
       case 'steps': {
-        const { token, steps } = operation.input
-        const { job, end } = state.attempts.get(token)!
-        for (const { name } of steps) {
-          if (end !== undefined || job.steps.has(name)) continue
-          job.steps.set(name, token)
-          job.interruptions = 0
-        }
-
+        const attempt = state.attempts.get(operation.input.token)!
+        if (attempt.end === undefined) saveSteps(attempt, operation.input.steps, true)
         return
       }
+      case 'recordSteps':
+        return this.recordSteps(operation)
       case 'work':
+      case 'workByName':
         return this.claim(`${operation.input.origin}/${operation.input.number}`, { ...operation.input, session })
       case 'stopWorker':
         return this.stopWorker(state.workers.get(`${operation.input.origin}/${operation.input.number}`), operation.input.stage)
@@ -198,14 +215,14 @@ export class QueueModel {
     this.rules.forgetTurns()
   }
 
-  private add(tag: string, answer: AddedJob, isScheduled: boolean = false): void {
-    const options = this.ports.optionsOf(tag)
+  private add(options: TaggedOptions, answer: AddedJob, cause: 'call' | 'schedule' | 'queue'): void {
+    const tag = options.traceContext
     const delay = options.runAt === undefined ? (options.delay ?? 0) : Number(options.runAt) - this.state.timeOfDay
-    const { id, isNew } = calls.add(this.state, options, answer.id, Math.max(0, delay), isScheduled)
+    const { id, isNew } = calls.add(this.state, options, answer.id, Math.max(0, delay), cause === 'schedule')
     if (id !== answer.id || isNew !== answer.isNew || (isNew && id <= this.lastId))
       this.fail('job-calls', `adding ${tag} answers ${JSON.stringify(answer)} instead of ${JSON.stringify({ id, isNew })}`)
     this.lastId = Math.max(this.lastId, id)
-    if (!isScheduled) this.ports.added(tag, answer)
+    if (cause === 'call') this.ports.added(tag, answer)
 
     const job = this.state.jobs.get(id)
     if (job?.options === options && options.runAt !== undefined) this.noteWait(job, Number(options.runAt))
@@ -228,18 +245,35 @@ export class QueueModel {
 
     const job = state.jobs.get(id === 0 ? state.ownerOf(key) : id)
     if (job !== undefined && position !== 0) this.ports.changedInBulk(job)
+    if (job !== undefined && position !== 0 && call === 'retry' && isWrittenOff(state, job))
+      this.fail('job-children', `a bulk retry runs ${describe(job)}, although its workflow has gone on without it`)
     if (job === undefined && id === 0) state.freeKey(key)
     if ((job !== undefined && calls[call](state, job)) !== answer)
       this.fail('job-calls', `${call} of job ${id === 0 ? key : id} answers ${answer}`)
   }
 
-  private report(attempt: ModelAttempt, outcome: Outcome, delay?: number): void {
-    if (attempt.end !== undefined) return
-    this.ports.reported(attempt, outcome)
-    calls.finish(this.state, attempt, outcome, delay)
+  private report(attempt: ModelAttempt, outcome: Outcome, delay: number = 0): void {
+    if (attempt.end === undefined) {
+      this.ports.reported(attempt, outcome, delay)
+      calls.finish(this.state, attempt, outcome, delay)
+    } else if (outcome === 'unrecoverable') calls.failLate(this.state, attempt)
   }
 
-  private claim(name: string, claim: Pick<ModelWorker, 'number' | 'session' | 'capacity' | 'lockDuration'>): void {
+  private recordSteps({ input, result }: RecordedSteps): void {
+    const attempt = this.state.attempts.get(input.token)!
+    const { job } = attempt
+    if (attempt.end !== undefined) return
+
+    if (saveSteps(attempt, input.steps, input.dependsOnCount)) restartCount(job)
+    const failures = input.failed.map((name) => countFailure(attempt, name)).join()
+    if (result?.failures.join() !== failures)
+      this.fail(
+        'job-steps',
+        `[${input.failed.join()}] of ${describe(job)} have failed [${failures}] times, not [${result?.failures.join()}]`,
+      )
+  }
+
+  private claim(name: string, claim: Pick<ModelWorker, 'number' | 'session' | 'capacity' | 'lockDuration' | 'names'>): void {
     const { workers } = this.state
     const known = workers.get(name)
     if (known === undefined || known.attempts.size === 0)
@@ -288,11 +322,11 @@ export class QueueModel {
   }
 
   private followSchedule({ id, spec }: ObservedJob): void {
-    if (spec.schedule === '' || !this.hasSchedule) return this.fail('job-calls', `job ${id} comes from nowhere`)
+    if (!this.hasSchedule) return this.fail('job-calls', `job ${id} comes from nowhere`)
 
     const other = [...this.state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
     if (other !== undefined) this.fail('job-concurrency', `the schedule adds job ${id} before ${describe(other)} has ended`)
-    this.add(spec.schedule, { id, isNew: true }, true)
+    this.add(this.ports.optionsOf(spec.schedule), { id, isNew: true }, 'schedule')
   }
 
   private followDelays({ jobs, operation }: QueueChange): void {
@@ -300,19 +334,21 @@ export class QueueModel {
     // The sort is stable, so jobs that are due together stay in the order of their ids.
     for (const job of state.inState('delayed', 'retrying').sort((a, b) => a.due[0] - b.due[0])) {
       const seen = jobs.get(job.id)
+      // An ancestor's cancellation is followed afterwards.
+      if (seen === undefined || seen.state === 'cancelled') continue
       if (job.wait?.isParked === true) {
-        if (seen?.wait === undefined) resume(state, job)
+        if (seen.wait === undefined) resume(state, job)
         continue
       }
 
       // A backoff or snooze that began at a later time of day begins again after the clock has stepped back.
-      if (seen?.state === job.state && job.attempt !== undefined && seen.since < job.since) {
+      if (seen.state === job.state && job.attempt !== undefined && seen.since < job.since) {
         job.due = [job.due[0] + seen.since - job.since, job.due[1] + seen.since - job.since]
         job.since = seen.since
       }
 
       const [earliest, latest] = job.due
-      if (seen?.state === job.state) {
+      if (seen.state === job.state) {
         if (seen.due < earliest || seen.due > latest)
           this.fail('attempt-accounting', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
         job.due = [seen.due, seen.due]
@@ -353,7 +389,7 @@ export class QueueModel {
     for (const job of gone.sort((a, b) => a.since - b.since)) {
       if (isOpen(job) || this.expiryOf(job) > state.timeOfDay)
         this.fail('job-calls', `${describe(job)} is lost while it is ${job.state}`)
-      state.jobs.delete(job.id)
+      state.remove(job)
     }
 
     for (const job of state.jobs.values()) {
@@ -363,13 +399,13 @@ export class QueueModel {
       const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
       if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
         this.fail('attempt-accounting', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
-      if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('job-steps', `${describe(job)} must have ${job.steps.size} steps`)
+
+      const stored = seen.steps.map(({ name }) => name).join()
+      const steps = [...job.steps.keys()].join()
+      if (stored !== steps) this.fail('job-steps', `${describe(job)} has the steps [${stored}], not [${steps}]`)
 
       const remembered = seen.failures.map(({ attempt }) => attempt).join()
-      const failed = job.failures
-        .slice(-10)
-        .map(({ number }) => number)
-        .join()
+      const failed = job.failures.slice(-10).join()
       if (remembered !== failed)
         this.fail('attempt-accounting', `${describe(job)} remembers the failed attempts [${remembered}], not [${failed}]`)
     }

@@ -5,6 +5,7 @@ import { isAllowed, type JobRateLimit, watchTransitions } from '@copycat/resourc
 import { Serializer } from '@copycat/serializer'
 import type { Commit, DatedPosition, Executor, StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { CopycatError } from '@copycat/utils'
 
 // Only this file knows the operations and the records of a job queue, which are not public.
 
@@ -66,29 +67,54 @@ interface StepId extends AttemptId {
   readonly step: string
 }
 
-/** The operations of messages and children. The result of `addChildren` is replaced by all children of the job. */
+/** `next`: the step that has followed its error. For a value it is empty, and until one follows it is its own name. */
+export interface SavedStep {
+  readonly name: string
+  readonly next: string
+}
+
+/** The operations of messages and children. The result of adding children is replaced by all children of the job. */
 export type WorkflowOperation =
-  | Applied<'send', { job: Selector; message: { name: string; body: string }; key: string }, { id: number; isNew: boolean }>
-  | Applied<'awaitMessage' | 'awaitChildren', StepId & { names?: string[]; timeout?: number }, { status: string; body?: string }>
   | Applied<
-      'addChildren',
+      'send' | 'deliver',
+      { job: Selector; message: { name: string; body: string }; key: string; step?: string },
+      { isNew: boolean }
+    >
+  | Applied<
+      'awaitMessage' | 'awaitChildren' | 'awaitChildrenUntil',
+      StepId & { names?: string[]; timeout?: number },
+      { status: string; body?: string }
+    >
+  | Applied<
+      'addChildren' | 'addInheritingChildren',
       StepId & { inputs: { spec: { traceContext: string; key: string }; replaces: boolean }[] },
       { id: number }[]
     >
 
+export type RecordedSteps = Applied<
+  'recordSteps',
+  AttemptId & { steps: readonly SavedStep[]; failed: readonly string[]; dependsOnCount: boolean },
+  { attempt: number; failures: readonly number[] } | undefined
+>
+
 /** What a queue has applied. Other operations have no effect that the model knows. */
 export type QueueOperation =
   | WorkflowOperation
+  | RecordedSteps
+  | Applied<'awaitEnd', { id: number }>
   | Applied<'configureWithTurns', { change: Partial<Settings>; fairGroups: boolean }>
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
   | Applied<'cancel' | 'requeue' | 'retry' | 'remove', Selector, boolean>
   | Applied<'cancelJobs' | 'promoteJobs' | 'retryJobs' | 'removeJobs', readonly Selector[], readonly boolean[]>
   | Applied<'configureGroup' | 'changeGroup', Partial<GroupSettings> & { group: string }>
-  | Applied<'finish' | 'finishWithResult' | 'finishWithLargeResult', AttemptId & { outcome: Outcome; delay: number }>
-  | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
+  | Applied<
+      'finish' | 'finishWithResult' | 'finishWithLargeResult' | 'finishWithSmallResult',
+      AttemptId & { outcome: Outcome; delay: number }
+    >
+  | Applied<'work' | 'workByName', WorkerName & { capacity: number; lockDuration: number; names?: readonly string[] }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
   | Applied<'releaseWorker', WorkerName, boolean>
-  | Applied<'steps', AttemptId & { steps: readonly { name: string }[] }>
+  | Applied<'steps', AttemptId & { steps: readonly SavedStep[] }>
   | Applied<'connection', boolean>
   | Applied<'downtime', number>
   | Applied<'configure', Partial<Settings>>
@@ -110,7 +136,8 @@ export interface ObservedJob {
   readonly since: number
   /** The time of day at which a delayed job may start. */
   readonly due: number
-  readonly stepBytes: number
+  readonly steps: readonly SavedStep[]
+  readonly isWrittenOff: boolean | undefined
   readonly failures: readonly { readonly attempt: number; readonly startedAt: number }[]
   readonly wait: { readonly step: string; readonly names: readonly string[] } | undefined
   readonly unread: number
@@ -118,7 +145,7 @@ export interface ObservedJob {
 }
 
 interface ObservedPage {
-  readonly jobs: readonly ({ readonly job: ObservedJob } & Pick<ObservedJob, 'failures' | 'wait' | 'unread' | 'children'>)[]
+  readonly jobs: readonly ({ readonly job: ObservedJob } & Omit<ObservedJob, 'attempts'>)[]
   readonly next: number
 }
 
@@ -129,6 +156,9 @@ export interface QueueChange extends DatedPosition {
   readonly revision: number
   readonly jobs: ReadonlyMap<number, ObservedJob>
   readonly groups: readonly ObservedGroup[]
+  readonly droppedMessages: number
+  /** Whether a later part of its transaction follows. */
+  readonly hasNextPart: boolean
   /** The id of the job that has a key, or 0. */
   ownerOf(key: string): number
   /** The worker to which the attempt with this token was handed over. */
@@ -151,9 +181,11 @@ export class QueueObserver {
   private readonly serializer = new Serializer()
   private readonly receivers = new Map<number, ReturnType<QueueChange['receiverOf']>>()
   /** Changes wait here until their entry is applied, because the events of a transaction are published at its end. */
-  private readonly unreported: QueueChange[] = []
+  private readonly unreported: Omit<QueueChange, 'hasNextPart'>[] = []
   /** The index of the last change, and its number among the changes of that entry. */
   private last = { index: 0, number: 0 }
+  /** A transaction applies each part by a nested call of its runtime. */
+  private depth = 0
 
   /** @param strayed gets each transition of a job that the queue's table lacks. */
   constructor(changed: (change: QueueChange) => void, strayed: (transition: string) => void) {
@@ -183,10 +215,12 @@ export class QueueObserver {
 
   private reporting<Parameters extends unknown[], Result>(apply: (...all: Parameters) => Result): (...all: Parameters) => Result {
     return (...all) => {
+      this.depth += 1
       try {
         return apply(...all)
       } finally {
-        for (const change of this.unreported.splice(0)) this.changed(change)
+        const changes = --this.depth === 0 ? this.unreported.splice(0) : []
+        for (const [at, change] of changes.entries()) this.changed({ ...change, hasNextPart: areParts(change, changes[at + 1]) })
       }
     }
   }
@@ -235,18 +269,24 @@ export class QueueObserver {
       wrapHandlers(executor, ({ operation: name, prototype }, handler) => {
         if (prototype instanceof Query) return queries.set(name, handler).get(name)!
         return (commit) => {
-          const result = handler.call(machine, commit)
           const { operation, session, index, time, timeOfDay } = commit as Commit<never>
 
           // A timer gets the time at which it was due, but it takes effect at the time of its entry.
           const lateness = session.id === 0 ? executor.timerLateness : 0
           const { input } = operation as { input: unknown }
           const at = { index, time: time + lateness, timeOfDay: timeOfDay + lateness }
-          const allChildren = { operation: { input: { ...(input as object), from: 0, to: Infinity } } }
-          const observed = name === 'addChildren' ? queries.get('children')!(allChildren) : result
-          applied({ name: session.id === 0 ? 'timer' : name, input, result: observed } as QueueOperation, session.id, at)
+          const report = (result: unknown): void =>
+            applied({ name: session.id === 0 ? 'timer' : name, input, result } as QueueOperation, session.id, at)
 
-          return result
+          try {
+            const result = handler.call(machine, commit)
+            const allChildren = { operation: { input: { ...(input as object), from: 0, to: Infinity } } }
+            report(name === 'addChildren' || name === 'addInheritingChildren' ? queries.get('children')!(allChildren) : result)
+            return result
+          } catch (error) {
+            if (CopycatError.is(error, 'COPYCAT_WAIT_OVER')) report({ isNew: false })
+            throw error
+          }
         }
       })
       configure(executor)
@@ -254,6 +294,13 @@ export class QueueObserver {
 
     return machine
   }
+}
+
+function areParts(...changes: (Omit<QueueChange, 'hasNextPart'> | undefined)[]): boolean {
+  const hooks = ['timer', 'downtime', 'connection', 'sessionEnd']
+  return changes.every(
+    (change) => change !== undefined && change.index === changes[0]!.index && !hooks.includes(change.operation.name),
+  )
 }
 
 function wrapHandlers(
@@ -269,7 +316,10 @@ function wrapHandlers(
 /** The keys that several jobs use. */
 export const sharedKeys: readonly string[] = ['k1', 'k2', 'k3']
 
-function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): Pick<QueueChange, 'jobs' | 'groups' | 'ownerOf'> {
+function stateOf(
+  queries: ReadonlyMap<string, AnyHandler>,
+  timeOfDay: number,
+): Pick<QueueChange, 'jobs' | 'groups' | 'ownerOf' | 'droppedMessages'> {
   const ask = (name: string, input: unknown): unknown => queries.get(name)!({ operation: { input }, timeOfDay })
   const jobs = new Map<number, ObservedJob>()
   for (const state of jobStates) {
@@ -277,13 +327,13 @@ function stateOf(queries: ReadonlyMap<string, AnyHandler>, timeOfDay: number): P
     let after = 0
     do {
       const page = ask('viewJobs', { ...request, after }) as ObservedPage
-      for (const { job, failures, wait, unread, children } of page.jobs)
-        jobs.set(job.id, { ...job, failures, wait, unread, children })
+      for (const { job, ...details } of page.jobs) jobs.set(job.id, { ...details, ...job })
       after = page.next
     } while (after !== 0)
   }
 
   const owners = new Map(sharedKeys.map((key) => [key, ask('findKey', key) as number]))
   const { groups } = ask('viewGroups', { after: '', limit: Infinity }) as { groups: ObservedGroup[] }
-  return { jobs, groups, ownerOf: (key) => owners.get(key)! }
+  const { droppedMessages = 0 } = ask('viewCounts', { group: '' }) as { droppedMessages?: number }
+  return { jobs, groups, droppedMessages, ownerOf: (key) => owners.get(key)! }
 }

@@ -96,8 +96,10 @@ export const invariants = {
   'attempt-accounting': 'The end of an attempt gives the job the right state, counts and delay, and respects atMostOnce.',
   'job-rate-limit': 'No window of logged time has more job starts than the rate limit allows.',
   'job-not-early': "No job starts before its time by its worker's clock, if that is within a second of the cluster's.",
-  'job-steps': "A stored step never runs again, none begins after the signal, and all are stored before the attempt's report.",
-  'job-messages': 'Each message to a job goes to one wait, in the order sent, or stays unread. A wait ends when it must.',
+  'job-steps':
+    'A stored step never runs again, none begins after the signal, all are stored before the report, and none fails too often.',
+  'job-messages':
+    'Each message goes to one wait, in the order sent, or is kept, handed on or reported. A wait ends when it must.',
   'job-children':
     "A parent gets each child's outcome, wakes when the last has ended, and takes its descendants along if cancelled.",
 

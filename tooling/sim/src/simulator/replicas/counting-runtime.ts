@@ -17,4 +17,8 @@ export class CountingRuntime extends ObservedRuntime implements Required<Pick<St
   memoryAccount(id: number): MemoryAccount | undefined {
     return this.inner.memoryAccount?.(id)
   }
+
+  trimCommand(id: number, maxBytes: number): Uint8Array | undefined {
+    return this.inner.trimCommand?.(id, maxBytes)
+  }
 }
